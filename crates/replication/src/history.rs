@@ -17,6 +17,7 @@
 //! computed its own value from one statement.
 
 use serde_json::{Map, Value as Json, json};
+use text::language::in_english;
 
 use crate::primitives::ids::{Change, Held, KeyId, KeySet, OpId, Value, Version, WriteId, covers};
 use crate::primitives::ordered::{Ordered, sort_by_key};
@@ -98,7 +99,9 @@ impl<'a> Values<'a> {
     /// The value that stands for a write; `null` for a key that was never written.
     pub fn made_by(&self, write: Option<WriteId>) -> Json {
         match write.and_then(|write| self.told.write(write)) {
-            Some(write) => write.in_json(self.names, self.plain[usize::from(write.key.0)]),
+            Some(write) => {
+                in_english(|| write.in_json(self.names, self.plain[usize::from(write.key.0)]))
+            }
             None => Json::Null,
         }
     }
@@ -108,13 +111,17 @@ impl<'a> Values<'a> {
         match self.first[usize::from(key.0)] {
             Value::Absent => Json::Null,
             Value::Number(number) => number.into(),
-            other => self.names.value(other).into(),
+            other => in_english(|| self.names.value(other)).into(),
         }
     }
 }
 
 /// The history of these records, which must be the beginning of a run.
 pub fn history(scenario: &Scenario, records: &[Record]) -> History {
+    in_english(|| written(scenario, records))
+}
+
+fn written(scenario: &Scenario, records: &[Record]) -> History {
     let values = Values::of(scenario, records);
     let (told, left_out) = (&values.told, values.left_out());
     let (mut orders, mut initial) = (Map::new(), Map::new());

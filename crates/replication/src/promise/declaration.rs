@@ -2,6 +2,11 @@
 //!
 //! The declarations exist only at compile time. Each field becomes a table of its own and a method of [`PromiseId`]. So
 //! a part of the page contains only the texts that it asks for.
+//!
+//! The texts are English. Those that the page shows are marked with `msg!`, and are translated where they are shown.
+
+use text::language::{joined, sentences};
+use text::{msg, tr};
 
 use crate::primitives::promise_id::{PromiseId, with_promises};
 use crate::promise::{AnyViolation, Monitor, Promise, monitors};
@@ -75,10 +80,10 @@ macro_rules! declarations {
 with_promises!(declarations);
 
 /// The [`harm`](PromiseId::harm) of a promise that only reads can break.
-pub(crate) const WRONG_ANSWER: &str = "Somebody got an answer that can’t be right.";
+pub(crate) const WRONG_ANSWER: &str = msg!("Somebody got an answer that can’t be right.");
 /// The [`harm_to_reader`](PromiseId::harm_to_reader) of a promise about the order of writes.
 pub(crate) const EFFECT_BEFORE_CAUSE: &str =
-    "{who} sees something new, but not what came before it.";
+    msg!("{who} sees something new, but not what came before it.");
 
 /// A promise as a term of the glossary.
 #[derive(Clone, Copy, Debug)]
@@ -142,11 +147,12 @@ pub fn single_runs_only(scenario: &Scenario) -> Option<String> {
     let titles = |has_search: bool| {
         let extra = scenario.promises().filter(|it| it.standard().is_none());
         let extra = extra.filter(|it| it.search().is_some() == has_search);
-        let titles: Vec<String> = extra.map(|it| format!("“{}”", it.title())).collect();
-        (!titles.is_empty()).then(|| titles.join(", "))
+        let titles = Vec::from_iter(extra.map(|it| tr!("“{title}”", title = tr(it.title()))));
+        let comma = |most: &str, next: &str| tr!(context: "list", "{most}, {next}");
+        (!titles.is_empty()).then(|| joined(&titles, &comma))
     };
     let single = titles(false)
-        .map(|titles| format!("Only a single run judges {titles}. Surveys and searches do not."));
-    let searched = titles(true).map(|titles| format!("Surveys do not judge {titles}."));
-    (single.into_iter().chain(searched)).reduce(|one, other| format!("{one} {other}"))
+        .map(|titles| tr!("Only a single run judges {titles}. Surveys and searches do not."));
+    let searched = titles(true).map(|titles| tr!("Surveys do not judge {titles}."));
+    (single.into_iter().chain(searched)).reduce(|one, other| sentences(&[one, other]))
 }

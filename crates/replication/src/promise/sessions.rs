@@ -3,7 +3,7 @@
 //! A session is a client, and sequential: it has at most one open operation. If an answer arrives after the
 //! session gave up, the session neither sees nor hears it.
 
-use std::fmt::{Display, from_fn};
+use text::tr;
 
 use crate::primitives::ids::{OpId, WriteId};
 use crate::primitives::in_place::clone_in_place;
@@ -40,11 +40,10 @@ pub(crate) struct Again {
 
 impl Again {
     /// Words to follow the name of the write: ", which is #2 sent again,". Empty for a new write.
-    pub fn told(again: Option<Again>) -> impl Display {
-        from_fn(move |f| match again {
-            Some(again) => write!(f, ", which is {} sent again,", words::chip(again.earlier)),
-            None => Ok(()),
-        })
+    pub fn told(again: Option<Again>) -> String {
+        again.map_or_else(String::new, |again| {
+tr!(context: "follows the name of a write", ", which is {earlier_write} sent again,", earlier_write = words::chip(again.earlier))
+})
     }
 }
 

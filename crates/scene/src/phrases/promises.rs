@@ -5,8 +5,9 @@ use replication::primitives::ids::{ClientId, Held, KeyId, NodeId, Value};
 use replication::promise::{AnyViolation, PromiseId, Verdict};
 use replication::run::Run;
 use replication::trace::{Action, Kind};
+use text::language::{sentences, tr_with};
+use text::{tr, trn};
 
-use crate::quantity::count;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
 
@@ -24,46 +25,95 @@ pub fn plain_words(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) 
         }),
     ) = (violation.promise.harm_to_reader(), seen)
     else {
-        return lost(&now, violation).unwrap_or_else(|| violation.promise.harm().to_owned());
+        return lost(&now, violation).unwrap_or_else(|| tr(violation.promise.harm()).to_owned());
     };
     let newer = match seen_before(&now, violation, op.client, held) {
         Some(value) => now.quoted(value),
-        None => "a newer value".to_owned(),
+        None => tr!("a newer value").to_owned(),
     };
-    let words = [
-        ("who", now.names.client(op.client)),
-        ("key", now.names.key(key)),
-        ("copy", now.names.node(from)),
-        ("value", &now.quoted(held.value)),
-        ("newer", &newer),
-    ];
-    filled(sentence, &words) + &since(&now, from, key, held)
+    let harm = tr_with(
+        sentence,
+        &[
+            ("who", &now.names.client(op.client)),
+            ("key", &now.names.key(key)),
+            ("copy", &now.names.node(from)),
+            ("value", &now.quoted(held.value)),
+            ("newer", &newer),
+        ],
+    );
+    sentences(&[harm, since(&now, from, key, held)])
 }
 
-/// How often a promise was broken: "2 of 9 reads broke it".
+/// How often a promise was broken: "2 of 9 reads broke it". The noun follows one number, and the verb the other.
 pub(crate) fn tally(promise: PromiseId, verdict: Verdict) -> String {
-    let [one, many] = promise.counted();
-    let (broken, all) = (verdict.violations, verdict.checked.max(verdict.violations));
-    let share = format!("{broken} of {}", count(all.into(), one, many));
-    let words = [
-        ("share", share.as_str()),
-        ("count", &count(broken.into(), one, many)),
-    ];
-    filled(promise.tally(), &words)
-}
-
-/// A declared sentence, with words in the place of each `{name}`. Braces in these words stay as they are.
-fn filled(mut sentence: &str, words: &[(&str, &str)]) -> String {
-    let mut text = String::new();
-    while let Some((before, rest)) = sentence.split_once('{')
-        && let Some((name, after)) = rest.split_once('}')
-        && let Some((_, word)) = words.iter().find(|(known, _)| *known == name)
-    {
-        text += before;
-        text += word;
-        sentence = after;
+    let (n, all) = (verdict.violations, verdict.checked.max(verdict.violations));
+    let writes = || trn!(context: "after “2 of”", all, "{all} write", "{all} writes");
+    match promise {
+        PromiseId::MonotonicWrites | PromiseId::WritesFollowReads => {
+            let arrivals = trn!(context: "after “2 of”", all, "{all} arrival", "{all} arrivals");
+            trn!(
+                n,
+                "{n} of {arrivals} out of order",
+                "{n} of {arrivals} out of order"
+            )
+        }
+        PromiseId::NoAckedWriteLost => {
+            let some_writes = writes();
+            trn!(n, "{n} of {some_writes} lost", "{n} of {some_writes} lost")
+        }
+        PromiseId::WritesResume => {
+            let some_writes = writes();
+            trn!(
+                n,
+                "{n} of {some_writes} still refused",
+                "{n} of {some_writes} still refused"
+            )
+        }
+        PromiseId::NoSilentOverwrite => {
+            trn!(
+                n,
+                "{n} write dropped, and nobody was told",
+                "{n} writes dropped, and nobody was told"
+            )
+        }
+        PromiseId::OneLeaderAtATime => {
+            let dones = trn!(context: "after “2 of”", all, "{all} “done”", "{all} “done”s");
+            trn!(
+                n,
+                "{n} of {dones} by a replaced leader",
+                "{n} of {dones} by a replaced leader"
+            )
+        }
+        PromiseId::Convergence => {
+            let times = trn!(context: "after “2 of”", all, "{all} time", "{all} times");
+            trn!(context: "the copies were different", n, "still different {n} of {times} when all was quiet", "still different {n} of {times} when all was quiet")
+        }
+        PromiseId::AtMostOnce => {
+            let retries = trn!(context: "after “2 of”", all, "{all} retry", "{all} retries");
+            trn!(
+                n,
+                "{n} of {retries} done twice",
+                "{n} of {retries} done twice"
+            )
+        }
+        PromiseId::NoStaleRefill => {
+            let refills = trn!(context: "after “2 of”", all, "{all} refill", "{all} refills");
+            trn!(
+                n,
+                "{n} of {refills} stored an old value",
+                "{n} of {refills} stored an old value"
+            )
+        }
+        _ => {
+            let reads = match promise {
+                PromiseId::Linearizable | PromiseId::Sequential => {
+                    trn!(context: "after “2 of”", all, "{all} answer", "{all} answers")
+                }
+                _ => trn!(context: "after “2 of”", all, "{all} read", "{all} reads"),
+            };
+            trn!(context: "“it” is a promise", n, "{n} of {reads} broke it", "{n} of {reads} broke it")
+        }
     }
-    text + sentence
 }
 
 /// What the replica has at the cursor, if that is no longer what it answered. The stage beside the sentence shows the
@@ -73,7 +123,7 @@ fn since(now: &Moment<'_>, copy: NodeId, key: KeyId, answered: Held) -> String {
     match node.and_then(|node| node.held.get(usize::from(key.0))) {
         Some(held) if held.write != answered.write => {
             let copy = now.names.node(copy);
-            format!(" Now {copy} has {}.", now.quoted(held.value))
+            tr!("Now {copy} has {value}.", value = now.quoted(held.value))
         }
         _ => String::new(),
     }
@@ -109,18 +159,39 @@ fn lost(now: &Moment<'_>, violation: &AnyViolation) -> Option<String> {
         _ => None,
     })?;
     let (who, key) = (now.names.client(op.client), now.names.key(key));
-    Some(format!(
+    Some(tr!(
         "{who} changed “{key}”, and heard “done”. But the change is lost, and nobody said so."
     ))
 }
 
 #[cfg(test)]
 mod tests {
+    use replication::promise::State;
+    use text::number::count;
+
     use super::*;
 
     #[test]
     fn a_name_with_braces_is_not_filled_again() {
-        let words = [("who", "{key}"), ("key", "x")];
-        assert_eq!(filled("{who} reads {key}.", &words), "{key} reads x.");
+        let filled = tr_with("{who} reads {key}.", &[("who", &"{key}"), ("key", &"x")]);
+        assert_eq!(filled, "{key} reads x.");
+    }
+
+    #[test]
+    fn a_tally_has_the_words_that_its_promise_declares() {
+        for promise in PromiseId::all() {
+            for (violations, checked) in [(1, 1), (1, 9), (2, 9)] {
+                let [one, many] = promise.counted();
+                let share = format!("{violations} of {}", count(checked.into(), one, many));
+                let broken = count(violations.into(), one, many);
+                let declared = tr_with(promise.tally(), &[("share", &share), ("count", &broken)]);
+                let verdict = Verdict {
+                    state: State::Broken,
+                    checked,
+                    violations,
+                };
+                assert_eq!(tally(promise, verdict), declared);
+            }
+        }
     }
 }

@@ -1,8 +1,7 @@
 //! Explains why a read was answered without a write, in records and in words.
 
-use std::fmt::{Display, from_fn};
-
 use smallvec::{SmallVec, smallvec};
+use text::tr;
 
 use crate::primitives::ids::{Held, Version};
 use crate::primitives::time::SimTime;
@@ -64,63 +63,73 @@ impl Answer {
 
     /// What happened, and why, without a full stop: "F2 answered Alice’s read of balance with 100 (#1): #2
     /// was on its way to F2, and would arrive 312 ms later".
-    pub fn told(&self, case: &Case<'_>) -> impl Display {
+    pub fn told(&self, case: &Case<'_>) -> String {
+        self.in_words(case, true)
+    }
+
+    /// The same in a sentence whose subject is the reader already: "saw balance = 100 (#1), without #2".
+    pub fn told_of_reader(&self, case: &Case<'_>) -> String {
+        self.in_words(case, false)
+    }
+
+    fn in_words(&self, case: &Case<'_>, names_reader: bool) -> String {
         let (names, missing) = (case.names(), self.missing);
-        from_fn(move |f| {
-            let Some(Record {
-                kind: Kind::Saw { op, key, .. },
-                ..
-            }) = case.record(self.shown.last)
-            else {
-                return Ok(());
-            };
-            let (reader, key, shown) = (
-                names.client(op.client),
-                names.key(*key),
-                words::all_shown(names, case.held(self.shown)),
-            );
-            let since = match self.lacking.replicas[..] {
-                [] => {
-                    write!(f, "{reader} saw {key} = {shown}")?;
-                    Since::JustTold
+        let Some(Record {
+            kind: Kind::Saw { op, key, .. },
+            ..
+        }) = case.record(self.shown.last)
+        else {
+            return String::new();
+        };
+        let (reader, key, value) = (
+            names.client(op.client),
+            names.key(*key),
+            words::all_shown(names, case.held(self.shown)),
+        );
+        let clause = match self.lacking.replicas[..] {
+            [] if names_reader => tr!("{reader} saw {key} = {value}"),
+            [] => tr!(context: "what a client did", "saw {value}", value = tr!("{key} = {value}")),
+            [(look, _)] => tr!(
+                "{replica} answered {reader}’s read of {key} with {value}",
+                replica = names.node(look.node)
+            ),
+            ref several => {
+                let nodes = several.iter().map(|(look, _)| names.node(look.node));
+                let replicas = words::listed(&Vec::from_iter(nodes));
+                match (names_reader, self.shown.is_one()) {
+                    (true, true) => {
+                        tr!("{reader} saw {key} = {value}, the newest that {replicas} had")
+                    }
+                    (true, false) => tr!("{reader} saw {key} = {value}, all that {replicas} had"),
+                    (false, true) => {
+                        tr!(context: "what a client did", "saw {key} = {value}, the newest that {replicas} had")
+                    }
+                    (false, false) => {
+                        tr!(context: "what a client did", "saw {key} = {value}, all that {replicas} had")
+                    }
                 }
-                [(look, _)] => {
-                    write!(
-                        f,
-                        "{} answered {reader}’s read of {key} with {shown}",
-                        names.node(look.node)
-                    )?;
-                    Since::JustTold
-                }
-                ref several => {
-                    let nodes: Vec<&str> = several
-                        .iter()
-                        .map(|(look, _)| names.node(look.node))
-                        .collect();
-                    write!(
-                        f,
-                        "{reader} saw {key} = {shown}, {} that {} had",
-                        if self.shown.is_one() {
-                            "the newest"
-                        } else {
-                            "all"
-                        },
-                        words::listed(&nodes)
-                    )?;
-                    Since::Answered
-                }
-            };
-            let chip = words::chip(missing.write);
-            match self.instead {
-                Instead::Less => return write!(f, ", without all that was merged into {chip}"),
-                Instead::Newer => return write!(f, ", which counts as newer than {chip}"),
-                Instead::Nothing => {}
             }
-            match self.lacking.told(case, missing, since) {
-                Some(causes) => write!(f, ": {causes}"),
-                None => write!(f, ", without {chip}"),
+        };
+        let since = match self.lacking.replicas.len() {
+            0 | 1 => Since::JustTold,
+            _ => Since::Answered,
+        };
+        let write = words::chip(missing.write);
+        let rest = match self.instead {
+            Instead::Less => {
+                tr!(context: "follows a value that was read", ", without all that was merged into {write}")
             }
-        })
+            Instead::Newer => {
+                tr!(context: "follows a value that was read", ", which counts as newer than {write}")
+            }
+            Instead::Nothing => {
+                return match self.lacking.told(case, missing, since) {
+                    Some(causes) => words::with_cause(&clause, &causes),
+                    None => tr!("{clause}, without {write}"),
+                };
+            }
+        };
+        words::appended(&clause, &rest)
     }
 
     /// The records behind that sentence, including what the client saw.
@@ -178,16 +187,13 @@ impl Lacking {
     }
 
     /// The reasons in words, without a full stop; `None` if none is known.
-    pub fn told(&self, case: &Case<'_>, missing: Missing, since: Since) -> Option<impl Display> {
-        let is_told = |(_, cause): &&(Look, Cause)| *cause != Cause::Untold;
-        self.replicas.iter().find(is_told)?;
-        Some(from_fn(move |f| {
-            for (number, (look, cause)) in self.replicas.iter().filter(is_told).enumerate() {
-                let join = if number == 0 { "" } else { "; " };
-                write!(f, "{join}{}", cause.clause(case, *look, missing, since))?;
-            }
-            Ok(())
-        }))
+    pub fn told(&self, case: &Case<'_>, missing: Missing, since: Since) -> Option<String> {
+        let told = self
+            .replicas
+            .iter()
+            .filter(|(_, cause)| *cause != Cause::Untold);
+        told.map(|(look, cause)| cause.clause(case, *look, missing, since))
+            .reduce(|all, next| words::semicolon(&all, &next))
     }
 
     /// The records behind the words.

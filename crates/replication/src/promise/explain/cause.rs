@@ -1,6 +1,6 @@
 //! Finds out why a replica missed a write, and says it in a clause.
 
-use std::fmt::{Display, from_fn};
+use text::tr;
 
 use crate::primitives::ids::{KeyId, NodeId, Position, Version, WriteId};
 use crate::primitives::time::SimTime;
@@ -466,148 +466,119 @@ impl Cause {
         look: Look,
         missing: Missing,
         since: Since,
-    ) -> impl Display {
+    ) -> String {
         let names = case.names();
         let (write, replica) = (words::chip(missing.write), names.node(look.node));
-        from_fn(move |f| match self {
+        match self {
             Cause::LeftBehind { promoted } => match case.record(promoted).map(|record| record.kind)
             {
                 Some(Kind::Promoted { node, epoch, .. }) => {
                     let (leader, when) = (names.node(node), words::moment(case.at(promoted)));
-                    write!(
-                        f,
-                        "{leader} had become leader of epoch {epoch} at {when} without {write}"
-                    )
+                    tr!("{leader} had become leader of epoch {epoch} at {when} without {write}")
                 }
-                _ => Ok(()),
+                _ => String::new(),
             },
             Cause::Discarded { discarded } => {
-                write!(
-                    f,
-                    "{replica} had discarded {write} at {}",
-                    words::moment(case.at(discarded))
+                tr!(
+                    "{replica} had discarded {write} at {when}",
+                    when = words::moment(case.at(discarded))
                 )
             }
             Cause::Stopped { stopped } => {
                 let when = words::moment(case.at(stopped));
-                write!(
-                    f,
+                tr!(
                     "{replica} had stopped at {when}, since it can’t apply the log of another storage version"
                 )
             }
             Cause::Forgotten { crashed, .. } => {
                 let when = words::moment(case.at(crashed));
-                write!(
-                    f,
-                    "{replica} had crashed at {when}, before {write} was on its disk"
-                )
+                tr!("{replica} had crashed at {when}, before {write} was on its disk")
             }
-            Cause::NotSent => write!(f, "{write} had not been sent to {replica} yet"),
-            Cause::NotStored => write!(f, "{replica} had not stored {write} yet"),
-            Cause::Lost { .. } => write!(
-                f,
-                "{write} had not reached {replica}, because the message was lost"
-            ),
+            Cause::NotSent => tr!("{write} had not been sent to {replica} yet"),
+            Cause::NotStored => tr!("{replica} had not stored {write} yet"),
+            Cause::Lost { .. } => {
+                tr!("{write} had not reached {replica}, because the message was lost")
+            }
             Cause::Cut { .. } => {
-                write!(
-                    f,
-                    "{write} had been sent to {replica} over a link that was cut"
-                )
+                tr!("{write} had been sent to {replica} over a link that was cut")
             }
             Cause::Dropped { dropped, .. } => {
                 let when = words::moment(case.at(dropped));
-                write!(
-                    f,
-                    "{write} had been dropped on its way to {replica} at {when}"
-                )
+                tr!("{write} had been dropped on its way to {replica} at {when}")
             }
             Cause::KeptElsewhere { kept } | Cause::Expired { gone: kept } => {
                 match case.record(kept).map(|record| record.kind) {
                     Some(Kind::HintKept { node, .. }) => {
                         let keeper = names.node(node);
-                        write!(
-                            f,
-                            "{keeper} kept {write} for {replica}, which seemed to be down"
-                        )
+                        tr!("{keeper} kept {write} for {replica}, which seemed to be down")
                     }
                     Some(Kind::HintGone { node, .. }) => {
                         let (keeper, when) = (names.node(node), words::moment(case.at(kept)));
-                        write!(
-                            f,
-                            "{keeper} had kept {write} for {replica} only until {when}"
-                        )
+                        tr!("{keeper} had kept {write} for {replica} only until {when}")
                     }
-                    _ => Ok(()),
+                    _ => String::new(),
                 }
             }
             Cause::TombstoneGone { gone } => {
                 let when = words::moment(case.at(gone));
-                write!(f, "{replica} had forgotten the deletion {write} at {when}")
+                tr!("{replica} had forgotten the deletion {write} at {when}")
             }
             Cause::Waited { paused, .. } => {
                 let when = words::moment(case.at(paused));
-                write!(
-                    f,
+                tr!(
                     "{write} had arrived after {replica} was paused at {when}, and {replica} had not come to it yet"
                 )
             }
             Cause::DiskLost { crashed, .. } => {
                 let when = words::moment(case.at(crashed));
-                write!(
-                    f,
-                    "{replica} had lost its disk at {when}, and {write} with it"
-                )
+                tr!("{replica} had lost its disk at {when}, and {write} with it")
             }
             Cause::DiskReplaced { restored, .. } => {
-                write!(f, "{}, without {write}", words::restored(case, restored))
-            }
-            Cause::Outranked { .. } => {
-                write!(
-                    f,
-                    "{replica} had got {write}, but let another write win over it"
+                tr!(
+                    "{clause}, without {write}",
+                    clause = words::restored(case, restored)
                 )
             }
-            Cause::Undelivered { .. } => write!(f, "{write} had arrived while {replica} was down"),
+            Cause::Outranked { .. } => {
+                tr!("{replica} had got {write}, but let another write win over it")
+            }
+            Cause::Undelivered { .. } => tr!("{write} had arrived while {replica} was down"),
             Cause::InFlight {
                 arrives, delayed, ..
             } => {
                 let wait = words::span(arrives.since_us(case.at(look.served)));
-                match delayed {
-                    Some(_) => write!(
-                        f,
-                        "{write} had been delayed on its way to {replica}, and was due {wait} "
-                    )?,
-                    None => write!(
-                        f,
-                        "{write} was on its way to {replica}, and would arrive {wait} "
-                    )?,
-                }
-                match since {
-                    Since::JustTold => f.write_str("later"),
-                    Since::Answered => write!(f, "after {replica} answered"),
+                match (delayed, since) {
+                    (Some(_), Since::JustTold) => tr!(
+                        "{write} had been delayed on its way to {replica}, and was due {wait} later"
+                    ),
+                    (Some(_), Since::Answered) => tr!(
+                        "{write} had been delayed on its way to {replica}, and was due {wait} after {replica} answered"
+                    ),
+                    (None, Since::JustTold) => {
+                        tr!("{write} was on its way to {replica}, and would arrive {wait} later")
+                    }
+                    (None, Since::Answered) => tr!(
+                        "{write} was on its way to {replica}, and would arrive {wait} after {replica} answered"
+                    ),
                 }
             }
-            Cause::Gap { .. } => write!(
-                f,
-                "{write} had reached {replica}, but an entry before it had not"
-            ),
-            Cause::Persisting { .. } if case.scenario.delivers_causally() => write!(
-                f,
+            Cause::Gap { .. } => {
+                tr!("{write} had reached {replica}, but an entry before it had not")
+            }
+            Cause::Persisting { .. } if case.scenario.delivers_causally() => tr!(
                 "{write} had reached {replica}, but still waited for an earlier write or for the disk"
             ),
-            Cause::Persisting { .. } => write!(
-                f,
-                "{write} had reached {replica}, but was not on its disk yet"
-            ),
-            Cause::NotShown { .. } => {
-                write!(f, "{replica} had stored {write}, but did not show it yet")
+            Cause::Persisting { .. } => {
+                tr!("{write} had reached {replica}, but was not on its disk yet")
             }
-            Cause::Unclear { sent } => write!(
-                f,
-                "{write} may have been among what was sent to {replica} at {}",
-                words::moment(case.at(sent))
+            Cause::NotShown { .. } => {
+                tr!("{replica} had stored {write}, but did not show it yet")
+            }
+            Cause::Unclear { sent } => tr!(
+                "{write} may have been among what was sent to {replica} at {when}",
+                when = words::moment(case.at(sent))
             ),
-            Cause::Untold => Ok(()),
-        })
+            Cause::Untold => String::new(),
+        }
     }
 }

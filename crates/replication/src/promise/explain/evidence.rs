@@ -3,8 +3,6 @@
 //! It says only what the trace proves. It looks back only a limited number of records, so that a run with
 //! very many violations stays cheap. If it reaches the limit, it leaves the cause out and never guesses.
 
-use std::fmt::{Display, from_fn};
-
 use smallvec::SmallVec;
 
 use crate::primitives::ids::{
@@ -124,12 +122,11 @@ impl<'a> Case<'a> {
     }
 
     /// The write in words, as [`words::write`] puts it. If its invocation is unknown, only its number.
-    pub(crate) fn write_in_words(&self, write: WriteId, invoked: Seq) -> impl Display + use<'a> {
-        let (names, invoked) = (self.names(), self.write(invoked));
-        from_fn(move |f| match invoked {
-            Some((write, key, change)) => words::write(names, write, key, change).fmt(f),
-            None => words::chip(write).fmt(f),
-        })
+    pub(crate) fn write_in_words(&self, write: WriteId, invoked: Seq) -> String {
+        match self.write(invoked) {
+            Some((write, key, change)) => words::write(self.names(), write, key, change),
+            None => words::chip(write).to_string(),
+        }
     }
 
     /// The values that a read returned for a key.

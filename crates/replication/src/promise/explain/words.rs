@@ -1,11 +1,14 @@
 //! Words for the sentences of violations.
 //!
-//! These functions return something that can be displayed, not a `String`: a run may have ten thousand
-//! sentences.
+//! What is the same in every language is returned as something that can be displayed, not as a `String`: a run may have
+//! ten thousand sentences.
 
 use std::fmt::{Display, from_fn};
 
-use crate::primitives::ids::{Change, Function, Held, KeyId, Value, WriteId};
+use text::language::name;
+use text::tr;
+
+use crate::primitives::ids::{Change, Function, Held, KeyId, NodeId, Value, WriteId};
 use crate::primitives::time::SimTime;
 use crate::promise::Case;
 use crate::scenario::Names;
@@ -18,7 +21,7 @@ pub fn span(us: u64) -> impl std::fmt::Display {
 
 /// "A", "A and B", "A, B and C".
 pub fn listed<T: AsRef<str>>(items: &[T]) -> String {
-    text::phrase::listed(items)
+    text::language::listed(items)
 }
 
 /// A moment of the run, as the span from its start.
@@ -32,50 +35,60 @@ pub(crate) fn chip(write: WriteId) -> impl Display {
 }
 
 /// A write: "balance = 40 (#2)", "balance + 5 (#3)".
-pub(crate) fn write(names: &Names, write: WriteId, key: KeyId, change: Change) -> impl Display {
-    from_fn(move |f| {
-        f.write_str(names.key(key))?;
-        match change {
-            Change::Set(new) => write!(f, " = {}", value(names, new))?,
-            Change::Add(by) if by < 0 => write!(f, " − {}", by.unsigned_abs())?,
-            Change::Add(by) => write!(f, " + {by}")?,
-            Change::Insert(item) => write!(f, " + {}", names.items[usize::from(item.0)])?,
-            Change::Remove(item) => write!(f, " − {}", names.items[usize::from(item.0)])?,
-            Change::Call(function) => write!(f, " = {}", call(function))?,
-        }
-        write!(f, " ({})", chip(write))
-    })
+pub(crate) fn write(names: &Names, write: WriteId, key: KeyId, change: Change) -> String {
+    let (key, number) = (names.key(key), chip(write));
+    let set = |value: &dyn Display| tr!("{key} = {value} ({number})");
+    let plus = |value: &dyn Display| tr!("{key} + {value} ({number})");
+    let minus = |value: &dyn Display| tr!("{key} − {value} ({number})");
+    match change {
+        Change::Set(new) => set(&value(names, new)),
+        Change::Add(by) if by < 0 => minus(&by.unsigned_abs()),
+        Change::Add(by) => plus(&by),
+        Change::Insert(item) => plus(&name(&names.items[usize::from(item.0)])),
+        Change::Remove(item) => minus(&name(&names.items[usize::from(item.0)])),
+        Change::Call(function) => set(&call(function)),
+    }
 }
 
 /// What a read showed: "100 (#1)", or "nothing".
-pub(crate) fn shown(names: &Names, held: Held) -> impl Display {
-    from_fn(move |f| match held.write {
+pub(crate) fn shown(names: &Names, held: Held) -> String {
+    let value = value(names, held.value);
+    match held.write {
         Some(write) if held.value != Value::Absent => {
-            write!(f, "{} ({})", value(names, held.value), chip(write))
+            tr!("{value} ({number})", number = chip(write))
         }
-        _ => write!(f, "{}", value(names, held.value)),
-    })
+        _ => value.to_string(),
+    }
+}
+
+/// What a read showed of a key, and which replica had answered: "balance = 20 (#2), from F1".
+pub(crate) fn shown_from(names: &Names, key: KeyId, held: Held, from: NodeId) -> String {
+    tr!(
+        "{key} = {value}, from {replica}",
+        key = names.key(key),
+        value = shown(names, held),
+        replica = names.node(from)
+    )
 }
 
 /// A replaced disk, without a full stop: "A’s disk had been replaced at 5.000 s by older data, of 2.000 s".
 /// Or a crash that lost what the disk had not flushed: "A had crashed at 5.000 s, and had last flushed its
 /// disk at 4.000 s".
-pub(crate) fn restored(case: &Case<'_>, restored: Seq) -> impl Display {
+pub(crate) fn restored(case: &Case<'_>, restored: Seq) -> String {
     let record = case.record(restored).copied();
     let names = case.names();
-    from_fn(move |f| match record {
+    match record {
         Some(Record {
             at,
             kind: Kind::Restored { node, as_of },
             cause: Some(_),
             ..
         }) => {
-            write!(
-                f,
-                "{} had crashed at {}, and had last flushed its disk at {}",
-                names.node(node),
-                moment(at),
-                moment(as_of)
+            tr!(
+                "{replica} had crashed at {time}, and had last flushed its disk at {flush_time}",
+                replica = names.node(node),
+                time = moment(at),
+                flush_time = moment(as_of)
             )
         }
         Some(Record {
@@ -84,21 +97,73 @@ pub(crate) fn restored(case: &Case<'_>, restored: Seq) -> impl Display {
             ..
         }) => {
             let node = names.node(node);
-            write!(
-                f,
-                "{node}’s disk had been replaced at {} by older data, of {}",
-                moment(at),
-                moment(as_of)
+            tr!(
+                "{node}’s disk had been replaced at {time} by older data, of {data_time}",
+                time = moment(at),
+                data_time = moment(as_of)
             )
         }
-        _ => Ok(()),
-    })
+        _ => String::new(),
+    }
 }
 
 /// What a read returned for a key, including siblings: "100 (#1)", "100 (#1) and 200 (#2)".
 pub(crate) fn all_shown(names: &Names, held: impl Iterator<Item = Held>) -> String {
-    let all: Vec<String> = held.map(|held| shown(names, held).to_string()).collect();
+    let all: Vec<String> = held.map(|held| shown(names, held)).collect();
     listed(&all)
+}
+
+/// A clause, and words that go on with it after a space.
+pub(crate) fn continued(start: &str, rest: &str) -> String {
+    tr!(context: "two parts of one clause", "{start} {rest}")
+}
+
+/// A clause, and words that begin with their own punctuation.
+pub(crate) fn appended(clause: &str, rest: &str) -> String {
+    tr!("{clause}{rest}")
+}
+
+/// Two clauses with a semicolon between them.
+pub(crate) fn semicolon(first: &str, second: &str) -> String {
+    tr!("{first}; {second}")
+}
+
+/// A clause and its cause.
+pub(crate) fn with_cause(clause: &str, cause: &str) -> String {
+    tr!("{clause}: {cause}")
+}
+
+/// The cause as the end of a sentence, with a colon before it. Empty if there is none.
+pub(crate) fn cause_at_end(cause: Option<String>) -> String {
+    cause.map_or_else(String::new, |cause| tr!(": {cause}"))
+}
+
+/// A clause as a sentence.
+pub(crate) fn full_stop(clause: &str) -> String {
+    tr!("{clause}.")
+}
+
+/// A clause with a comma at its end, which closes an insertion.
+pub(crate) fn with_comma(clause: &str) -> String {
+    tr!("{clause},")
+}
+
+/// A sentence that says when something happened.
+pub(crate) fn happened_at(clause: &str, at: SimTime) -> String {
+    tr!(context: "what happened, and when", "{clause} at {time}.", time = moment(at))
+}
+
+/// A sentence about the wrong clock that stamped a write.
+pub(crate) fn wrong_clock(replica: &str, write: WriteId, by_us: i64) -> String {
+    let duration = span(by_us.unsigned_abs());
+    let behind_or_ahead = match by_us < 0 {
+        true => tr!(context: "how wrong a clock is", "{duration} behind"),
+        false => tr!(context: "how wrong a clock is", "{duration} ahead"),
+    };
+    tr!(
+        "The clock of {replica}, which stamped {write}, was {behind_or_ahead}.",
+        write = chip(write)
+    )
 }
 
 /// A function, as it is written in SQL.
@@ -107,7 +172,7 @@ pub fn call(function: Function) -> &'static str {
         Function::Now => "NOW()",
         Function::Rand => "RAND()",
         Function::Uuid => "UUID()",
-        Function::NextId => "the next id",
+        Function::NextId => tr!("the next id"),
     }
 }
 
@@ -115,7 +180,7 @@ pub fn call(function: Function) -> &'static str {
 fn value(names: &Names, value: Value) -> impl Display {
     from_fn(move |f| match value {
         Value::Number(number) => write!(f, "{number}"),
-        Value::Text(_) => write!(f, "“{}”", names.value(value)),
+        Value::Text(_) => f.write_str(&tr!("“{text}”", text = names.value(value))),
         other => f.write_str(&names.value(other)),
     })
 }

@@ -3,6 +3,8 @@
 //! A request is a write and its retries. The promise is broken when a leader appends one of them to a log that already has
 //! another. The monitor keeps no logs: a leader's log is what it has appended, after the log that it was promoted with.
 
+use text::{msg, tr};
+
 use crate::primitives::ids::{Change, KeyId, OpId, PartitionId, Position, WriteId};
 use crate::primitives::ordered::Ordered;
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
@@ -17,11 +19,11 @@ impl Declared for AtMostOnce {
     type Violation = AnyViolation;
 
     const PROMISE: Declaration = Declaration {
-        title: "At most once",
-        meaning: "A write that is sent again is done only once.",
+        title: msg!("At most once"),
+        meaning: msg!("A write that is sent again is done only once."),
         term: GlossaryEntry {
-            id: "at-most-once", name: "at most once", synonyms: &[], found_by: &["at-most-once"],
-            means: "If a client gets no answer to a write and sends it again, the store does not do it twice.",
+            id: "at-most-once", name: msg!("at most once"), synonyms: &[], found_by: &["at-most-once"],
+            means: msg!("If a client gets no answer to a write and sends it again, the store does not do it twice."),
         },
         tested_by: "A client sends a write again, in a system with a single leader.",
         details: &[
@@ -31,12 +33,12 @@ impl Declared for AtMostOnce {
         ],
         source: None,
         story: "the-lost-done",
-        harm: "Somebody got no answer, and sent a change again. Now it is done twice.",
+        harm: msg!("Somebody got no answer, and sent a change again. Now it is done twice."),
         harm_to_reader: None,
         counted: ["retry", "retries"],
         tally: "{share} done twice",
         fixes: &[
-            ("idempotency_key", "The leader finds the key in its log, and does not do the write again."),
+            ("idempotency_key", msg!("The leader finds the key in its log, and does not do the write again.")),
         ],
         search: None,
     };
@@ -240,19 +242,19 @@ impl Monitor<AnyViolation> for AtMostOnce {
         let who = case.names().client(first.op.client);
         let leader = match case.record(finding.at).map(|record| record.kind) {
             Some(Kind::Appended { node, .. }) => case.names().node(node),
-            _ => "the leader",
+            _ => tr!("the leader"),
         };
         AnyViolation {
             promise: PromiseId::AtMostOnce,
             at: finding.at,
             evidence: in_order(evidence),
-            title: format!("{who}’s change was done twice"),
-            sentence: format!(
-                "{who} wrote {}, got no answer, and sent it again as {} at {}. At {} {leader} had both in its log.",
-                case.write_in_words(first.write, first.invoked),
-                words::chip(again.write),
-                words::moment(case.at(again.invoked)),
-                words::moment(case.at(finding.at)),
+            title: tr!("{who}’s change was done twice"),
+            sentence: tr!(
+                "{who} wrote {write}, got no answer, and sent it again as {second_write} at {time}. At {later_time} {leader} had both in its log.",
+                write = case.write_in_words(first.write, first.invoked),
+                second_write = words::chip(again.write),
+                time = words::moment(case.at(again.invoked)),
+                later_time = words::moment(case.at(finding.at))
             ),
         }
     }

@@ -19,7 +19,7 @@
 //! The monitor judges a view as its answers arrive, by what it has shown so far. The view counts as tested
 //! when it shows a write together with a key that the write depends on. It breaks the promise at most once.
 
-use std::fmt::{Display, from_fn};
+use text::{msg, tr};
 
 use crate::primitives::ids::{Held, KeyId, WriteId, covers};
 use crate::primitives::in_place::clone_in_place;
@@ -44,11 +44,11 @@ impl Declared for ConsistentPrefix {
     type Violation = Violation;
 
     const PROMISE: Declaration = Declaration {
-        title: "Consistent prefix",
-        meaning: "No read shows a change without the changes before it.",
+        title: msg!("Consistent prefix"),
+        meaning: msg!("No read shows a change without the changes before it."),
         term: GlossaryEntry {
-            id: "consistent-prefix", name: "consistent prefix", synonyms: &[], found_by: &[],
-            means: "If a read shows a write, it also shows the writes that came before that one. So nobody sees a reply without its comment, even if the two are in different partitions with their own logs.",
+            id: "consistent-prefix", name: msg!("consistent prefix"), synonyms: &[], found_by: &[],
+            means: msg!("If a read shows a write, it also shows the writes that came before that one. So nobody sees a reply without its comment, even if the two are in different partitions with their own logs."),
         },
         tested_by: "One read of several keys shows a write together with a key that this write depends on.",
         details: &[
@@ -62,28 +62,28 @@ impl Declared for ConsistentPrefix {
         counted: ["read", "reads"],
         tally: "{share} broke it",
         fixes: &[
-            ("one_partition", "One log has one order, and each copy shows the log from its start up to some point."),
-            ("together", "One partition has one log, and each copy shows this log from its start up to some point."),
-            ("leader_reads", "A leader shows each write as soon as it may be “done”. So the cause can be read before the effect begins."),
-            ("one_read", "The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work."),
-            ("session_token", "A token knows only what the session itself has seen. It may still see an effect without its cause."),
-            ("sticky", "A copy has a log for each partition, and each log lags separately."),
-            ("lag_budget", "The less the copies lag, the less often an effect arrives long before its cause."),
-            ("sync_applied", "Every copy shows a cause before its client hears “done”."),
-            ("remote_apply", "A write waits until the copies show it. It is not enough that they have it on disk."),
-            ("quorum", "A majority has the cause before its client hears “done”. But another copy may answer the read."),
-            ("linearizable_leader", "A confirmed leader shows everything that was “done” before."),
-            ("home_region", "The same leader takes all writes of a key. But two keys can have two leaders."),
-            ("home_reads", "Each key is read where it is written."),
-            ("causal_delivery", "A copy shows an effect only after its cause."),
-            ("all_to_all", "Each leader sends its writes itself. But they still arrive at different times."),
-            ("higher_r", "With W + R > N, a read finds every cause that was “done”."),
-            ("higher_w", "With W + R > N, a read finds every cause that was “done”."),
-            ("each_region", "A read in any region finds every cause that was “done”."),
-            ("majorities", "With W + R > N, a read finds every cause that was “done”."),
-            ("majorities_and_write_back", "A majority has what was read before anybody can answer to it."),
-            ("strict_quorum", "W + R > N helps only if writes and reads go to the key’s own copies."),
-            ("anti_entropy", "Copies compare their data and get what is missing, even if nobody reads it. But this takes time."),
+            ("one_partition", msg!("One log has one order, and each copy shows the log from its start up to some point.")),
+            ("together", msg!("One partition has one log, and each copy shows this log from its start up to some point.")),
+            ("leader_reads", msg!("A leader shows each write as soon as it may be “done”. So the cause can be read before the effect begins.")),
+            ("one_read", msg!("The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work.")),
+            ("session_token", msg!("A token knows only what the session itself has seen. It may still see an effect without its cause.")),
+            ("sticky", msg!("A copy has a log for each partition, and each log lags separately.")),
+            ("lag_budget", msg!("The less the copies lag, the less often an effect arrives long before its cause.")),
+            ("sync_applied", msg!("Every copy shows a cause before its client hears “done”.")),
+            ("remote_apply", msg!("A write waits until the copies show it. It is not enough that they have it on disk.")),
+            ("quorum", msg!("A majority has the cause before its client hears “done”. But another copy may answer the read.")),
+            ("linearizable_leader", msg!("A confirmed leader shows everything that was “done” before.")),
+            ("home_region", msg!("The same leader takes all writes of a key. But two keys can have two leaders.")),
+            ("home_reads", msg!("Each key is read where it is written.")),
+            ("causal_delivery", msg!("A copy shows an effect only after its cause.")),
+            ("all_to_all", msg!("Each leader sends its writes itself. But they still arrive at different times.")),
+            ("higher_r", msg!("With W + R > N, a read finds every cause that was “done”.")),
+            ("higher_w", msg!("With W + R > N, a read finds every cause that was “done”.")),
+            ("each_region", msg!("A read in any region finds every cause that was “done”.")),
+            ("majorities", msg!("With W + R > N, a read finds every cause that was “done”.")),
+            ("majorities_and_write_back", msg!("A majority has what was read before anybody can answer to it.")),
+            ("strict_quorum", msg!("W + R > N helps only if writes and reads go to the key’s own copies.")),
+            ("anti_entropy", msg!("Copies compare their data and get what is missing, even if nobody reads it. But this takes time.")),
         ],
         search: Some(SearchNeeds { system: SystemClass::Any, clients: [&[Write(1), WriteOther(2)], &[ReadBoth]] }),
     };
@@ -349,7 +349,7 @@ impl Monitor for ConsistentPrefix {
             let names = case.names();
             let client = names.client(op.client);
             let (key, stale_key) = (names.key(key), names.key(stale_key));
-            title = format!("{client} saw a new “{key}”, but not the “{stale_key}” before it");
+            title = tr!("{client} saw a new “{key}”, but not the “{stale_key}” before it");
             let lacking = finding
                 .earlier
                 .map(|_| Lacking::of(case, stale_shown, earlier));
@@ -359,23 +359,22 @@ impl Monitor for ConsistentPrefix {
             if let (Some(lacking), Some(_)) = (&lacking, &causes) {
                 evidence.extend(lacking.evidence());
             }
-            sentence = format!(
-                "{client}’s view showed {key} = {}, from {}, but {stale_key} = {}, from {}. {}{}.",
-                words::all_shown(names, case.held(later_shown)),
-                names.node(from),
-                words::all_shown(names, case.held(stale_shown)),
-                names.node(stale_from),
-                told_known(case, &chain, later, earlier.write),
-                from_fn(|f| match &causes {
-                    Some(causes) => write!(f, "; {causes}"),
-                    None if finding.earlier.is_none() => write!(
-                        f,
-                        "; but the store counts {} as newer than {}",
-                        words::chip(finding.knew.write),
-                        words::chip(earlier.write)
-                    ),
-                    None => Ok(()),
-                }),
+            let cause = match &causes {
+                Some(causes) => tr!("; {causes}"),
+                None if finding.earlier.is_none() => tr!(
+                    "; but the store counts {write} as newer than {other_write}",
+                    write = words::chip(finding.knew.write),
+                    other_write = words::chip(earlier.write)
+                ),
+                None => String::new(),
+            };
+            sentence = tr!(
+                "{client}’s view showed {key} = {value}, from {replica}, but {stale_key} = {stale_value}, from {other_replica}. {clause}{cause}.",
+                value = words::all_shown(names, case.held(later_shown)),
+                replica = names.node(from),
+                stale_value = words::all_shown(names, case.held(stale_shown)),
+                other_replica = names.node(stale_from),
+                clause = told_known(case, &chain, later, earlier.write)
             );
             evidence.extend(chain);
         }
@@ -399,39 +398,39 @@ impl View {
 }
 
 /// How the later write's session knew of the earlier write, in words and without a full stop.
-fn told_known(case: &Case<'_>, chain: &[Seq], later: WriteId, earlier: WriteId) -> impl Display {
-    from_fn(move |f| {
-        let record = |place: usize| case.record(*chain.get(place)?);
-        let (Some(made), Some(by)) = (record(0), record(1)) else {
-            return Ok(());
-        };
-        let Kind::Invoked { op, .. } = made.kind else {
-            return Ok(());
-        };
-        let (later, before) = (words::chip(later), words::chip(earlier));
-        f.write_str(case.names().client(op.client))?;
-        match by.kind {
-            Kind::Saw {
-                held: Held {
-                    write: Some(seen), ..
-                },
-                ..
-            } if seen != earlier => {
-                write!(
-                    f,
-                    " had seen {}, which came after {before}, before writing {later}",
-                    words::chip(seen)
-                )
-            }
-            Kind::Invoked { .. } => write!(
-                f,
-                " had taken over at {} from somebody who knew of {before}, before writing {later}",
-                words::moment(by.at)
-            ),
-            Kind::Saw { .. } => write!(f, " had seen {before} before writing {later}"),
-            _ => write!(f, " had heard “done” for {before} before writing {later}"),
+fn told_known(case: &Case<'_>, chain: &[Seq], later: WriteId, earlier: WriteId) -> String {
+    let record = |place: usize| case.record(*chain.get(place)?);
+    let (Some(made), Some(by)) = (record(0), record(1)) else {
+        return String::new();
+    };
+    let Kind::Invoked { op, .. } = made.kind else {
+        return String::new();
+    };
+    let (later_write, write) = (words::chip(later), words::chip(earlier));
+    let did = match by.kind {
+        Kind::Saw {
+            held: Held {
+                write: Some(seen), ..
+            },
+            ..
+        } if seen != earlier => tr!(
+        context: "follows the name of a client",
+        "had seen {other_write}, which came after {write}, before writing {later_write}",
+        other_write = words::chip(seen)
+        ),
+        Kind::Invoked { .. } => tr!(
+        context: "follows the name of a client",
+        "had taken over at {time} from somebody who knew of {write}, before writing {later_write}",
+        time = words::moment(by.at)
+        ),
+        Kind::Saw { .. } => {
+            tr!(context: "follows the name of a client", "had seen {write} before writing {later_write}")
         }
-    })
+        _ => {
+            tr!(context: "follows the name of a client", "had heard “done” for {write} before writing {later_write}")
+        }
+    };
+    words::continued(case.names().client(op.client), &did)
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@
 //! supersedes it. A merged value must later still contain everything that was merged.
 
 use smallvec::SmallVec;
+use text::{msg, tr};
 
 use crate::primitives::ids::{Held, Version};
 use crate::primitives::in_place::clone_in_place;
@@ -29,11 +30,11 @@ impl Declared for MonotonicReads {
     type Violation = Violation;
 
     const PROMISE: Declaration = Declaration {
-        title: "Monotonic reads",
-        meaning: "You never see an older value than before.",
+        title: msg!("Monotonic reads"),
+        meaning: msg!("You never see an older value than before."),
         term: GlossaryEntry {
-            id: "monotonic-reads", name: "monotonic reads", synonyms: &[], found_by: &[],
-            means: "After a reader has seen a value, the same reader never sees an older one.",
+            id: "monotonic-reads", name: msg!("monotonic reads"), synonyms: &[], found_by: &[],
+            means: msg!("After a reader has seen a value, the same reader never sees an older one."),
         },
         tested_by: "A read of a key in which the client has already seen a write.",
         details: &[
@@ -43,45 +44,45 @@ impl Declared for MonotonicReads {
         source: Some("Terry et al., “Session guarantees for weakly consistent replicated data” (1994)"),
         story: "vanishing-comment",
         harm: WRONG_ANSWER,
-        harm_to_reader: Some("{who} had already seen {newer} in “{key}”. Then {copy} answered with the old value: {value}."),
+        harm_to_reader: Some(msg!("{who} had already seen {newer} in “{key}”. Then {copy} answered with the old value: {value}.")),
         counted: ["read", "reads"],
         tally: "{share} broke it",
         fixes: &[
-            ("leader_reads", "A leader’s data only goes forward in time, until another leader takes its place."),
-            ("one_read", "The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work."),
-            ("confirmed_reads", "A replaced leader can’t answer with old data: no majority confirms it."),
-            ("session_token", "The session remembers what it has seen. Only a copy that has this may answer."),
-            ("sticky", "A copy applies its log in order. A client that always reads from the same copy never goes back in time, as long as this copy works."),
-            ("leader_after_write", "This helps only after a client’s own write. A client that only reads still goes from copy to copy."),
-            ("lag_budget", "The copies that are left differ by less than the budget. But they may still differ."),
-            ("smaller_budget", "The copies that are left differ by less."),
-            ("backlog_first", "A new leader answers only once it shows all that it has."),
-            ("followers_confirm", "A follower answers only once it shows all that the leader has committed."),
-            ("clean_election", "Only a replica that has every acknowledged write can lead. Until one is back, nobody leads."),
-            ("majority_promotion", "The next leader has everything that a majority had."),
-            ("quorum", "A majority has the write before “done”. But two copies may still show different data."),
-            ("sync_applied", "Every copy shows a write before “done”. But before that, one copy may show it and another may not."),
-            ("visible_on_ack", "The leader does not show a write before its client hears “done”. But a follower may show it sooner, and a failover can still lose it."),
-            ("visible_on_commit", "A majority has everything that is shown, so the next leader has it too."),
-            ("fencing", "The old leader stops by itself, so it does not answer beside the new one."),
-            ("quorum_and_fencing", "A majority has everything that is shown, and only one leader answers."),
-            ("linearizable_leader", "A majority has everything that is shown, and a leader may answer only if a majority confirms it."),
-            ("logical_rows", "A follower with a newer version can apply rows too, so it does not fall behind."),
-            ("point_in_time", "With the log, you can restore any moment, and not only the moments of the backups."),
-            ("home_reads", "The same leader takes all writes and answers all reads of a key."),
-            ("siblings", "A value that somebody has seen is never dropped for another one."),
-            ("higher_r", "With W + R > N, a read finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not."),
-            ("higher_w", "With W + R > N, a read finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not."),
-            ("each_region", "A read in any region finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not."),
-            ("majorities", "With W + R > N, a read finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not."),
-            ("repair_contacted", "A read first gives what it found to the copies that answered. But the next read may ask others."),
-            ("write_back", "Before a read answers, W copies have what it returns. With W + R > N, the next read finds it too."),
-            ("majorities_and_write_back", "Before a read answers, a majority has what it returns. The next read asks at least one of these copies."),
-            ("strict_quorum", "W + R > N helps only if writes and reads go to the key’s own copies."),
-            ("anti_entropy", "Copies compare their data and get what is missing, even if nobody reads it. But this takes time."),
-            ("longer_hints", "A copy that was away gets the writes that it missed, if it is back in time and the node with the hints still works."),
-            ("tombstones_stay", "The replicas remember that a value was deleted. So an old copy of it can’t come back."),
-            ("certified_reads", "A node answers only once it shows every write that was “done” before the read. So the next read can’t show less."),
+            ("leader_reads", msg!("A leader’s data only goes forward in time, until another leader takes its place.")),
+            ("one_read", msg!("The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work.")),
+            ("confirmed_reads", msg!("A replaced leader can’t answer with old data: no majority confirms it.")),
+            ("session_token", msg!("The session remembers what it has seen. Only a copy that has this may answer.")),
+            ("sticky", msg!("A copy applies its log in order. A client that always reads from the same copy never goes back in time, as long as this copy works.")),
+            ("leader_after_write", msg!("This helps only after a client’s own write. A client that only reads still goes from copy to copy.")),
+            ("lag_budget", msg!("The copies that are left differ by less than the budget. But they may still differ.")),
+            ("smaller_budget", msg!("The copies that are left differ by less.")),
+            ("backlog_first", msg!("A new leader answers only once it shows all that it has.")),
+            ("followers_confirm", msg!("A follower answers only once it shows all that the leader has committed.")),
+            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
+            ("majority_promotion", msg!("The next leader has everything that a majority had.")),
+            ("quorum", msg!("A majority has the write before “done”. But two copies may still show different data.")),
+            ("sync_applied", msg!("Every copy shows a write before “done”. But before that, one copy may show it and another may not.")),
+            ("visible_on_ack", msg!("The leader does not show a write before its client hears “done”. But a follower may show it sooner, and a failover can still lose it.")),
+            ("visible_on_commit", msg!("A majority has everything that is shown, so the next leader has it too.")),
+            ("fencing", msg!("The old leader stops by itself, so it does not answer beside the new one.")),
+            ("quorum_and_fencing", msg!("A majority has everything that is shown, and only one leader answers.")),
+            ("linearizable_leader", msg!("A majority has everything that is shown, and a leader may answer only if a majority confirms it.")),
+            ("logical_rows", msg!("A follower with a newer version can apply rows too, so it does not fall behind.")),
+            ("point_in_time", msg!("With the log, you can restore any moment, and not only the moments of the backups.")),
+            ("home_reads", msg!("The same leader takes all writes and answers all reads of a key.")),
+            ("siblings", msg!("A value that somebody has seen is never dropped for another one.")),
+            ("higher_r", msg!("With W + R > N, a read finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not.")),
+            ("higher_w", msg!("With W + R > N, a read finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not.")),
+            ("each_region", msg!("A read in any region finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not.")),
+            ("majorities", msg!("With W + R > N, a read finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not.")),
+            ("repair_contacted", msg!("A read first gives what it found to the copies that answered. But the next read may ask others.")),
+            ("write_back", msg!("Before a read answers, W copies have what it returns. With W + R > N, the next read finds it too.")),
+            ("majorities_and_write_back", msg!("Before a read answers, a majority has what it returns. The next read asks at least one of these copies.")),
+            ("strict_quorum", msg!("W + R > N helps only if writes and reads go to the key’s own copies.")),
+            ("anti_entropy", msg!("Copies compare their data and get what is missing, even if nobody reads it. But this takes time.")),
+            ("longer_hints", msg!("A copy that was away gets the writes that it missed, if it is back in time and the node with the hints still works.")),
+            ("tombstones_stay", msg!("The replicas remember that a value was deleted. So an old copy of it can’t come back.")),
+            ("certified_reads", msg!("A node answers only once it shows every write that was “done” before the read. So the next read can’t show less.")),
         ],
         search: Some(SearchNeeds { system: SystemClass::Any, clients: [&[Write(1)], &[Read, Read]] }),
     };
@@ -214,15 +215,15 @@ impl Monitor for MonotonicReads {
             };
             let answer = Answer::of(case, shown, missing);
             evidence.extend(answer.evidence());
-            title = format!("{client} saw an older value than before");
-            sentence = format!(
-                "{client} saw {} = {}, from {}, at {}. {} later {}.",
-                names.key(key),
-                words::shown(names, held),
-                names.node(from),
-                words::moment(before.at),
-                words::span(answer.at(case).since_us(before.at)),
-                answer.told(case),
+            title = tr!("{client} saw an older value than before");
+            sentence = tr!(
+                "{client} saw {key} = {value}, from {replica}, at {time}. {duration} later {clause}.",
+                key = names.key(key),
+                value = words::shown(names, held),
+                replica = names.node(from),
+                time = words::moment(before.at),
+                duration = words::span(answer.at(case).since_us(before.at)),
+                clause = answer.told(case)
             );
         }
         Violation {

@@ -18,7 +18,7 @@
 //! version vectors, a later write that had not seen the earlier one does not replace it: both stay. If a value is
 //! made of all writes to its key, none replaces another.
 
-use std::fmt::{Display, from_fn};
+use text::{msg, tr};
 
 use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::{Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry};
@@ -35,11 +35,11 @@ impl Declared for MonotonicWrites {
     type Violation = Violation;
 
     const PROMISE: Declaration = Declaration {
-        title: "Monotonic writes",
-        meaning: "No replica has your second write without your first.",
+        title: msg!("Monotonic writes"),
+        meaning: msg!("No replica has your second write without your first."),
         term: GlossaryEntry {
-            id: "monotonic-writes", name: "monotonic writes", synonyms: &[], found_by: &[],
-            means: "The writes of one client take effect on every replica in the order in which the client made them.",
+            id: "monotonic-writes", name: msg!("monotonic writes"), synonyms: &[], found_by: &[],
+            means: msg!("The writes of one client take effect on every replica in the order in which the client made them."),
         },
         tested_by: "A write reaches a replica, and its client had made an earlier write to a key that this replica stores.",
         details: &[
@@ -49,28 +49,28 @@ impl Declared for MonotonicWrites {
         ],
         source: Some("Terry et al., “Session guarantees for weakly consistent replicated data” (1994)"),
         story: "still-on-the-list",
-        harm: "A copy has somebody’s later change, but not the earlier one.",
+        harm: msg!("A copy has somebody’s later change, but not the earlier one."),
         harm_to_reader: Some(EFFECT_BEFORE_CAUSE),
         counted: ["arrival", "arrivals"],
         tally: "{share} out of order",
         fixes: &[
-            ("one_partition", "One log has one order, and each copy follows it."),
-            ("together", "One partition has one log, and a log has one order."),
-            ("logical_rows", "Each copy gets the finished rows from the leader."),
-            ("clean_election", "Only a replica that has every acknowledged write can lead. Until one is back, nobody leads."),
-            ("majority_promotion", "The next leader has everything that a majority had."),
-            ("quorum", "A majority has the earlier write before the later one begins. No failover loses it if the next leader comes from that majority."),
-            ("quorum_and_fencing", "A majority has every write that was “done”, and only one leader says “done”."),
-            ("point_in_time", "With the log, a restore gives the data exactly as it was at one moment."),
-            ("home_region", "The same leader takes all writes of a key, in their order."),
-            ("causal_delivery", "On every copy, a write waits for the earlier writes of its client."),
-            ("all_to_all", "Each leader sends its writes itself, in its own order."),
-            ("higher_w", "More copies have the earlier write before the later one begins."),
-            ("majorities", "A majority has the earlier write before the later one begins. But the other copies may still miss it."),
-            ("strict_quorum", "The key’s own copies have a write before the next one begins, and not only a node that stands in for them."),
-            ("anti_entropy", "Copies compare their data and get what is missing. Until then, it is missing."),
-            ("write_back", "This repairs the data that somebody reads. Other data stays as it is."),
-            ("dotted", "A later write says which versions it had seen, and replaces only those."),
+            ("one_partition", msg!("One log has one order, and each copy follows it.")),
+            ("together", msg!("One partition has one log, and a log has one order.")),
+            ("logical_rows", msg!("Each copy gets the finished rows from the leader.")),
+            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
+            ("majority_promotion", msg!("The next leader has everything that a majority had.")),
+            ("quorum", msg!("A majority has the earlier write before the later one begins. No failover loses it if the next leader comes from that majority.")),
+            ("quorum_and_fencing", msg!("A majority has every write that was “done”, and only one leader says “done”.")),
+            ("point_in_time", msg!("With the log, a restore gives the data exactly as it was at one moment.")),
+            ("home_region", msg!("The same leader takes all writes of a key, in their order.")),
+            ("causal_delivery", msg!("On every copy, a write waits for the earlier writes of its client.")),
+            ("all_to_all", msg!("Each leader sends its writes itself, in its own order.")),
+            ("higher_w", msg!("More copies have the earlier write before the later one begins.")),
+            ("majorities", msg!("A majority has the earlier write before the later one begins. But the other copies may still miss it.")),
+            ("strict_quorum", msg!("The key’s own copies have a write before the next one begins, and not only a node that stands in for them.")),
+            ("anti_entropy", msg!("Copies compare their data and get what is missing. Until then, it is missing.")),
+            ("write_back", msg!("This repairs the data that somebody reads. Other data stays as it is.")),
+            ("dotted", msg!("A later write says which versions it had seen, and replaces only those.")),
         ],
         search: None,
     };
@@ -168,27 +168,30 @@ impl Monitor for MonotonicWrites {
             title = match finding.wrong {
                 Wrong::Without { node, .. } => {
                     let replica = names.node(node);
-                    format!("{replica} has {name}’s later change, but not the earlier one")
+                    tr!("{replica} has {name}’s later change, but not the earlier one")
                 }
                 Wrong::Misplaced { .. } => {
-                    format!("{name}’s later change counts as older than the earlier one")
+                    tr!("{name}’s later change counts as older than the earlier one")
                 }
             };
-            let known = words::moment(case.at(earlier.by));
-            sentence = format!(
-                "{name} wrote {}{} {} at {known}, and at {} wrote {}. {}",
-                case.write_in_words(earlier.write, begun),
-                from_fn(|f| match earlier.again {
-                    Some(_) => Again::told(earlier.again).fmt(f),
-                    None => f.write_str(","),
-                }),
-                match case.record(earlier.by).map(|record| record.kind) {
-                    Some(Kind::Saw { .. }) => "saw it",
-                    _ => "heard “done”",
-                },
-                words::moment(case.at(invoked)),
-                case.write_in_words(finding.later, invoked),
-                self.write_order.told(case, finding, earlier, &mut evidence),
+
+            let comma = match earlier.again {
+                Some(_) => Again::told(earlier.again),
+                None => tr!(context: "between two things that a client did", ",").to_owned(),
+            };
+            let heard_done = match case.record(earlier.by).map(|record| record.kind) {
+                Some(Kind::Saw { .. }) => {
+                    tr!(context: "what a client did after its write", "saw it")
+                }
+                _ => tr!(context: "what a client did after its write", "heard “done”"),
+            };
+            sentence = tr!(
+                "{name} wrote {write}{comma} {heard_done} at {time}, and at {later_time} wrote {later_write}. {next_sentences}",
+                write = case.write_in_words(earlier.write, begun),
+                time = words::moment(case.at(earlier.by)),
+                later_time = words::moment(case.at(invoked)),
+                later_write = case.write_in_words(finding.later, invoked),
+                next_sentences = self.write_order.told(case, finding, earlier, &mut evidence),
             );
         }
         Violation {

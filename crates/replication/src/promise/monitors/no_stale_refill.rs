@@ -3,6 +3,8 @@
 //! It is broken when such a write is acknowledged, if another write to the key that was read had been acknowledged
 //! before the refill began, and the value that was read neither equals nor supersedes it.
 
+use text::{msg, tr};
+
 use crate::primitives::ids::{Held, KeyId, OpId, Version, WriteId, covers};
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
 use crate::promise::explain::evidence::in_order;
@@ -18,11 +20,11 @@ impl Declared for NoStaleRefill {
     type Violation = AnyViolation;
 
     const PROMISE: Declaration = Declaration {
-        title: "No stale refill",
-        meaning: "A cache is not filled with a value that was already replaced.",
+        title: msg!("No stale refill"),
+        meaning: msg!("A cache is not filled with a value that was already replaced."),
         term: GlossaryEntry {
-            id: "no-stale-refill", name: "no stale refill", synonyms: &[], found_by: &["stale refill"],
-            means: "If a client stores what it has read, as in a cache, that value is still the newest. Otherwise it stays there after all copies have caught up.",
+            id: "no-stale-refill", name: msg!("no stale refill"), synonyms: &[], found_by: &["stale refill"],
+            means: msg!("If a client stores what it has read, as in a cache, that value is still the newest. Otherwise it stays there after all copies have caught up."),
         },
         tested_by: "A write of what the client saw, once it is “done”.",
         details: &[
@@ -31,15 +33,15 @@ impl Declared for NoStaleRefill {
         ],
         source: Some("Nishtala et al., “Scaling Memcache at Facebook” (2013), which calls it a stale set"),
         story: "stale-cache",
-        harm: "An old value was stored again. It stays there, even after all copies have caught up.",
+        harm: msg!("An old value was stored again. It stays there, even after all copies have caught up."),
         harm_to_reader: None,
         counted: ["refill", "refills"],
         tally: "{share} stored an old value",
         fixes: &[
-            ("refill_from_leader", "The leader has every write that it said “done” to. Other reads may go to any copy."),
-            ("leader_reads", "The leader has every write that it said “done” to."),
-            ("sync_applied", "Every follower shows a write before “done”, so any copy can fill the cache."),
-            ("remote_apply", "A write waits until the copies show it. It is not enough that they have it on disk."),
+            ("refill_from_leader", msg!("The leader has every write that it said “done” to. Other reads may go to any copy.")),
+            ("leader_reads", msg!("The leader has every write that it said “done” to.")),
+            ("sync_applied", msg!("Every follower shows a write before “done”, so any copy can fill the cache.")),
+            ("remote_apply", msg!("A write waits until the copies show it. It is not enough that they have it on disk.")),
         ],
         search: None,
     };
@@ -168,17 +170,17 @@ impl Monitor<AnyViolation> for NoStaleRefill {
         {
             let names = case.names();
             let (client, cache) = (names.client(op.client), names.key(cache));
-            title = format!("{client} stored a stale value again");
-            sentence = format!(
-                "{client} saw {} = {}, from {}, and stored it in {cache} ({}) at {}, although {} was done at {}. \
+            title = tr!("{client} stored a stale value again");
+            sentence = tr!(
+                "{client} saw {key} = {value}, from {replica}, and stored it in {cache} ({number}) at {time}, although {write} was done at {done_time}. \
                  The stale value stays there until somebody writes {cache} again.",
-                names.key(key),
-                words::all_shown(names, case.held(read)),
-                names.node(from),
-                words::chip(refill.write),
-                words::moment(case.at(refill.invoked)),
-                case.write_in_words(missed.write, missed.invoked),
-                words::moment(case.at(missed.ended)),
+                key = names.key(key),
+                value = words::all_shown(names, case.held(read)),
+                replica = names.node(from),
+                number = words::chip(refill.write),
+                time = words::moment(case.at(refill.invoked)),
+                write = case.write_in_words(missed.write, missed.invoked),
+                done_time = words::moment(case.at(missed.ended))
             );
         }
         AnyViolation {

@@ -4,6 +4,9 @@
 //! it: other promises cover what clients see. Two replicas may *think* that they lead, as long as one of them
 //! stays silent. If a system has several leaders or none, the promise stays unknown.
 
+use text::language::sentences;
+use text::{msg, tr};
+
 use crate::primitives::ids::PartitionId;
 use crate::promise::declaration::SearchRequest::Write;
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass};
@@ -18,11 +21,11 @@ impl Declared for OneLeaderAtATime {
     type Violation = Violation;
 
     const PROMISE: Declaration = Declaration {
-        title: "One leader at a time",
-        meaning: "Only one leader says “done”.",
+        title: msg!("One leader at a time"),
+        meaning: msg!("Only one leader says “done”."),
         term: GlossaryEntry {
-            id: "one-leader-at-a-time", name: "one leader at a time", synonyms: &[], found_by: &[],
-            means: "After a leader of a later epoch has said “done”, no leader of an earlier epoch says it any more. Two replicas may both believe that they lead: that alone does not break the promise.",
+            id: "one-leader-at-a-time", name: msg!("one leader at a time"), synonyms: &[], found_by: &[],
+            means: msg!("After a leader of a later epoch has said “done”, no leader of an earlier epoch says it any more. Two replicas may both believe that they lead: that alone does not break the promise."),
         },
         tested_by: "A leader says “done”, in a system with a single leader.",
         details: &[
@@ -31,20 +34,20 @@ impl Declared for OneLeaderAtATime {
         ],
         source: None,
         story: "split-brain",
-        harm: "An old leader still said “done”, although a new one had taken its place.",
+        harm: msg!("An old leader still said “done”, although a new one had taken its place."),
         harm_to_reader: None,
         counted: ["“done”", "“done”s"],
         tally: "{share} by a replaced leader",
         fixes: &[
-            ("fencing", "A leader stops by itself if no majority answers it. The new leader waits until then."),
-            ("steps_down", "A leader that is cut off stops at about the time of the failover. But a paused one notices nothing."),
-            ("majority_promotion", "A majority can’t choose two leaders for one epoch. But the old leader still does not know that it was replaced."),
-            ("quorum", "A leader that reaches no majority can’t say “done”."),
-            ("quorum_and_fencing", "A leader that reaches no majority can’t say “done”, and stops by itself."),
-            ("sync", "A leader that can’t reach every follower can’t say “done”."),
-            ("semi_sync", "A leader that reaches no follower waits. But after a while it stops waiting."),
-            ("more_managers", "A leader keeps its place if only one manager can’t reach it. But if most can’t, there may still be two leaders."),
-            ("patience", "A leader that is only slow keeps its place."),
+            ("fencing", msg!("A leader stops by itself if no majority answers it. The new leader waits until then.")),
+            ("steps_down", msg!("A leader that is cut off stops at about the time of the failover. But a paused one notices nothing.")),
+            ("majority_promotion", msg!("A majority can’t choose two leaders for one epoch. But the old leader still does not know that it was replaced.")),
+            ("quorum", msg!("A leader that reaches no majority can’t say “done”.")),
+            ("quorum_and_fencing", msg!("A leader that reaches no majority can’t say “done”, and stops by itself.")),
+            ("sync", msg!("A leader that can’t reach every follower can’t say “done”.")),
+            ("semi_sync", msg!("A leader that reaches no follower waits. But after a while it stops waiting.")),
+            ("more_managers", msg!("A leader keeps its place if only one manager can’t reach it. But if most can’t, there may still be two leaders.")),
+            ("patience", msg!("A leader that is only slow keeps its place.")),
         ],
         search: Some(SearchNeeds { system: SystemClass::SingleLeader, clients: [&[Write(1)], &[Write(2)]] }),
     };
@@ -147,26 +150,39 @@ impl Monitor for OneLeaderAtATime {
             } = after.kind
         {
             let names = case.names();
-            sentence = format!("{}, leader of epoch {}", names.node(leader), higher.epoch);
+            let mut who = tr!(
+                "{replica}, leader of epoch {epoch}",
+                replica = names.node(leader),
+                epoch = higher.epoch
+            );
             if let Some(promotion) = case.index.promotion(partition, higher.epoch) {
                 evidence.push(promotion.seq);
-                sentence += &format!(" since {}", words::moment(case.at(promotion.seq)));
+                let time = words::moment(case.at(promotion.seq));
+                who = words::continued(
+                    &who,
+                    &tr!(context: "leader from this moment on", "since {time}"),
+                );
             }
-            sentence += &format!(
-                ", said “done” for {} at {}. {} later {}, still leading epoch {}, said “done” for {}.",
-                words::chip(newer),
-                words::moment(before.at),
-                words::span(after.at.since_us(before.at)),
-                names.node(deposed),
-                lower.epoch,
-                words::chip(older),
-            );
+            sentence = sentences(&[
+                tr!(
+                    "{who}, said “done” for {write} at {time}.",
+                    write = words::chip(newer),
+                    time = words::moment(before.at)
+                ),
+                tr!(
+                    "{duration} later {replica}, still leading epoch {epoch}, said “done” for {write}.",
+                    duration = words::span(after.at.since_us(before.at)),
+                    replica = names.node(deposed),
+                    epoch = lower.epoch,
+                    write = words::chip(older),
+                ),
+            ]);
         }
         Violation {
             promise: Promise::OneLeaderAtATime,
             at: lower.acknowledged,
             evidence: in_order(evidence),
-            title: "Two leaders said “done”".to_owned(),
+            title: tr!("Two leaders said “done”").to_owned(),
             sentence,
         }
     }

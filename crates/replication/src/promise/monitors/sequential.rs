@@ -3,6 +3,9 @@
 //! To decide that is NP-hard, so the monitor searches only in small runs. Beyond its limits, the promise is unknown. Only an
 //! answer can break it. The monitor then leaves that answer out, and goes on.
 
+use text::language::{joined, name, sentences};
+use text::{msg, tr};
+
 use crate::primitives::ids::{KeyId, KeySet, OpId, Version, WriteId};
 use crate::promise::declaration::SearchRequest::{Read, Write};
 use crate::promise::declaration::{
@@ -25,11 +28,11 @@ impl Declared for Sequential {
     type Violation = AnyViolation;
 
     const PROMISE: Declaration = Declaration {
-        title: "Sequential",
-        meaning: "One order of all operations explains every answer.",
+        title: msg!("Sequential"),
+        meaning: msg!("One order of all operations explains every answer."),
         term: GlossaryEntry {
-            id: "sequential", name: "sequential consistency", synonyms: &[], found_by: &[],
-            means: "All clients see all operations in one order, which keeps the order of each client. Unlike with linearizability, this order may differ from real time.",
+            id: "sequential", name: msg!("sequential consistency"), synonyms: &[], found_by: &[],
+            means: msg!("All clients see all operations in one order, which keeps the order of each client. Unlike with linearizability, this order may differ from real time."),
         },
         tested_by: "A read, after any write has begun.",
         details: &[
@@ -44,10 +47,10 @@ impl Declared for Sequential {
         counted: ["answer", "answers"],
         tally: "{share} broke it",
         fixes: &[
-            ("leader_reads", "The leader puts all reads and writes in one order, until another one takes its place."),
-            ("session_token", "With one log, each client only moves forward in it. So the log is the order that explains everything."),
-            ("linearizable_leader", "Whatever is linearizable is sequential too."),
-            ("majorities_and_write_back", "Whatever is linearizable is sequential too."),
+            ("leader_reads", msg!("The leader puts all reads and writes in one order, until another one takes its place.")),
+            ("session_token", msg!("With one log, each client only moves forward in it. So the log is the order that explains everything.")),
+            ("linearizable_leader", msg!("Whatever is linearizable is sequential too.")),
+            ("majorities_and_write_back", msg!("Whatever is linearizable is sequential too.")),
         ],
         search: Some(SearchNeeds { system: SystemClass::OneValue, clients: [&[Write(1), Read], &[Read, Read]] }),
     };
@@ -165,8 +168,8 @@ impl Monitor<AnyViolation> for Sequential {
             }
         }
         let names = case.names();
-        let mut sentence = String::new();
-        for (client, name) in (0..).zip(&names.clients) {
+        let mut said = Vec::new();
+        for (client, who) in (0..).zip(&names.clients) {
             let own = needed
                 .iter()
                 .filter(|record| record.kind.client().is_some_and(|it| it.0 == client));
@@ -178,32 +181,39 @@ impl Monitor<AnyViolation> for Sequential {
                         .iter()
                         .any(|it| matches!(it.kind, Kind::Ended { op, .. } if op == giver))
                 {
-                    deeds.push(format!("heard from {}", names.client(giver.client)));
+                    let other_client = names.client(giver.client);
+                    deeds.push(tr!(context: "what a client did", "heard from {other_client}"));
                 }
                 deeds.extend(match record.kind {
                     Kind::Invoked {
                         action: Action::Write { write, key, change },
                         ..
-                    } => Some(format!("wrote {}", words::write(names, write, key, change))),
-                    Kind::Saw { key, held, .. } => Some(format!(
-                        "read {} and got {}",
-                        names.key(key),
-                        words::shown(names, held)
-                    )),
+                    } => {
+                        let write = words::write(names, write, key, change);
+                        Some(tr!(context: "what a client did", "wrote {write}"))
+                    }
+                    Kind::Saw { key, held, .. } => {
+                        let (key, value) = (names.key(key), words::shown(names, held));
+                        Some(tr!(context: "what a client did", "read {key} and got {value}"))
+                    }
                     _ => None,
                 });
             }
             if !deeds.is_empty() {
-                sentence += &format!("{name} {}. ", deeds.join(", then "));
+                let deeds = joined(
+                    &deeds,
+                    &|did, did_next| tr!(context: "what a client did", "{did}, then {did_next}"),
+                );
+                said.push(words::full_stop(&words::continued(name(who), &deeds)));
             }
         }
+        said.push(tr!("In any order that keeps each client’s own, one of these answers would be different.").to_owned());
         AnyViolation {
             promise: PromiseId::Sequential,
             at: answer.seq,
             evidence: needed.iter().map(|record| record.seq).collect(),
-            title: "No single order explains the answers".to_owned(),
-            sentence: sentence
-                + "In any order that keeps each client’s own, one of these answers would be different.",
+            title: tr!("No single order explains the answers").to_owned(),
+            sentence: sentences(&said),
         }
     }
 }

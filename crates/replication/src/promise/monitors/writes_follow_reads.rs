@@ -16,6 +16,8 @@
 //! the promise once, when its version first shows, and not again at the replicas that it reaches. If a read returned
 //! siblings, the session has read each of them. If it returned a merged value, the session has read all writes in it.
 
+use text::{msg, tr};
+
 use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::{Declaration, Declared, EFFECT_BEFORE_CAUSE, GlossaryEntry};
 use crate::promise::explain::evidence::in_order;
@@ -30,11 +32,11 @@ impl Declared for WritesFollowReads {
     type Violation = Violation;
 
     const PROMISE: Declaration = Declaration {
-        title: "Writes follow reads",
-        meaning: "A change always comes after what its writer had read.",
+        title: msg!("Writes follow reads"),
+        meaning: msg!("A change always comes after what its writer had read."),
         term: GlossaryEntry {
-            id: "writes-follow-reads", name: "writes follow reads", synonyms: &[], found_by: &[],
-            means: "No replica has a write without what its writer had read before it.",
+            id: "writes-follow-reads", name: msg!("writes follow reads"), synonyms: &[], found_by: &[],
+            means: msg!("No replica has a write without what its writer had read before it."),
         },
         tested_by: "A write reaches a replica, and its client had read a write to a key that this replica stores.",
         details: &[
@@ -44,25 +46,25 @@ impl Declared for WritesFollowReads {
         ],
         source: Some("Terry et al., “Session guarantees for weakly consistent replicated data” (1994)"),
         story: "the-answer-overtakes",
-        harm: "A copy has a change, but not what its writer had seen before.",
+        harm: msg!("A copy has a change, but not what its writer had seen before."),
         harm_to_reader: Some(EFFECT_BEFORE_CAUSE),
         counted: ["arrival", "arrivals"],
         tally: "{share} out of order",
         fixes: &[
-            ("one_partition", "One log has one order, so on every copy an answer comes after its question."),
-            ("together", "One partition has one log. In it, an answer comes after its question."),
-            ("quorum", "A majority has every write that was “done”. No failover loses the question if the next leader comes from that majority."),
-            ("quorum_and_fencing", "A majority has everything that was read, and only one leader answers."),
-            ("visible_on_commit", "Nobody can read a write, or answer it, while a failover could still lose it."),
-            ("visible_on_ack", "At the leader, nobody can read a write, or answer it, before its client hears “done”. But a follower may show it sooner."),
-            ("session_token", "A token changes what a session reads. But this promise is about the order on each copy, and that comes from the log."),
-            ("causal_delivery", "On every copy, a write waits for all that its writer had seen."),
-            ("all_to_all", "Each leader sends its writes itself. But an answer can still be faster than a question that another leader took."),
-            ("home_region", "All writes of a key go through the same leader. But another key may have another leader."),
-            ("higher_w", "More copies have a write before its client hears “done”."),
-            ("write_back", "W copies have what a read returns before anybody can answer to it. But the other copies may still miss it."),
-            ("majorities_and_write_back", "A majority has what a read returns before anybody can answer to it."),
-            ("anti_entropy", "Copies compare their data and get what is missing. Until then, it is missing."),
+            ("one_partition", msg!("One log has one order, so on every copy an answer comes after its question.")),
+            ("together", msg!("One partition has one log. In it, an answer comes after its question.")),
+            ("quorum", msg!("A majority has every write that was “done”. No failover loses the question if the next leader comes from that majority.")),
+            ("quorum_and_fencing", msg!("A majority has everything that was read, and only one leader answers.")),
+            ("visible_on_commit", msg!("Nobody can read a write, or answer it, while a failover could still lose it.")),
+            ("visible_on_ack", msg!("At the leader, nobody can read a write, or answer it, before its client hears “done”. But a follower may show it sooner.")),
+            ("session_token", msg!("A token changes what a session reads. But this promise is about the order on each copy, and that comes from the log.")),
+            ("causal_delivery", msg!("On every copy, a write waits for all that its writer had seen.")),
+            ("all_to_all", msg!("Each leader sends its writes itself. But an answer can still be faster than a question that another leader took.")),
+            ("home_region", msg!("All writes of a key go through the same leader. But another key may have another leader.")),
+            ("higher_w", msg!("More copies have a write before its client hears “done”.")),
+            ("write_back", msg!("W copies have what a read returns before anybody can answer to it. But the other copies may still miss it.")),
+            ("majorities_and_write_back", msg!("A majority has what a read returns before anybody can answer to it.")),
+            ("anti_entropy", msg!("Copies compare their data and get what is missing. Until then, it is missing.")),
         ],
         search: None,
     };
@@ -137,20 +139,20 @@ impl Monitor for WritesFollowReads {
             title = match finding.wrong {
                 Wrong::Without { node, .. } => {
                     let replica = names.node(node);
-                    format!("{replica} has {name}’s change, but not what {name} had read before")
+                    tr!("{replica} has {name}’s change, but not what {name} had read before")
                 }
                 Wrong::Misplaced { .. } => {
-                    format!("{name}’s change counts as older than what {name} had read before")
+                    tr!("{name}’s change counts as older than what {name} had read before")
                 }
             };
-            sentence = format!(
-                "{name} read {} = {} at {}, and at {} wrote {}. {}",
-                names.key(earlier.key),
-                words::shown(names, held),
-                words::moment(saw.at),
-                words::moment(case.at(invoked)),
-                case.write_in_words(finding.later, invoked),
-                self.write_order.told(case, finding, earlier, &mut evidence),
+            sentence = tr!(
+                "{name} read {key} = {value} at {time}, and at {later_time} wrote {write}. {next_sentences}",
+                key = names.key(earlier.key),
+                value = words::shown(names, held),
+                time = words::moment(saw.at),
+                later_time = words::moment(case.at(invoked)),
+                write = case.write_in_words(finding.later, invoked),
+                next_sentences = self.write_order.told(case, finding, earlier, &mut evidence)
             );
         }
         Violation {

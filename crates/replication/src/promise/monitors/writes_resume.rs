@@ -3,6 +3,9 @@
 //! It is broken by a refused write that began a second or more after the client's first refusal under this leader, if
 //! the client has heard no "done" between the two. A write that gets no answer proves nothing.
 
+use text::language::sentences;
+use text::{msg, tr};
+
 use crate::primitives::ids::{NodeId, PartitionId, Place, WriteId};
 use crate::primitives::time::SimTime;
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
@@ -21,11 +24,11 @@ impl Declared for WritesResume {
     type Violation = AnyViolation;
 
     const PROMISE: Declaration = Declaration {
-        title: "Writes resume",
-        meaning: "After a failover, your writes soon work again.",
+        title: msg!("Writes resume"),
+        meaning: msg!("After a failover, your writes soon work again."),
         term: GlossaryEntry {
-            id: "writes-resume", name: "writes resume", synonyms: &[], found_by: &["stuck connection pool"],
-            means: "Once there is a new leader, a client’s writes are refused for less than a second. A connection pool that stays on the old leader breaks this.",
+            id: "writes-resume", name: msg!("writes resume"), synonyms: &[], found_by: &["stuck connection pool"],
+            means: msg!("Once there is a new leader, a client’s writes are refused for less than a second. A connection pool that stays on the old leader breaks this."),
         },
         tested_by: "A write that begins under a new leader, and is done or refused.",
         details: &[
@@ -34,13 +37,13 @@ impl Declared for WritesResume {
         ],
         source: None,
         story: "stuck-pool",
-        harm: "There is a new leader, but somebody’s writes keep failing.",
+        harm: msg!("There is a new leader, but somebody’s writes keep failing."),
         harm_to_reader: None,
         counted: ["write", "writes"],
         tally: "{share} still refused",
         fixes: &[
-            ("reconnect", "A refusal tells the pool that this replica no longer leads. Only that one write fails."),
-            ("pool_lifetime", "A new connection goes to the new leader. Until then, writes fail."),
+            ("reconnect", msg!("A refusal tells the pool that this replica no longer leads. Only that one write fails.")),
+            ("pool_lifetime", msg!("A new connection goes to the new leader. Until then, writes fail.")),
         ],
         search: None,
     };
@@ -168,24 +171,31 @@ impl Monitor<AnyViolation> for WritesResume {
         evidence.extend([last.invoked, last.ended]);
         let client = case.record(last.ended).and_then(|it| it.kind.client());
         let client = client.map_or("", |client| names.client(client));
-        let refuser = refuser(case, last.ended).map_or(String::new(), |(node, way)| {
-            evidence.extend(way);
-            format!(" by {}", names.node(node))
-        });
+        let promoted = tr!(
+            "{replica} became leader at {time}.",
+            replica = names.node(finding.leader),
+            time = words::moment(case.at(finding.promoted))
+        );
+        let (write, time) = (words::chip(first.write), words::moment(first.at));
+        let (later_write, later_time) = (words::chip(last.write), words::moment(last.at));
+        let refused = match refuser(case, last.ended) {
+            Some((node, way)) => {
+                evidence.extend(way);
+                tr!(
+                    "{client}’s write {write} was refused at {time}, and {later_write} was still refused by {replica} at {later_time}.",
+                    replica = names.node(node)
+                )
+            }
+            None => tr!(
+                "{client}’s write {write} was refused at {time}, and {later_write} was still refused at {later_time}."
+            ),
+        };
         AnyViolation {
             promise: PromiseId::WritesResume,
             at: last.ended,
             evidence: in_order(evidence),
-            title: format!("{client} still can’t write"),
-            sentence: format!(
-                "{} became leader at {}. {client}’s write {} was refused at {}, and {} was still refused{refuser} at {}.",
-                names.node(finding.leader),
-                words::moment(case.at(finding.promoted)),
-                words::chip(first.write),
-                words::moment(first.at),
-                words::chip(last.write),
-                words::moment(last.at),
-            ),
+            title: tr!("{client} still can’t write"),
+            sentence: sentences(&[promoted, refused]),
         }
     }
 }

@@ -20,6 +20,8 @@
 //! the path allows, or more of them than it allows.
 
 use smallvec::SmallVec;
+use text::language::name;
+use text::{msg, tr, trn};
 
 use crate::primitives::ids::{ClientId, Held, KeyId, NodeId, OpId, Vector, Version, WriteId};
 use crate::primitives::time::SimTime;
@@ -43,11 +45,11 @@ impl Declared for BoundedStaleness {
     type Violation = Violation;
 
     const PROMISE: Declaration = Declaration {
-        title: "Bounded staleness",
-        meaning: "No read is older than allowed.",
+        title: msg!("Bounded staleness"),
+        meaning: msg!("No read is older than allowed."),
         term: GlossaryEntry {
-            id: "bounded-staleness", name: "bounded staleness", synonyms: &[], found_by: &["lag budget", "lag budgets"],
-            means: "Reads may return old data, but only up to a fixed age or number of writes. Nobody reads from a replica that lags further, until it lags less.",
+            id: "bounded-staleness", name: msg!("bounded staleness"), synonyms: &[], found_by: &["lag budget", "lag budgets"],
+            means: msg!("Reads may return old data, but only up to a fixed age or number of writes. Nobody reads from a replica that lags further, until it lags less."),
         },
         tested_by: "A read of a key that has an acknowledged write older than the budget, or more such writes than the budget allows.",
         details: &[
@@ -57,33 +59,33 @@ impl Declared for BoundedStaleness {
         source: Some("Terry, “Replicated data consistency explained through baseball” (2013)"),
         story: "the-reported-lag",
         harm: WRONG_ANSWER,
-        harm_to_reader: Some("{copy} answered with the old value: {value}. That is older than this read may be."),
+        harm_to_reader: Some(msg!("{copy} answered with the old value: {value}. That is older than this read may be.")),
         counted: ["read", "reads"],
         tally: "{share} broke it",
         fixes: &[
-            ("leader_reads", "The leader has every write that it said “done” to."),
-            ("one_read", "The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work."),
-            ("confirmed_reads", "A replaced leader can’t answer with old data: no majority confirms it."),
-            ("lag_budget", "Nobody reads from copies that say they lag too much. But they say so a little late."),
-            ("faster_reports", "The router knows only the last reported lag. With newer reports, it misses less."),
-            ("session_token", "A token knows only what the session has seen. The writes of others may still be missing."),
-            ("sync_applied", "Every copy shows a write before “done”, so no copy misses it."),
-            ("remote_apply", "A write waits until the copies show it. It is not enough that they have it on disk."),
-            ("backlog_first", "A new leader answers only once it shows all that it has."),
-            ("followers_confirm", "A follower answers only once it shows all that the leader has committed."),
-            ("clean_election", "Only a replica that has every acknowledged write can lead. Until one is back, nobody leads."),
-            ("majority_promotion", "The next leader has everything that a majority had."),
-            ("quorum", "A majority has the write before “done”. But another copy may answer the read."),
-            ("fencing", "The old leader stops by itself. Otherwise its answers would get older and older."),
-            ("logical_rows", "A follower with a newer version can apply rows too, so it does not fall behind."),
-            ("home_reads", "Each key is read where it is written."),
-            ("all_to_all", "If one leader is down, the others still get each other’s writes."),
-            ("higher_r", "With W + R > N, a read finds every write that was “done”."),
-            ("higher_w", "With W + R > N, a read finds every write that was “done”."),
-            ("each_region", "A read in any region finds every write that was “done”."),
-            ("majorities", "With W + R > N, a read finds every write that was “done”."),
-            ("strict_quorum", "W + R > N helps only if writes and reads go to the key’s own copies."),
-            ("anti_entropy", "No copy misses a write for much longer than the interval, as long as it can be reached."),
+            ("leader_reads", msg!("The leader has every write that it said “done” to.")),
+            ("one_read", msg!("The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work.")),
+            ("confirmed_reads", msg!("A replaced leader can’t answer with old data: no majority confirms it.")),
+            ("lag_budget", msg!("Nobody reads from copies that say they lag too much. But they say so a little late.")),
+            ("faster_reports", msg!("The router knows only the last reported lag. With newer reports, it misses less.")),
+            ("session_token", msg!("A token knows only what the session has seen. The writes of others may still be missing.")),
+            ("sync_applied", msg!("Every copy shows a write before “done”, so no copy misses it.")),
+            ("remote_apply", msg!("A write waits until the copies show it. It is not enough that they have it on disk.")),
+            ("backlog_first", msg!("A new leader answers only once it shows all that it has.")),
+            ("followers_confirm", msg!("A follower answers only once it shows all that the leader has committed.")),
+            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
+            ("majority_promotion", msg!("The next leader has everything that a majority had.")),
+            ("quorum", msg!("A majority has the write before “done”. But another copy may answer the read.")),
+            ("fencing", msg!("The old leader stops by itself. Otherwise its answers would get older and older.")),
+            ("logical_rows", msg!("A follower with a newer version can apply rows too, so it does not fall behind.")),
+            ("home_reads", msg!("Each key is read where it is written.")),
+            ("all_to_all", msg!("If one leader is down, the others still get each other’s writes.")),
+            ("higher_r", msg!("With W + R > N, a read finds every write that was “done”.")),
+            ("higher_w", msg!("With W + R > N, a read finds every write that was “done”.")),
+            ("each_region", msg!("A read in any region finds every write that was “done”.")),
+            ("majorities", msg!("With W + R > N, a read finds every write that was “done”.")),
+            ("strict_quorum", msg!("W + R > N helps only if writes and reads go to the key’s own copies.")),
+            ("anti_entropy", msg!("No copy misses a write for much longer than the interval, as long as it can be reached.")),
         ],
         search: None,
     };
@@ -414,22 +416,20 @@ impl Monitor for BoundedStaleness {
         let path = names_path(case.scenario, budget.path);
         let saw = words::all_shown(names, case.held(shown));
         let answered = match budget.one_answers {
-            true => format!("{node} answered {reader}’s read of {key} with {saw}"),
+            true => tr!("{node} answered {reader}’s read of {key} with {saw}"),
             false => {
-                format!(
-                    "{reader}’s read of {key} came to {node} first, and was answered with {saw}"
-                )
+                tr!("{reader}’s read of {key} came to {node} first, and was answered with {saw}")
             }
         };
-        let mut sentence = match budget.max_us {
-            Some(max_us) if look.at.since_us(oldest.at) > max_us => format!(
-                "{} said “done” to {}’s {} at {}. {} later {answered}, though this kind of read (“{path}”) may be at most {} late",
-                names.node(acker),
-                names.client(writer),
-                case.write_in_words(oldest.write, oldest.invoked),
-                words::moment(oldest.at),
-                words::span(look.at.since_us(oldest.at)),
-                words::span(max_us),
+        let mut clause = match budget.max_us {
+            Some(max_us) if look.at.since_us(oldest.at) > max_us => tr!(
+                "{replica} said “done” to {writer}’s {write} at {time}. {duration} later {answered}, though this kind of read (“{path}”) may be at most {limit} late",
+                replica = names.node(acker),
+                writer = names.client(writer),
+                write = case.write_in_words(oldest.write, oldest.invoked),
+                time = words::moment(oldest.at),
+                duration = words::span(look.at.since_us(oldest.at)),
+                limit = words::span(max_us)
             ),
             _ => {
                 let allowed = missing.len() - 1;
@@ -440,21 +440,23 @@ impl Monitor for BoundedStaleness {
                     .collect();
                 let mut chips: Vec<&str> = chips.iter().map(String::as_str).collect();
                 if missing.len() > NAMED_MAX {
-                    chips.push("others");
+                    chips.push(tr!(context: "other writes, at the end of a list", "others"));
                 }
-                format!(
-                    "At {} {answered}, without {}, for which “done” had been said, though this kind of read \
-                     (“{path}”) may miss at most {allowed} write{}",
-                    words::moment(look.at),
-                    words::listed(&chips),
-                    if allowed == 1 { "" } else { "s" },
+                trn!(
+                    missing.len(),
+                    "At {time} {answered}, without {writes}, for which “done” had been said, though this kind of read \
+                     (“{path}”) may miss at most {some_writes}",
+                    "At {time} {answered}, without {writes}, for which “done” had been said, though this kind of read \
+                     (“{path}”) may miss at most {some_writes}",
+                    time = words::moment(look.at),
+                    writes = words::listed(&chips),
+                    some_writes = trn!(allowed, "{allowed} write", "{allowed} writes"),
                 )
             }
         };
         if let Some(cause) = lacking.told(case, lacked, Since::JustTold) {
-            sentence.push_str(&format!(": {cause}"));
+            clause = words::with_cause(&clause, &cause);
         }
-        sentence.push('.');
         let mut evidence = vec![read, look.seq];
         evidence.extend(missing.iter().flat_map(|acked| [acked.invoked, acked.seq]));
         evidence.extend(lacking.evidence().chain(shown.seqs()));
@@ -462,8 +464,8 @@ impl Monitor for BoundedStaleness {
             promise: Promise::BoundedStaleness,
             at: shown.last,
             evidence: in_order(evidence),
-            title: format!("{reader} read a value of “{key}” that was too old"),
-            sentence,
+            title: tr!("{reader} read a value of “{key}” that was too old"),
+            sentence: words::full_stop(&clause),
         }
     }
 }
@@ -471,5 +473,5 @@ impl Monitor for BoundedStaleness {
 /// The name of a read path, which can't change during a run.
 fn names_path(scenario: &Scenario, path: u8) -> &str {
     let path = scenario.settings.paths.get(usize::from(path));
-    path.map_or("", |path| path.name.as_str())
+    path.map_or("", |path| name(&path.name))
 }

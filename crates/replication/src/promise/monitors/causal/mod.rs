@@ -21,7 +21,8 @@
 //! reported violation is real, but some go unseen. Everything that the session itself was shown must still be
 //! there later.
 
-use std::fmt::{Display, from_fn};
+use text::language::{joined, sentences};
+use text::{msg, tr};
 
 use crate::primitives::ids::{Held, KeyId, covers};
 use crate::primitives::in_place::clone_in_place;
@@ -47,11 +48,11 @@ impl Declared for Causal {
     type Violation = Violation;
 
     const PROMISE: Declaration = Declaration {
-        title: "Causal convergent",
-        meaning: "If you see a change, you also see all that came before it.",
+        title: msg!("Causal convergent"),
+        meaning: msg!("If you see a change, you also see all that came before it."),
         term: GlossaryEntry {
-            id: "causal-convergent", name: "causal convergent", synonyms: &[], found_by: &["causal convergence"],
-            means: "Causes come before their effects, and all clients agree which of two concurrent writes wins (causal+). A run is judged by this.",
+            id: "causal-convergent", name: msg!("causal convergent"), synonyms: &[], found_by: &["causal convergence"],
+            means: msg!("Causes come before their effects, and all clients agree which of two concurrent writes wins (causal+). A run is judged by this."),
         },
         tested_by: "A read of a key, if the client knew of a write to that key.",
         details: &[
@@ -67,40 +68,40 @@ impl Declared for Causal {
         counted: ["read", "reads"],
         tally: "{share} broke it",
         fixes: &[
-            ("pass_token", "The token says which writes came before the hand-over. Only a copy that has them may answer."),
-            ("session_token", "The session remembers what it has seen. Everything that happened before is earlier in the log."),
-            ("leader_reads", "The leader has every write that it said “done” to, and everything that happened before."),
-            ("one_read", "The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work."),
-            ("confirmed_reads", "A replaced leader can’t answer with old data: no majority confirms it."),
-            ("clean_election", "Only a replica that has every acknowledged write can lead. Until one is back, nobody leads."),
-            ("backlog_first", "A new leader answers only once it shows all that it has."),
-            ("followers_confirm", "A follower answers only once it shows all that the leader has committed."),
-            ("sticky", "One copy never goes back in time. But it can have two partitions, and each of them lags separately."),
-            ("one_partition", "One log has one order, so a copy that has an effect also has its cause."),
-            ("together", "One partition has one log, so a copy that has an effect also has its cause."),
-            ("lag_budget", "The less a copy lags, the less can be missing there."),
-            ("quorum", "A majority has the write before “done”. But another copy may answer the read."),
-            ("sync_applied", "Every copy shows a write before “done”, so every later read finds it."),
-            ("remote_apply", "A write waits until the copies show it. It is not enough that they have it on disk."),
-            ("visible_on_commit", "Nobody sees a write that a failover could still lose."),
-            ("quorum_and_fencing", "A majority has every write that was “done”, and only one leader answers."),
-            ("linearizable_leader", "A confirmed leader shows everything that was “done” before."),
-            ("home_reads", "Each key is read where it is written."),
-            ("causal_delivery", "A copy shows an effect only after its cause. But a client that changes copies can still go back in time."),
-            ("all_to_all", "Each leader sends its writes itself. But an effect can still be faster than a cause that another leader took."),
-            ("siblings", "No write is dropped for another one whose writer had not seen it."),
-            ("merge", "No change is dropped for another one whose writer had not seen it."),
-            ("higher_r", "With W + R > N, a read finds every write that was “done”."),
-            ("higher_w", "With W + R > N, a read finds every write that was “done”."),
-            ("each_region", "A read in any region finds every write that was “done”."),
-            ("majorities", "With W + R > N, a read finds every write that was “done”."),
-            ("write_back", "Before a read answers, W copies have what it returns. With W + R > N, the next read finds it too."),
-            ("majorities_and_write_back", "Before a read answers, a majority has what it returns. The next read asks at least one of these copies."),
-            ("strict_quorum", "W + R > N helps only if writes and reads go to the key’s own copies."),
-            ("anti_entropy", "Copies compare their data and get what is missing, even if nobody reads it. But this takes time."),
-            ("dotted", "A write replaces only the versions that its writer had seen."),
-            ("flush_at_once", "A write is on disk before “done”. So a crash does not lose it."),
-            ("tombstones_stay", "The replicas remember that a value was deleted. So an old copy of it can’t come back."),
+            ("pass_token", msg!("The token says which writes came before the hand-over. Only a copy that has them may answer.")),
+            ("session_token", msg!("The session remembers what it has seen. Everything that happened before is earlier in the log.")),
+            ("leader_reads", msg!("The leader has every write that it said “done” to, and everything that happened before.")),
+            ("one_read", msg!("The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work.")),
+            ("confirmed_reads", msg!("A replaced leader can’t answer with old data: no majority confirms it.")),
+            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
+            ("backlog_first", msg!("A new leader answers only once it shows all that it has.")),
+            ("followers_confirm", msg!("A follower answers only once it shows all that the leader has committed.")),
+            ("sticky", msg!("One copy never goes back in time. But it can have two partitions, and each of them lags separately.")),
+            ("one_partition", msg!("One log has one order, so a copy that has an effect also has its cause.")),
+            ("together", msg!("One partition has one log, so a copy that has an effect also has its cause.")),
+            ("lag_budget", msg!("The less a copy lags, the less can be missing there.")),
+            ("quorum", msg!("A majority has the write before “done”. But another copy may answer the read.")),
+            ("sync_applied", msg!("Every copy shows a write before “done”, so every later read finds it.")),
+            ("remote_apply", msg!("A write waits until the copies show it. It is not enough that they have it on disk.")),
+            ("visible_on_commit", msg!("Nobody sees a write that a failover could still lose.")),
+            ("quorum_and_fencing", msg!("A majority has every write that was “done”, and only one leader answers.")),
+            ("linearizable_leader", msg!("A confirmed leader shows everything that was “done” before.")),
+            ("home_reads", msg!("Each key is read where it is written.")),
+            ("causal_delivery", msg!("A copy shows an effect only after its cause. But a client that changes copies can still go back in time.")),
+            ("all_to_all", msg!("Each leader sends its writes itself. But an effect can still be faster than a cause that another leader took.")),
+            ("siblings", msg!("No write is dropped for another one whose writer had not seen it.")),
+            ("merge", msg!("No change is dropped for another one whose writer had not seen it.")),
+            ("higher_r", msg!("With W + R > N, a read finds every write that was “done”.")),
+            ("higher_w", msg!("With W + R > N, a read finds every write that was “done”.")),
+            ("each_region", msg!("A read in any region finds every write that was “done”.")),
+            ("majorities", msg!("With W + R > N, a read finds every write that was “done”.")),
+            ("write_back", msg!("Before a read answers, W copies have what it returns. With W + R > N, the next read finds it too.")),
+            ("majorities_and_write_back", msg!("Before a read answers, a majority has what it returns. The next read asks at least one of these copies.")),
+            ("strict_quorum", msg!("W + R > N helps only if writes and reads go to the key’s own copies.")),
+            ("anti_entropy", msg!("Copies compare their data and get what is missing, even if nobody reads it. But this takes time.")),
+            ("dotted", msg!("A write replaces only the versions that its writer had seen.")),
+            ("flush_at_once", msg!("A write is on disk before “done”. So a crash does not lose it.")),
+            ("tombstones_stay", msg!("The replicas remember that a value was deleted. So an old copy of it can’t come back.")),
         ],
         search: None,
     };
@@ -256,23 +257,29 @@ impl Monitor for Causal {
             evidence.extend(answer.evidence());
             title = match (&steps[..], case.record(last.by).map(|record| record.kind)) {
                 _ if matches!(finding.lacks, Lacks::Later(_)) => {
-                    format!("{reader} read “{}”, and got an old value", names.key(*key))
+                    tr!(
+                        "{reader} read “{key}”, and got an old value",
+                        key = names.key(*key)
+                    )
                 }
                 _ if last.handed.is_some() => {
-                    format!("{reader} took over, but missed what came before")
+                    tr!("{reader} took over, but missed what came before")
                 }
-                ([_], Some(Kind::Ended { .. })) => format!("{reader}’s own write was missing"),
-                ([_], _) => format!("{reader} saw an older value than before"),
-                _ => format!("{reader} saw a change, but not what came before it"),
+                ([_], Some(Kind::Ended { .. })) => tr!("{reader}’s own write was missing"),
+                ([_], _) => tr!("{reader} saw an older value than before"),
+                _ => tr!("{reader} saw a change, but not what came before it"),
             };
             let learnt = case.at(last.by);
-            sentence = format!(
-                "{} at {}. {} later {}.",
-                told(&steps, case),
-                words::moment(learnt),
-                words::span(answer.at(case).since_us(learnt)),
-                answer.told(case),
+            let then = tr!(
+            context: "what happened next",
+            "{duration} later {clause}",
+            duration = words::span(answer.at(case).since_us(learnt)),
+            clause = answer.told(case),
             );
+            sentence = sentences(&[
+                words::happened_at(&told(&steps, case), learnt),
+                words::full_stop(&then),
+            ]);
         }
         Violation {
             promise: Promise::Causal,
@@ -327,65 +334,63 @@ impl Causal {
 
 /// How one session after another learnt of the write, in words, up to the moment when the last one did: "Bob
 /// saw photo = 10 (#1), from L, and then wrote balance = 20 (#2); Carol saw #2".
-fn told(steps: &[Step], case: &Case<'_>) -> impl Display {
-    from_fn(move |f| {
-        let names = case.names();
-        for (place, step) in steps.iter().enumerate().rev() {
-            let (is_first, is_last) = (place + 1 == steps.len(), place == 0);
-            let record = case.record(step.by).map(|record| record.kind);
-            match record {
-                Some(Kind::Invoked { op, .. }) => {
-                    let name = names.client(op.client);
-                    write!(f, " and then handed over; {name} took over")?;
-                }
-                Some(Kind::Ended { op, .. }) => {
-                    let write = step
-                        .invoked
-                        .map(|invoked| case.write_in_words(step.write, invoked));
-                    if !is_first {
-                        // The sentence has already said that it was written.
-                        write!(f, "{} heard “done”", names.client(op.client))?;
-                    } else if let Some(write) = write {
-                        let (writer, again) = (names.client(op.client), Again::told(step.again));
-                        write!(f, "{writer} wrote {write}{again}")?;
-                    }
-                    f.write_str(match (is_first, is_last) {
-                        (false, _) => "",
-                        (true, true) => " and heard “done”",
-                        (true, false) => ", heard “done”",
-                    })?;
-                }
-                Some(Kind::Saw {
-                    op,
-                    key,
-                    from,
-                    held,
-                }) => {
-                    write!(f, "{} saw ", names.client(op.client))?;
-                    if is_first {
-                        let (key, shown) = (names.key(key), words::shown(names, held));
-                        write!(f, "{key} = {shown}, from {},", names.node(from))?;
-                    } else {
-                        write!(f, "{}", words::chip(step.write))?;
-                    }
-                }
-                _ => {}
+fn told(steps: &[Step], case: &Case<'_>) -> String {
+    let names = case.names();
+    let mut clauses: Vec<String> = Vec::new();
+    for (place, step) in steps.iter().enumerate().rev() {
+        let (is_first, is_last) = (place + 1 == steps.len(), place == 0);
+        let clause = match case.record(step.by).map(|record| record.kind) {
+            Some(Kind::Invoked { op, .. }) => {
+                let rest = tr!(context: "follows what another client did", "and then handed over; {who} took over", who = names.client(op.client));
+                words::continued(&clauses.pop().unwrap_or_default(), &rest)
             }
-            // The write that this session made next, and that the next session saw.
-            let next = place.checked_sub(1).map(|next| &steps[next]);
-            if let Some(Step {
+            // The sentence has already said that it was written.
+            Some(Kind::Ended { op, .. }) if !is_first => {
+                tr!("{who} heard “done”", who = names.client(op.client))
+            }
+            Some(Kind::Ended { op, .. }) => {
+                let somebody_wrote = step.invoked.map_or_else(String::new, |invoked| {
+                    tr!(
+                        "{who} wrote {write}{sent_again}",
+                        who = names.client(op.client),
+                        write = case.write_in_words(step.write, invoked),
+                        sent_again = Again::told(step.again)
+                    )
+                });
+                match is_last {
+                    true => tr!("{somebody_wrote} and heard “done”"),
+                    false => tr!("{somebody_wrote}, heard “done”"),
+                }
+            }
+            Some(Kind::Saw {
+                op,
+                key,
+                from,
+                held,
+            }) => {
+                let saw = |value: String| tr!("{who} saw {value}", who = names.client(op.client));
+                match is_first {
+                    true => words::with_comma(&saw(words::shown_from(names, key, held, from))),
+                    false => saw(words::chip(step.write).to_string()),
+                }
+            }
+            _ => String::new(),
+        };
+        // The write that this session made next, and that the next session saw.
+        let next = place.checked_sub(1).map(|next| &steps[next]);
+        clauses.push(match next {
+            Some(Step {
                 write,
                 invoked: Some(invoked),
                 ..
-            }) = next
-            {
-                write!(
-                    f,
-                    " and then wrote {}; ",
-                    case.write_in_words(*write, *invoked)
-                )?;
+            }) => {
+                tr!(
+                    "{clause} and then wrote {write}",
+                    write = case.write_in_words(*write, *invoked)
+                )
             }
-        }
-        Ok(())
-    })
+            _ => clause,
+        });
+    }
+    joined(&clauses, &words::semicolon)
 }

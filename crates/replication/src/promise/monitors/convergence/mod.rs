@@ -29,6 +29,9 @@
 //! Vogels, "Eventually consistent" (2009): "if no new updates are made, eventually all accesses will return
 //! the last updated value".
 
+use text::language::capital;
+use text::{msg, tr, trn};
+
 use crate::faults::Faults;
 use crate::primitives::ids::{Change, NodeId, Place, Position, WriteId};
 use crate::primitives::in_place::clone_in_place;
@@ -53,11 +56,11 @@ impl Declared for Convergence {
     type Violation = Violation;
 
     const PROMISE: Declaration = Declaration {
-        title: "Convergence",
-        meaning: "When nothing new happens, all copies become equal.",
+        title: msg!("Convergence"),
+        meaning: msg!("When nothing new happens, all copies become equal."),
         term: GlossaryEntry {
-            id: "convergence", name: "convergence", synonyms: &[], found_by: &["converge", "converges"],
-            means: "If nobody writes any more and nothing is broken, all replicas end up with the same data. The promise says neither when, nor which data.",
+            id: "convergence", name: msg!("convergence"), synonyms: &[], found_by: &["converge", "converges"],
+            means: msg!("If nobody writes any more and nothing is broken, all replicas end up with the same data. The promise says neither when, nor which data."),
         },
         tested_by: "The cluster comes to rest after a write, while all replicas are up and can reach each other.",
         details: &[
@@ -67,25 +70,25 @@ impl Declared for Convergence {
         ],
         source: Some("Vogels, “Eventually consistent” (2009)"),
         story: "repaired-only-where-read",
-        harm: "Nothing happens any more, but the copies are still different.",
+        harm: msg!("Nothing happens any more, but the copies are still different."),
         harm_to_reader: None,
         counted: ["time", "times"],
         tally: "still different {share} when all was quiet",
         fixes: &[
-            ("logical_rows", "Each copy gets the finished rows from the leader, and calculates nothing itself."),
-            ("anti_entropy", "Copies compare their data until they all have the same."),
-            ("write_back", "A read repairs all copies of what it returns. Data that nobody reads stays as it is."),
-            ("repair_contacted", "A read repairs only the copies that answered. Data that nobody reads stays as it is."),
-            ("higher_w", "W copies have a write that is “done”. The others may miss it for ever."),
-            ("strict_quorum", "No copy depends on a hint, which may be deleted too early."),
-            ("longer_hints", "A copy that was away gets the writes that it missed, if it is back in time and the node with the hints still works."),
-            ("all_to_all", "Each leader sends its writes directly to every other leader."),
-            ("merge", "The same writes give the same value, in any order."),
-            ("highest_version", "The versions decide, and not the order in which the writes arrive."),
-            ("last_write_wins", "The timestamps decide, and not the order in which the writes arrive."),
-            ("edit_wins", "The revisions decide, and not the order in which the writes arrive."),
-            ("home_region", "The same leader takes all writes of a key, so there is only one order."),
-            ("dotted", "Copies that have the same versions show the same siblings."),
+            ("logical_rows", msg!("Each copy gets the finished rows from the leader, and calculates nothing itself.")),
+            ("anti_entropy", msg!("Copies compare their data until they all have the same.")),
+            ("write_back", msg!("A read repairs all copies of what it returns. Data that nobody reads stays as it is.")),
+            ("repair_contacted", msg!("A read repairs only the copies that answered. Data that nobody reads stays as it is.")),
+            ("higher_w", msg!("W copies have a write that is “done”. The others may miss it for ever.")),
+            ("strict_quorum", msg!("No copy depends on a hint, which may be deleted too early.")),
+            ("longer_hints", msg!("A copy that was away gets the writes that it missed, if it is back in time and the node with the hints still works.")),
+            ("all_to_all", msg!("Each leader sends its writes directly to every other leader.")),
+            ("merge", msg!("The same writes give the same value, in any order.")),
+            ("highest_version", msg!("The versions decide, and not the order in which the writes arrive.")),
+            ("last_write_wins", msg!("The timestamps decide, and not the order in which the writes arrive.")),
+            ("edit_wins", msg!("The revisions decide, and not the order in which the writes arrive.")),
+            ("home_region", msg!("The same leader takes all writes of a key, so there is only one order.")),
+            ("dotted", msg!("Copies that have the same versions show the same siblings.")),
         ],
         search: None,
     };
@@ -291,7 +294,7 @@ impl Monitor for Convergence {
         let mut what = words::chip(apart.write).to_string();
         if let Some(invoked) = case.index.invoked(apart.write) {
             evidence.push(invoked);
-            what = case.write_in_words(apart.write, invoked).to_string();
+            what = case.write_in_words(apart.write, invoked);
         }
         let cause = MissingCause::of(case, finding);
         evidence.extend(&cause.evidence);
@@ -300,7 +303,7 @@ impl Monitor for Convergence {
             _ => None,
         };
         let holders: Vec<&str> = apart.held.iter().filter_map(on_disk).collect();
-        let holders = words::listed(&holders);
+        let (holder_count, holders) = (holders.len(), words::listed(&holders));
         // The sentence can only name replicas that the evidence names. A replica that never sent a message
         // can't be named.
         let mut lacking: Vec<&str> = Vec::new();
@@ -318,20 +321,21 @@ impl Monitor for Convergence {
             evidence.extend(says);
         }
         let is_named = !lacking.is_empty();
-        let verb = match lacking.len() + unnamed {
-            1 => "stays",
-            _ => "stay",
-        };
+        let lacking_count = lacking.len() + unnamed;
         match unnamed {
             0 => {}
-            1 => lacking.push("another copy"),
-            _ => lacking.push("others"),
+            1 => lacking.push(tr!("another copy")),
+            _ => lacking.push(tr!(context: "other copies, at the end of a list", "others")),
         }
         let lacking = words::listed(&lacking);
-        let mut title = format!("{lacking} {verb} different from {holders}");
+        let mut title = trn!(
+            lacking_count,
+            "{lacking} stays different from {holders}",
+            "{lacking} stay different from {holders}"
+        );
         // Only a title that does not begin with a name needs a capital letter.
         if !is_named {
-            title[..1].make_ascii_uppercase();
+            title = capital(&title);
         }
         let mut sentence = String::new();
         if let Some(Record {
@@ -340,12 +344,15 @@ impl Monitor for Convergence {
             ..
         }) = case.record(*rested)
         {
-            sentence = format!(
-                "By {} nothing had changed for {}, with all replicas up and no link between them cut. {holders} held \
-                 {what}, {lacking} did not{}.",
-                words::moment(*at),
-                words::span(at.since_us(*since)),
-                cause.clause,
+            sentence = trn!(
+                holder_count,
+                "By {time} nothing had changed for {duration}, with all replicas up and no link between them cut. \
+                 {holders} held {what}, {lacking} did not{cause}.",
+                "By {time} nothing had changed for {duration}, with all replicas up and no link between them cut. \
+                 {holders} held {what}, {lacking} did not{cause}.",
+                time = words::moment(*at),
+                duration = words::span(at.since_us(*since)),
+                cause = cause.clause,
             );
         }
         Violation {
@@ -424,7 +431,7 @@ impl MissingCause {
         let Some(clause) = lacking.told(case, missing, Since::JustTold) else {
             return MissingCause::default();
         };
-        let clause = format!(": {clause}");
+        let clause = words::cause_at_end(Some(clause));
         let mut evidence: Vec<Seq> = lacking.evidence().collect();
         // If the clause tells of a crash, the evidence must show the restart too.
         let restarts = evidence.iter().filter_map(|seq| case.started_again(*seq));

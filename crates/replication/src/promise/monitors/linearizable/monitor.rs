@@ -1,7 +1,9 @@
 //! The monitor of linearizability.
 
-use std::fmt::{Display, from_fn};
 use std::slice;
+
+use text::language::sentences;
+use text::tr;
 
 use crate::primitives::ids::{Change, Held, KeyId, Value, Version, WriteId, covers};
 use crate::primitives::in_place::clone_in_place;
@@ -416,36 +418,42 @@ impl Monitor for Linearizable {
             match finding.why {
                 Contradiction::Refused(refused) => {
                     let write = finding.write.expect("only a write can be refused");
-                    title = format!("{reader} saw {}, which was refused", words::chip(write));
-                    sentence = format!(
-                        "{} and was refused at {}: it was never done. {reader} saw {}, at {}.",
-                        self.wrote(write, case),
-                        words::moment(case.at(refused)),
-                        saw(finding.read, case),
-                        words::moment(record.at),
+                    title = tr!(
+                        "{reader} saw {write}, which was refused",
+                        write = words::chip(write)
+                    );
+                    sentence = tr!(
+                        "{somebody_wrote} and was refused at {time}: it was never done. {reader} saw {value}, at {later_time}.",
+                        somebody_wrote = self.wrote(write, case),
+                        time = words::moment(case.at(refused)),
+                        value = saw(finding.read, case),
+                        later_time = words::moment(record.at)
                     );
                 }
                 Contradiction::Differs(other) => {
                     let write = finding.write.expect("only a write has values");
-                    title = format!("{reader} saw another value of {}", words::chip(write));
+                    title = tr!(
+                        "{reader} saw another value of {write}",
+                        write = words::chip(write)
+                    );
                     let first = case.at(other.ends);
-                    sentence = format!(
-                        "{}. {} saw {}, at {}; {} later {reader} saw {}: one write, and two values{}.",
-                        self.wrote(write, case),
-                        self::reader(other, case),
-                        saw(other, case),
-                        words::moment(first),
-                        words::span(record.at.since_us(first)),
-                        saw(finding.read, case),
-                        if self.is_call(write, case) {
-                            ", since each replica carries the statement out for itself"
+                    sentence = tr!(
+                        "{somebody_wrote}. {first_reader} saw {value}, at {time}; {duration} later {reader} saw {other_value}: one write, and two values{reason}.",
+                        somebody_wrote = self.wrote(write, case),
+                        first_reader = self::reader(other, case),
+                        value = saw(other, case),
+                        time = words::moment(first),
+                        duration = words::span(record.at.since_us(first)),
+                        other_value = saw(finding.read, case),
+                        reason = if self.is_call(write, case) {
+                            tr!(", since each replica carries the statement out for itself")
                         } else {
                             ""
-                        },
+                        }
                     );
                 }
                 Contradiction::Behind(other) => {
-                    title = format!("{reader} read “{key}”, and got an old value");
+                    title = tr!("{reader} read “{key}”, and got an old value");
                     if let Some(order) = self.order(finding, other) {
                         let (told, causes) = self.told(finding, other, order, case);
                         sentence = told;
@@ -475,54 +483,63 @@ impl Linearizable {
     ) -> (String, Vec<Seq>) {
         let before = ClusterOperation::end(order.other_ends);
         let (asked, told) = (case.at(finding.read.begins), case.at(before));
-        let begun = from_fn(|f| match order.other_begins {
-            ClusterOperation::Write(_) => {
-                write!(f, "{}", self.wrote(other, case))?;
-                match order.one_ends {
-                    Some(ends) => write!(f, " after {}", self.over(finding, ends, case)),
-                    None => Ok(()),
-                }
+        let begun = match (order.other_begins, order.one_ends) {
+            (ClusterOperation::Write(_), None) => self.wrote(other, case),
+            (ClusterOperation::Write(_), Some(ends)) => {
+                let clause = self.over(finding, ends, case);
+                let after = tr!(context: "follows “Alice wrote x”", "after {clause}");
+                words::continued(&self.wrote(other, case), &after)
             }
-            ClusterOperation::Read(read) => {
-                let asks = reader(read, case);
-                match order.one_ends {
-                    Some(ClusterOperation::Read(seen)) if reader(seen, case) == asks => {
-                        let over = self.over(finding, ClusterOperation::Read(seen), case);
-                        write!(f, "{over}, asked again")?;
+            (ClusterOperation::Read(read), one_ends) => {
+                let who = reader(read, case);
+                let client_of = |read: Read| case.record(read.ends)?.kind.client();
+                let asked = match one_ends {
+                    Some(ends @ ClusterOperation::Read(seen))
+                        if client_of(seen) == client_of(read) =>
+                    {
+                        tr!(
+                            "{somebody_had_seen}, asked again",
+                            somebody_had_seen = self.over(finding, ends, case)
+                        )
                     }
-                    Some(ends) => {
-                        write!(f, "{asks} asked after {}", self.over(finding, ends, case))?
-                    }
-                    None => write!(f, "{asks} asked")?,
-                }
-                write!(f, " and saw {}", saw(read, case))
+                    Some(ends) => tr!(
+                        "{who} asked after {clause}",
+                        clause = self.over(finding, ends, case)
+                    ),
+                    None => tr!("{who} asked"),
+                };
+                let saw = tr!(context: "follows “Alice asked”", "and saw {value}", value = saw(read, case));
+                words::continued(&asked, &saw)
             }
-        });
-        let ended = from_fn(|f| match (order.other_begins, order.other_ends) {
-            (one, same) if one == same => f.write_str(","),
-            (ClusterOperation::Write(_), ClusterOperation::Write(_))
-                if order.one_ends.is_none() =>
-            {
-                f.write_str(" and heard “done”")
-            }
-            (ClusterOperation::Write(_), ClusterOperation::Write(_)) => {
-                f.write_str(", and heard “done”")
-            }
+        };
+        let ended = match (order.other_begins, order.other_ends) {
+            (one, same) if one == same => words::with_comma(&begun),
+            (ClusterOperation::Write(_), ClusterOperation::Write(_)) => match order.one_ends {
+                None => tr!("{somebody_wrote} and heard “done”", somebody_wrote = begun),
+                Some(_) => tr!("{somebody_wrote}, and heard “done”", somebody_wrote = begun),
+            },
             (_, ClusterOperation::Write(_)) => {
-                write!(f, "; {} heard “done” for it", self.writer(other, case))
+                let heard = tr!(context: "“it” is a write", "; {who} heard “done” for it", who = self.writer(other, case));
+                words::appended(&begun, &heard)
             }
-            (_, ClusterOperation::Read(read)) => write!(f, ", and {} saw it", reader(read, case)),
-        });
+            (_, ClusterOperation::Read(read)) => {
+                tr!(context: "“it” is a write", "{clause}, and {who} saw it", clause = begun, who = reader(read, case))
+            }
+        };
         let (answered, causes) = self.answered(finding, other, order, case);
-        let when = from_fn(|f| match asked.since_us(told) {
-            0 => f.write_str("at once"),
-            us => write!(f, "{} later", words::span(us)),
-        });
-        let sentence = format!(
-            "{begun}{ended} at {}. {} asked {when}, and {answered}.",
-            words::moment(told),
-            reader(finding.read, case),
-        );
+        let when = match asked.since_us(told) {
+            0 => tr!(context: "when a client asked", "at once").to_owned(),
+            us => {
+                tr!(context: "when a client asked", "{duration} later", duration = words::span(us))
+            }
+        };
+        let sentence = sentences(&[
+            words::happened_at(&ended, told),
+            tr!(
+                "{who} asked {when}, and {answered}.",
+                who = reader(finding.read, case)
+            ),
+        ]);
         (sentence, causes)
     }
 
@@ -560,31 +577,28 @@ impl Linearizable {
             let shown = Shown::of(slice::from_ref(record));
             let answer = Answer::of(case, shown, of(other, version));
             causes.extend(answer.evidence());
-            let told = answer.told(case).to_string();
-            // If several replicas answered, the sentence already begins with the reader.
-            let reader = reader(finding.read, case);
-            let told = match told.strip_prefix(reader) {
-                Some(rest) => rest.trim_start().to_owned(),
-                None => told,
-            };
-            return (told, causes);
+            return (answer.told_of_reader(case), causes);
         }
         // In the protocol's own order, this read missed nothing.
-        let mut answered = format!("saw {}", saw(finding.read, case));
+        let mut answered =
+            tr!(context: "what a client did", "saw {value}", value = saw(finding.read, case));
         if let Some((write, later)) = finding.write.zip(held.version) {
-            let (one, other) = (words::chip(write), words::chip(other));
-            answered += &match (later, version) {
+            let (one_write, other_write) = (words::chip(write), words::chip(other));
+            let reason = match (later, version) {
                 (Version::Stamp { .. }, _) => {
-                    format!(": by its timestamp {one} is newer than {other}")
+                    tr!(": by its timestamp {one_write} is newer than {other_write}")
                 }
                 (Version::Revision { .. }, _) => {
-                    format!(": {one} has the higher version, and wins over {other}")
+                    tr!(": {one_write} has the higher version, and wins over {other_write}")
                 }
                 (Version::Log(one_at), Version::Log(other_at)) if one_at.epoch > other_at.epoch => {
-                    format!(": {one} is of a higher epoch than {other}, and so counts as newer")
+                    tr!(
+                        ": {one_write} is of a higher epoch than {other_write}, and so counts as newer"
+                    )
                 }
-                _ => format!(": the protocol takes {one} for newer than {other}"),
+                _ => tr!(": the protocol takes {one_write} for newer than {other_write}"),
             };
+            answered = words::appended(&answered, &reason);
             // But perhaps the other read did.
             if let ClusterOperation::Read(read) = order.other_begins
                 && let Some(record) = case.record(read.ends)
@@ -593,7 +607,7 @@ impl Linearizable {
                 let missing = of(write, later);
                 let lacking = Lacking::of(case, shown, missing);
                 if let Some(told) = lacking.told(case, missing, Since::Answered) {
-                    answered += &format!("; {told}");
+                    answered = words::semicolon(&answered, &told);
                     causes.extend(lacking.evidence());
                 }
             }
@@ -602,13 +616,15 @@ impl Linearizable {
     }
 
     /// The writer and the write, in words.
-    fn wrote(&self, write: WriteId, case: &Case<'_>) -> impl Display {
+    fn wrote(&self, write: WriteId, case: &Case<'_>) -> String {
         let invoked = self.clusters[place(write)].invoked;
-        let of = move |invoked| case.write_in_words(write, invoked);
-        let (writer, write) = (self.writer(write, case), invoked.map(of));
-        from_fn(move |f| match &write {
-            Some(write) => write!(f, "{writer} wrote {write}"),
-            None => Ok(()),
+        invoked.map_or_else(String::new, |invoked| {
+            tr!(
+                "{who} wrote {write}{sent_again}",
+                who = self.writer(write, case),
+                write = case.write_in_words(write, invoked),
+                sent_again = ""
+            )
         })
     }
 
@@ -625,15 +641,14 @@ impl Linearizable {
     }
 
     /// How the write that the read saw had ended, in words.
-    fn over(&self, finding: &Finding, ends: ClusterOperation, case: &Case<'_>) -> impl Display {
-        let one = finding.write.map(words::chip);
-        from_fn(move |f| match (&one, ends) {
-            (Some(one), ClusterOperation::Write(_)) => write!(f, "{one} was done"),
-            (Some(one), ClusterOperation::Read(read)) => {
-                write!(f, "{} had seen {one}", reader(read, case))
+    fn over(&self, finding: &Finding, ends: ClusterOperation, case: &Case<'_>) -> String {
+        match (finding.write.map(words::chip), ends) {
+            (Some(write), ClusterOperation::Write(_)) => tr!("{write} was done"),
+            (Some(write), ClusterOperation::Read(read)) => {
+                tr!("{who} had seen {write}", who = reader(read, case))
             }
-            (None, _) => Ok(()),
-        })
+            (None, _) => String::new(),
+        }
     }
 }
 
@@ -661,20 +676,13 @@ fn client<'a>(record: Option<&Record>, case: &Case<'a>) -> &'a str {
 }
 
 /// What a read saw: "balance = 20 (#2), from F1".
-fn saw(read: Read, case: &Case<'_>) -> impl Display {
-    let (names, record) = (case.names(), case.record(read.ends));
-    from_fn(move |f| match record.map(|record| record.kind) {
+fn saw(read: Read, case: &Case<'_>) -> String {
+    match case.record(read.ends).map(|record| record.kind) {
         Some(Kind::Saw {
             key, from, held, ..
-        }) => write!(
-            f,
-            "{} = {}, from {}",
-            names.key(key),
-            words::shown(names, held),
-            names.node(from)
-        ),
-        _ => Ok(()),
-    })
+        }) => words::shown_from(case.names(), key, held, from),
+        _ => String::new(),
+    }
 }
 
 fn version_seen(read: Read, case: &Case<'_>) -> Option<Version> {

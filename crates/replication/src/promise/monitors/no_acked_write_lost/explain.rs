@@ -1,8 +1,8 @@
 //! Explains how an acknowledged write was lost, in records and in words.
 
-use std::fmt::{Display, from_fn};
-
 use smallvec::SmallVec;
+use text::language::sentences;
+use text::tr;
 
 use crate::primitives::ids::{NodeId, Version};
 use crate::promise::explain::answer::Lacking;
@@ -31,18 +31,24 @@ pub(super) fn violation(case: &Case<'_>, finding: &Finding) -> Violation {
         ..
     }) = case.record(acked.ended)
     {
-        sentence = format!(
-            "{} heard “done” for {}{} at {}",
+        let (who, time) = (
             case.names().client(op.client),
-            case.write_in_words(acked.write, acked.invoked),
-            Again::told(acked.again),
             words::moment(case.at(acked.ended)),
         );
+        let (write, sent_again) = (
+            case.write_in_words(acked.write, acked.invoked),
+            Again::told(acked.again),
+        );
         let said = Acknowledgement::of(case, &acked);
-        if let Some(said) = said {
-            evidence.push(said.seq);
-            sentence += &format!(" from {}", case.names().node(said.node));
-        }
+        evidence.extend(said.map(|said| said.seq));
+        let heard = match said {
+            Some(said) => tr!(
+                "{who} heard “done” for {write} at {time} from {replica}",
+                write = words::appended(&write, &sent_again),
+                replica = case.names().node(said.node)
+            ),
+            None => tr!("{who} heard “done” for {write}{sent_again} at {time}"),
+        };
         let mut lost = Lost {
             upto: at,
             acked,
@@ -58,22 +64,24 @@ pub(super) fn violation(case: &Case<'_>, finding: &Finding) -> Violation {
         if older.is_some() || case.record(at).is_some_and(rests) {
             lost.upto = lost.ceased(case);
         }
-        sentence += &match promoted {
-            Some(promoted) => lost.to_a_leader(case, promoted, &mut evidence),
-            None if at == acked.ended => lost.before_it_was_told(case, &mut evidence),
-            None => lost.with_its_disks(case, &mut evidence),
+        let mut told = match promoted {
+            Some(promoted) => lost.to_a_leader(case, &heard, promoted, &mut evidence),
+            None if at == acked.ended => vec![
+                words::full_stop(&heard),
+                lost.before_it_was_told(case, &mut evidence),
+            ],
+            None => lost.with_its_disks(case, &heard, &mut evidence),
         };
-        if let Some(older) = older {
-            sentence += &lost.an_older_value(case, older, &mut evidence);
-        }
+        told.extend(older.map(|older| lost.an_older_value(case, older, &mut evidence)));
+        sentence = sentences(&told);
     }
     Violation {
         promise: Promise::NoAckedWriteLost,
         at,
         evidence: in_order(evidence),
         title: match promoted {
-            Some(_) => "“Done”, but the new leader does not have it",
-            None => "“Done”, but no disk has it",
+            Some(_) => tr!("“Done”, but the new leader does not have it"),
+            None => tr!("“Done”, but no disk has it"),
         }
         .to_owned(),
         sentence,
@@ -112,12 +120,13 @@ struct Lost {
     upto: Seq,
 }
 
-/// The end of a sentence that has named a replica with the write.
-fn which_had_it(case: &Case<'_>) -> &'static str {
+/// The sentence for a clause that ends with the replica that said "done". It tells if that replica had the write.
+fn which_had_it(case: &Case<'_>, clause: &str, had_it: bool) -> String {
     match case.scenario.settings.flush_us {
-        None => ", which had it on its disk.",
+        _ if !had_it => words::full_stop(clause),
+        None => tr!(context: "a replica had the write", "{clause}, which had it on its disk."),
         // The write may have been only in the disk's cache.
-        Some(_) => ", which had it.",
+        Some(_) => tr!(context: "a replica had the write", "{clause}, which had it."),
     }
 }
 
@@ -143,7 +152,13 @@ fn set_without(case: &Case<'_>, promoted: Seq) -> Option<Seq> {
 
 impl Lost {
     /// What happened to the replica that had the write, and which leader took over without it, and why.
-    fn to_a_leader(self, case: &Case<'_>, promoted: Seq, evidence: &mut Vec<Seq>) -> String {
+    fn to_a_leader(
+        self,
+        case: &Case<'_>,
+        heard: &str,
+        promoted: Seq,
+        evidence: &mut Vec<Seq>,
+    ) -> Vec<String> {
         let Lost { acked, missing, .. } = self;
         // If this leader misses the write because it followed an earlier leader without it, the earlier one
         // is the cause.
@@ -152,7 +167,7 @@ impl Lost {
         if let Some(earlier) = left_behind
             && promoted < acked.ended
         {
-            return self.to_a_leader(case, earlier, evidence);
+            return self.to_a_leader(case, heard, earlier, evidence);
         }
         let Some(Record {
             at,
@@ -160,55 +175,58 @@ impl Lost {
             ..
         }) = case.record(promoted)
         else {
-            return ".".to_owned();
+            return vec![words::full_stop(heard)];
         };
         evidence.push(promoted);
-        let (mut told, held_until) = self.at_who_said_done(case, *node, evidence);
+        let (mut told, held_until) = self.at_who_said_done(case, heard, *node, evidence);
         if acked.ended < promoted
             && let Some(from) = held_until
         {
             evidence.extend(self.held_elsewhere(case, from, *node));
         }
         let (leader, when) = (case.names().node(*node), words::moment(*at));
-        let (but, became) = match promoted < acked.ended {
-            true => ("But ", "had become"),
-            false => ("", "became"),
+        let write = words::chip(acked.write);
+        let mut clause = match promoted < acked.ended {
+            true => tr!(
+                "But {clause}",
+                clause =
+                    tr!("{leader} had become leader of epoch {epoch} at {when}, without {write}")
+            ),
+            false => tr!("{leader} became leader of epoch {epoch} at {when}, without {write}"),
         };
-        told += &format!(
-            " {but}{leader} {became} leader of epoch {epoch} at {when}, without {}",
-            words::chip(acked.write)
-        );
         if let Some(lacking) = lacking
             && let Some(cause) = lacking.told(case, missing, Since::JustTold)
         {
-            told += &format!(": {cause}");
+            clause = words::with_cause(&clause, &cause);
             evidence.extend(lacking.evidence());
         }
-        told.push('.');
+        told.push(words::full_stop(&clause));
         if let Some(set) = set_without(case, promoted) {
             evidence.push(set);
-            told +=
-                &format!(" {leader} was outside the in-sync set, so this was an unclean election.");
+            told.push(tr!(
+                "{leader} was outside the in-sync set, so this was an unclean election."
+            ));
         }
         told
     }
 
-    /// Whether the replica that acknowledged the write had it, and what happened to that replica: ", which
-    /// had it on its disk. L crashed at 4.1 s." Also the record from which other replicas must have held the
+    /// Whether the replica that acknowledged the write had it, and what happened to that replica, in sentences
+    /// that begin with the clause `heard`. Also the record from which other replicas must have held the
     /// write, if they must.
     fn at_who_said_done(
         self,
         case: &Case<'_>,
+        heard: &str,
         leader: NodeId,
         evidence: &mut Vec<Seq>,
-    ) -> (String, Option<Seq>) {
+    ) -> (Vec<String>, Option<Seq>) {
         let ended = self.acked.ended;
         let Some(said) = self.said else {
-            return (".".to_owned(), Some(ended));
+            return (vec![words::full_stop(heard)], Some(ended));
         };
         let on_disk = case.persisted(said.node, (self.missing.write, self.missing.key), ended);
         evidence.extend(on_disk);
-        let mut told = on_disk.map_or(".", |_| which_had_it(case)).to_owned();
+        let mut told = vec![which_had_it(case, heard, on_disk.is_some())];
         let mut held_until = on_disk.map_or(Some(ended), |_| None);
         // If it is also the new leader, its crash is already told as the cause.
         if said.node != leader
@@ -219,16 +237,15 @@ impl Lost {
             if disk_lost {
                 held_until = Some(ended.max(crashed.seq));
             }
-            told += &format!(
-                " {} crashed at {}{}.",
-                case.names().node(said.node),
-                words::moment(crashed.at),
-                if disk_lost {
-                    ", and its disk was lost"
-                } else {
-                    ""
-                },
-            );
+            let and_disk_lost = match disk_lost {
+                true => tr!(", and its disk was lost"),
+                false => "",
+            };
+            told.push(tr!(
+                "{replica} crashed at {time}{and_disk_lost}.",
+                replica = case.names().node(said.node),
+                time = words::moment(crashed.at)
+            ));
         }
         (told, held_until)
     }
@@ -269,7 +286,7 @@ impl Lost {
     }
 
     /// How the disks with the write lost it, one after another.
-    fn with_its_disks(self, case: &Case<'_>, evidence: &mut Vec<Seq>) -> String {
+    fn with_its_disks(self, case: &Case<'_>, heard: &str, evidence: &mut Vec<Seq>) -> Vec<String> {
         let Lost {
             acked,
             missing,
@@ -280,19 +297,18 @@ impl Lost {
         let first = self.said.and_then(|said| self.held_by(case, said.node));
         let last = case.record(upto).and_then(|record| node_of(record.kind));
         let chain = cover(case, missing, (acked.ended, upto), first, last);
-        let mut told = first.map_or(".", |_| which_had_it(case)).to_owned();
+        let mut told = vec![which_had_it(case, heard, first.is_some())];
         for holding in &chain {
             evidence.push(holding.since);
             let Some(until) = holding.until else {
                 continue;
             };
             evidence.push(until);
-            let end = if until == at {
-                ", and no other disk has it."
-            } else {
-                "."
-            };
-            told += &format!(" {}{end}", gone(case, until, Tense::Told));
+            let clause = gone(case, until, Tense::Told);
+            told.push(match until == at {
+                true => tr!(context: "“it” is a write", "{clause}, and no other disk has it."),
+                false => words::full_stop(&clause),
+            });
         }
         told
     }
@@ -340,8 +356,8 @@ impl Lost {
         });
         older.map_or_else(String::new, |(seq, write)| {
             evidence.push(seq);
-            let (name, chip) = (case.names().node(node), words::chip(write));
-            format!(" But {name} has {chip}, which is older.")
+            let (replica, write) = (case.names().node(node), words::chip(write));
+            tr!("But {replica} has {write}, which is older.")
         })
     }
 
@@ -365,10 +381,10 @@ impl Lost {
                 ..
             }) => {
                 evidence.extend([since, until]);
-                let gone = gone(case, until, Tense::Before);
-                format!(". But {gone}, and no disk held it.")
+                let clause = gone(case, until, Tense::Before);
+                tr!(context: "“it” is a write", "But {clause}, and no disk held it.")
             }
-            _ => ". No disk held it.".to_owned(),
+            _ => tr!(context: "“it” is a write", "No disk held it.").to_owned(),
         }
     }
 
@@ -403,68 +419,87 @@ enum Tense {
 }
 
 /// How a disk lost the write, without a full stop: "A lost its disk at 4.1 s".
-fn gone(case: &Case<'_>, until: Seq, tense: Tense) -> impl Display {
-    let names = case.names();
-    let record = case.record(until).copied();
-    let had = if tense == Tense::Before { "had " } else { "" };
-    from_fn(move |f| {
-        let Some(Record {
-            at, kind, cause, ..
-        }) = record
-        else {
-            return Ok(());
-        };
-        let when = words::moment(at);
-        match kind {
-            Kind::Discarded { node, .. } => {
-                write!(f, "{} {had}discarded it at {when}", names.node(node))
+fn gone(case: &Case<'_>, until: Seq, tense: Tense) -> String {
+    let Some(&Record {
+        at, kind, cause, ..
+    }) = case.record(until)
+    else {
+        return String::new();
+    };
+    let (Kind::Discarded { node, .. }
+    | Kind::Crashed { node, .. }
+    | Kind::Restored { node, .. }
+    | Kind::Stored { node, .. }
+    | Kind::TombstoneGone { node, .. }
+    | Kind::HintGone { node, .. }) = kind
+    else {
+        return String::new();
+    };
+    let (replica, when) = (case.names().node(node), words::moment(at));
+    match kind {
+        Kind::Discarded { .. } => match tense {
+            Tense::Told => tr!(context: "“it” is a write", "{replica} discarded it at {when}"),
+            Tense::Before => {
+                tr!(context: "“it” is a write", "{replica} had discarded it at {when}")
             }
-            Kind::Crashed { node, .. } => {
-                write!(f, "{} {had}lost its disk at {when}", names.node(node))
+        },
+        Kind::Crashed { .. } => match tense {
+            Tense::Told => tr!("{replica} lost its disk at {when}"),
+            Tense::Before => tr!("{replica} had lost its disk at {when}"),
+        },
+        Kind::Restored { .. } if cause.is_some() => match tense {
+            Tense::Told => {
+                tr!("{replica} crashed at {when}, before the write was flushed to its disk")
             }
-            Kind::Restored { node, .. } if cause.is_some() => write!(
-                f,
-                "{} {had}crashed at {when}, before the write was flushed to its disk",
-                names.node(node)
-            ),
-            Kind::Restored { node, as_of } => write!(
-                f,
-                "{}’s disk {} replaced at {when} by older data, of {}",
-                names.node(node),
-                if had.is_empty() { "was" } else { "had been" },
-                words::moment(as_of)
-            ),
-            Kind::Stored { node, write, .. } => write!(
-                f,
-                "{} {had}put {}, which is older, in its place at {when}",
-                names.node(node),
-                words::chip(write)
-            ),
-            Kind::TombstoneGone { node, .. } => {
-                let forgot = if had.is_empty() {
-                    "forgot"
-                } else {
-                    "had forgotten"
-                };
-                write!(f, "{} {forgot} the deletion at {when}", names.node(node))
+            Tense::Before => {
+                tr!("{replica} had crashed at {when}, before the write was flushed to its disk")
             }
-            Kind::HintGone {
-                node,
-                home,
-                expired,
-                ..
-            } => write!(
-                f,
-                "{}, which had kept it for {}, {had}{} at {when}",
-                names.node(node),
-                names.node(home),
-                if expired {
-                    "dropped it because it was too old"
-                } else {
-                    "delivered it"
+        },
+        Kind::Restored { as_of, .. } => {
+            let data_time = words::moment(as_of);
+            match tense {
+                Tense::Told => {
+                    tr!("{replica}’s disk was replaced at {when} by older data, of {data_time}")
                 }
-            ),
-            _ => Ok(()),
+                Tense::Before => tr!(
+                    "{replica}’s disk had been replaced at {when} by older data, of {data_time}"
+                ),
+            }
         }
-    })
+        Kind::Stored { write, .. } => {
+            let write = words::chip(write);
+            match tense {
+                Tense::Told => tr!("{replica} put {write}, which is older, in its place at {when}"),
+                Tense::Before => {
+                    tr!("{replica} had put {write}, which is older, in its place at {when}")
+                }
+            }
+        }
+        Kind::TombstoneGone { .. } => match tense {
+            Tense::Told => tr!("{replica} forgot the deletion at {when}"),
+            Tense::Before => tr!("{replica} had forgotten the deletion at {when}"),
+        },
+        Kind::HintGone { home, expired, .. } => {
+            let other_replica = case.names().node(home);
+            match expired {
+                true => match tense {
+                    Tense::Told => {
+                        tr!(context: "“it” is a write", "{replica}, which had kept it for {other_replica}, dropped it because it was too old at {when}")
+                    }
+                    Tense::Before => {
+                        tr!(context: "“it” is a write", "{replica}, which had kept it for {other_replica}, had dropped it because it was too old at {when}")
+                    }
+                },
+                false => match tense {
+                    Tense::Told => {
+                        tr!(context: "“it” is a write", "{replica}, which had kept it for {other_replica}, delivered it at {when}")
+                    }
+                    Tense::Before => {
+                        tr!(context: "“it” is a write", "{replica}, which had kept it for {other_replica}, had delivered it at {when}")
+                    }
+                },
+            }
+        }
+        _ => String::new(),
+    }
 }

@@ -31,6 +31,8 @@
 //! the disks that held it from then on lost it, the last one now. It does not prove that no other disk held
 //! it: only the monitor knows that.
 
+use text::msg;
+
 use crate::facts::LostWrite;
 use crate::primitives::ids::{KeyId, NodeId, Position, Version, WriteId};
 use crate::primitives::in_place::clone_in_place;
@@ -55,11 +57,11 @@ impl Declared for NoAckedWriteLost {
     type Violation = Violation;
 
     const PROMISE: Declaration = Declaration {
-        title: "Acknowledged writes survive",
-        meaning: "What was “done” is never lost.",
+        title: msg!("Acknowledged writes survive"),
+        meaning: msg!("What was “done” is never lost."),
         term: GlossaryEntry {
-            id: "no-acked-write-lost", name: "acknowledged writes survive", synonyms: &[], found_by: &[],
-            means: "After a client has heard “done”, no failover or crash loses the write. Only a later write may replace it. It is at risk if one more failure can lose it: because only one disk has it, or because a new leader can be chosen without it.",
+            id: "no-acked-write-lost", name: msg!("acknowledged writes survive"), synonyms: &[], found_by: &[],
+            means: msg!("After a client has heard “done”, no failover or crash loses the write. Only a later write may replace it. It is at risk if one more failure can lose it: because only one disk has it, or because a new leader can be chosen without it."),
         },
         tested_by: "A client hears “done” for a write.",
         details: &[
@@ -69,36 +71,36 @@ impl Declared for NoAckedWriteLost {
         ],
         source: None,
         story: "leader-crash-async",
-        harm: "Somebody made a change, and heard “done”. But the change is lost, and nobody said so.",
+        harm: msg!("Somebody made a change, and heard “done”. But the change is lost, and nobody said so."),
         harm_to_reader: None,
         counted: ["write", "writes"],
         tally: "{share} lost",
         fixes: &[
-            ("clean_election", "Only a replica that has every acknowledged write can lead. Until one is back, nobody leads."),
-            ("backlog_first", "A new leader keeps what it has received."),
-            ("no_empty_leader", "A follower that still has the data takes over, and does not copy an empty leader."),
-            ("steps_down", "A leader that is cut off stops after the timeout. What it takes until then can still be lost."),
-            ("majority_promotion", "The next leader has everything that a majority had."),
-            ("quorum", "A majority has the write before “done”. No failover loses it if the next leader comes from that majority."),
-            ("semi_sync", "A second disk has the write before “done”, unless the leader stops waiting. But only this follower may lead next."),
-            ("sync", "Every follower has the write before “done”, so any of them can lead next."),
-            ("in_sync", "Each replica in the set has the write before “done”, and only one of them can lead next."),
-            ("fencing", "The old leader stops by itself. So it takes no writes that the new leader would throw away."),
-            ("quorum_and_fencing", "A majority has every write that was “done”, and the old leader does not say “done” any more."),
-            ("working_backups", "A restore brings back what the last backup had."),
-            ("more_backups", "The newer the last backup is, the less a restore loses."),
-            ("point_in_time", "With the log, you can restore any moment, and not only the moments of the backups."),
-            ("higher_w", "A write survives the loss of W − 1 disks."),
-            ("strict_quorum", "A hint is deleted after a while. Only the key’s own copies keep a write."),
-            ("anti_entropy", "If a write is missing on a copy, it gets it from another one, as long as one still has it."),
-            ("longer_hints", "A hint is kept until the copy that was away has the write."),
-            ("dotted", "A write replaces only the versions that its writer had seen."),
-            ("siblings", "No write is dropped for another one whose writer had not seen it."),
-            ("merge", "The result contains everything that was added."),
-            ("more_managers", "A manager that is cut off alone replaces nobody. But if most managers can’t reach the leader, it is replaced all the same."),
-            ("patience", "Messages on the wire have more time to arrive before another node leads. This is luck: a lost message is still lost, and in the meantime nobody leads."),
-            ("flush_at_once", "A write is on disk before “done”. So a crash does not lose it."),
-            ("tombstones_stay", "The replicas remember that a value was deleted. So an old copy of it can’t come back."),
+            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
+            ("backlog_first", msg!("A new leader keeps what it has received.")),
+            ("no_empty_leader", msg!("A follower that still has the data takes over, and does not copy an empty leader.")),
+            ("steps_down", msg!("A leader that is cut off stops after the timeout. What it takes until then can still be lost.")),
+            ("majority_promotion", msg!("The next leader has everything that a majority had.")),
+            ("quorum", msg!("A majority has the write before “done”. No failover loses it if the next leader comes from that majority.")),
+            ("semi_sync", msg!("A second disk has the write before “done”, unless the leader stops waiting. But only this follower may lead next.")),
+            ("sync", msg!("Every follower has the write before “done”, so any of them can lead next.")),
+            ("in_sync", msg!("Each replica in the set has the write before “done”, and only one of them can lead next.")),
+            ("fencing", msg!("The old leader stops by itself. So it takes no writes that the new leader would throw away.")),
+            ("quorum_and_fencing", msg!("A majority has every write that was “done”, and the old leader does not say “done” any more.")),
+            ("working_backups", msg!("A restore brings back what the last backup had.")),
+            ("more_backups", msg!("The newer the last backup is, the less a restore loses.")),
+            ("point_in_time", msg!("With the log, you can restore any moment, and not only the moments of the backups.")),
+            ("higher_w", msg!("A write survives the loss of W − 1 disks.")),
+            ("strict_quorum", msg!("A hint is deleted after a while. Only the key’s own copies keep a write.")),
+            ("anti_entropy", msg!("If a write is missing on a copy, it gets it from another one, as long as one still has it.")),
+            ("longer_hints", msg!("A hint is kept until the copy that was away has the write.")),
+            ("dotted", msg!("A write replaces only the versions that its writer had seen.")),
+            ("siblings", msg!("No write is dropped for another one whose writer had not seen it.")),
+            ("merge", msg!("The result contains everything that was added.")),
+            ("more_managers", msg!("A manager that is cut off alone replaces nobody. But if most managers can’t reach the leader, it is replaced all the same.")),
+            ("patience", msg!("Messages on the wire have more time to arrive before another node leads. This is luck: a lost message is still lost, and in the meantime nobody leads.")),
+            ("flush_at_once", msg!("A write is on disk before “done”. So a crash does not lose it.")),
+            ("tombstones_stay", msg!("The replicas remember that a value was deleted. So an old copy of it can’t come back.")),
         ],
         search: Some(SearchNeeds { system: SystemClass::SingleLeader, clients: [&[Write(1)], &[]] }),
     };

@@ -1,6 +1,8 @@
 //! Explains how a write was dropped, in records and in words.
 
 use smallvec::SmallVec;
+use text::language::sentences;
+use text::tr;
 
 use crate::primitives::ids::{NodeId, OpId, Version, WriteId};
 use crate::promise::explain::answer::Lacking;
@@ -51,23 +53,27 @@ pub(super) fn explain(finding: &Finding, case: &Case<'_>) -> Violation {
         Collision::Kept => (finding.at, None),
     };
     let by_clock = matches!(lost.version, Version::Stamp { .. }) && !kept.version.wins_by_arrival();
-    let mut sentence = match finding.reversed && by_clock {
+    let mut told = match finding.reversed && by_clock {
         true => reversed(&lost, &kept, case, &mut evidence),
         false => overlapped(&lost, &kept, finding, case, &mut evidence),
     };
-    let (lost_chip, kept_chip) = (words::chip(lost.write), words::chip(kept.write));
-    let at = node.map_or("the database", |node| names.node(node));
-    sentence.push_str(&format!(
-        " At {} {at} had both writes, and dropped {lost_chip} for {kept_chip}, {}. Nobody was told.",
-        words::moment(case.at(met)),
-        why(&lost, &kept),
-    ));
+    let replica = node.map_or(tr!("the database"), |node| names.node(node));
+    told.push(tr!(
+"At {time} {replica} had both writes, and dropped {lost_write} for {kept_write}, {why}. Nobody was told.",
+time = words::moment(case.at(met)),
+lost_write = words::chip(lost.write),
+kept_write = words::chip(kept.write),
+why = why(&lost, &kept),
+));
     Violation {
         promise: Promise::NoSilentOverwrite,
         at: finding.at,
         evidence: in_order(evidence),
-        title: format!("{}’s change was dropped, and nobody was told", lost.writer),
-        sentence,
+        title: tr!(
+            "{who}’s change was dropped, and nobody was told",
+            who = lost.writer
+        ),
+        sentence: sentences(&told),
     }
 }
 
@@ -75,19 +81,29 @@ pub(super) fn explain(finding: &Finding, case: &Case<'_>) -> Violation {
 fn why(lost: &Side<'_>, kept: &Side<'_>) -> &'static str {
     let hashes = [lost, kept].map(|side| side.version.revision_hash());
     match (lost.version, kept.version) {
-        _ if kept.version.wins_by_arrival() => "which arrived last",
-        _ if hashes[0] == Some(0) && hashes[1] > Some(0) => "since an edit wins over a deletion",
+        _ if kept.version.wins_by_arrival() => {
+            tr!(context: "follows the write that won, and says why", "which arrived last")
+        }
+        _ if hashes[0] == Some(0) && hashes[1] > Some(0) => {
+            tr!(context: "follows the write that won, and says why", "since an edit wins over a deletion")
+        }
         _ if hashes[0] < hashes[1] && lost.version.edits() == kept.version.edits() => {
-            "edited as often and with the higher hash"
+            tr!(context: "follows the write that won, and says why", "edited as often and with the higher hash")
         }
         (Version::Revision { count: lost, .. }, Version::Revision { count: kept, .. })
             if lost == kept =>
         {
-            "edited as often and by a leader that comes later in their order"
+            tr!(context: "follows the write that won, and says why", "edited as often and by a leader that comes later in their order")
         }
-        (Version::Revision { .. }, _) => "the one that had been edited more often",
-        (Version::Dotted { .. }, _) => "which claims to have seen it",
-        _ => "which has the later timestamp",
+        (Version::Revision { .. }, _) => {
+            tr!(context: "follows the write that won, and says why", "the one that had been edited more often")
+        }
+        (Version::Dotted { .. }, _) => {
+            tr!(context: "follows the write that won, and says why", "which claims to have seen it")
+        }
+        _ => {
+            tr!(context: "follows the write that won, and says why", "which has the later timestamp")
+        }
     }
 }
 
@@ -98,27 +114,31 @@ fn overlapped(
     finding: &Finding,
     case: &Case<'_>,
     evidence: &mut Vec<Seq>,
-) -> String {
+) -> Vec<String> {
     let mut sides = [lost, kept];
     if kept.invoked < lost.invoked {
         sides.reverse();
     }
-    let mut sentence = String::new();
-    for (number, side) in sides.into_iter().enumerate() {
-        let write = case.write_in_words(side.write, side.invoked);
-        let told = words::moment(case.at(side.told));
-        let join = if number == 0 { "" } else { ", and " };
-        sentence.push_str(&format!(
-            "{join}{} wrote {write} and heard “done” at {told}",
-            side.writer
-        ));
-    }
-    let (kept_writer, lost_chip) = (kept.writer, words::chip(lost.write));
-    sentence.push_str(&match finding.had_seen {
-        true if kept_writer == lost.writer => format!("; {lost_chip} came after it."),
-        true => format!("; {kept_writer} had not seen {lost_chip}."),
-        false => "; neither had seen the other’s.".to_owned(),
+    let [first, second] = sides.map(|side| {
+        tr!(
+            "{who} wrote {write} and heard “done” at {time}",
+            who = side.writer,
+            write = case.write_in_words(side.write, side.invoked),
+            time = words::moment(case.at(side.told))
+        )
     });
+    let client_of = |side: &Side<'_>| case.record(side.told)?.kind.client();
+    let write = words::chip(lost.write);
+    let unseen = match finding.had_seen {
+        true if client_of(kept) == client_of(lost) => {
+            tr!(context: "“it” is a write", "{write} came after it.")
+        }
+        true => tr!("{who} had not seen {write}.", who = kept.writer),
+        false => {
+            tr!(context: "two clients and their writes", "neither had seen the other’s.").to_owned()
+        }
+    };
+    let mut told = vec![words::semicolon(&tr!("{first}, and {second}"), &unseen)];
     if finding.had_seen {
         evidence.extend(sight(lost, kept, case));
     }
@@ -127,7 +147,7 @@ fn overlapped(
         .into_iter()
         .filter_map(|(side, other)| Some((side.taken?, other)));
     let Some(((node, seq), other)) = takens.max_by_key(|((_, seq), _)| *seq) else {
-        return sentence;
+        return told;
     };
     let holds_copies = case
         .scenario
@@ -146,19 +166,19 @@ fn overlapped(
         && !has_come
         && let Some(cause) = lacking.told(case, missing, Since::JustTold)
     {
-        let chip = words::chip(if other.write == lost.write {
+        let write = words::chip(if other.write == lost.write {
             kept.write
         } else {
             lost.write
         });
-        sentence.push_str(&format!(
-            " When {} said “done” to {chip} at {}, {cause}.",
-            case.names().node(node),
-            words::moment(case.at(seq)),
+        told.push(tr!(
+            "When {replica} said “done” to {write} at {time}, {cause}.",
+            replica = case.names().node(node),
+            time = words::moment(case.at(seq))
         ));
         evidence.extend(lacking.evidence());
     }
-    sentence
+    told
 }
 
 /// If the writer of `lost` had seen `kept`, or a write that superseded it: the record of that, the beginning
@@ -221,19 +241,23 @@ fn begun(case: &Case<'_>, op: OpId, at: Seq) -> Option<Seq> {
 }
 
 /// Explains why the later write has the earlier timestamp.
-fn reversed(lost: &Side<'_>, kept: &Side<'_>, case: &Case<'_>, evidence: &mut Vec<Seq>) -> String {
-    let told = case.at(kept.told);
-    let mut sentence = format!(
-        "{} wrote {} and heard “done” at {}. {} later {} wrote {}, but that got the earlier \
-         timestamp. {} heard “done”, too.",
-        kept.writer,
-        case.write_in_words(kept.write, kept.invoked),
-        words::moment(told),
-        words::span(case.at(lost.invoked).since_us(told)),
-        lost.writer,
-        case.write_in_words(lost.write, lost.invoked),
-        lost.writer,
-    );
+fn reversed(
+    lost: &Side<'_>,
+    kept: &Side<'_>,
+    case: &Case<'_>,
+    evidence: &mut Vec<Seq>,
+) -> Vec<String> {
+    let done = case.at(kept.told);
+    let mut told = vec![tr!(
+        "{who} wrote {write} and heard “done” at {time}. {duration} later {other} wrote {other_write}, but that got \
+         the earlier timestamp. {other} heard “done”, too.",
+        who = kept.writer,
+        write = case.write_in_words(kept.write, kept.invoked),
+        time = words::moment(done),
+        duration = words::span(case.at(lost.invoked).since_us(done)),
+        other = lost.writer,
+        other_write = case.write_in_words(lost.write, lost.invoked),
+    )];
     for side in [lost, kept] {
         let Some((node, acked)) = side.taken else {
             continue;
@@ -241,16 +265,14 @@ fn reversed(lost: &Side<'_>, kept: &Side<'_>, case: &Case<'_>, evidence: &mut Ve
         let Some((seq, by_us)) = case.skew(node, acked) else {
             continue;
         };
-        let way = if by_us < 0 { "behind" } else { "ahead" };
-        sentence.push_str(&format!(
-            " The clock of {}, which stamped {}, was {} {way}.",
+        told.push(words::wrong_clock(
             case.names().node(node),
-            words::chip(side.write),
-            words::span(by_us.unsigned_abs()),
+            side.write,
+            by_us,
         ));
         evidence.extend([seq, acked]);
     }
-    sentence
+    told
 }
 
 fn node_of(case: &Case<'_>, seq: Seq) -> Option<NodeId> {

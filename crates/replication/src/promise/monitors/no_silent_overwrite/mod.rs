@@ -20,6 +20,7 @@
 //! dropped. With a single leader, or until two such writes meet, the promise stays unknown.
 
 use smallvec::SmallVec;
+use text::msg;
 
 use crate::primitives::ids::{ClientId, KeyId, NodeId, Vector, Version, WriteId};
 use crate::primitives::in_place::clone_in_place;
@@ -39,11 +40,11 @@ impl Declared for NoSilentOverwrite {
     type Violation = Violation;
 
     const PROMISE: Declaration = Declaration {
-        title: "Conflicting writes survive",
-        meaning: "No change is dropped without a message.",
+        title: msg!("Conflicting writes survive"),
+        meaning: msg!("No change is dropped without a message."),
         term: GlossaryEntry {
-            id: "no-silent-overwrite", name: "conflicting writes survive", synonyms: &[], found_by: &[],
-            means: "If neither writer knew of the other’s write, no write is dropped silently: both are kept, or merged, or a client is told.",
+            id: "no-silent-overwrite", name: msg!("conflicting writes survive"), synonyms: &[], found_by: &[],
+            means: msg!("If neither writer knew of the other’s write, no write is dropped silently: both are kept, or merged, or a client is told."),
         },
         tested_by: "A write meets another one that its writer did not know of.",
         details: &[
@@ -52,19 +53,19 @@ impl Declared for NoSilentOverwrite {
         ],
         source: Some("Kleppmann, “Designing Data-Intensive Applications” (2017), chapter 5"),
         story: "two-titles",
-        harm: "Two people changed the same thing. One change was dropped, and nobody was told.",
+        harm: msg!("Two people changed the same thing. One change was dropped, and nobody was told."),
         harm_to_reader: None,
         counted: ["write", "writes"],
         tally: "{count} dropped, and nobody was told",
         fixes: &[
-            ("home_region", "The same leader takes all writes of a key and puts them in order, as long as it works."),
-            ("siblings", "Both values stay, and every reader sees both."),
-            ("merge", "Counters and sets keep all changes. For other values, the clock still decides."),
-            ("refuse", "The first write stands. The client of the other one hears that it was refused, and can try again."),
-            ("highest_version", "The value that was edited more often wins, whatever the clocks say. The other one is still dropped."),
-            ("dotted", "Each write says which versions its writer had seen. If neither writer had seen the other’s write, both stay."),
-            ("majorities", "A read finds both writes. But that does not put them in order."),
-            ("higher_w", "More copies have a write before “done”. But that does not put two writes in order."),
+            ("home_region", msg!("The same leader takes all writes of a key and puts them in order, as long as it works.")),
+            ("siblings", msg!("Both values stay, and every reader sees both.")),
+            ("merge", msg!("Counters and sets keep all changes. For other values, the clock still decides.")),
+            ("refuse", msg!("The first write stands. The client of the other one hears that it was refused, and can try again.")),
+            ("highest_version", msg!("The value that was edited more often wins, whatever the clocks say. The other one is still dropped.")),
+            ("dotted", msg!("Each write says which versions its writer had seen. If neither writer had seen the other’s write, both stay.")),
+            ("majorities", msg!("A read finds both writes. But that does not put them in order.")),
+            ("higher_w", msg!("More copies have a write before “done”. But that does not put two writes in order.")),
         ],
         search: None,
     };

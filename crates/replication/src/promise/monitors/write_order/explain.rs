@@ -1,7 +1,8 @@
 //! Explains, in records and in words, why a write is missing an earlier one, or why the store's order puts it
 //! before that one.
 
-use std::fmt::from_fn;
+use text::language::sentences;
+use text::tr;
 
 use crate::primitives::ids::{KeyId, NodeId, Position, Version, WriteId};
 use crate::promise::Case;
@@ -31,7 +32,7 @@ impl WriteOrder {
             return String::new();
         };
         let (replica, when) = (case.names().node(node), words::moment(record.at));
-        let (later_chip, chip) = (words::chip(later), words::chip(earlier.write));
+        let (later_write, earlier_write) = (words::chip(later), words::chip(earlier.write));
         let missing = Missing {
             write: earlier.write,
             key: earlier.key,
@@ -44,7 +45,7 @@ impl WriteOrder {
                 ..
             } => {
                 self.show_loss(case, (later, node, at), missing, position, evidence);
-                let gone_chip = words::chip(gone);
+                let gone_write = words::chip(gone);
                 if gone == earlier.write {
                     let lacking = Lacking::at(case, Look { node, served: at }, missing);
                     let cause =
@@ -54,17 +55,14 @@ impl WriteOrder {
                     if cause.is_some() {
                         evidence.extend(lacking.evidence());
                     }
-                    format!(
-                        "{replica} had both on its disk, and at {when} it discarded {chip} and kept {later_chip}{}.",
-                        from_fn(|f| match &cause {
-                            Some(cause) => write!(f, ": {cause}"),
-                            None => Ok(()),
-                        })
+                    tr!(
+                        "{replica} had both on its disk, and at {when} it discarded {earlier_write} and kept {later_write}{cause}.",
+                        cause = words::cause_at_end(cause)
                     )
                 } else {
-                    format!(
-                        "{replica} had {later_chip} on its disk, and {gone_chip}, which supersedes {chip}; at {when} \
-                         it discarded {gone_chip} and kept {later_chip}."
+                    tr!(
+                        "{replica} had {later_write} on its disk, and {gone_write}, which supersedes {earlier_write}; at {when} \
+                         it discarded {gone_write} and kept {later_write}."
                     )
                 }
             }
@@ -72,22 +70,22 @@ impl WriteOrder {
                 let held = self.on_disk(case, node, later, Seq(0), at);
                 evidence.extend(held);
                 evidence.extend(stored(case, node, earlier.key, held.unwrap_or(at)));
-                let came = words::chip(write);
-                format!(
-                    "{replica} had both on its disk, or what supersedes them, and at {when} it let {came} take the \
-                     place of {chip}."
+                let other_write = words::chip(write);
+                tr!(
+                    "{replica} had both on its disk, or what supersedes them, and at {when} it let {other_write} take the \
+                     place of {earlier_write}."
                 )
             }
             _ if self.holds(node, earlier.write) => {
                 evidence.extend(self.on_disk(case, node, earlier.write, Seq(0), at));
                 evidence.extend(self.begun(earlier.write).map(|begun| begun.invoked));
-                format!(
-                    "{replica} had {later_chip} on its disk at {when}, without all that was merged into {chip}."
+                tr!(
+                    "{replica} had {later_write} on its disk at {when}, without all that was merged into {earlier_write}."
                 )
             }
-            _ => format!(
-                "{replica} had {later_chip} on its disk at {when}, without {chip}{}.",
-                why(case, Look { node, served: at }, missing, evidence)
+            _ => tr!(
+                "{replica} had {later_write} on its disk at {when}, without {earlier_write}{cause}.",
+                cause = why(case, Look { node, served: at }, missing, evidence)
             ),
         }
     }
@@ -201,14 +199,19 @@ fn misplaced(
     earlier: Earlier,
     evidence: &mut Vec<Seq>,
 ) -> String {
-    let (later_chip, chip) = (words::chip(finding.later), words::chip(earlier.write));
-    let reason = match earlier.version {
-        Version::Stamp { .. } => " got the earlier timestamp, so the store counts it",
-        Version::Revision { .. } => " got the lower version number, so the store counts it",
-        Version::Log(_) => " went to a leader of an older epoch, so the store counts it",
-        Version::Dotted { .. } => " counts",
-    };
-    let mut sentence = format!("But {later_chip}{reason} as older than {chip}.");
+    let (later_write, earlier_write) = (words::chip(finding.later), words::chip(earlier.write));
+    let mut told = vec![match earlier.version {
+        Version::Stamp { .. } => tr!(
+            "But {later_write} got the earlier timestamp, so the store counts it as older than {earlier_write}."
+        ),
+        Version::Revision { .. } => tr!(
+            "But {later_write} got the lower version number, so the store counts it as older than {earlier_write}."
+        ),
+        Version::Log(_) => tr!(
+            "But {later_write} went to a leader of an older epoch, so the store counts it as older than {earlier_write}."
+        ),
+        Version::Dotted { .. } => tr!("But {later_write} counts as older than {earlier_write}."),
+    }];
     match earlier.version {
         Version::Stamp { .. } => {
             let begun = case.index.invoked(finding.later);
@@ -223,30 +226,24 @@ fn misplaced(
                 else {
                     continue;
                 };
-                let way = if by_us < 0 { "behind" } else { "ahead" };
-                sentence.push_str(&format!(
-                    " The clock of {}, which stamped {}, was {} {way}.",
-                    case.names().node(node),
-                    words::chip(write),
-                    words::span(by_us.unsigned_abs()),
-                ));
+                told.push(words::wrong_clock(case.names().node(node), write, by_us));
                 evidence.push(set);
             }
         }
         Version::Log(Position { epoch, .. }) => {
             let partition = case.scenario.partition_of(earlier.key);
             if let Some(promotion) = case.index.promotion(partition, epoch) {
-                sentence.push_str(&format!(
-                    " {} had become leader of epoch {epoch} at {}.",
-                    case.names().node(promotion.node),
-                    words::moment(case.at(promotion.seq)),
+                told.push(tr!(
+                    "{replica} had become leader of epoch {epoch} at {time}.",
+                    replica = case.names().node(promotion.node),
+                    time = words::moment(case.at(promotion.seq))
                 ));
                 evidence.push(promotion.seq);
             }
         }
         _ => {}
     }
-    sentence
+    sentences(&told)
 }
 
 /// The last record, up to the time of `moment`, in which a version of a key reached a disk.
@@ -267,11 +264,13 @@ fn why(case: &Case<'_>, look: Look, missing: Missing, evidence: &mut Vec<Seq>) -
         && by != missing.write
     {
         evidence.extend(lacking.evidence().chain([replaced]));
-        return format!(": {} had taken its place", words::chip(by));
+        return tr!(
+            ": {other_write} had taken its place",
+            other_write = words::chip(by)
+        );
     }
     evidence.extend(lacking.evidence());
-    let told = lacking.told(case, missing, Since::JustTold);
-    told.map_or(String::new(), |cause| format!(": {cause}"))
+    words::cause_at_end(lacking.told(case, missing, Since::JustTold))
 }
 
 /// The last version of a key that reached a disk: the record in which it did, and the write.
