@@ -8,13 +8,15 @@ import { rank } from './figures.mjs';
 
 /** How many moves are timed for each slider. */
 const MOVES = 60;
+/** The places of the sliders, whose names depend on the language. */
+const [W, R, LAG] = [1, 2, 3];
 const SLOWER = 6;
-/** How often the map is opened. */
+/** How often the map is opened, and each language is chosen. */
 const TURNS = 3;
 
 const site = await serve();
 const browser = await chromium.launch({ executablePath: executablePath(), args: ARGUMENTS });
-const figures = { slider: await slider(1), slower: await slider(SLOWER), map: await map() };
+const figures = { slider: await slider(1), slower: await slider(SLOWER), map: await map(), languages: await languages() };
 await browser.close();
 await site.close();
 console.log(JSON.stringify(figures));
@@ -33,9 +35,9 @@ async function paused() {
 /** Drags the lag and W with a leader, and R and the lag without one. `before` is awaited before each drag. */
 async function drags(page, before = async () => {}) {
   const times_ms = [];
-  for (const name of ['Lag', 'Write W', 'Read R', 'Lag']) {
+  for (const place of [LAG, W, R, LAG]) {
     await before();
-    times_ms.push(...(await page.getByRole('slider', { name }).evaluate(drag, MOVES)));
+    times_ms.push(...(await page.locator('.toolbar input[type=range]').nth(place).evaluate(drag, MOVES)));
   }
   await page.close();
   return times_ms;
@@ -47,6 +49,21 @@ async function slider(rate) {
   await cdp.send('Emulation.setCPUThrottlingRate', { rate });
   const times_ms = await drags(page);
   return { p50_ms: rank(times_ms, 50), p95_ms: rank(times_ms, 95) };
+}
+
+/** The sliders in each shipped language, against those in English. They take turns. */
+async function languages() {
+  const times_ms = { en: [], es: [], zh: [] };
+  for (let turn = 0; turn < TURNS; turn += 1) {
+    for (const tag of Object.keys(times_ms)) {
+      const page = await paused();
+      await page.locator('.ways .language').selectOption(tag);
+      await page.locator(`html[lang=${tag}] .stage svg`).first().waitFor();
+      times_ms[tag].push(...(await drags(page)));
+    }
+  }
+  const ratio = (tag) => Number((rank(times_ms[tag], 50) / rank(times_ms.en, 50)).toFixed(2));
+  return { es: ratio('es'), zh: ratio('zh') };
 }
 
 /** The time until the map appears, and the sliders beside it, against the sliders without a panel. They take turns. */

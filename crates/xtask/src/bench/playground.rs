@@ -13,6 +13,8 @@ pub fn sliders(project: &Project) -> Result<Vec<Row>, String> {
         ("slider to picture, 5 copies, p50", "slider", "p50_ms", "ms"),
         ("slider to picture, 5 copies, p95", "slider", "p95_ms", "ms"),
         ("the same, 6 times slower, p95", "slower", "p95_ms", "ms"),
+        ("in Spanish, p50", "languages", "es", "times as long"),
+        ("in Chinese, p50", "languages", "zh", "times as long"),
         (
             "while the map computes, p50",
             "map",
