@@ -5,10 +5,14 @@
 
 use std::sync::Arc;
 
-use replication::fixes::Fix;
+use replication::fixes::{self, Fix};
 use replication::primitives::time::SimTime;
+use replication::promise::PromiseId;
 use replication::scenario::{ProtocolKind, Scenario, ScenarioError, limits};
+use scene::quantity::moment;
 use serde_json::{Map, Value as Json, json};
+use text::language::{in_english, is_translating, sentences};
+use text::{msg, tr, trn};
 
 use crate::editing::reshape::{delays_words, with_delays_of, with_replicas_of, with_script_of};
 use crate::knobs::{KnobChange, UNNAMED, change_name};
@@ -16,10 +20,10 @@ use crate::playground::{is_round, start_of};
 use crate::store::{Beside, HeldEvent, Intent, NewRun, PageState, Rival};
 use crate::texts::bidi::as_written;
 
-/// The notice for a visitor if an edit only started a new run.
-pub const NEW_RUN: &str = "This started a new run from 0.";
-const OVER: &str = "The run is over here: go back to an earlier moment, and act there.";
-const FORKED: &str = "From here on, the run is different.";
+/// The notice for a visitor if an edit only started a new run. An edit has it in English: see [`shown_notice`].
+pub const NEW_RUN: &str = msg!("This started a new run from 0.");
+const OVER: &str = msg!("The run is over here: go back to an earlier moment, and act there.");
+const FORKED: &str = msg!("From here on, the run is different.");
 
 /// A new run, and where its cursor starts.
 pub struct Edit {
@@ -31,6 +35,14 @@ pub struct Edit {
 
 /// An edit, or the reason why it is refused.
 pub type Edited = Result<Edit, String>;
+
+/// The notice of an edit, all in the page's language.
+pub fn shown_notice(notice: String) -> String {
+    match notice.strip_prefix(NEW_RUN) {
+        Some(rest) => sentences(&[tr(NEW_RUN), rest.trim_start()]),
+        None => notice,
+    }
+}
 
 /// Whether the run is over at a moment. Then the visitor can't do anything there.
 pub fn is_over(store: &PageState, now: SimTime) -> bool {
@@ -48,10 +60,15 @@ pub fn change(store: &PageState, now: SimTime, change: &KnobChange) -> Edited {
             let set: Map<String, Json> = changes.iter().cloned().collect();
             let mut edit = act(store, now, &[json!({ "set": set })])?;
             if let Intent::Replace { new, .. } = &mut edit.action
-                && let Some(when) = new.name.strip_prefix(UNNAMED)
+                && in_english(|| scene::change_words(&store.scenario, &new.scenario, (0, 0)))
+                    .starts_with(UNNAMED)
                 && let Ok(whole) = with_all(&store.scenario, changes)
             {
-                new.name = change_name(&store.scenario, &whole, (0, 0)) + when;
+                let (change, moment) = (
+                    change_name(&store.scenario, &whole, (0, 0)),
+                    moment(edit.at.0),
+                );
+                new.name = tr!(context: "a change and its time", "{change} at {moment}");
             }
             Ok(edit)
         }
@@ -105,20 +122,19 @@ pub fn remake(
     let left_out = made.as_ref().map_or(0, |made| {
         scenario.script.len().saturating_sub(made.script.len())
     });
-    let mut notice = match left_out {
-        0 => NEW_RUN.to_owned(),
-        1 => format!("{NEW_RUN} One entry of the script does not fit here, and was left out."),
-        _ => format!(
-            "{NEW_RUN} {left_out} entries of the script do not fit here, and were left out."
+    let left_out = match left_out {
+        0 => String::new(),
+        _ => trn!(
+            left_out,
+            "One entry of the script does not fit here, and was left out.",
+            "{left_out} entries of the script do not fit here, and were left out."
         ),
     };
-    if let Some(words) = made
+    let delays = made
         .as_ref()
         .ok()
-        .and_then(|made| delays_words(&scenario, made))
-    {
-        notice = format!("{notice} {words}");
-    }
+        .and_then(|made| delays_words(&scenario, made));
+    let notice = sentences(&[NEW_RUN, &left_out, &delays.unwrap_or_default()]);
     from_start(store, now, made, store.seed, Some(&notice))
 }
 
@@ -181,7 +197,7 @@ pub fn adjust(store: &PageState, now: SimTime, round: Result<Scenario, ScenarioE
 /// If the run is over at the cursor, or the scenario refuses one of the interventions.
 pub fn act(store: &PageState, now: SimTime, interventions: &[Json]) -> Edited {
     if is_over(store, now) {
-        return Err(OVER.to_owned());
+        return Err(tr(OVER).to_owned());
     }
     let at = now.after_us(1);
     let mut entries = interventions.iter();
@@ -198,7 +214,7 @@ pub fn act(store: &PageState, now: SimTime, interventions: &[Json]) -> Edited {
             },
             left: now,
             forked_at: at,
-            notice: (!store.is_playground()).then(|| FORKED.to_owned()),
+            notice: (!store.is_playground()).then(|| tr(FORKED).to_owned()),
             goes_on: true,
         },
         at,
@@ -226,9 +242,10 @@ pub fn reseed(store: &PageState, now: SimTime, typed: &str) -> Edited {
     let seed = typed.trim().parse::<u64>().ok();
     let Some(seed) = seed.filter(|seed| *seed <= limits::INTEGER_MAX) else {
         let shown: String = typed.chars().take(40).collect();
-        return Err(format!(
-            "Seed {shown:?} is not allowed. Use a whole number from 0 to {}.",
-            limits::INTEGER_MAX
+        return Err(tr!(
+            "Seed {typed} is not allowed. Use a whole number from 0 to {most}.",
+            typed = format!("{shown:?}"),
+            most = limits::INTEGER_MAX
         ));
     };
     let scenario = Scenario::clone(&store.scenario);
@@ -241,13 +258,13 @@ pub fn reseed(store: &PageState, now: SimTime, typed: &str) -> Edited {
 /// If the change does not fit the scenario.
 pub fn run_with(store: &PageState, now: SimTime, fix: &Fix) -> Edited {
     let new = NewRun {
-        name: format!("With: {}", fix.name),
+        name: tr!("With: {change}", change = fix.name),
         scenario: Arc::new(changed_by(store, fix).map_err(text)?),
         seed: store.seed,
     };
-    let notice = format!(
-        "With one change: “{}”. Everything else is the same.",
-        fix.name
+    let notice = tr!(
+        "With one change: “{change}”. Everything else is the same.",
+        change = fix.name
     );
     // The playground shows its fix in the toolbar.
     let notice = (!store.is_playground()).then_some(notice);
@@ -279,7 +296,7 @@ pub fn go_on_with_rival(store: &PageState, now: SimTime) -> Option<Edit> {
         });
     }
     let new = NewRun {
-        name: format!("With: {}", rival.name),
+        name: tr!("With: {change}", change = rival.name),
         scenario: rival.scenario.clone(),
         seed: rival.seed,
     };
@@ -359,9 +376,32 @@ fn changed_by(store: &PageState, fix: &Fix) -> Result<Scenario, ScenarioError> {
         // The next change may take the fix away again, and the title would outlast it.
         return Ok(changed);
     }
-    let title = format!("{} · {}", store.scenario.title, fix.name);
+    let Some(name) = english_name(&store.scenario, fix) else {
+        return Ok(changed);
+    };
+    let title = format!("{} · {name}", store.scenario.title);
     // After several changes, the title may be too long. Then the scenario keeps the old one.
     Ok(changed.with("/title", json!(title)).unwrap_or(changed))
+}
+
+/// The name of a change for a document. In another language it is `None` for a change that only a search or a run finds.
+fn english_name(scenario: &Scenario, fix: &Fix) -> Option<String> {
+    if !is_translating() {
+        return Some(fix.name.clone());
+    }
+    let is_it = |other: &Fix| other.id == fix.id;
+    // Only what theory suggests has a reason.
+    let same = in_english(|| match fix.why.is_empty() {
+        true => fixes::variants(scenario)
+            .into_iter()
+            .find_map(|group| group.fixes.into_iter().find(is_it)),
+        false => PromiseId::all().find_map(|promise| {
+            fixes::candidates_for(scenario, promise)
+                .into_iter()
+                .find(is_it)
+        }),
+    });
+    same.map(|fix| fix.name)
 }
 
 fn text(refused: ScenarioError) -> String {

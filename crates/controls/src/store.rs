@@ -13,8 +13,10 @@ use replication::promise::PromiseId;
 use replication::scenario::Scenario;
 use replication::trace::Seq;
 use scene::{Branch, Branches};
+use text::{tr, trn};
 
 use crate::editing::anchor::Anchor;
+use crate::edits::shown_notice;
 use crate::playback::lamps::EarlierBreaks;
 use crate::playback::speed::Speed;
 pub use crate::playback::stops::Stopped;
@@ -104,10 +106,10 @@ impl PanelTab {
     /// Its name for visitors.
     pub fn title(self) -> &'static str {
         match self {
-            Self::Settings => "Settings",
-            Self::Why => "Why",
-            Self::Fixes => "Fixes",
-            Self::Often => "How often",
+            Self::Settings => tr!(context: "tab", "Settings"),
+            Self::Why => tr!(context: "tab", "Why"),
+            Self::Fixes => tr!(context: "tab", "Fixes"),
+            Self::Often => tr!(context: "tab", "How often"),
         }
     }
 }
@@ -433,7 +435,7 @@ impl PageState {
                 let forgotten = store.branches.grow(name, scenario, seed, left, forked_at);
                 store.notice = match forgotten {
                     Some(branch) => Some(forgot(&branch.name)),
-                    None => notice,
+                    None => notice.map(shown_notice),
                 };
                 store.begin();
                 if goes_on {
@@ -495,7 +497,7 @@ impl PageState {
             }
             Intent::GoTo(id, left) => {
                 store.branches.go_to(id, left);
-                store.notice = Some(format!("Back in “{}”.", store.name));
+                store.notice = Some(tr!("Back in “{run}”.", run = store.name));
                 store.begin();
             }
             Intent::Rename(id, name) => store.branches.rename(id, &name),
@@ -551,9 +553,11 @@ impl Deref for PageState {
 }
 
 fn forgot(name: &str) -> String {
-    format!(
-        "{} runs are kept: to make room, “{name}” was forgotten.",
-        Branches::MAX
+    let most = Branches::MAX;
+    trn!(
+        most,
+        "{most} run is kept: to make room, “{name}” was forgotten.",
+        "{most} runs are kept: to make room, “{name}” was forgotten."
     )
 }
 

@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use replication::primitives::ids::NodeId;
 use replication::primitives::time::SimTime;
+use text::language::in_english;
 
 use crate::EVENTS_MAX;
 use crate::error::{Span, TextError};
@@ -23,6 +24,10 @@ pub fn with_arrival(
     sent: usize,
     arrives: Option<SimTime>,
 ) -> Result<String, TextError> {
+    in_english(|| dragged(text, sent, arrives))
+}
+
+fn dragged(text: &str, sent: usize, arrives: Option<SimTime>) -> Result<String, TextError> {
     let plot = plot::of(text)?;
     let staged = staging::stage(&plot)?;
     let story = Story::of(&plot, staged.run.as_ref());

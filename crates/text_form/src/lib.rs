@@ -33,6 +33,7 @@ mod syntax;
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use replication::warning::{Warning, WarningKind};
+use text::language::in_english;
 
 pub use drag::with_arrival;
 pub use editing::{TokenKind, completions, tokens};
@@ -110,6 +111,10 @@ pub fn is_text_form(text: &str) -> bool {
 /// # Errors
 /// The first line that can't be read, or that the protocol can't make true.
 pub fn read(text: &str) -> Result<Compiled, TextError> {
+    in_english(|| compile(text))
+}
+
+fn compile(text: &str) -> Result<Compiled, TextError> {
     let plot = plot::of(text)?;
     let staged = staging::stage(&plot)?;
     staging::check(&plot, &staged)?;

@@ -11,6 +11,8 @@ use replication::scenario::{
 use replication::trace::Seq;
 use scene::{SceneIndex, Underway, underway};
 use serde_json::{Value as Json, json};
+use text::language::in_english;
+use text::{tr, trn};
 
 /// How much longer a message takes on a slow link, in milliseconds.
 pub const SLOW_MS: u64 = 300;
@@ -63,33 +65,45 @@ pub fn of_node(run: &dyn Run, node: NodeId) -> Vec<CommandGroup> {
     let Some(view) = run.nodes().into_iter().find(|view| view.id == node) else {
         return Vec::new();
     };
-    let name = scenario.names.node(node);
-    let restart = Command::new("Restart it", json!({ "restart": name }));
-    let crash = Command::new("Crash it", json!({ "crash": name }));
+    let name = written(scenario, Place::Node(node));
+    let restart = Command::new(
+        tr!(context: "button", "Restart it"),
+        json!({ "restart": name }),
+    );
+    let crash = Command::new(tr!(context: "button", "Crash it"), json!({ "crash": name }));
     let is_replica = node.0 < scenario.structure.nodes;
     let mut life = vec![crash];
     if is_replica {
         life.push(Command::new(
-            "Crash, disk lost",
+            tr!(context: "button", "Crash, disk lost"),
             json!({ "crash": name, "lose_disk": true }),
         ));
     }
     let mut groups = vec![match (view.up, view.paused) {
         (false, _) => CommandGroup::new(
-            "It is down. When it starts again, it has only what is on its disk.",
+            tr!("It is down. When it starts again, it has only what is on its disk."),
             vec![restart],
         ),
         (true, true) => {
-            life.insert(0, Command::new("Resume it", json!({ "resume": name })));
+            life.insert(
+                0,
+                Command::new(
+                    tr!(context: "button", "Resume it"),
+                    json!({ "resume": name }),
+                ),
+            );
             CommandGroup::new(
-                "It is paused. It keeps its memory, and new messages wait.",
+                tr!("It is paused. It keeps its memory, and new messages wait."),
                 life,
             )
         }
         (true, false) => {
-            life.push(Command::new("Pause it", json!({ "pause": name })));
+            life.push(Command::new(
+                tr!(context: "button", "Pause it"),
+                json!({ "pause": name }),
+            ));
             CommandGroup::new(
-                "A crash stops it. It keeps what is on its disk, and loses the rest.",
+                tr!("A crash stops it. It keeps what is on its disk, and loses the rest."),
                 life,
             )
         }
@@ -100,44 +114,47 @@ pub fn of_node(run: &dyn Run, node: NodeId) -> Vec<CommandGroup> {
         let set = |name: String, by_ms: i64| {
             Command::new(
                 name,
-                json!({ "skew": scenario.names.node(node), "by_ms": by_ms }),
+                json!({ "skew": written(scenario, Place::Node(node)), "by_ms": by_ms }),
             )
         };
         let mut commands = vec![
-            set(format!("Clock +{SKEW_MS} ms"), skew_ms + SKEW_MS),
-            set(format!("Clock −{SKEW_MS} ms"), skew_ms - SKEW_MS),
+            set(tr!("Clock +{SKEW_MS} ms"), skew_ms + SKEW_MS),
+            set(tr!("Clock −{SKEW_MS} ms"), skew_ms - SKEW_MS),
         ];
         let says = match skew_ms {
-            0 => "Its clock is right.".to_owned(),
-            1.. => format!("Its clock is {skew_ms} ms ahead."),
-            _ => format!("Its clock is {} ms behind.", -skew_ms),
+            0 => tr!("Its clock is right.").to_owned(),
+            1.. => tr!("Its clock is {skew_ms} ms ahead."),
+            _ => tr!("Its clock is {ms} ms behind.", ms = -skew_ms),
         };
         if skew_ms != 0 {
-            commands.push(set("Set its clock right".to_owned(), 0));
+            commands.push(set(tr!("Set its clock right").to_owned(), 0));
         }
         groups.push(CommandGroup::new(says, commands));
     }
     if is_replica && view.up && view.role == Role::Follower && one_leads(scenario) {
-        let planned = Command::new("Hand over to it", json!({ "promote": name }));
+        let planned = Command::new(
+            tr!(context: "button", "Hand over to it"),
+            json!({ "promote": name }),
+        );
         let forced = Command::new(
-            "Make it lead at once",
+            tr!(context: "button", "Make it lead at once"),
             json!({ "promote": name, "forced": true }),
         );
         groups.push(match scenario.options(run.now()).forces_promote {
             true => CommandGroup::new(
-                "In this system, the leader does not wait until this replica has all writes. So writes can be lost.",
+                tr!("In this system, the leader does not wait until this replica has all writes. So writes can be lost."),
                 vec![forced],
             ),
             false => CommandGroup::new(
-                "The leader can hand over: it waits until this replica has all writes. If this replica leads at once, writes can be lost.",
+                tr!("The leader can hand over: it waits until this replica has all writes. If this replica leads at once, writes can be lost."),
                 vec![planned, forced],
             ),
         });
     }
     if is_replica && !run.backups().is_empty() {
-        let restore = Command::new("Restore the newest backup", json!({ "restore": name }));
+        let restore = Command::new(tr!("Restore the newest backup"), json!({ "restore": name }));
         groups.push(CommandGroup::new(
-            "Its disk is replaced by the copy, and it starts again.",
+            tr!("Its disk is replaced by the copy, and it starts again."),
             vec![restore],
         ));
     }
@@ -152,7 +169,7 @@ fn one_leads(scenario: &Scenario) -> bool {
 /// What can be done to all links of a place at once.
 pub fn of_links(run: &dyn Run, place: Place) -> Option<CommandGroup> {
     let scenario = run.scenario();
-    let name = scenario.names.place(place);
+    let name = written(scenario, place);
     let mine: Vec<LinkView> = run
         .links()
         .into_iter()
@@ -165,30 +182,30 @@ pub fn of_links(run: &dyn Run, place: Place) -> Option<CommandGroup> {
     let mut commands = Vec::new();
     if cut < 2 * others {
         let words = if whole_region {
-            "Cut its region off"
+            tr!("Cut its region off")
         } else {
-            "Cut off from all others"
+            tr!("Cut off from all others")
         };
         commands.push(Command::new(words, json!({ "cut": name })));
     }
     if mine.iter().all(|link| link.slow_us == 0) {
         let words = if whole_region {
-            "Slow its region"
+            tr!("Slow its region by {SLOW_MS} ms")
         } else {
-            "Slow"
+            tr!("Slow by {SLOW_MS} ms")
         };
         commands.push(Command::new(
-            format!("{words} by {SLOW_MS} ms"),
+            words,
             json!({ "slow": name, "by_ms": SLOW_MS }),
         ));
     }
     if !mine.is_empty() {
-        commands.push(Command::new("Heal its links", json!({ "heal": name })));
+        commands.push(Command::new(tr!("Heal its links"), json!({ "heal": name })));
     }
     let says = match (cut, mine.len()) {
         (0, 0) => "",
-        (0, _) => "Some of its links are slow.",
-        _ => "Some of its links are cut: what is sent there is lost.",
+        (0, _) => tr!("Some of its links are slow."),
+        _ => tr!("Some of its links are cut: what is sent there is lost."),
     };
     (!commands.is_empty()).then(|| CommandGroup::new(says, commands))
 }
@@ -197,6 +214,7 @@ pub fn of_links(run: &dyn Run, place: Place) -> Option<CommandGroup> {
 pub fn of_link(run: &dyn Run, (one, other): (Place, Place)) -> CommandGroup {
     let scenario = run.scenario();
     let (a, b) = (scenario.names.place(one), scenario.names.place(other));
+    let (first, second) = (written(scenario, one), written(scenario, other));
     let links = run.links();
     let view =
         |from: Place, to: Place| links.iter().find(|link| link.from == from && link.to == to);
@@ -205,35 +223,41 @@ pub fn of_link(run: &dyn Run, (one, other): (Place, Place)) -> CommandGroup {
     let slow = view(one, other).is_some_and(|link| link.slow_us > 0);
     let mut commands = Vec::new();
     if !(there && back) {
-        commands.push(Command::new("Cut it", json!({ "cut": a, "from": b })));
+        commands.push(Command::new(
+            tr!(context: "button", "Cut it"),
+            json!({ "cut": first, "from": second }),
+        ));
     }
     if !there {
         commands.push(Command::new(
-            format!("Cut only {a} → {b}"),
-            json!({ "cut": a, "from": b, "one_way": true }),
+            tr!("Cut only {a} → {b}"),
+            json!({ "cut": first, "from": second, "one_way": true }),
         ));
     }
     if !back {
         commands.push(Command::new(
-            format!("Cut only {b} → {a}"),
-            json!({ "cut": b, "from": a, "one_way": true }),
+            tr!("Cut only {b} → {a}"),
+            json!({ "cut": second, "from": first, "one_way": true }),
         ));
     }
     if !slow {
         commands.push(Command::new(
-            format!("Slow by {SLOW_MS} ms"),
-            json!({ "slow": a, "from": b, "by_ms": SLOW_MS }),
+            tr!("Slow by {SLOW_MS} ms"),
+            json!({ "slow": first, "from": second, "by_ms": SLOW_MS }),
         ));
     }
     if there || back || slow || view(other, one).is_some() {
-        commands.push(Command::new("Heal it", json!({ "heal": a, "from": b })));
+        commands.push(Command::new(
+            tr!(context: "button", "Heal it"),
+            json!({ "heal": first, "from": second }),
+        ));
     }
     let says = match (there, back) {
-        (true, true) => "Cut: what is sent either way is lost.".to_owned(),
-        (true, false) => format!("Cut one way: what {a} sends to {b} is lost."),
-        (false, true) => format!("Cut one way: what {b} sends to {a} is lost."),
-        (false, false) if slow => "Slow, both ways.".to_owned(),
-        (false, false) => "A cut stops only messages that are sent later.".to_owned(),
+        (true, true) => tr!("Cut: what is sent either way is lost.").to_owned(),
+        (true, false) => tr!("Cut one way: what {a} sends to {b} is lost."),
+        (false, true) => tr!("Cut one way: what {b} sends to {a} is lost."),
+        (false, false) if slow => tr!("Slow, both ways.").to_owned(),
+        (false, false) => tr!("A cut stops only messages that are sent later.").to_owned(),
     };
     CommandGroup::new(says, commands)
 }
@@ -258,7 +282,11 @@ pub fn of_messages(
         .collect();
     if more > 0 {
         groups.push(CommandGroup::new(
-            format!("{more} more are on the wire."),
+            trn!(
+                more,
+                "{more} more are on the wire.",
+                "{more} more are on the wire."
+            ),
             Vec::new(),
         ));
     }
@@ -287,16 +315,16 @@ fn to_message(scenario: &Scenario, all: &[Underway], message: &Underway) -> Comm
     };
     let mut which = json!({
         "message": message.kind.name(),
-        "from": scenario.names.place(message.from),
-        "to": scenario.names.place(message.to),
+        "from": written(scenario, message.from),
+        "to": written(scenario, message.to),
     });
     let number = all.iter().filter(is_alike).count();
     if number > 1 {
         which["number"] = json!(number);
     }
-    let drop = Command::new("Drop it", json!({ "drop": which }));
+    let drop = Command::new(tr!(context: "button", "Drop it"), json!({ "drop": which }));
     let delay = Command::new(
-        format!("Delay it by {DELAY_MS} ms"),
+        tr!("Delay it by {DELAY_MS} ms"),
         json!({ "delay": which, "by_ms": DELAY_MS }),
     );
     CommandGroup::new(message.says.clone(), vec![drop, delay])
@@ -357,8 +385,8 @@ pub fn of_region(run: &dyn Run, region: RegionId) -> CommandGroup {
     CommandGroup::new(
         "",
         vec![match is_cut {
-            true => Command::new("Heal", json!({ "heal": name })),
-            false => Command::new("Cut off", json!({ "cut": name })),
+            true => Command::new(tr!(context: "button", "Heal"), json!({ "heal": name })),
+            false => Command::new(tr!(context: "button", "Cut off"), json!({ "cut": name })),
         }],
     )
 }
@@ -368,11 +396,14 @@ pub fn of_all(run: &dyn Run) -> Vec<Command> {
     let scenario = run.scenario();
     let mut commands = Vec::new();
     if !run.links().is_empty() {
-        commands.push(Command::new("Heal all links", json!({ "heal": "all" })));
+        commands.push(Command::new(
+            tr!("Heal all links"),
+            json!({ "heal": "all" }),
+        ));
     }
     let mut up = Vec::new();
     for view in run.nodes() {
-        let name = scenario.names.node(view.id);
+        let name = written(scenario, Place::Node(view.id));
         if !view.up {
             up.push(json!({ "restart": name }));
         } else if view.paused {
@@ -381,13 +412,13 @@ pub fn of_all(run: &dyn Run) -> Vec<Command> {
     }
     if !up.is_empty() {
         commands.push(Command {
-            name: "Bring everyone back up".to_owned(),
+            name: tr!("Bring everyone back up").to_owned(),
             does: up,
         });
     }
     if !run.backups().is_empty() {
         commands.push(Command::new(
-            "Restore all from the newest backup",
+            tr!("Restore all from the newest backup"),
             json!({ "restore": "all" }),
         ));
     }
@@ -399,12 +430,14 @@ pub fn back_to(as_of: SimTime) -> Json {
     json!({ "restore": "all", "as_of_ms": as_of.0 / 1000 })
 }
 
+/// The name of a place as a script has it, whatever the page's language is.
+fn written(scenario: &Scenario, place: Place) -> &str {
+    in_english(|| scenario.names.place(place))
+}
+
 fn is_region(scenario: &Scenario, place: Place) -> bool {
-    let names = &scenario.names;
-    names
-        .regions
-        .iter()
-        .any(|region| region == names.place(place))
+    let name = written(scenario, place);
+    scenario.names.regions.iter().any(|region| region == name)
 }
 
 /// Whether anything depends on the time that a replica's clock shows. Timeouts don't: they measure durations, and

@@ -6,16 +6,29 @@ use replication::scenario::{ClientOperation, Does, Scenario, ShownAs};
 use replication::trace::{Action, Kind};
 use scene::stage::Press;
 use serde_json::{Value as Json, json};
+use text::language::in_english;
+use text::msg;
 
 use crate::editing::requests;
 
 /// Texts to write, before they get numbers.
 const WORDS: [&str; 8] = [
-    "Hello", "Yes", "No", "Maybe", "Soon", "Later", "Thanks", "Bye",
+    msg!(context: "story", "Hello"),
+    msg!(context: "story", "Yes"),
+    msg!(context: "story", "No"),
+    msg!(context: "story", "Maybe"),
+    msg!(context: "story", "Soon"),
+    msg!(context: "story", "Later"),
+    msg!(context: "story", "Thanks"),
+    msg!(context: "story", "Bye"),
 ];
 
 /// The script entry for a button, at the run's cursor.
 pub fn entry(run: &dyn Run, press: Press) -> Json {
+    in_english(|| with_written_names(run, press))
+}
+
+fn with_written_names(run: &dyn Run, press: Press) -> Json {
     let names = &run.scenario().names;
     let (verb, node, other) = match press {
         Press::Write(client) => return write(run, client),

@@ -5,6 +5,8 @@ use replication::scenario::{
     ClientOperation, Conflicts, Does, ProtocolKind, RandomChanges, Scenario,
 };
 use serde_json::{Value as Json, json};
+use text::language::tr_in;
+use text::msg;
 
 /// A kind of write to a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,17 +35,53 @@ const fn way(name: &'static str, words: &'static str, value: Value) -> WriteKind
     WriteKind { name, words, value }
 }
 
-const SET: WriteKind = way("write", "set it to", Value::Typed);
-const ADD: WriteKind = way("add", "add to it", Value::Typed);
-const INSERT: WriteKind = way("insert", "put in", Value::Item);
-const REMOVE: WriteKind = way("remove", "take out", Value::Item);
-const ERASE: WriteKind = way("erase", "erase it", Value::Nothing);
+const SET: WriteKind = way(
+    "write",
+    msg!(context: "what a write does to a key", "set it to"),
+    Value::Typed,
+);
+const ADD: WriteKind = way(
+    "add",
+    msg!(context: "what a write does to a key", "add to it"),
+    Value::Typed,
+);
+const INSERT: WriteKind = way(
+    "insert",
+    msg!(context: "what a write does to a key", "put in"),
+    Value::Item,
+);
+const REMOVE: WriteKind = way(
+    "remove",
+    msg!(context: "what a write does to a key", "take out"),
+    Value::Item,
+);
+const ERASE: WriteKind = way(
+    "erase",
+    msg!(context: "what a write does to a key", "erase it"),
+    Value::Nothing,
+);
 /// Functions that each replica evaluates itself, if statements are replicated.
 const CALLS: [WriteKind; 4] = [
-    way("NOW()", "set it to NOW()", Value::Called),
-    way("RAND()", "set it to RAND()", Value::Called),
-    way("UUID()", "set it to UUID()", Value::Called),
-    way("NEXT_ID()", "set it to NEXT_ID()", Value::Called),
+    way(
+        "NOW()",
+        msg!(context: "what a write does to a key", "set it to NOW()"),
+        Value::Called,
+    ),
+    way(
+        "RAND()",
+        msg!(context: "what a write does to a key", "set it to RAND()"),
+        Value::Called,
+    ),
+    way(
+        "UUID()",
+        msg!(context: "what a write does to a key", "set it to UUID()"),
+        Value::Called,
+    ),
+    way(
+        "NEXT_ID()",
+        msg!(context: "what a write does to a key", "set it to NEXT_ID()"),
+        Value::Called,
+    ),
 ];
 
 impl WriteKind {
@@ -70,6 +108,9 @@ pub fn ways(scenario: &Scenario, key: KeyId, evaluated: bool) -> Vec<WriteKind> 
     }
     if evaluated && !is_set {
         ways.extend(CALLS);
+    }
+    for way in &mut ways {
+        way.words = tr_in("what a write does to a key", way.words);
     }
     ways
 }
@@ -107,7 +148,7 @@ fn uses(scenario: &Scenario, key: KeyId) -> (bool, bool) {
 
 /// Whether a key takes items, and the value that the page proposes for a write.
 pub fn proposal(scenario: &Scenario, ways: &[WriteKind]) -> (bool, String) {
-    let of_items = ways.first() == Some(&INSERT);
+    let of_items = ways.first().is_some_and(|way| way.value == Value::Item);
     let item = scenario.names.items.first().filter(|_| of_items);
     (of_items, item.map_or_else(|| "0".to_owned(), Clone::clone))
 }

@@ -1,6 +1,7 @@
 //! Knobs for backups. (Backups are not replicas.)
 
 use replication::scenario::{ProtocolKind, fields};
+use text::msg;
 
 use super::parts::{Board, Knob};
 
@@ -17,5 +18,5 @@ pub fn knobs(board: &Board) -> Knob {
             knobs.push(board.knob(&fields::BACKUP_POINT_IN_TIME));
         }
     }
-    Knob::Group("Backups", knobs)
+    Knob::Group(msg!(context: "group of settings", "Backups"), knobs)
 }

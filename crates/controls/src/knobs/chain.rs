@@ -1,6 +1,7 @@
 //! One leader: whether the replicas form a chain, and the few settings that a chain has.
 
 use replication::scenario::fields;
+use text::{msg, tr};
 
 use super::failover;
 use super::parts::{Board, Knob, KnobChange, Switch};
@@ -10,9 +11,11 @@ pub fn switch(board: &Board) -> Knob {
     let is_on = board.scenario.is_chain();
     Knob::Switch(Switch {
         id: "chain".to_owned(),
-        name: "The copies form a chain".to_owned(),
+        name: tr!("The copies form a chain").to_owned(),
         is_on,
-        note: "Chain replication: each copy passes a write to the next. The last one says “done”, and answers reads. Starts a new run.",
+        note: tr!(
+            "Chain replication: each copy passes a write to the next. The last one says “done”, and answers reads. Starts a new run."
+        ),
         is_told: board.is_told(&fields::CHAIN),
         change: KnobChange::Reshape(Reshape::Chain(!is_on)),
     })
@@ -28,5 +31,8 @@ pub fn groups(board: &Board) -> Vec<Knob> {
         board.knob(&fields::FLUSH_MS),
         board.knob(&fields::APPLY_MS),
     ];
-    vec![Knob::Group("Failover", repair), Knob::Group("Disks", disks)]
+    vec![
+        Knob::Group(msg!(context: "group of settings", "Failover"), repair),
+        Knob::Group(msg!(context: "group of settings", "Disks"), disks),
+    ]
 }

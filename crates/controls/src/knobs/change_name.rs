@@ -1,17 +1,19 @@
 //! What a change of the settings is called in the list of runs.
 
 use replication::scenario::Scenario;
+use text::language::in_english;
+use text::tr;
 
 use super::{Board, all, groups};
 
-/// What [`scene::change_words`] says of a setting for which it has no words.
+/// What [`scene::change_words`] says of a setting for which it has no words, in English.
 pub const UNNAMED: &str = "changed";
 
 /// How the second scenario differs from the first. A setting without words of its own is named as its knob is.
 pub fn change_name(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> String {
-    let words = scene::change_words(before, after, seeds);
-    if words != UNNAMED {
-        return words;
+    let words = || scene::change_words(before, after, seeds);
+    if in_english(words) != UNNAMED {
+        return words();
     }
     let [before, after] = [before, after].map(|it| groups(all(&Board::at_start(it))));
     let [before, after] = [&before, &after].map(|groups| {
@@ -19,5 +21,5 @@ pub fn change_name(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> St
         Vec::from_iter(lines.filter_map(|line| line.knob.reading()))
     });
     let changed = after.into_iter().find(|it| !before.contains(it));
-    changed.map_or(words, |(_, name, value)| format!("{name}: {value}"))
+    changed.map_or_else(words, |(_, name, value)| tr!("{name}: {value}"))
 }

@@ -3,6 +3,7 @@
 use replication::scenario::ProtocolKind;
 use replication::scenario::fields::{self, Field};
 use serde_json::{Value as Json, json};
+use text::{msg, tr};
 
 use super::parts::{Board, Knob, KnobChange, NoteKind, Slider, Switch, Words, counted};
 use crate::editing::reshape::Reshape;
@@ -21,13 +22,13 @@ pub fn knobs(board: &Board) -> Knob {
 fn of_one(board: &Board) -> Knob {
     let structure = board.structure();
     let mut knobs = vec![Knob::Slider(Slider {
-        note: Some("The leader is one of them.".to_owned()),
+        note: Some(tr!("The leader is one of them.").to_owned()),
         ..copies(board, 2, structure.nodes)
     })];
     if structure.keys > 1 && !board.scenario.is_chain() {
         knobs.extend(partitions(board));
     }
-    Knob::Group("Copies", knobs)
+    Knob::Group(msg!(context: "group of settings", "Copies"), knobs)
 }
 
 fn of_none(board: &Board) -> Knob {
@@ -37,17 +38,16 @@ fn of_none(board: &Board) -> Knob {
     let last = u32::from(12 - n).min(6).max(spare);
     let of_spare = |spare: u32| KnobChange::Reshape(Reshape::Spare(spare.into()));
     let overlap = settings.overlap(structure) && settings.sloppy.is_none();
-    Knob::Group(
-        "Copies",
+    Knob::Group(msg!(context: "group of settings", "Copies"),
         vec![
             Knob::Slider(copies(board, 1, n)),
             Knob::Slider(Slider {
                 starts_new_run: true,
-                note: Some("Nodes that hold copies of other keys. They can stand in under a sloppy quorum.".to_owned()),
-                ..counted("spare", "Other nodes", (0, last), spare, of_spare)
+                note: Some(tr!("Nodes that hold copies of other keys. They can stand in under a sloppy quorum.").to_owned()),
+                ..counted("spare", tr!("Other nodes"), (0, last), spare, of_spare)
             }),
-            quorum(board, "write-quorum", "Copies for a write (W)", &fields::W, n),
-            quorum(board, "read-quorum", "Copies for a read (R)", &fields::R, n),
+            quorum(board, "write-quorum", tr!("Copies for a write (W)"), &fields::W, n),
+            quorum(board, "read-quorum", tr!("Copies for a read (R)"), &fields::R, n),
             Knob::Words(Words {
                 role: if overlap { NoteKind::Overlap } else { NoteKind::Miss },
                 text: scene::quorum_words(settings, structure),
@@ -64,7 +64,7 @@ fn copies(board: &Board, first: u32, n: u8) -> Slider {
     Slider {
         starts_new_run: true,
         is_told: board.told(&[fields::NODES.pointer, fields::COPIES.pointer]),
-        ..counted("copies", "Copies N", (first, last), n.into(), change)
+        ..counted("copies", tr!("Copies N"), (first, last), n.into(), change)
     }
 }
 
@@ -96,20 +96,26 @@ fn of_many(board: &Board) -> Knob {
     };
     let last = (12 / regions).max(each) as u32;
     Knob::Group(
-        "Copies",
+        msg!(context: "group of settings", "Copies"),
         vec![
             Knob::Slider(Slider {
                 starts_new_run: true,
                 is_told: board.told(&["/regions"]),
-                note: Some("Each has a leader.".to_owned()),
-                ..counted("regions", "Regions", (2, 6), regions as u32, of_regions)
+                note: Some(tr!("Each has a leader.").to_owned()),
+                ..counted(
+                    "regions",
+                    tr!(context: "name of a setting", "Regions"),
+                    (2, 6),
+                    regions as u32,
+                    of_regions,
+                )
             }),
             Knob::Slider(Slider {
                 starts_new_run: true,
-                note: Some("The leader and its followers there.".to_owned()),
+                note: Some(tr!("The leader and its followers there.").to_owned()),
                 ..counted(
                     "each-region",
-                    "Copies in each",
+                    tr!("Copies in each"),
                     (1, last),
                     each as u32,
                     of_each,
@@ -129,10 +135,16 @@ fn partitions(board: &Board) -> Vec<Knob> {
         starts_new_run: true,
         is_told: board.is_told(&fields::PARTITIONS),
         note: Some(
-            "Keys are spread over this many logs, and each log is copied at its own pace."
+            tr!("Keys are spread over this many logs, and each log is copied at its own pace.")
                 .to_owned(),
         ),
-        ..counted("partitions", "Partitions", (1, last), value, change)
+        ..counted(
+            "partitions",
+            tr!(context: "name of a setting", "Partitions"),
+            (1, last),
+            value,
+            change,
+        )
     });
     if structure.partitions < 2 {
         return vec![slider];
@@ -144,9 +156,9 @@ fn partitions(board: &Board) -> Vec<Knob> {
     };
     let together = Knob::Switch(Switch {
         id: "together".to_owned(),
-        name: "Related keys share a partition".to_owned(),
+        name: tr!("Related keys share a partition").to_owned(),
         is_on,
-        note: "Then one log has them in order. Starts a new run.",
+        note: tr!("Then one log has them in order. Starts a new run."),
         is_told: board.is_told(&fields::TOGETHER),
         change: KnobChange::of(&fields::TOGETHER, groups),
     });

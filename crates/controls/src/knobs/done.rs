@@ -3,6 +3,8 @@
 use replication::primitives::ids::Place;
 use replication::scenario::{Ack, fields};
 use serde_json::{Map, Value as Json};
+use text::language::name as shown;
+use text::{msg, tr};
 
 use super::parts::{
     Board, Choice, ChoiceOptions, Knob, KnobChange, Slider, counted, ms, scaled, why,
@@ -12,43 +14,71 @@ use super::parts::{
 const TIMEOUT_MS: u64 = 1_000;
 
 const MODES: ChoiceOptions = &[
-    ("async", "Async", ""),
-    ("semi_sync", "Semi-sync", ""),
-    ("sync", "Sync", ""),
-    ("quorum", "Quorum", ""),
-    ("standbys", "Standbys", ""),
-    ("in_sync", "In-sync set", ""),
+    ("async", msg!(context: "option of a setting", "Async"), ""),
+    (
+        "semi_sync",
+        msg!(context: "option of a setting", "Semi-sync"),
+        "",
+    ),
+    ("sync", msg!(context: "option of a setting", "Sync"), ""),
+    ("quorum", msg!(context: "option of a setting", "Quorum"), ""),
+    (
+        "standbys",
+        msg!(context: "option of a setting", "Standbys"),
+        "",
+    ),
+    (
+        "in_sync",
+        msg!(context: "option of a setting", "In-sync set"),
+        "",
+    ),
 ];
 
 const WHEN: ChoiceOptions = &[
-    ("received", "Received", ""),
-    ("persisted", "On disk", ""),
-    ("applied", "Visible", ""),
+    (
+        "received",
+        msg!(context: "option of a setting", "Received"),
+        "",
+    ),
+    (
+        "persisted",
+        msg!(context: "option of a setting", "On disk"),
+        "",
+    ),
+    (
+        "applied",
+        msg!(context: "option of a setting", "Visible"),
+        "",
+    ),
 ];
 
 const UNCLEAN: ChoiceOptions = &[
     (
         "members",
-        "Only a member",
-        "If no member of the set can be reached, nobody leads, and writes wait.",
+        msg!(context: "option of a setting", "Only a member"),
+        msg!("If no member of the set can be reached, nobody leads, and writes wait."),
     ),
     (
         "anybody",
-        "Anybody",
-        "If no member of the set can be reached, another replica leads. Acknowledged writes can be lost.",
+        msg!(context: "option of a setting", "Anybody"),
+        msg!(
+            "If no member of the set can be reached, another replica leads. Acknowledged writes can be lost."
+        ),
     ),
 ];
 
 const WHICH: ChoiceOptions = &[
     (
         "first",
-        "The first",
-        "The first connected standbys on the list. If one of them fails, the next one takes its place (PostgreSQL’s FIRST).",
+        msg!(context: "option of a setting", "The first"),
+        msg!(
+            "The first connected standbys on the list. If one of them fails, the next one takes its place (PostgreSQL’s FIRST)."
+        ),
     ),
     (
         "any",
-        "Any",
-        "Any standbys on the list: the fastest ones count (PostgreSQL’s ANY).",
+        msg!(context: "option of a setting", "Any"),
+        msg!("Any standbys on the list: the fastest ones count (PostgreSQL’s ANY)."),
     ),
 ];
 
@@ -66,7 +96,7 @@ pub fn knobs(board: &Board) -> Knob {
     let changes = MODES.iter().map(|(mode, ..)| in_mode(&written, mode));
     Knob::Choice(Choice {
         id: "done",
-        legend: "Rule for “done”",
+        legend: tr!("Rule for “done”"),
         options: MODES,
         changes: changes.collect(),
         chosen: name(rule).to_owned(),
@@ -110,12 +140,18 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
             let followers = u32::from(board.structure().nodes.saturating_sub(1)).max(1);
             let change = |timeout_ms: u64| with("timeout_ms", timeout_ms.into());
             let note = match board.at(&fields::ACK_EACH_WRITE) == true {
-                true => "Then the leader alone is enough for that write.",
-                false => "Then the leader alone is enough, until they have caught up.",
+                true => tr!("Then the leader alone is enough for that write."),
+                false => tr!("Then the leader alone is enough, until they have caught up."),
             };
-            let (id, name) = ("semi-sync-timeout", "Give up after");
+            let (id, name) = ("semi-sync-timeout", tr!("Give up after"));
             vec![
-                count("semi-sync-k", "Followers to wait for", "k", k, followers),
+                count(
+                    "semi-sync-k",
+                    tr!("Followers to wait for"),
+                    "k",
+                    k,
+                    followers,
+                ),
                 Knob::Slider(Slider {
                     note: Some(note.to_owned()),
                     is_told: board.is_told(&fields::ACK_TIMEOUT_MS),
@@ -142,18 +178,20 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
                 let region = board.structure().region_of(Place::Node(node));
                 match board.structure().regions {
                     1 => names.node(node).to_owned(),
-                    _ => format!(
-                        "{} in {}",
-                        names.node(node),
-                        names.regions[usize::from(region.0)]
-                    ),
+                    _ => {
+                        let (replica, region) = (
+                            names.node(node),
+                            shown(&names.regions[usize::from(region.0)]),
+                        );
+                        tr!(context: "a replica and its region", "{replica} in {region}")
+                    }
                 }
             });
             let listed: Vec<String> = listed.collect();
             vec![
                 Knob::Choice(Choice {
                     id: "standbys",
-                    legend: "Which standbys",
+                    legend: tr!("Which standbys"),
                     options: WHICH,
                     changes: WHICH.iter().map(which).collect(),
                     chosen: field.to_owned(),
@@ -161,12 +199,15 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
                 }),
                 count(
                     "standbys-n",
-                    "Standbys to wait for",
+                    tr!("Standbys to wait for"),
                     field,
                     n,
                     listed.len() as u32,
                 ),
-                why(format!("The list: {}.", scene::quantity::listed(&listed))),
+                why(tr!(
+                    "The list: {standbys}.",
+                    standbys = scene::quantity::listed(&listed)
+                )),
             ]
         }
         Ack::InSync {
@@ -175,13 +216,13 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
             unclean,
         } => {
             let change = |timeout_ms: u64| with("timeout_ms", timeout_ms.into());
-            let note = "A silent replica leaves the set sooner: after the failure timeout.";
-            let (id, name) = ("in-sync-timeout", "A member may be late by");
+            let note = tr!("A silent replica leaves the set sooner: after the failure timeout.");
+            let (id, name) = ("in-sync-timeout", tr!("A member may be late by"));
             let nodes = board.structure().nodes.into();
             vec![
                 count(
                     "in-sync-min",
-                    "Members needed for a write",
+                    tr!("Members needed for a write"),
                     "min",
                     min,
                     nodes,
@@ -193,7 +234,7 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
                 }),
                 Knob::Choice(Choice {
                     id: "unclean",
-                    legend: "Who may lead next",
+                    legend: tr!("Who may lead next"),
                     options: UNCLEAN,
                     changes: vec![with("unclean", false.into()), with("unclean", true.into())],
                     chosen: if unclean { "anybody" } else { "members" }.to_owned(),
@@ -217,7 +258,7 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
             .map(|(when, ..)| with("when", (*when).into()));
         knobs.push(Knob::Choice(Choice {
             id: "ack-when",
-            legend: "A follower’s answer means",
+            legend: tr!("A follower’s answer means"),
             options,
             changes: changes.collect(),
             chosen: chosen.to_owned(),

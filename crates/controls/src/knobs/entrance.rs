@@ -1,6 +1,7 @@
 //! Where writes enter.
 
 use replication::scenario::fields;
+use text::{msg, tr};
 
 use super::parts::{Board, Choice, ChoiceOptions, Knob, KnobChange};
 use crate::editing::presets::kind_named;
@@ -9,18 +10,22 @@ use crate::editing::reshape::Reshape;
 const ENTRANCES: ChoiceOptions = &[
     (
         "single_leader",
-        "One leader",
-        "At one replica, the leader. It sends them on to its followers.",
+        msg!(context: "option of a setting", "One leader"),
+        msg!("At one replica, the leader. It sends them on to its followers."),
     ),
     (
         "multi_leader",
-        "Many",
-        "At a leader in each region. It says “done” alone, and tells the other leaders afterwards. So two leaders may change the same key without knowing of each other.",
+        msg!(context: "option of a setting", "Many"),
+        msg!(
+            "At a leader in each region. It says “done” alone, and tells the other leaders afterwards. So two leaders may change the same key without knowing of each other."
+        ),
     ),
     (
         "leaderless",
-        "No leader",
-        "There is no leader. A coordinator sends writes and reads to the copies, and counts their answers.",
+        msg!(context: "option of a setting", "No leader"),
+        msg!(
+            "There is no leader. A coordinator sends writes and reads to the copies, and counts their answers."
+        ),
     ),
 ];
 
@@ -28,7 +33,7 @@ pub fn knobs(board: &Board) -> Knob {
     let change = |(kind, ..): &(&str, _, _)| KnobChange::Reshape(Reshape::Kind(kind_named(kind)));
     Knob::Choice(Choice {
         id: "entrance",
-        legend: "Where do writes enter?",
+        legend: tr!("Where do writes enter?"),
         starts_new_run: true,
         options: ENTRANCES,
         changes: ENTRANCES.iter().map(change).collect(),

@@ -2,6 +2,7 @@
 
 use replication::scenario::{Fencing, LeaderReads, fields};
 use serde_json::{Value as Json, json};
+use text::{msg, tr};
 
 use super::parts::{Board, Knob, KnobChange, Slider, Switch, counted};
 use super::regions::region_list;
@@ -28,7 +29,7 @@ pub fn knobs(board: &Board) -> Knob {
     if board.at(&fields::NOTICE_CRASHES) == true {
         knobs.push(board.knob(&fields::CRASH_TIMEOUT_MS));
     }
-    Knob::Group("Failover", knobs)
+    Knob::Group(msg!(context: "group of settings", "Failover"), knobs)
 }
 
 /// The failure timeout, and the time between two heartbeats.
@@ -58,9 +59,11 @@ fn fencing(board: &Board) -> Knob {
     }
     Knob::Switch(Switch {
         id: "fencing".to_owned(),
-        name: "Stop old leaders (fencing)".to_owned(),
+        name: tr!("Stop old leaders (fencing)").to_owned(),
         is_on,
-        note: "If this is off, a replaced leader that does not know it yet goes on saying “done”. If it is on, it may do so only while it holds a lease.",
+        note: tr!(
+            "If this is off, a replaced leader that does not know it yet goes on saying “done”. If it is on, it may do so only while it holds a lease."
+        ),
         is_told: board.is_told(&fields::FENCING),
         change: KnobChange::Set(changes),
     })
@@ -74,10 +77,10 @@ fn managers(board: &Board) -> Knob {
         starts_new_run: true,
         is_told: board.is_told(&fields::MANAGERS),
         note: Some(
-            "If there are several, most of them must agree that the leader can’t be reached."
+            tr!("If there are several, most of them must agree that the leader can’t be reached.")
                 .to_owned(),
         ),
-        ..counted("managers", "Failover managers", (1, 3), count, change)
+        ..counted("managers", tr!("Failover managers"), (1, 3), count, change)
     })
 }
 
@@ -91,7 +94,7 @@ pub(super) fn manager(board: &Board) -> Option<Knob> {
     let list = region_list(
         board,
         "manager-region",
-        "Place of the manager",
+        tr!("Place of the manager"),
         pointer,
         chosen,
     );

@@ -1,6 +1,7 @@
 //! Leaderless: who coordinates, which copies a read asks, what it repairs, and who stands in for whom.
 
 use replication::scenario::{ReadsSentTo, Versions, fields};
+use text::{msg, tr};
 
 use super::parts::{Board, Knob, KnobChange};
 use crate::editing::reshape::Reshape;
@@ -59,8 +60,14 @@ pub fn groups(board: &Board) -> Vec<Knob> {
     others.push(board.knob(&fields::FLUSH_MS));
     others.extend(board.options(false));
     vec![
-        Knob::Group("Stand-ins and hints", stand_ins),
-        Knob::Group("Versions, repair, disks", others),
+        Knob::Group(
+            msg!(context: "group of settings", "Stand-ins and hints"),
+            stand_ins,
+        ),
+        Knob::Group(
+            msg!(context: "group of settings", "Versions, repair, disks"),
+            others,
+        ),
     ]
 }
 
@@ -85,9 +92,11 @@ fn quorum(board: &Board) -> Knob {
     // A sloppy quorum needs spare nodes that can stand in.
     if board.structure().nodes == board.structure().copies {
         choice.changes[1] = KnobChange::Reshape(Reshape::StandIns);
-        choice.means = Some(NO_SPARE.to_owned());
+        choice.means = Some(tr(NO_SPARE).to_owned());
     }
     Knob::Choice(choice)
 }
 
-const NO_SPARE: &str = "Only the key’s own copies count, and every node holds one. “Sloppy” adds two nodes to stand in, in a new run.";
+const NO_SPARE: &str = msg!(
+    "Only the key’s own copies count, and every node holds one. “Sloppy” adds two nodes to stand in, in a new run."
+);

@@ -1,14 +1,14 @@
 //! The knobs as the panel shows them: in groups, with one line for each setting.
 
-use super::parts::{Choice, Knob, List, ListEntry, NoteKind, Words, why};
-use super::real_names::{self, RealName};
+use text::tr;
 
-const NEW_RUN: &str = "A change starts a new run.";
+use super::parts::{Choice, Knob, List, ListEntry, NoteKind, Words, option_words, why};
+use super::real_names::{self, RealName};
 
 /// Settings that belong together.
 #[derive(Clone, Debug, PartialEq)]
 pub struct KnobGroup {
-    /// Its name.
+    /// Its name in English, which is also its id. The context of the translation is "group of settings".
     pub name: &'static str,
     /// Its lines.
     pub lines: Vec<KnobLine>,
@@ -31,7 +31,7 @@ impl KnobLine {
         self.knob.id().map_or(&[], real_names::of)
     }
 
-    /// All that a search may find it by, in English: its id, its name, its options, its explanation and its real names.
+    /// All that a search may find it by: its id, its name, its options, its explanation and its real names.
     pub fn texts(&self) -> Vec<&str> {
         let mut texts = Vec::from_iter(
             self.knob
@@ -89,7 +89,7 @@ fn add(mut knob: Knob, lines: &mut Vec<KnobLine>) {
                 .options
                 .iter()
                 .find(|(value, ..)| *value == choice.chosen);
-            note = (choice.means.take()).or(chosen.map(|(.., means)| (*means).to_owned()));
+            note = (choice.means.take()).or(chosen.map(|(.., means)| tr(means).to_owned()));
             (is_new_run, inside) = (choice.starts_new_run, std::mem::take(&mut choice.more));
             knob = Knob::List(as_list(std::mem::take(choice)));
         }
@@ -103,7 +103,7 @@ fn add(mut knob: Knob, lines: &mut Vec<KnobLine>) {
         knob,
         notes: note
             .into_iter()
-            .chain(is_new_run.then(|| why(NEW_RUN)))
+            .chain(is_new_run.then(|| why(tr!("A change starts a new run."))))
             .collect(),
         is_changed: false,
     });
@@ -114,7 +114,7 @@ fn as_list(choice: Choice) -> List {
     let options = choice.options.iter().zip(choice.changes);
     let entries = options.map(|(&(value, words, _), change)| ListEntry {
         value: value.to_owned(),
-        words: words.to_owned(),
+        words: option_words(words).to_owned(),
         change: Some(change),
     });
     List {

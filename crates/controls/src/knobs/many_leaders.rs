@@ -1,6 +1,7 @@
 //! Many leaders: how conflicts are resolved, who sends to whom, and where a write goes.
 
 use replication::scenario::fields;
+use text::msg;
 
 use super::parts::{Board, Knob};
 
@@ -24,10 +25,13 @@ pub fn groups(board: &Board) -> Vec<Knob> {
         board.knob(&fields::APPLY_MS),
     ];
     disks.extend(board.options(false));
-    let mut groups = vec![Knob::Group("Disks", disks)];
+    let mut groups = vec![Knob::Group(
+        msg!(context: "group of settings", "Disks"),
+        disks,
+    )];
     if board.structure().has_one_log() {
         groups.push(Knob::Group(
-            "Failover",
+            msg!(context: "group of settings", "Failover"),
             super::failover::timers(board).into(),
         ));
     }

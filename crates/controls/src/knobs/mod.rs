@@ -22,6 +22,7 @@ mod regions;
 mod stream;
 
 use replication::scenario::ProtocolKind;
+use text::msg;
 
 pub use change_name::{UNNAMED, change_name};
 pub use lines::{KnobGroup, KnobLine, groups};
@@ -55,8 +56,8 @@ pub fn all(board: &Board) -> Vec<Knob> {
         }
     };
     let mut groups = vec![
-        Knob::Group("Writes", writes),
-        Knob::Group("Reads", reads),
+        Knob::Group(msg!(context: "group of settings", "Writes"), writes),
+        Knob::Group(msg!(context: "group of settings", "Reads"), reads),
         copies::knobs(board),
         network::knobs(board),
     ];

@@ -4,8 +4,12 @@ use replication::primitives::delay::Delay;
 use replication::primitives::ids::RegionId;
 use replication::scenario::{ProtocolKind, fields};
 use serde_json::{Map, Value as Json, json};
+use text::language::{joined, name};
+use text::{msg, tr};
 
-use super::parts::{Board, Knob, KnobChange, List, ListEntry, Slider, fraction, ms, scaled, why};
+use super::parts::{
+    Board, Knob, KnobChange, List, ListEntry, Slider, fraction, ms, option_words, scaled, why,
+};
 
 const LAGS_MS: &[u64] = &[
     0, 1, 2, 3, 5, 7, 10, 15, 20, 25, 30, 35, 40, 50, 60, 70, 80, 100, 120, 140, 160, 200, 250,
@@ -20,37 +24,55 @@ const JITTERS_TENTHS: &[u64] = &[
 const PLACES: [(&[&str], &str, &str); 5] = [
     (
         &[],
-        "Not known",
-        "Monitoring often shows only how long it is. Half of it counts as not sent yet: if the leader crashes, that half is lost. If “done” waits for a follower, it does not wait for the usual lag, but for half of each rise.",
+        msg!(context: "option of a setting", "Not known"),
+        msg!(
+            "Monitoring often shows only how long it is. Half of it counts as not sent yet: if the leader crashes, that half is lost. If “done” waits for a follower, it does not wait for the usual lag, but for half of each rise."
+        ),
     ),
     (
         &["unsent", "unapplied"],
-        "Half before sending, half before applying",
-        "If the leader crashes, the half that it has not sent is lost. If “done” waits for a follower, it waits for that half, too.",
+        msg!(context: "option of a setting", "Half before sending, half before applying"),
+        msg!(
+            "If the leader crashes, the half that it has not sent is lost. If “done” waits for a follower, it waits for that half, too."
+        ),
     ),
     (
         &["unsent"],
-        "At the leader, not sent yet",
-        "If the leader crashes, all of it is lost.",
+        msg!(context: "option of a setting", "At the leader, not sent yet"),
+        msg!("If the leader crashes, all of it is lost."),
     ),
     (
         &["on_wire"],
-        "On the way",
-        "If the leader crashes, it still arrives.",
+        msg!(context: "option of a setting", "On the way"),
+        msg!("If the leader crashes, it still arrives."),
     ),
     (
         &["unapplied"],
-        "At the follower, not applied yet",
-        "If the leader crashes, nothing is lost: the follower has it, and reads will show it soon.",
+        msg!(context: "option of a setting", "At the follower, not applied yet"),
+        msg!(
+            "If the leader crashes, nothing is lost: the follower has it, and reads will show it soon."
+        ),
     ),
 ];
 
 /// Fits of measured delays, and their names on the page.
 const LEGS: [(&str, &str); 4] = [
-    ("lnkd_ssd", "LNKD-SSD: LinkedIn, on flash"),
-    ("lnkd_disk", "LNKD-DISK: LinkedIn, on spinning disks"),
-    ("ymmr", "YMMR: Yammer’s Riak"),
-    ("wan", "WAN: LNKD-DISK, other regions 75 ms away"),
+    (
+        "lnkd_ssd",
+        msg!(context: "option of a setting", "LNKD-SSD: LinkedIn, on flash"),
+    ),
+    (
+        "lnkd_disk",
+        msg!(context: "option of a setting", "LNKD-DISK: LinkedIn, on spinning disks"),
+    ),
+    (
+        "ymmr",
+        msg!(context: "option of a setting", "YMMR: Yammer’s Riak"),
+    ),
+    (
+        "wan",
+        msg!(context: "option of a setting", "WAN: LNKD-DISK, other regions 75 ms away"),
+    ),
 ];
 
 pub fn knobs(board: &Board) -> Knob {
@@ -79,15 +101,15 @@ pub fn knobs(board: &Board) -> Knob {
     }
     let pointer = fields::REPLICATION_LAG_MS.pointer;
     let name = match leaderless {
-        true => "Delay of a write to a copy",
-        false => "Replication lag",
+        true => tr!("Delay of a write to a copy"),
+        false => tr!("Replication lag"),
     };
     let change = |ms: u64| KnobChange::set(pointer, ms);
     knobs.extend((!own_legs).then(|| {
         Knob::Slider(Slider {
-            note: Some(format!(
-                "How much later the other replicas show a write. Half of the writes take longer.{}",
-                far_away(board, lag_ms)
+            note: Some(tr!(
+                "How much later the other replicas show a write. Half of the writes take longer.{next_sentence}",
+                next_sentence = far_away(board, lag_ms)
             )),
             is_told: board.told(&[pointer]),
             ..scaled("lag", name, LAGS_MS, lag_ms, ms, change)
@@ -110,13 +132,13 @@ pub fn knobs(board: &Board) -> Knob {
     let change = |tenths: u64| KnobChange::set(pointer, fraction(tenths, 10));
     knobs.extend((!own_legs).then(|| {
         Knob::Slider(Slider {
-            note: Some(format!(
+            note: Some(tr!(
                 "One delay in 100 is more than {jitter} times the usual one."
             )),
             is_told: board.told(&[pointer]),
             ..scaled(
                 "jitter",
-                "Jitter",
+                tr!(context: "name of a setting", "Jitter"),
                 JITTERS_TENTHS,
                 jitter_tenths,
                 written,
@@ -126,28 +148,32 @@ pub fn knobs(board: &Board) -> Knob {
     }));
     knobs.push(board.knob(&fields::LOSS_PERCENT));
     knobs.extend(rare(board));
-    Knob::Group("Network", knobs)
+    Knob::Group(msg!(context: "group of settings", "Network"), knobs)
 }
 
 /// The lag from the first region to each other one, if there are several: the distance is added.
 fn far_away(board: &Board, lag_ms: u64) -> String {
     let regions = &board.scenario.names.regions;
-    let far = |(to, name): (usize, &String)| {
+    let far = |(to, region): (usize, &String)| {
         let (from, to) = (RegionId(0), RegionId(to as u8));
         let way_us = board
             .settings
             .network
             .distance_us(from, to, regions.len() as u8);
-        format!("{} in {name}", ms(lag_ms + way_us / 1000))
+        let (lag, region) = (ms(lag_ms + way_us / 1000), name(region));
+        tr!(context: "the lag in a region", "{lag} in {region}")
     };
     let far: Vec<String> = regions.iter().enumerate().skip(1).map(far).collect();
     match far.is_empty() {
         true => String::new(),
-        false => format!(
-            " With the distance from {}, it is about {}.",
-            regions[0],
-            far.join(", ")
-        ),
+        false => {
+            let lags = joined(&far, &|most, next| tr!(context: "list", "{most}, {next}"));
+            let region = name(&regions[0]);
+            format!(
+                " {}",
+                tr!("With the distance from {region}, it is about {lags}.")
+            )
+        }
     }
 }
 
@@ -155,7 +181,7 @@ fn far_away(board: &Board, lag_ms: u64) -> String {
 fn own_entry() -> ListEntry {
     ListEntry {
         value: OWN.to_owned(),
-        words: "as in this scenario’s text".to_owned(),
+        words: tr!(context: "option of a setting", "as in this scenario’s text").to_owned(),
         change: None,
     }
 }
@@ -177,7 +203,7 @@ fn places(board: &Board) -> Vec<Knob> {
     let chosen = PLACES.iter().find(|(places, ..)| is_it(places));
     let entry = |(places, name, _): &(&[&str], &str, &str)| ListEntry {
         value: places.join(" "),
-        words: (*name).to_owned(),
+        words: option_words(name).to_owned(),
         change: Some(match places.is_empty() {
             true => KnobChange::set(pointer, Json::Null),
             false => {
@@ -189,12 +215,12 @@ fn places(board: &Board) -> Vec<Knob> {
     let own = chosen.is_none().then(own_entry);
     let list = List {
         id: "lag-split".to_owned(),
-        name: "Where the lag is".to_owned(),
+        name: tr!("Where the lag is").to_owned(),
         entries: PLACES.iter().map(entry).chain(own).collect(),
         chosen: chosen.map_or_else(|| OWN.to_owned(), |(places, ..)| places.join(" ")),
         is_told: board.told(&[pointer]),
     };
-    let means = chosen.map(|(.., means)| why(*means));
+    let means = chosen.map(|(.., means)| why(tr(means)));
     [Knob::List(list)].into_iter().chain(means).collect()
 }
 
@@ -206,8 +232,12 @@ fn measured_legs(board: &Board, legs: &Json) -> [Knob; 2] {
         words: words.to_owned(),
         change: Some(KnobChange::set(pointer, legs)),
     };
-    let mut entries = vec![entry("", "as set below", json!({}))];
-    entries.extend(LEGS.map(|(name, words)| entry(name, words, name.into())));
+    let mut entries = vec![entry(
+        "",
+        tr!(context: "option of a setting", "as set below"),
+        json!({}),
+    )];
+    entries.extend(LEGS.map(|(name, words)| entry(name, option_words(words), name.into())));
     let chosen = match legs {
         Json::String(name) => name,
         Json::Object(legs) if !legs.is_empty() => {
@@ -219,13 +249,13 @@ fn measured_legs(board: &Board, legs: &Json) -> [Knob; 2] {
     [
         Knob::List(List {
             id: "legs".to_owned(),
-            name: "Measured delays".to_owned(),
+            name: tr!("Measured delays").to_owned(),
             entries,
             chosen: chosen.to_owned(),
             is_told: board.told(&[pointer]),
         }),
         Knob::Source {
-            says: "Fits to measurements, from ",
+            says: tr!("Fits to measurements, from"),
             title: "Bailis et al., VLDB 2012",
             link: "https://www.vldb.org/pvldb/vol5/p776_peterbailis_vldb2012.pdf",
         },
@@ -250,9 +280,9 @@ fn rare(board: &Board) -> Vec<Knob> {
     let is_on = board.scenario.shows_clocks();
     knobs.push(Knob::Switch(super::Switch {
         id: "show-clocks".to_owned(),
-        name: "Vector clocks in the diagram".to_owned(),
+        name: tr!("Vector clocks in the diagram").to_owned(),
         is_on,
-        note: "Each sending and each arrival gets a counter for each lane, from the top.",
+        note: tr!("Each sending and each arrival gets a counter for each lane, from the top."),
         is_told: board.told(&["/show_clocks"]),
         change: KnobChange::renew("/show_clocks", !is_on),
     }));

@@ -8,6 +8,8 @@ use replication::run::Run;
 use replication::scenario::fields::{self, Control, Field, KnobSpec};
 use replication::scenario::{ProtocolKind, Scenario, Settings, Structure};
 use serde_json::{Value as Json, json};
+use text::language::tr_in;
+use text::tr;
 
 use crate::editing::reshape::Reshape;
 
@@ -42,8 +44,13 @@ impl KnobChange {
     }
 }
 
-/// The options of a choice: the value, its text, and what it means in a sentence.
+/// The options of a choice: the value, its text, and what it means in a sentence. They are English, unlike other words of knobs.
 pub type ChoiceOptions = &'static [(&'static str, &'static str, &'static str)];
+
+/// The text of an option, as it is shown.
+pub(super) fn option_words(words: &str) -> &str {
+    tr_in("option of a setting", words)
+}
 
 /// One element of the panel of knobs.
 #[derive(Clone, Debug, PartialEq)]
@@ -71,7 +78,7 @@ pub enum Knob {
     },
     /// A place to paste rows of `pg_stat_replication`, which then give the lag.
     PastedLag,
-    /// Knobs that belong together.
+    /// Knobs that belong together, under an English name.
     Group(&'static str, Vec<Knob>),
 }
 
@@ -81,13 +88,25 @@ impl Knob {
         Some(match self {
             Knob::Choice(it) => {
                 let chosen = it.options.iter().find(|(value, ..)| *value == it.chosen);
-                (it.id, it.legend, chosen.map_or("", |(_, words, _)| words))
+                (
+                    it.id,
+                    it.legend,
+                    chosen.map_or("", |(_, words, _)| option_words(words)),
+                )
             }
             Knob::Slider(it) => {
                 let now = it.places.get(it.value.saturating_sub(it.first) as usize);
                 (&it.id, &it.name, now.map_or("", |place| &place.words))
             }
-            Knob::Switch(it) => (&it.id, &it.name, if it.is_on { "on" } else { "off" }),
+            Knob::Switch(it) => (
+                &it.id,
+                &it.name,
+                if it.is_on {
+                    tr!(context: "state of a switch", "on")
+                } else {
+                    tr!(context: "state of a switch", "off")
+                },
+            ),
             Knob::List(it) => {
                 let chosen = it.entries.iter().find(|entry| entry.value == it.chosen);
                 (&it.id, &it.name, chosen.map_or("", |entry| &entry.words))
@@ -351,9 +370,9 @@ impl<'a> Board<'a> {
             }
             Control::Switch => Knob::Switch(Switch {
                 id: spec.id.to_owned(),
-                name: spec.label.to_owned(),
+                name: tr(spec.label).to_owned(),
                 is_on: value == 1,
-                note: spec.note,
+                note: tr(spec.note),
                 is_told: self.is_told(field),
                 change: KnobChange::of(field, value != 1),
             }),
@@ -371,7 +390,7 @@ impl<'a> Board<'a> {
         let changes = changes.map(|(value, ..)| KnobChange::of(field, *value));
         Choice {
             id: spec.id,
-            legend: spec.label,
+            legend: tr(spec.label),
             starts_new_run: field.is_fixed,
             options,
             changes: changes.collect(),
@@ -385,7 +404,7 @@ impl<'a> Board<'a> {
         let spec = spec_of(field);
         let is_off = |value| value == 0 && !spec.off.is_empty();
         let written = |value| match is_off(value) {
-            true => spec.off.to_owned(),
+            true => tr_in("value of a setting", spec.off).to_owned(),
             false => scene::with_amount(spec.written, field.unit, value),
         };
         let change = |value| match is_off(value) {
@@ -396,9 +415,9 @@ impl<'a> Board<'a> {
         };
         Slider {
             starts_new_run: field.is_fixed,
-            note: (!spec.note.is_empty()).then(|| spec.note.to_owned()),
+            note: (!spec.note.is_empty()).then(|| tr(spec.note).to_owned()),
             is_told: self.is_told(field),
-            ..scaled(spec.id, spec.label, places, value, written, change)
+            ..scaled(spec.id, tr(spec.label), places, value, written, change)
         }
     }
 

@@ -3,6 +3,8 @@
 use std::iter;
 
 use replication::scenario::Does;
+use text::language::name;
+use text::{msg, tr};
 
 use super::parts::{Board, Knob, KnobChange, Slider, fraction, ms, scaled};
 
@@ -30,16 +32,23 @@ pub fn knobs(board: &Board) -> Knob {
         0 => {}
         1..=OWN_RATES_MAX => {
             for client in random.iter().copied() {
-                let name = &board.scenario.clients[client].name;
-                let names = [format!("{name} writes"), format!("{name} reads")];
+                let who = name(&board.scenario.clients[client].name);
+                let names = [
+                    tr!(context: "slider: how often a person does it", "{who} writes"),
+                    tr!(context: "slider: how often a person does it", "{who} reads"),
+                ];
                 knobs.extend(rates(board, names, &[client]));
             }
         }
-        _ => knobs.extend(rates(board, ["Everyone writes", "Everyone reads"], &random)),
+        _ => knobs.extend(rates(
+            board,
+            [tr!("Everyone writes"), tr!("Everyone reads")],
+            &random,
+        )),
     }
     knobs.extend(keys(board, &random));
     knobs.push(length(board));
-    Knob::Group("Traffic", knobs)
+    Knob::Group(msg!(context: "group of settings", "Traffic"), knobs)
 }
 
 /// How many keys these clients share. `None` if each has a list of its own.
@@ -52,7 +61,7 @@ fn keys(board: &Board, clients: &[usize]) -> Option<Knob> {
         });
     let lists: Vec<_> = lists.collect();
     let listed = *lists.first()?;
-    let first = board.scenario.names.key(*listed.first()?).to_owned();
+    let first = board.scenario.names.keys[usize::from(listed.first()?.0)].clone();
     let change = |count: u64| {
         let added = (2..=count).map(|number| format!("{first} {number}"));
         let names: Vec<String> = iter::once(first.clone()).chain(added).collect();
@@ -65,8 +74,8 @@ fn keys(board: &Board, clients: &[usize]) -> Option<Knob> {
     is_shared.then(|| {
         Knob::Slider(Slider {
             starts_new_run: true,
-            note: Some("A write changes one of them, and a read shows all. If there are more, conflicts are rarer.".to_owned()),
-            ..scaled("keys", "Different values", KEYS, count, |count| count.to_string(), change)
+            note: Some(tr!("A write changes one of them, and a read shows all. If there are more, conflicts are rarer.").to_owned()),
+            ..scaled("keys", tr!("Different values"), KEYS, count, |count| count.to_string(), change)
         })
     })
 }
@@ -75,7 +84,7 @@ fn keys(board: &Board, clients: &[usize]) -> Option<Knob> {
 fn length(board: &Board) -> Knob {
     let time_ms = board.scenario.limits.time.0 / 1000;
     let change = |ms: u64| KnobChange::renew("/limits/time_ms", ms);
-    let name = "A run ends after";
+    let name = tr!("A run ends after");
     Knob::Slider(Slider {
         starts_new_run: true,
         ..scaled("run-length", name, LENGTHS_MS, time_ms, ms, change)

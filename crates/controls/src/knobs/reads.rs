@@ -2,30 +2,63 @@
 
 use replication::scenario::{LeaderReads, ProtocolKind, ReadPath, ReadPolicy, fields};
 use serde_json::{Value as Json, json};
+use text::language::name as shown;
+use text::{msg, tr, trn};
 
 use super::failover::usual_leases;
 use super::parts::{Board, Choice, ChoiceOptions, Knob, KnobChange, Slider, ms, scaled, why};
 
 const POLICIES: ChoiceOptions = &[
-    ("leader", "Leader", ""),
-    ("any", "Any", ""),
-    ("sticky", "Sticky", ""),
-    ("nearest", "Nearest", ""),
-    ("leader_after_write", "Own write", ""),
-    ("session_token", "Token", ""),
-    ("lag_budget", "Budget", ""),
+    ("leader", msg!(context: "option of a setting", "Leader"), ""),
+    ("any", msg!(context: "option of a setting", "Any"), ""),
+    ("sticky", msg!(context: "option of a setting", "Sticky"), ""),
+    (
+        "nearest",
+        msg!(context: "option of a setting", "Nearest"),
+        "",
+    ),
+    (
+        "leader_after_write",
+        msg!(context: "option of a setting", "Own write"),
+        "",
+    ),
+    (
+        "session_token",
+        msg!(context: "option of a setting", "Token"),
+        "",
+    ),
+    (
+        "lag_budget",
+        msg!(context: "option of a setting", "Budget"),
+        "",
+    ),
 ];
 /// Of those, the ones that need no leader’s log.
 const PLAIN: usize = 4;
 
 const LEADER_READS: ChoiceOptions = &[
-    ("local", "At once", ""),
-    ("lease", "By lease", ""),
-    ("confirmed", "Confirmed", ""),
+    ("local", msg!(context: "option of a setting", "At once"), ""),
+    (
+        "lease",
+        msg!(context: "option of a setting", "By lease"),
+        "",
+    ),
+    (
+        "confirmed",
+        msg!(context: "option of a setting", "Confirmed"),
+        "",
+    ),
 ];
 
 /// If all writes have one order, any node can answer, and can wait for what came before.
-const CERTIFIED_READS: ChoiceOptions = &[("local", "At once", ""), ("confirmed", "Up to date", "")];
+const CERTIFIED_READS: ChoiceOptions = &[
+    ("local", msg!(context: "option of a setting", "At once"), ""),
+    (
+        "confirmed",
+        msg!(context: "option of a setting", "Up to date"),
+        "",
+    ),
+];
 
 const BOUNDS_MS: &[u64] = &[
     50, 100, 200, 300, 500, 750, 1000, 1500, 2000, 3000, 5000, 10_000,
@@ -38,16 +71,16 @@ const BUDGETS: &[u64] = &[0, 1, 2, 3, 5, 10, 20, 50, 100, ANY_NUMBER];
 const OF_A_CHAIN: ChoiceOptions = &[
     (
         "leader",
-        "The tail",
-        "The last copy of the chain. It has only writes that all others have too.",
+        msg!(context: "option of a setting", "The tail"),
+        msg!("The last copy of the chain. It has only writes that all others have too."),
     ),
     POLICIES[1],
     POLICIES[2],
     POLICIES[3],
 ];
 
-/// How to add another budget.
-const MORE_PATHS: &str = "Each kind of read can have its own budget. To add one, open “Write” and list them all under “reads”: \"paths\": [{ \"name\": \"feed\", \"max_ms\": 1000 }, { \"name\": \"balance\", \"max_ms\": 0 }].";
+/// Two budgets, as a scenario has them.
+const PATHS_EXAMPLE: &str = "\"paths\": [{ \"name\": \"feed\", \"max_ms\": 1000 }, { \"name\": \"balance\", \"max_ms\": 0 }]";
 
 /// `None` if every request goes to a proxy, or each client asks the copies itself.
 pub fn knobs(board: &Board) -> Option<Knob> {
@@ -63,7 +96,7 @@ pub fn knobs(board: &Board) -> Option<Knob> {
         ProtocolKind::Leaderless => &POLICIES[1..PLAIN],
     };
     let means = match is_chain && policy == ReadPolicy::Leader {
-        true => OF_A_CHAIN[0].2.to_owned(),
+        true => tr(OF_A_CHAIN[0].2).to_owned(),
         false => scene::reads_words(policy, board.kind()),
     };
     let chosen = match policy {
@@ -72,8 +105,8 @@ pub fn knobs(board: &Board) -> Option<Knob> {
         _ => board.chosen(&fields::READ_POLICY),
     };
     let legend = match board.kind() {
-        ProtocolKind::Leaderless => "Requests go to",
-        _ => "Reads go to",
+        ProtocolKind::Leaderless => tr!("Requests go to"),
+        _ => tr!("Reads go to"),
     };
     let mut more = Vec::new();
     if board.structure().has_one_log() && !is_chain {
@@ -109,7 +142,7 @@ fn of_policy(board: &Board, policy: ReadPolicy) -> Vec<Knob> {
         } => {
             let paths = 0..board.settings.paths.len();
             let mut knobs: Vec<Knob> = paths.flat_map(|path| read_path(board, path)).collect();
-            knobs.push(why(MORE_PATHS));
+            knobs.push(why(tr!("Each kind of read can have its own budget. To add one, open “Write” and list them all under “reads”: {PATHS_EXAMPLE}.")));
             knobs.extend(bounds(board, evict_us / 1000, return_us / 1000));
             knobs.push(board.knob(&fields::REPORT_MS));
             knobs
@@ -124,18 +157,22 @@ fn leader_reads(board: &Board) -> Knob {
     let reads = board.settings.leader_reads;
     let (legend, options, means) = match board.is(ProtocolKind::SingleLeader) {
         true => (
-            "How a leader answers a read",
+            tr!("How a leader answers a read"),
             LEADER_READS,
             scene::leader_reads_words(reads),
         ),
         false => (
-            "A node answers a read",
+            tr!("A node answers a read"),
             CERTIFIED_READS,
             match reads {
                 LeaderReads::Confirmed => {
-                    "It first waits until it shows every write that was certified before the read. Galera’s name for this is wsrep_sync_wait."
+                    tr!(
+                        "It first waits until it shows every write that was certified before the read. Galera’s name for this is wsrep_sync_wait."
+                    )
                 }
-                _ => "It shows what it has applied so far. That may miss writes that are done.",
+                _ => {
+                    tr!("It shows what it has applied so far. That may miss writes that are done.")
+                }
             },
         ),
     };
@@ -183,7 +220,7 @@ fn bounds(board: &Board, evict_ms: u64, return_ms: u64) -> [Knob; 2] {
     };
     let evict = scaled(
         "evict",
-        "No reads above a lag of",
+        tr!("No reads above a lag of"),
         BOUNDS_MS,
         evict_ms,
         ms,
@@ -191,7 +228,7 @@ fn bounds(board: &Board, evict_ms: u64, return_ms: u64) -> [Knob; 2] {
     );
     let back = scaled(
         "return",
-        "Read again below a lag of",
+        tr!("Read again below a lag of"),
         BOUNDS_MS,
         return_ms,
         ms,
@@ -200,11 +237,11 @@ fn bounds(board: &Board, evict_ms: u64, return_ms: u64) -> [Knob; 2] {
     [
         bound(
             evict,
-            "Nobody reads from a replica that reports more lag than this.",
+            tr!("Nobody reads from a replica that reports more lag than this."),
         ),
         bound(
             back,
-            "Set this below the other limit, so that a replica does not flip in and out.",
+            tr!("Set this below the other limit, so that a replica does not flip in and out."),
         ),
     ]
 }
@@ -225,7 +262,7 @@ fn read_path(board: &Board, number: usize) -> Vec<Knob> {
     let mut knobs = Vec::new();
     if let Some(us) = path.max_us {
         let id = format!("max_ms-{number}");
-        let name = format!("“{}”: how old it may be", path.name);
+        let name = tr!("“{read}”: how old it may be", read = shown(&path.name));
         let change = |ms: u64| with("max_ms", ms.into());
         knobs.push(Knob::Slider(Slider {
             is_told,
@@ -233,10 +270,13 @@ fn read_path(board: &Board, number: usize) -> Vec<Knob> {
         }));
     }
     let id = format!("max_entries-{number}");
-    let name = format!("“{}”: how many writes it may miss", path.name);
-    let words = |entries| match entries {
-        ANY_NUMBER => "any number".to_owned(),
-        entries => scene::quantity::count(entries, "entry", "entries"),
+    let name = tr!(
+        "“{read}”: how many writes it may miss",
+        read = shown(&path.name)
+    );
+    let words = |entries: u64| match entries {
+        ANY_NUMBER => tr!(context: "value of a setting", "any number").to_owned(),
+        entries => trn!(context: "of a log", entries, "{entries} entry", "{entries} entries"),
     };
     // A budget has at least one of the two.
     let has_other = path.max_us.is_some();

@@ -3,6 +3,8 @@
 use replication::primitives::ids::RegionId;
 use replication::scenario::{ProtocolKind, fields};
 use serde_json::{Value as Json, json};
+use text::language::name as shown;
+use text::{msg, tr};
 
 use super::parts::{Board, Knob, KnobChange, List, ListEntry, Slider, counted, fraction, scaled};
 use crate::editing::reshape::Reshape;
@@ -24,7 +26,7 @@ pub fn knobs(board: &Board) -> Knob {
         knobs.extend((0..board.scenario.clients.len()).map(|client| home(board, client)));
         knobs.extend(distances(board));
     }
-    Knob::Group("Regions", knobs)
+    Knob::Group(msg!(context: "group of settings", "Regions"), knobs)
 }
 
 fn count(board: &Board) -> Knob {
@@ -35,11 +37,17 @@ fn count(board: &Board) -> Knob {
         KnobChange::Reshape(Reshape::Regions(regions, nodes.max(regions)))
     };
     let value = u32::from(structure.regions);
-    let mut slider = counted("regions", "Regions", (1, 6), value, change);
-    slider.places[0].words = "one place".to_owned();
+    let mut slider = counted(
+        "regions",
+        tr!(context: "name of a setting", "Regions"),
+        (1, 6),
+        value,
+        change,
+    );
+    slider.places[0].words = tr!(context: "value of a setting", "one place").to_owned();
     Knob::Slider(Slider {
         starts_new_run: true,
-        note: Some("The replicas are spread over them, and so are the clients.".to_owned()),
+        note: Some(tr!("The replicas are spread over them, and so are the clients.").to_owned()),
         ..slider
     })
 }
@@ -50,7 +58,7 @@ fn home(board: &Board, client: usize) -> Knob {
     let region = scenario.structure.region_by_client[client];
     let chosen = &scenario.names.regions[usize::from(region.0)];
     let id = format!("region-{client}");
-    let name = format!("{} is in", scenario.names.clients[client]);
+    let name = tr!(context: "before a list of regions", "{who} is in", who = shown(&scenario.names.clients[client]));
     let pointer = format!("/clients/{client}/region");
     Knob::List(List {
         is_told: false,
@@ -68,7 +76,7 @@ pub fn region_list(
 ) -> List {
     let entry = |region: &String| ListEntry {
         value: region.clone(),
-        words: region.clone(),
+        words: shown(region).to_owned(),
         change: Some(KnobChange::renew(pointer, region.as_str())),
     };
     List {
@@ -94,7 +102,7 @@ fn distances(board: &Board) -> Vec<Knob> {
         })
     };
     if count > PAIRED_MAX {
-        let name = "Between any two regions, one way".to_owned();
+        let name = tr!("Between any two regions, one way").to_owned();
         return vec![slider(
             "distance".to_owned(),
             name,
@@ -115,7 +123,11 @@ fn distances(board: &Board) -> Vec<Knob> {
         .collect();
     let pair = |(number, (from, to)): (usize, (u8, u8))| {
         let id = format!("distance-{number}");
-        let words = format!("{} to {}, one way", name(from), name(to));
+        let words = tr!(
+            "{region} to {other}, one way",
+            region = shown(name(from)),
+            other = shown(name(to))
+        );
         slider(id, words, between(from, to), &|tenths| {
             let mut distances = written.clone();
             distances[number]["ms"] = fraction(tenths, 10);

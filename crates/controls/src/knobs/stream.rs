@@ -3,6 +3,7 @@
 use replication::primitives::ids::NodeId;
 use replication::scenario::{Stream, fields};
 use serde_json::Value as Json;
+use text::{msg, tr};
 
 use super::parts::{Board, Knob, KnobChange, Switch};
 
@@ -24,7 +25,7 @@ pub fn knobs(board: &Board) -> Knob {
         knobs.push(board.knob(&fields::SNAPSHOT_MS));
     }
     knobs.extend(board.options(false));
-    Knob::Group("Log and disks", knobs)
+    Knob::Group(msg!(context: "group of settings", "Log and disks"), knobs)
 }
 
 /// A switch for whether a replica has another storage version.
@@ -34,10 +35,15 @@ fn upgraded(board: &Board, node: NodeId) -> Knob {
     let after = before ^ node.bit();
     let replicas = board.structure().replicas();
     let list = replicas.filter(|other| after & other.bit() != 0);
-    let list: Vec<Json> = list.map(|other| names.node(other).into()).collect();
+    let list: Vec<Json> = list
+        .map(|other| names.nodes[usize::from(other.0)].as_str().into())
+        .collect();
     Knob::Switch(Switch {
         id: format!("upgraded-{}", node.0),
-        name: format!("{} has the new storage version", names.node(node)),
+        name: tr!(
+            "{replica} has the new storage version",
+            replica = names.node(node)
+        ),
         is_on: before & node.bit() != 0,
         note: "",
         is_told: board.is_told(&fields::UPGRADED),

@@ -6,6 +6,8 @@ use replication::primitives::time::SimTime;
 use scene::quantity::moment;
 use scene::timeline::{Marker, MarkerKind};
 use scene::{Branches, Course};
+use text::language::sentences;
+use text::tr;
 
 use crate::playback::watched::Watched;
 
@@ -72,8 +74,8 @@ pub fn marks(watched: &Watched, branches: &Branches, all: bool) -> Vec<Mark> {
     let of_run = |(place, markers): (usize, &Rc<[Marker]>)| {
         let side = match (is_pair, place) {
             (false, _) => "",
-            (true, 0) => "Left: ",
-            (true, _) => "Right: ",
+            (true, 0) => tr!(context: "which of two runs", "Left:"),
+            (true, _) => tr!(context: "which of two runs", "Right:"),
         };
         let mark = |marker: &Marker| Mark {
             at_us: match place {
@@ -86,7 +88,7 @@ pub fn marks(watched: &Watched, branches: &Branches, all: bool) -> Vec<Mark> {
                 MarkerKind::Promotion => MarkShape::Leader,
                 _ => MarkShape::Fault,
             },
-            words: format!("{side}{}", marker.words),
+            words: sentences(&[side, &marker.words]),
         };
         let is_told = |marker: &&Marker| match marker.kind {
             MarkerKind::Violation(promise) => {
@@ -107,11 +109,13 @@ pub fn marks(watched: &Watched, branches: &Branches, all: bool) -> Vec<Mark> {
     }
     if !is_pair {
         let forks = branches.forks().into_iter();
-        marks.extend(
-            forks.map(|(at, name)| {
-                above(MarkShape::Fork, at.0, format!("{}: {name}", moment(at.0)))
-            }),
-        );
+        marks.extend(forks.map(|(at, name)| {
+            above(
+                MarkShape::Fork,
+                at.0,
+                tr!("{moment}: {name}", moment = moment(at.0)),
+            )
+        }));
     }
     marks
 }

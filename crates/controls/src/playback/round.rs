@@ -4,12 +4,13 @@ use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::scenario::Scenario;
 use replication::trace::Kind;
+use text::msg;
 
 /// Where the visitor joins a round. Before that, a first write has given all copies their value.
 pub const START: SimTime = SimTime(5_000_000);
 
 /// The title and the chapter of every round.
-pub(crate) const NAME: &str = "Playground";
+pub(crate) const NAME: &str = msg!(context: "story title", "Playground");
 
 /// Whether a scenario is a round. Under another title it is a story, which ends.
 pub fn is_round(scenario: &Scenario) -> bool {

@@ -3,6 +3,7 @@
 use replication::promise::State;
 use replication::run::Run;
 use scene::{PromiseRow, SceneIndex};
+use text::tr;
 
 use crate::playback::lamps::EarlierBreaks;
 
@@ -24,10 +25,10 @@ impl Verdicts {
         for mut row in scene::promise_rows(run, index) {
             let lamp = earlier.lamp(run, row.promise);
             if lamp.count > row.violations {
-                row.note = "broken in an earlier round".to_owned();
+                row.note = tr!(context: "a promise", "broken in an earlier round").to_owned();
                 (row.state, row.mark, row.violations) = (State::Broken, "✗", lamp.count);
             } else if lamp.is_tested && row.state == State::Unknown {
-                row.note = "kept so far".to_owned();
+                row.note = tr!(context: "a promise", "kept so far").to_owned();
                 (row.state, row.mark) = (State::Kept, "✓");
             }
             match row.state {

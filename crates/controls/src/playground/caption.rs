@@ -7,6 +7,8 @@ use replication::trace::{Action, Kind, Record, Seq};
 use scene::Caption;
 use scene::narration::news::{self, News};
 use scene::narration::retold;
+use text::language::{in_english, sentences};
+use text::tr;
 
 use super::{Mode, START, Setup};
 use crate::editing::anchor::Anchor;
@@ -20,6 +22,10 @@ pub fn caption(watched: &Watched, lit: Option<&AnyViolation>) -> Caption {
         return answer;
     }
     let news = news_of(watched).map(|news| news.caption);
+    let is_about_done = || {
+        let english = in_english(|| news_of(watched));
+        english.is_some_and(|news| news.caption.headline.contains("“done”"))
+    };
     watched.with(|run, index| match (lit, news) {
         (Some(violation), news) => {
             let text = match violation.promise {
@@ -33,7 +39,7 @@ pub fn caption(watched: &Watched, lit: Option<&AnyViolation>) -> Caption {
             }
         }
         // Such a headline may have suspended the rule.
-        (None, Some(news)) if !news.text.is_empty() || news.headline.contains("“done”") => news,
+        (None, Some(news)) if !news.text.is_empty() || is_about_done() => news,
         (None, Some(news)) => Caption {
             text: short_rule(Setup::of(run.scenario())),
             ..news
@@ -59,7 +65,7 @@ pub fn answer(watched: &Watched, lit: Option<&AnyViolation>) -> Option<Caption> 
     )?;
     let setup = Setup::of(run.scenario());
     if setup.mode == Mode::Leaderless {
-        answer.text = format!("{} {}", answer.text, short_rule(setup));
+        answer.text = sentences(&[answer.text, short_rule(setup)]);
     }
     Some(answer)
 }
@@ -84,7 +90,7 @@ pub fn calm(run: &dyn Run) -> Caption {
         return rule(setup);
     }
     Caption {
-        headline: "Alice pays $60, and checks her balance.".to_owned(),
+        headline: tr!("Alice pays $60, and checks her balance.").to_owned(),
         text: short_rule(setup),
     }
 }
@@ -93,7 +99,7 @@ pub fn calm(run: &dyn Run) -> Caption {
 fn short_rule(setup: Setup) -> String {
     match setup.mode {
         Mode::Leaderless => rule(setup).text,
-        Mode::MultiLeader => "A leader says “done” without waiting for the other.".to_owned(),
+        Mode::MultiLeader => tr!("A leader says “done” without waiting for the other.").to_owned(),
         _ => rule(setup).headline,
     }
 }
@@ -102,39 +108,45 @@ fn short_rule(setup: Setup) -> String {
 fn rule(Setup { mode, n, w, r, .. }: Setup) -> Caption {
     let (headline, text) = match mode {
         Mode::Async => (
-            "“Done” waits for nobody.",
-            "Followers get each write later.",
+            tr!("“Done” waits for nobody."),
+            tr!("Followers get each write later."),
         ),
         Mode::SemiSync if w > 2 => (
-            "“Done” waits for some followers.",
-            "The others get the write later.",
+            tr!("“Done” waits for some followers."),
+            tr!("The others get the write later."),
         ),
         Mode::SemiSync => (
-            "“Done” waits for one follower.",
-            "Any others get the write later.",
+            tr!("“Done” waits for one follower."),
+            tr!("Any others get the write later."),
         ),
         Mode::Sync => (
-            "“Done” waits for every follower.",
-            "The slowest one sets the pace.",
+            tr!("“Done” waits for every follower."),
+            tr!("The slowest one sets the pace."),
         ),
         Mode::Majority => (
-            "“Done” waits for a majority.",
-            "The leader counts as one of them.",
+            tr!("“Done” waits for a majority."),
+            tr!("The leader counts as one of them."),
         ),
         Mode::MultiLeader => (
-            "Each region has its own leader.",
-            "Neither waits for the other.",
+            tr!("Each region has its own leader."),
+            tr!("Neither waits for the other."),
         ),
         Mode::Other => (
-            "“Done” waits for a set of followers.",
-            "See “More settings”.",
+            tr!("“Done” waits for a set of followers."),
+            tr!("See “More settings”."),
         ),
         Mode::Leaderless => {
-            let (headline, not) = match w + r > n {
-                true => ("No leader: reads and writes share a copy.", ""),
-                false => ("No leader: a read can miss a write.", "not "),
+            let sum = w + r;
+            let (headline, text) = match sum > n {
+                true => (
+                    tr!("No leader: reads and writes share a copy."),
+                    tr!("W + R = {sum} is more than N = {n}."),
+                ),
+                false => (
+                    tr!("No leader: a read can miss a write."),
+                    tr!("W + R = {sum} is not more than N = {n}."),
+                ),
             };
-            let text = format!("W + R = {} is {not}more than N = {n}.", w + r);
             let headline = headline.to_owned();
             return Caption { headline, text };
         }
@@ -149,7 +161,7 @@ fn rule(Setup { mode, n, w, r, .. }: Setup) -> Caption {
 fn harm(run: &dyn Run, violation: &AnyViolation) -> String {
     let (records, names) = (run.records(), &run.scenario().names);
     let Kind::Saw { op, held, .. } = records[violation.at.index()].kind else {
-        return format!("{}.", violation.title);
+        return tr!("{title}.", title = violation.title);
     };
     let who = names.client(op.client);
     let mut evidence = violation.evidence.iter();
@@ -161,11 +173,11 @@ fn harm(run: &dyn Run, violation: &AnyViolation) -> String {
         _ => false,
     });
     match violation.promise {
-        PromiseId::ReadYourWrites if is_payment => format!("{who}’s payment is missing."),
-        PromiseId::MonotonicReads => format!("For {who}, time runs backwards."),
-        PromiseId::ConsistentPrefix => format!("{who} sees only the answer."),
-        PromiseId::Linearizable => format!("{who} sees an old value."),
-        _ => format!("{}.", violation.title),
+        PromiseId::ReadYourWrites if is_payment => tr!("{who}’s payment is missing."),
+        PromiseId::MonotonicReads => tr!("For {who}, time runs backwards."),
+        PromiseId::ConsistentPrefix => tr!("{who} sees only the answer."),
+        PromiseId::Linearizable => tr!("{who} sees an old value."),
+        _ => tr!("{title}.", title = violation.title),
     }
 }
 
@@ -184,20 +196,20 @@ fn why_old(run: &dyn Run, violation: &AnyViolation) -> Option<String> {
         so_far.iter().find(is_it).map(|record| record.seq)
     };
     if is_lost(run, missed) {
-        return Some("The write was “done”, but then it was lost.".to_owned());
+        return Some(tr!("The write was “done”, but then it was lost.").to_owned());
     }
     if answers.iter().any(|(_, other)| *other != copy) {
         let say = match answers.iter().any(|(_, copy)| stored(*copy).is_some()) {
-            true => "The copies answered before they got the write.",
-            false => "No copy that answered had the write.",
+            true => tr!("The copies answered before they got the write."),
+            false => tr!("No copy that answered had the write."),
         };
         return Some(say.to_owned());
     }
     let name = run.scenario().names.node(copy);
     Some(match stored(copy) {
-        None => format!("{name} did not have the write yet."),
-        Some(stored) if stored > served => format!("{name} answered before it got the write."),
-        Some(_) => format!("{name} had the write, but did not show it yet."),
+        None => tr!("{name} did not have the write yet."),
+        Some(stored) if stored > served => tr!("{name} answered before it got the write."),
+        Some(_) => tr!("{name} had the write, but did not show it yet."),
     })
 }
 

@@ -10,6 +10,7 @@ use replication::trace::Kind;
 use scene::first_of;
 use scene::quantity::listed;
 use serde_json::{Value as Json, json};
+use text::tr;
 
 use super::{Mode, Parameter, Setup, opening, without_extras};
 use crate::playback::violations::{moment_of, most_telling};
@@ -109,17 +110,20 @@ fn difference(before: &Scenario, case: &Scenario) -> Option<String> {
     let changes = [
         (
             !is_same_mode,
-            format!("the mode is now {}", new.mode.name()),
+            tr!("the mode is now {mode}", mode = new.mode.name()),
         ),
-        (own.n != n, format!("N is now {n}")),
-        (own.w != w && is_same_mode, format!("W is now {w}")),
-        (own.r != r && is_same_mode, format!("R is now {r}")),
-        (own.lag_ms != lag_ms, format!("the lag is now {lag_ms} ms")),
-        (has_lost_extras, "your other settings are undone".to_owned()),
+        (own.n != n, tr!("N is now {n}")),
+        (own.w != w && is_same_mode, tr!("W is now {w}")),
+        (own.r != r && is_same_mode, tr!("R is now {r}")),
+        (own.lag_ms != lag_ms, tr!("the lag is now {lag_ms} ms")),
+        (
+            has_lost_extras,
+            tr!("your other settings are undone").to_owned(),
+        ),
     ];
     let changes = changes.into_iter();
     let changes: Vec<String> = changes.filter_map(|(is, say)| is.then_some(say)).collect();
-    (!changes.is_empty()).then(|| format!("To break it, {}.", listed(&changes)))
+    (!changes.is_empty()).then(|| tr!("To break it, {changes}.", changes = listed(&changes)))
 }
 
 /// The first round with people who can break this promise: one document for each timing that is worth a try.

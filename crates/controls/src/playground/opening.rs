@@ -13,11 +13,15 @@ use replication::scenario::{
     Step, Stream, Structure, Token, Topology, Versions, Visible, When, WritePolicy,
 };
 use serde_json::Value as Json;
+use text::msg;
 
 use super::{NAME, OPENING};
 
-const KEY: &str = "balance";
-const PEOPLE: [&str; 2] = ["Alice", "Bob"];
+const KEY: &str = msg!(context: "story", "balance");
+const PEOPLE: [&str; 2] = [
+    msg!(context: "story", "Alice"),
+    msg!(context: "story", "Bob"),
+];
 
 /// The first round.
 pub fn opening() -> Scenario {

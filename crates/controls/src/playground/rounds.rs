@@ -5,6 +5,7 @@ use replication::primitives::time::SimTime;
 use replication::run::{LinkView, NodeView, Role, Run};
 use replication::scenario::{ProtocolKind, Scenario, ScenarioError, limits};
 use serde_json::{Value as Json, json};
+use text::language::in_english;
 
 use super::{Setup, opening};
 
@@ -39,7 +40,7 @@ pub fn has_room(round: &Scenario, now: SimTime) -> bool {
 
 /// The entries of a script that bring about the faults at the cursor.
 fn lasting(round: &Scenario, run: &dyn Run) -> Vec<Json> {
-    let name = |place| round.names.place(place);
+    let name = |place| in_english(|| round.names.place(place));
     let mut script = Vec::new();
     let has_one_log = round.structure.kind == ProtocolKind::SingleLeader;
     let mut leaders = run.nodes();

@@ -2,6 +2,7 @@
 
 use replication::scenario::{Ack, ProtocolKind, Scenario, ScenarioError};
 use serde_json::{Value as Json, json};
+use text::{msg, tr};
 
 use super::opening;
 use crate::editing::reshape::with_script_of;
@@ -13,7 +14,10 @@ const LAGS_MS: [u32; 19] = [
 /// With a single copy, W and R would have nothing to choose from.
 const COPIES: (u32, u32) = (2, 12);
 /// The regions of many leaders. The first person lives in the first one, and the others in the second.
-const REGIONS: [&str; 2] = ["Oslo", "Lima"];
+const REGIONS: [&str; 2] = [
+    msg!(context: "story", "Oslo"),
+    msg!(context: "story", "Lima"),
+];
 /// Bob's steps with many leaders. He writes at about the same time as Alice, and his last write comes just before hers. He
 /// writes eight times, so a round still ends in the colour in which the next one begins.
 const SECOND_WRITER: &str = include_str!("second-writer.json");
@@ -81,13 +85,13 @@ impl Mode {
     /// Its name on the screen.
     pub fn name(self) -> &'static str {
         match self {
-            Mode::Async => "Async",
-            Mode::SemiSync => "Semi-sync",
-            Mode::Sync => "Sync",
-            Mode::Majority => "Majority",
-            Mode::Leaderless => "Leaderless",
-            Mode::MultiLeader => "Multi-leader",
-            Mode::Other => "One leader",
+            Mode::Async => tr!(context: "mode of replication", "Async"),
+            Mode::SemiSync => tr!(context: "mode of replication", "Semi-sync"),
+            Mode::Sync => tr!(context: "mode of replication", "Sync"),
+            Mode::Majority => tr!(context: "mode of replication", "Majority"),
+            Mode::Leaderless => tr!(context: "mode of replication", "Leaderless"),
+            Mode::MultiLeader => tr!(context: "mode of replication", "Multi-leader"),
+            Mode::Other => tr!(context: "mode of replication", "One leader"),
         }
     }
 
@@ -112,20 +116,20 @@ impl Parameter {
     /// Its name on the screen.
     pub fn name(self) -> &'static str {
         match self {
-            Parameter::Copies => "Copies N",
-            Parameter::Write => "Write W",
-            Parameter::Read => "Read R",
-            Parameter::Lag => "Lag",
+            Parameter::Copies => tr!("Copies N"),
+            Parameter::Write => tr!(context: "name of a setting", "Write W"),
+            Parameter::Read => tr!(context: "name of a setting", "Read R"),
+            Parameter::Lag => tr!(context: "name of a setting", "Lag"),
         }
     }
 
     /// What it means, for whoever asks.
     pub fn meaning(self) -> &'static str {
         match self {
-            Parameter::Copies => "How many copies of the data there are",
-            Parameter::Write => "How many copies must have a write before it is “done”",
-            Parameter::Read => "How many copies a read hears from",
-            Parameter::Lag => "How long a write usually takes to reach another copy",
+            Parameter::Copies => tr!("How many copies of the data there are"),
+            Parameter::Write => tr!("How many copies must have a write before it is “done”"),
+            Parameter::Read => tr!("How many copies a read hears from"),
+            Parameter::Lag => tr!("How long a write usually takes to reach another copy"),
         }
     }
 }

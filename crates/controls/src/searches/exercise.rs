@@ -4,15 +4,17 @@ use replication::fixes::{Attempt, AttemptOutcome, Locks, Refutation};
 use replication::promise::Promise;
 use replication::scenario::{Goal, Scenario};
 use scene::quantity::listed;
+use text::language::sentences;
+use text::{msg, tr, trn};
 
 use crate::knobs::{self, Board, Knob, KnobChange};
 
 /// What a stale read misses.
-const A_DONE_WRITE: &str = "a write that was already “done”";
+const A_DONE_WRITE: &str = msg!("a write that was already “done”");
 
 /// What is said of a run that differs from the exercise in a locked place.
 pub const LOCKED: &str =
-    "This run does not count, because it changes something that the exercise has locked.";
+    msg!("This run does not count, because it changes something that the exercise has locked.");
 
 /// Whether a scenario differs from the exercise in a locked place.
 pub fn breaks_a_lock(exercise: &Scenario, scenario: &Scenario) -> bool {
@@ -22,81 +24,99 @@ pub fn breaks_a_lock(exercise: &Scenario, scenario: &Scenario) -> bool {
 /// What the exercise asks the visitor to do.
 pub fn task(goal: &Goal, board: &Board) -> String {
     let mut wanted = Vec::new();
-    let titles = goal
-        .keep
-        .iter()
-        .map(|promise| format!("“{}”", promise.title()));
-    let titles: Vec<String> = titles.collect();
-    match titles.as_slice() {
-        [] => {}
-        [one] => wanted.push(format!("the promise {one} is kept")),
-        _ => wanted.push(format!("the promises {} are kept", listed(&titles))),
+    if !goal.keep.is_empty() {
+        let titles = listed(&Vec::from_iter(goal.keep.iter().map(quoted)));
+        wanted.push(trn!(
+            goal.keep.len(),
+            "the promise {titles} is kept",
+            "the promises {titles} are kept"
+        ));
     }
+    let a_done_write = tr(A_DONE_WRITE);
     match goal.stale_reads {
         None => {}
         // Not "returns an old value": a figure says that, too, if a read misses a write that is not “done” yet.
-        Some(0) => wanted.push(format!("no read misses {A_DONE_WRITE}")),
-        Some(most) => wanted.push(format!("at most {most} reads miss {A_DONE_WRITE}")),
+        Some(0) => wanted.push(tr!("no read misses {a_done_write}")),
+        Some(most) => wanted.push(trn!(
+            most,
+            "at most {most} reads miss {a_done_write}",
+            "at most {most} reads miss {a_done_write}"
+        )),
     }
-    let mut task = format!(
-        "Change the settings so that in {} runs {}. The runs differ only by chance.",
-        goal.seeds,
-        wanted.join(" and ")
+    let (seeds, this_holds) = (goal.seeds, listed(&wanted));
+    let task = trn!(
+        seeds,
+        "Change the settings so that in {seeds} runs {this_holds}. The runs differ only by chance.",
+        "Change the settings so that in {seeds} runs {this_holds}. The runs differ only by chance."
     );
-    if !goal.least.is_empty() {
-        let least = goal.least.iter().map(|pointer| name(board, pointer));
-        let least: Vec<String> = least.collect();
-        task += &format!(" Find the lowest values that work: {}.", listed(&least));
+    if goal.least.is_empty() {
+        return task;
     }
-    task
+    let least = goal.least.iter().map(|pointer| name(board, pointer));
+    let settings = listed(&Vec::from_iter(least));
+    sentences(&[task, tr!("Find the lowest values that work: {settings}.")])
+}
+
+fn quoted(promise: &Promise) -> String {
+    tr!("“{title}”", title = tr(promise.title()))
 }
 
 /// The result of an attempt; empty while it runs.
 pub fn said(attempt: &Attempt, board: &Board) -> String {
     if !attempt.locked().is_empty() {
-        return LOCKED.to_owned();
+        return tr(LOCKED).to_owned();
     }
     let seeds = attempt.sample().len();
     match attempt.refutation() {
         Some(why @ (Refutation::NoWrites | Refutation::NoReads)) => {
-            return format!("Not yet: nothing goes wrong, but {why}.");
+            return tr!("Not yet: nothing goes wrong, but {why}.");
         }
-        Some(why) => return format!("Not yet: {seeds} runs can go well by luck, but {why}."),
+        Some(why) => {
+            return trn!(
+                seeds,
+                "Not yet: {seeds} runs can go well by luck, but {why}.",
+                "Not yet: {seeds} runs can go well by luck, but {why}."
+            );
+        }
         None => {}
     }
     match attempt.outcome() {
         None => String::new(),
-        Some(AttemptOutcome::Reached) => {
-            format!(
-                "Solved: it works in all {seeds} runs.{}",
-                not_asked_for(attempt)
-            )
-        }
-        Some(AttemptOutcome::Broken { promise, runs, .. }) => format!(
-            "Not yet: “{}” is broken in {runs} of {seeds} runs.",
-            promise.title()
+        Some(AttemptOutcome::Reached) => trn!(
+            seeds,
+            "Solved: it works in all {seeds} runs.{next_sentence}",
+            "Solved: it works in all {seeds} runs.{next_sentence}",
+            next_sentence = not_asked_for(attempt)
+        ),
+        Some(AttemptOutcome::Broken { promise, runs, .. }) => trn!(
+            seeds,
+            "Not yet: “{promise}” is broken in {runs} of {seeds} runs.",
+            "Not yet: “{promise}” is broken in {runs} of {seeds} runs.",
+            promise = tr(promise.title())
         ),
         Some(AttemptOutcome::Untested(promise)) if !is_asked_for(attempt, promise) => {
-            "Not yet: no write or no read succeeded, so the runs show nothing.".to_owned()
+            tr!("Not yet: no write or no read succeeded, so the runs show nothing.").to_owned()
         }
         // No answer tests it. It stays untested if nothing makes the copies equal.
         Some(AttemptOutcome::Untested(Promise::Convergence)) => {
-            "Not yet: with these settings, nothing makes sure that all copies end with the same data.".to_owned()
+            tr!("Not yet: with these settings, nothing makes sure that all copies end with the same data.").to_owned()
         }
-        Some(AttemptOutcome::Untested(promise)) => format!(
-            "Not yet: people got too few answers, so nothing shows that “{}” is kept.",
-            promise.title()
+        Some(AttemptOutcome::Untested(promise)) => tr!(
+            "Not yet: people got too few answers, so nothing shows that “{promise}” is kept.",
+            promise = tr(promise.title())
         ),
-        Some(AttemptOutcome::Stale { reads, .. }) => {
-            let reads = match reads {
-                1 => "one read".to_owned(),
-                _ => format!("{reads} reads"),
-            };
-            format!("Not yet: in {seeds} runs, {reads} missed {A_DONE_WRITE}.")
-        }
-        Some(AttemptOutcome::CouldBeLower(pointer)) => format!(
-            "It works in all {seeds} runs. But one setting is higher than it has to be: {}.",
-            name(board, &pointer)
+        Some(AttemptOutcome::Stale { reads, .. }) => trn!(
+            reads,
+            "Not yet: in {seeds} runs, {some_reads} missed {a_done_write}.",
+            "Not yet: in {seeds} runs, {some_reads} missed {a_done_write}.",
+            some_reads = trn!(reads, "one read", "{reads} reads"),
+            a_done_write = tr(A_DONE_WRITE)
+        ),
+        Some(AttemptOutcome::CouldBeLower(pointer)) => trn!(
+            seeds,
+            "It works in all {seeds} runs. But one setting is higher than it has to be: {setting}.",
+            "It works in all {seeds} runs. But one setting is higher than it has to be: {setting}.",
+            setting = name(board, &pointer)
         ),
     }
 }
@@ -113,15 +133,15 @@ fn not_asked_for(attempt: &Attempt) -> String {
     let broken = Promise::ALL
         .iter()
         .filter(|promise| sample.broken(**promise) > 0);
-    let titles: Vec<String> = broken
-        .map(|promise| format!("“{}”", promise.title()))
-        .collect();
+    let titles: Vec<String> = broken.map(quoted).collect();
     match titles.is_empty() {
         true => String::new(),
-        false => format!(
-            " Some runs still break {}, but this exercise does not ask for that.",
-            listed(&titles)
-        ),
+        false => {
+            let promises = listed(&titles);
+            let said =
+                tr!("Some runs still break {promises}, but this exercise does not ask for that.");
+            format!(" {said}")
+        }
     }
 }
 

@@ -7,6 +7,8 @@ use replication::run::{End, Run};
 use replication::scenario::Scenario;
 use replication::trace::Seq;
 use scene::SceneIndex;
+use text::language::{sentences, title, told};
+use text::tr;
 
 use crate::playback::violations::most_telling;
 use crate::store::{PageState, Stopped};
@@ -61,20 +63,15 @@ impl Announced {
         self.go_on(moment);
         let Situation { store, lit, .. } = moment;
         let has_paused = store.stopped == Some(Stopped::Violation) && !store.resumes;
-        let paused = if has_paused { "Paused. " } else { "" };
-        let which = match self.turned {
-            true => format!("{} ", self.words),
-            false => String::new(),
-        };
+        let paused = if has_paused { tr!("Paused.") } else { "" };
+        let which = if self.turned { &*self.words } else { "" };
         let words = match (lit, moment.over.filter(|_| !store.is_going())) {
-            (Some(lit), _) => format!("{which}{paused}{}", sentences(lit)),
-            (None, Some(end)) => {
-                format!("{which}{} {}", over(end), scene::verdict_words(moment.run))
-            }
-            (None, None) if has_paused => format!("{paused}{}", beside().unwrap_or_default()),
+            (Some(lit), _) => sentences(&[which, paused, &broken(lit)]),
+            (None, Some(end)) => sentences(&[which, over(end), &scene::verdict_words(moment.run)]),
+            (None, None) if has_paused => sentences(&[paused, &beside().unwrap_or_default()]),
             (None, None) => self.words.clone(),
         };
-        format!("{} {words}", self.lead).trim().to_owned()
+        sentences(&[&*self.lead, &words]).trim().to_owned()
     }
 
     /// Starts again if there is another run. The first run of the page is not announced.
@@ -92,7 +89,11 @@ impl Announced {
             Some(notice) => notice.clone(),
             // Nobody has asked for the next round, and it looks like the one before.
             None if store.is_playground() && store.branches.count() == 1 => String::new(),
-            None => format!("{}: {}.", store.scenario.title, store.name),
+            None => tr!(
+                "{story}: {run}.",
+                story = title(&store.scenario.title),
+                run = store.name
+            ),
         };
         *self = Announced {
             of: Some((store.scenario.clone(), store.seed)),
@@ -105,7 +106,7 @@ impl Announced {
             let at = run.records().get(upto.index()).map(|record| record.at);
             self.upto = Some(upto);
             if at.is_some_and(|at| at.0 > 0 && at == run.now()) {
-                self.words = format!("{} {words}", self.words);
+                self.words = sentences(&[&*self.words, &words]);
             }
         }
     }
@@ -138,7 +139,7 @@ impl Announced {
                 self.turned = false;
             }
             None if since.is_none() && self.upto.is_some() => {
-                (self.upto, self.words) = (None, "At the start.".to_owned());
+                (self.upto, self.words) = (None, tr!("At the start.").to_owned());
             }
             // The words before the new line are not repeated.
             None if is_new => {
@@ -155,8 +156,8 @@ fn narrated(moment: &Situation<'_>) -> Option<String> {
     let lines = scene::all_lines(moment.run, moment.index);
     // The caption begins with its first sentence, and may add a full stop.
     let caption = scene::caption(moment.run, moment.index, moment.lit);
-    let first = caption.headline.trim_end_matches('.');
-    let story = moment.store.scenario.story.as_str();
+    let first = caption.headline.trim_end_matches(['.', '。']);
+    let story = told(&moment.store.scenario.story);
     let mut all = lines.into_iter().chain([story]);
     let said = all.find(|line| !first.is_empty() && line.starts_with(first));
     said.map(str::to_owned)
@@ -165,11 +166,15 @@ fn narrated(moment: &Situation<'_>) -> Option<String> {
 /// The promise that was just broken in the second of two runs.
 pub fn broken_beside(run: &dyn Run) -> Option<String> {
     let violation = run.all_violations().get(most_telling(run, run.now())?)?;
-    Some(format!("In the second run: {}", sentences(violation)))
+    Some(tr!(
+        "In the second run: {sentences}",
+        sentences = broken(violation)
+    ))
 }
 
-fn sentences(violation: &AnyViolation) -> String {
-    format!("{}. {}", violation.title, violation.sentence)
+fn broken(violation: &AnyViolation) -> String {
+    let title = tr!("{title}.", title = violation.title);
+    sentences(&[&*title, &violation.sentence])
 }
 
 #[cfg(test)]

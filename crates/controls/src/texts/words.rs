@@ -1,14 +1,15 @@
 //! The page's words for the end of a run.
 
 use replication::run::End;
+use text::tr;
 
 /// Why a run is over.
 pub fn over(end: End) -> &'static str {
     match end {
-        End::Time => "The run is over: its time is up.",
-        End::Quiet => "The run is over: nothing more can happen.",
-        End::Records => "The run is over: it reached its limit of events.",
-        End::Operations => "The run is over: it reached its limit of operations.",
-        End::InFlight => "The run is over: too many messages are on the wire.",
+        End::Time => tr!("The run is over: its time is up."),
+        End::Quiet => tr!("The run is over: nothing more can happen."),
+        End::Records => tr!("The run is over: it reached its limit of events."),
+        End::Operations => tr!("The run is over: it reached its limit of operations."),
+        End::InFlight => tr!("The run is over: too many messages are on the wire."),
     }
 }

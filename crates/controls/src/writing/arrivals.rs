@@ -4,6 +4,7 @@ use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::trace::{Kind, Seq};
 use serde_json::json;
+use text::language::in_english;
 
 use super::{is_text_form, json::with_delivery};
 
@@ -92,7 +93,8 @@ fn with_arrival(
     let (from, to, message) = own.ok_or("This is not a message.")?;
     let number = records.iter().filter(|it| way(&it.kind) == own).count();
     let names = &run.scenario().names;
-    let [sender, receiver] = [from, to].map(|place| json!(as_typed(names.place(place))));
+    let [sender, receiver] =
+        [from, to].map(|place| json!(as_typed(in_english(|| names.place(place)))));
     let when = match arrives {
         None => "\"lost\": true".to_owned(),
         Some(SimTime(us)) if us % 1000 == 0 => format!("\"at_ms\": {}", us / 1000),

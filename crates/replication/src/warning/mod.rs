@@ -13,6 +13,7 @@ use std::fmt;
 use std::ops::Range;
 
 use text::confusables::alike;
+use text::language::in_english;
 
 use crate::scenario::Scenario;
 
@@ -113,6 +114,10 @@ impl fmt::Display for Warning {
 /// Only runs show whether an entry has an effect. They are made with `seeds`, and only if each ends within `events_max`
 /// events.
 pub fn of_scenario(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> Vec<Warning> {
+    in_english(|| all(scenario, seeds, events_max))
+}
+
+fn all(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> Vec<Warning> {
     let names = &scenario.names;
     let confusable = alike("clients", &names.clients).or_else(|| alike("keys", &names.keys));
     let alike = confusable.map(|said| Warning::new(WarningKind::ConfusableNames, "/clients", said));
@@ -128,12 +133,12 @@ pub fn of_scenario(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> V
 impl Scenario {
     /// Sentences about what never happens, has no effect, or throws a value away. [`of_scenario`] finds more.
     pub fn slips(&self) -> Vec<String> {
-        let all = lints::all(self).into_iter();
+        let all = in_english(|| lints::all(self)).into_iter();
         all.map(|warning| warning.message).collect()
     }
 
     /// The message of [`WarningKind::UnwrittenKey`], if the scenario has that warning.
     pub fn unwritten(&self) -> Option<String> {
-        lints::unwritten(self).map(|warning| warning.message)
+        in_english(|| lints::unwritten(self)).map(|warning| warning.message)
     }
 }

@@ -1,6 +1,7 @@
 //! The visitor's runs as a short list, with Undo. A click goes back to a run.
 
 use scene::{Branch, Branches as Runs};
+use text::{tr, trn};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -26,20 +27,20 @@ pub fn Branches(props: &AppProps) -> Html {
     html! {
         <>
             <div class="foot">
-                <a href={places::WRITE.address}>{ "As text" }</a>
+                <a href={places::WRITE.address}>{ tr!("As text") }</a>
                 if branches.parent().is_some() {
-                    <button type="button" onclick={leaves_focus(app, |app, _| app.undo(), current)}>{ "Undo" }</button>
+                    <button type="button" onclick={leaves_focus(app, |app, _| app.undo(), current)}>{ tr!(context: "button", "Undo") }</button>
                 }
             </div>
             if branches.count() > 1 {
-                <section class="branches" aria-label="Runs of this story">
+                <section class="branches" aria-label={tr!("Runs of this story")}>
                     <ul>
                         for (_, branch) in listed { { row(app, branch, *renamed == Some(branch.id), renamed.setter()) } }
                     </ul>
                     if branches.count() > LISTED {
-                        <button type="button" class="link" aria-expanded={has_all.to_string()} onclick={toggle}>{ format!("All {} runs", branches.count()) }</button>
+                        <button type="button" class="link" aria-expanded={has_all.to_string()} onclick={toggle}>{ trn!(branches.count(), "All {n} runs", "All {n} runs", n = branches.count()) }</button>
                     }
-                    if branches.count() >= Runs::MAX { <p>{ format!("{} runs are kept: the next one takes the place of the oldest.", Runs::MAX) }</p> }
+                    if branches.count() >= Runs::MAX { <p>{ trn!(Runs::MAX, "{n} run is kept: the next one takes the place of the oldest.", "{n} runs are kept: the next one takes the place of the oldest.", n = Runs::MAX) }</p> }
                 </section>
             }
         </>
@@ -70,7 +71,7 @@ fn row(
     };
     let button = |verb: &'static str, sign: &str, onclick: Callback<MouseEvent>| {
         html! {
-            <button type="button" class="quiet icon" title={verb} aria-label={format!("{verb}: {}", branch.name)} {onclick}>{ sign }</button>
+            <button type="button" class="quiet icon" title={verb} aria-label={tr!("{verb}: {run}", run = branch.name)} {onclick}>{ sign }</button>
         }
     };
     html! {
@@ -82,9 +83,9 @@ fn row(
             } else {
                 <button type="button" class="link" onclick={does(AppContext::go_to)}>{ &branch.name }</button>
             }
-            if !is_current { { button("Compare this run with", "⇄", does(AppContext::compare_with)) } }
-            { button("Rename", "✎", rename) }
-            if !is_current { { button("Remove", "✕", does(AppContext::remove)) } }
+            if !is_current { { button(tr!("Compare this run with"), "⇄", does(AppContext::compare_with)) } }
+            { button(tr!(context: "button", "Rename"), "✎", rename) }
+            if !is_current { { button(tr!(context: "button", "Remove"), "✕", does(AppContext::remove)) } }
         </li>
     }
 }
@@ -137,6 +138,6 @@ fn Naming(props: &NamingProps) -> Html {
         Callback::from(move |_: FocusEvent| leave(platform::value_of(&field)))
     };
     html! {
-        <input ref={field} type="text" aria-label="Name of this run" value={props.name.clone()} maxlength={Runs::NAME_MAX.to_string()} {onkeydown} {onblur}/>
+        <input ref={field} type="text" aria-label={tr!("Name of this run")} value={props.name.clone()} maxlength={Runs::NAME_MAX.to_string()} {onkeydown} {onblur}/>
     }
 }

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use controls::knobs::{Knob, KnobChange, List, Slider, Switch};
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
@@ -35,7 +36,7 @@ pub fn control(app: &AppContext, knob: Knob, described_by: Option<AttrValue>) ->
         }
         Knob::List(list) => html! { <Select app={app.clone()} {list} {described_by}/> },
         Knob::Locked(it) => html! {
-            <span class="locked" id={it.id}><strong>{ it.value }</strong>{ " " }<small>{ "locked" }</small></span>
+            <span class="locked" id={it.id}><strong>{ it.value }</strong>{ " " }<small>{ tr!(context: "a setting", "locked") }</small></span>
         },
         _ => Html::default(),
     }

@@ -2,6 +2,8 @@
 
 use controls::editing::presets::best_known;
 use controls::knobs::{Knob, KnobLine, NoteKind};
+use text::language::tr_in;
+use text::tr;
 use yew::prelude::*;
 
 use super::draw::{control, label};
@@ -12,7 +14,7 @@ use crate::components::dialogs::terms::Prose;
 /// The properties of a group.
 #[derive(PartialEq, Properties)]
 pub struct GroupProps {
-    /// Its name.
+    /// Its name, in English.
     pub name: &'static str,
     /// Whether it is open at first. After that, only the visitor opens and closes it.
     #[prop_or_default]
@@ -24,13 +26,18 @@ pub struct GroupProps {
     pub children: Html,
 }
 
+/// The name of a group, as it is shown.
+pub fn group_name(name: &str) -> &str {
+    tr_in("group of settings", name)
+}
+
 /// Lines under a name that folds them.
 #[component]
 pub fn Group(props: &GroupProps) -> Html {
     let open = *use_state(|| props.is_open);
     html! {
         <details class={classes!("group", props.is_changed.then_some("changed"))} {open}>
-            <summary>{ props.name }{ mark(props.is_changed) }</summary>
+            <summary>{ group_name(props.name) }{ mark(props.is_changed) }</summary>
             { props.children.clone() }
         </details>
     }
@@ -78,7 +85,7 @@ pub fn SettingLine(props: &LineProps) -> Html {
             <div class="control">{ props.children.clone() }</div>
             if let Some(name) = &props.real_name { <code translate="no">{ name.clone() }</code> }
             if let Some(about) = &props.about {
-                <button type="button" class="quiet" aria-label={format!("Explain: {}", props.name)} aria-expanded={is_open.to_string()} {onclick}>{ "?" }</button>
+                <button type="button" class="quiet" aria-label={tr!("Explain: {setting}", setting = props.name)} aria-expanded={is_open.to_string()} {onclick}>{ "?" }</button>
                 <div class="about" id={about_id(&props.id)} hidden={!*is_open}>{ about.clone() }</div>
             }
         </div>
@@ -87,7 +94,7 @@ pub fn SettingLine(props: &LineProps) -> Html {
 
 /// Says in words what the dot beside a name shows.
 fn mark(is_changed: bool) -> Html {
-    html! { if is_changed { <small class="unseen">{ "changed" }</small> } }
+    html! { if is_changed { <small class="unseen">{ tr!(context: "a setting", "changed") }</small> } }
 }
 
 /// The line of a knob. `system` is the name of the real system that the settings follow, if they follow one.
@@ -132,9 +139,20 @@ fn note(note: &Knob) -> Html {
             };
             html! { <p {class}><Prose text={words.text.clone()}/></p> }
         }
-        Knob::Source { says, title, link } => html! {
-            <p>{ *says }<a href={*link} target="_blank" rel="noopener noreferrer">{ *title }</a>{ "." }</p>
-        },
+        Knob::Source { says, title, link } => {
+            let link =
+                html! { <a href={*link} target="_blank" rel="noopener noreferrer">{ *title }</a> };
+            html! { <p>{ around(&tr!("{says} {source}.", source = GAP), link) }</p> }
+        }
         _ => Html::default(),
     }
+}
+
+/// Stands in a sentence where [`around`] puts an element.
+pub const GAP: char = '\0';
+
+/// A sentence with an element in the place of its [`GAP`].
+pub fn around(sentence: &str, element: Html) -> Html {
+    let (before, after) = sentence.split_once(GAP).unwrap_or((sentence, ""));
+    html! { <>{ before }{ element }{ after }</> }
 }

@@ -15,6 +15,8 @@ use controls::settings_tab::{groups, in_toolbar, is_found};
 use controls::writing::story_of;
 use replication::primitives::time::SimTime;
 use replication::scenario::presets::presets;
+use text::language::in_english;
+use text::{msg, tr};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
@@ -24,12 +26,15 @@ use crate::components::dialogs::actions::verbs;
 use crate::platform;
 use branches::Branches;
 use draw::in_sight;
-use line::{Group, line};
+use line::{Group, group_name, line};
 use presets::{Presets, followed};
 use seed::Seed;
 
 /// So many groups are open at first, unless the story is about a setting in the tab.
 const OPEN_GROUPS: usize = 2;
+
+const CHANCE: &str = msg!(context: "group of settings", "Chance");
+const BREAK: &str = msg!(context: "group of settings", "Break something");
 
 /// All that the tab depends on, so that time that passes does not draw it again.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -79,7 +84,7 @@ pub fn told_knobs(app: &AppContext) -> Html {
             for (place, knob) in knobs.into_iter().enumerate() { { in_sight(app, knob, place < spread) } }
             if !more.is_empty() {
                 <details>
-                    <summary>{ "More settings" }</summary>
+                    <summary>{ tr!("More settings") }</summary>
                     <div class="row-of-knobs">for knob in more { { in_sight(app, knob, false) } }</div>
                 </details>
             }
@@ -104,9 +109,9 @@ fn lead(standing: Standing) -> &'static str {
     match standing {
         Standing {
             from_start: true, ..
-        } => "Changes apply from the start.",
-        Standing { is_over: true, .. } => "A change starts a new run.",
-        _ => "Changes apply from this moment on.",
+        } => tr!("Changes apply from the start."),
+        Standing { is_over: true, .. } => tr!("A change starts a new run."),
+        _ => tr!("Changes apply from this moment on."),
     }
 }
 
@@ -133,21 +138,38 @@ fn SettingsTab(props: &Props) -> Html {
     let system = followed(app, &presets, &board, first).map(|preset| &*preset.name);
 
     let is_searching = !query.trim().is_empty();
+    let english = is_searching.then(|| in_english(|| groups(store, &board, first)));
     let mut groups = groups(store, &board, first);
-    if is_searching {
-        for KnobGroup { name, lines } in &mut groups {
-            lines.retain(|line| finds(&query, &[line.texts(), vec![name]].concat()));
+    if let Some(english) = english {
+        for (KnobGroup { name, lines }, english) in groups.iter_mut().zip(&english) {
+            let mut english = english.lines.iter().map(KnobLine::texts);
+            lines.retain(|line| {
+                let english = english.next().unwrap_or_default();
+                is_found(
+                    &query,
+                    &[line.texts(), english, vec![name, group_name(name)]].concat(),
+                )
+            });
         }
         groups.retain(|group| !group.lines.is_empty());
     }
     let is_preset = || {
-        finds(&query, &["Like a real system", "preset"])
+        finds(&query, &[presets::NAME, msg!("preset")])
             || presets.iter().any(|it| finds(&query, &[&it.name]))
     };
     // In “Compare”, each row has the list of presets, and the runs have all seeds.
     let has_presets = !store.shows_survey && is_preset();
-    let has_seed = !store.shows_survey && finds(&query, &["Chance", "Seed"]);
-    let has_verbs = !store.shows_survey && finds(&query, &["Break something", "Crash"]);
+    let has_seed = !store.shows_survey && finds(&query, &[CHANCE, group_name(CHANCE), seed::NAME]);
+    let has_verbs = !store.shows_survey
+        && finds(
+            &query,
+            &[
+                BREAK,
+                group_name(BREAK),
+                "Crash",
+                tr!(context: "button", "Crash"),
+            ],
+        );
     let mut all = groups.iter().flat_map(|group| &group.lines);
     let usual = if all.any(|line| line.knob.is_told()) {
         0
@@ -164,17 +186,17 @@ fn SettingsTab(props: &Props) -> Html {
     };
     html! {
         <div class="settings">
-            <input type="search" aria-label="Find a setting" placeholder="Find a setting: timeout, acks…" autocomplete="off" {oninput}/>
+            <input type="search" aria-label={tr!("Find a setting")} placeholder={tr!("Find a setting: timeout, acks…")} autocomplete="off" {oninput}/>
             <p class="lead" role="status">
-                { if groups.is_empty() && !(has_presets || has_seed || has_verbs) { "Not found here. Is it in the toolbar?" } else { lead(props.standing) } }
+                { if groups.is_empty() && !(has_presets || has_seed || has_verbs) { tr!("Not found here. Is it in the toolbar?") } else { lead(props.standing) } }
             </p>
             if has_presets { <Presets app={app.clone()} presets={presets.clone()}/> }
             // With another key, the groups begin anew: all are open during a search.
             for key in [u8::from(is_searching)] {
                 <div {key}>
                     <>{ for groups.clone().into_iter().enumerate().map(group) }</>
-                    if has_seed { <Group name="Chance" is_open={is_searching}><Seed app={app.clone()}/></Group> }
-                    if has_verbs { <Group name="Break something" is_open={is_searching}>{ verbs(app) }</Group> }
+                    if has_seed { <Group name={CHANCE} is_open={is_searching}><Seed app={app.clone()}/></Group> }
+                    if has_verbs { <Group name={BREAK} is_open={is_searching}>{ verbs(app) }</Group> }
                 </div>
             }
             if !store.shows_survey { <Branches app={app.clone()}/> }
@@ -184,5 +206,6 @@ fn SettingsTab(props: &Props) -> Html {
 
 /// Whether a search finds these texts, in English or in the page's language.
 fn finds(query: &str, texts: &[&str]) -> bool {
-    is_found(query, texts)
+    let both = texts.iter().flat_map(|text| [text, tr(text)]);
+    is_found(query, &Vec::from_iter(both))
 }

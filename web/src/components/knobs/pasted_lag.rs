@@ -3,8 +3,11 @@
 use controls::knobs::KnobChange;
 use replication::scenario::pg_stat_replication::{self, EMPTY, QUERY, Standby, StandbyLag};
 use scene::quantity::duration;
+use text::language::sentences;
+use text::tr;
 use yew::prelude::*;
 
+use super::line::{GAP, around};
 use crate::app::context::{AppContext, AppProps};
 use crate::platform;
 
@@ -21,8 +24,8 @@ pub fn PastedLag(props: &AppProps) -> Html {
     );
     html! {
         <details class="pasted-lag">
-            <summary>{ "Take it from PostgreSQL" }</summary>
-            <label for="pasted-rows">{ "Paste rows of pg_stat_replication" }</label>
+            <summary>{ tr!("Take it from PostgreSQL") }</summary>
+            <label for="pasted-rows">{ tr!("Paste rows of pg_stat_replication") }</label>
             <textarea
                 id="pasted-rows"
                 ref={rows}
@@ -33,7 +36,7 @@ pub fn PastedLag(props: &AppProps) -> Html {
                 oninput={oninput.clone()}
             />
             <div class="head">
-                <label for="pasted-ping">{ "Ping to the standby, in ms" }</label>
+                <label for="pasted-ping">{ tr!("Ping to the standby, in ms") }</label>
                 <input id="pasted-ping" ref={round_trip} type="text" inputmode="decimal" size="6" autocomplete="off" {oninput}/>
             </div>
             <div aria-live="polite">
@@ -56,7 +59,11 @@ fn answer(app: &AppContext, rows: &str, round_trip: &str) -> Result<Html, String
     let one = |standby: &Standby| match standby.lag(round_trip_us) {
         Some(lag) => places(app, standby.name(), lag),
         None => {
-            html! { <p class="why"><bdi>{ standby.name() }</bdi>{ format!(" has an empty lag. {EMPTY}.") }</p> }
+            let said = [
+                tr!("{standby} has an empty lag.", standby = GAP),
+                tr!("{why}.", why = tr(EMPTY)),
+            ];
+            html! { <p class="why">{ around(&sentences(&said), html! { <bdi>{ standby.name() }</bdi> }) }</p> }
         }
     };
     Ok(standbys.iter().map(one).collect())
@@ -68,7 +75,8 @@ fn places(app: &AppContext, name: &str, lag: StandbyLag) -> Html {
         Ok(changes) => {
             let change = KnobChange::Set(changes);
             let onclick: Callback<MouseEvent> = app.does(move |app| app.change(&change));
-            html! { <button type="button" {onclick}>{ "Use the lag of " }<bdi>{ name }</bdi></button> }
+            let words = tr!("Use the lag of {standby}", standby = GAP);
+            html! { <button type="button" {onclick}>{ around(&words, html! { <bdi>{ name }</bdi> }) }</button> }
         }
         Err(why) => html! { <p class="why">{ why }</p> },
     };

@@ -6,6 +6,8 @@ use controls::editing::presets::{fits_in_run, holds, kind_named, on_its_kind};
 use controls::knobs::{Board, KnobChange, open_presets};
 use replication::scenario::Scenario;
 use replication::scenario::presets::Preset;
+use text::language::sentences;
+use text::{msg, tr};
 use yew::prelude::*;
 
 use super::line::{SettingLine, about_id};
@@ -13,7 +15,7 @@ use crate::app::context::AppContext;
 use crate::components::panels::topbar::is_one_file;
 use crate::platform;
 
-const NAME: &str = "Like a real system";
+pub const NAME: &str = msg!("Like a real system");
 
 /// The properties of the list.
 #[derive(PartialEq, Properties)]
@@ -78,27 +80,30 @@ pub fn Presets(props: &PresetsProps) -> Html {
     };
     let option = |preset: &&Preset| {
         let selected = chosen.is_some_and(|chosen| chosen.id == preset.id);
-        html! { <option key={preset.id.clone()} value={preset.id.clone()} {selected}>{ &preset.name }</option> }
+        html! { <option key={preset.id.clone()} value={preset.id.clone()} {selected}>{ tr(&preset.name) }</option> }
     };
     let group = |presets: &[&Preset]| {
         let first = presets[0];
         let label = match kind_named(&first.kind) == kind {
-            true => first.system.clone(),
-            false => format!("{} (another kind: a new run)", first.system),
+            true => tr(&first.system).to_owned(),
+            false => tr!(
+                "{system} (another kind: a new run)",
+                system = tr(&first.system)
+            ),
         };
         html! { <optgroup {label}>{ for presets.iter().map(option) }</optgroup> }
     };
-    let label = html! { <label class="name" for="preset">{ NAME }</label> };
+    let label = html! { <label class="name" for="preset">{ tr(NAME) }</label> };
     let about = match chosen {
         Some(preset) => claims(preset),
         None => {
-            html! { <p>{ "A preset takes a real system’s rules and timeouts. The delays and the people stay." }</p> }
+            html! { <p>{ tr!("A preset takes a real system’s rules and timeouts. The delays and the people stay.") }</p> }
         }
     };
     html! {
-        <SettingLine id="preset" name={NAME} real_name={chosen.map(|it| AttrValue::from(it.name.clone()))} {label} {about}>
+        <SettingLine id="preset" name={tr(NAME)} real_name={chosen.map(|it| AttrValue::from(tr(&it.name).to_owned()))} {label} {about}>
             <select ref={field} id="preset" aria-describedby={about_id("preset")} {onchange}>
-                <option value="" selected={chosen.is_none()} disabled={chosen.is_some()}>{ "None" }</option>
+                <option value="" selected={chosen.is_none()} disabled={chosen.is_some()}>{ tr!(context: "no preset", "None") }</option>
                 { for open.chunk_by(|one, next| one.system == next.system).map(group) }
             </select>
         </SettingLine>
@@ -110,12 +115,10 @@ fn claims(preset: &Preset) -> Html {
     html! {
         <>
             <p>
-                { &preset.claims }
+                { sentences(&[tr(&preset.claims), tr(&preset.leaves_out)]) }
                 { " " }
-                { &preset.leaves_out }
-                { " " }
-                <a href={preset.link.clone()} target="_blank" rel="noopener noreferrer">{ "What its makers say" }</a>
-                { format!(" ({})", preset.version) }
+                <a href={preset.link.clone()} target="_blank" rel="noopener noreferrer">{ tr!("What its makers say") }</a>
+                { format!(" ({})", tr(&preset.version)) }
             </p>
             { evidence(preset) }
         </>
@@ -127,12 +130,12 @@ fn evidence(preset: &Preset) -> Html {
     html! {
         <p id="preset-evidence">
             if let Some(server) = preset.measured_against() {
-                { format!("Measured against a real server, {server}. ") }
+                { tr!("Measured against a real server, {server}.") }{ " " }
                 if !is_one_file() {
-                    <a href="reference-conformance.html" target="_blank" rel="noopener">{ "Predicted and measured" }</a>
+                    <a href="reference-conformance.html" target="_blank" rel="noopener">{ tr!("Predicted and measured") }</a>
                 }
             } else {
-                { "Only read from its documentation, and not measured against a real server." }
+                { tr!("Only read from its documentation, and not measured against a real server.") }
             }
         </p>
     }

@@ -1,11 +1,14 @@
 //! The seed. The same seed gives the same run again.
 
 use replication::scenario::limits;
+use text::{msg, tr};
 use yew::prelude::*;
 
 use super::line::{SettingLine, about_id};
 use crate::app::context::AppProps;
 use crate::platform;
+
+pub const NAME: &str = msg!("Seed");
 
 /// Seeds that the button draws are small enough to remember.
 const DRAWN_BELOW: f64 = 10_000.0;
@@ -28,19 +31,19 @@ pub fn Seed(props: &AppProps) -> Html {
         let drawn = (js_sys::Math::random() * DRAWN_BELOW) as u64;
         app.reseed(&drawn.to_string());
     });
-    let label = html! { <label class="name" for="seed">{ "Seed" }</label> };
+    let label = html! { <label class="name" for="seed">{ tr(NAME) }</label> };
     let about = html! {
         <>
-            <p>{ format!("Everything random in a run comes from this number (0 to {}). The same seed gives the same run.", limits::INTEGER_MAX) }</p>
-            <p>{ "A change starts a new run." }</p>
+            <p>{ tr!("Everything random in a run comes from this number (0 to {most}). The same seed gives the same run.", most = limits::INTEGER_MAX) }</p>
+            <p>{ tr!("A change starts a new run.") }</p>
         </>
     };
     html! {
         <>
-            <SettingLine id="seed" name="Seed" {label} {about}>
+            <SettingLine id="seed" name={tr(NAME)} {label} {about}>
                 <input ref={field} type="text" inputmode="numeric" id="seed" value={seed.to_string()} aria-describedby={about_id("seed")} autocomplete="off" {onchange}/>
             </SettingLine>
-            <div class="all"><button type="button" onclick={another}>{ "Another seed" }</button></div>
+            <div class="all"><button type="button" onclick={another}>{ tr!("Another seed") }</button></div>
         </>
     }
 }

@@ -7,6 +7,7 @@ use replication::primitives::delay::Delay;
 use replication::scenario::{PEER_MS, ProtocolKind, Scenario};
 use scene::quantity::duration;
 use serde_json::{Map, Value as Json, json};
+use text::tr;
 
 use super::fields_of;
 
@@ -124,16 +125,16 @@ pub(crate) fn delays_words(old: &Scenario, new: &Scenario) -> Option<String> {
     let network = &new.settings.network;
     let written = |delay: &Delay| match delay {
         Delay::LogNormal { median_ms, .. } => duration((median_ms * 1000.0) as u64),
-        _ => "another time".to_owned(),
+        _ => tr!(context: "a duration that is not one number", "another time").to_owned(),
     };
     match kinds {
-        [true, false] => Some(format!(
-            "The replication lag did not come along, because nothing here lags behind a leader: a write takes {} to another copy.",
-            written(&network.w)
+        [true, false] => Some(tr!(
+            "The replication lag did not come along, because nothing here lags behind a leader: a write takes {time} to another copy.",
+            time = written(&network.w)
         )),
-        [false, true] => Some(format!(
-            "The settings before had no replication lag. Here it is {}.",
-            written(&network.replication)
+        [false, true] => Some(tr!(
+            "The settings before had no replication lag. Here it is {time}.",
+            time = written(&network.replication)
         )),
         _ => None,
     }

@@ -10,6 +10,7 @@ pub(crate) use delays::LAG;
 
 use replication::scenario::{ProtocolKind, Scenario, limits};
 use serde_json::{Map, Value as Json, json};
+use text::msg;
 
 pub(crate) use delays::{delays_words, with_delays_of};
 pub(crate) use replicas::with_replicas_of;
@@ -57,12 +58,12 @@ impl Reshape {
 
 /// Names for new regions.
 const REGIONS: [&str; 6] = [
-    "us-east",
-    "eu-west",
-    "ap-northeast",
-    "us-west",
-    "london",
-    "frankfurt",
+    msg!(context: "story", "us-east"),
+    msg!(context: "story", "eu-west"),
+    msg!(context: "story", "ap-northeast"),
+    msg!(context: "story", "us-west"),
+    msg!(context: "story", "london"),
+    msg!(context: "story", "frankfurt"),
 ];
 
 /// Another kind of replication, with the same number of replicas.

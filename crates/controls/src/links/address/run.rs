@@ -9,6 +9,7 @@ use replication::scenario::{Scenario, ScenarioError};
 use replication::trace::{Record, fingerprint};
 use scene::Branches;
 use serde_json::{Value as Json, json};
+use text::tr;
 
 use super::changes::between;
 use super::{Address, CHANGES_MAX, LinkedMoment, Made, Patch, StorySource};
@@ -74,7 +75,7 @@ pub fn open(address: &Address, text: &str) -> Result<Opened, String> {
                 false => {
                     // With its own words.
                     rival = story.clone();
-                    Branches::STORY.to_owned()
+                    tr(Branches::STORY).to_owned()
                 }
             };
             Some(Beside::Run(Rival {
@@ -85,15 +86,17 @@ pub fn open(address: &Address, text: &str) -> Result<Opened, String> {
             }))
         }
     };
-    let name = match (fixes::differs(&story, &scenario), story.seed) {
-        (false, seed) if seed == scenario.seed => Branches::STORY.to_owned(),
-        (false, seed) => scene::change_words(&story, &scenario, (seed, scenario.seed)),
+    let differs = fixes::differs(&story, &scenario);
+    let is_story = !differs && story.seed == scenario.seed;
+    let name = match differs {
+        _ if is_story => tr(Branches::STORY).to_owned(),
+        false => scene::change_words(&story, &scenario, (story.seed, scenario.seed)),
         // Another setting says more than another seed.
-        _ => scene::change_words(&story, &scenario, (0, 0)),
+        true => scene::change_words(&story, &scenario, (0, 0)),
     };
     let is_untold = !scenario.is_narrated() && story.is_narrated();
     let listed = match (&address.story, address.at) {
-        (StorySource::Named(file), Some(LinkedMoment::Key)) if name == Branches::STORY => {
+        (StorySource::Named(file), Some(LinkedMoment::Key)) if is_story => {
             KEY_MOMENTS.iter().find(|(story, _)| story == file)
         }
         _ => None,
@@ -238,11 +241,11 @@ impl Made {
     pub fn differs(self, records: &[Record]) -> Option<String> {
         let now = Made::of(records);
         (self.seen != now.seen).then(|| match self.engine == ENGINE {
-            true => "The story has changed since this link was made, so the run is not the same.".to_owned(),
-            false => format!(
-                "This link was made with version {} of the simulation. In version {ENGINE}, the run comes out differently.",
-                self.engine
-            ),
+            true => tr!("The story has changed since this link was made, so the run is not the same.").to_owned(),
+            false => tr!(
+"This link was made with version {old} of the simulation. In version {ENGINE}, the run comes out differently.",
+old = self.engine
+),
         })
     }
 }

@@ -2,6 +2,8 @@
 
 use std::ops::RangeInclusive;
 
+pub(super) use text::msg;
+
 pub(super) use super::field::{Field, FieldForm, Setting, Unit};
 pub(super) use super::uses::*;
 pub(super) use crate::scenario::limits;

@@ -5,13 +5,13 @@ use crate::scenario::{Coordinator, QuorumScope, ReadsSentTo, Repair, Versions};
 
 const OWN_REGION: (&str, &str, &str) = (
     "own_region",
-    "Own region",
-    "A majority of the copies in the coordinator’s own region (Cassandra’s LOCAL_QUORUM).",
+    msg!(context: "option of a setting", "Own region"),
+    msg!("A majority of the copies in the coordinator’s own region (Cassandra’s LOCAL_QUORUM)."),
 );
 const EACH_REGION: (&str, &str, &str) = (
     "each_region",
-    "Each region",
-    "A majority of the copies in each region (Cassandra’s EACH_QUORUM).",
+    msg!(context: "option of a setting", "Each region"),
+    msg!("A majority of the copies in each region (Cassandra’s EACH_QUORUM)."),
 );
 
 settings! {
@@ -34,8 +34,9 @@ settings! {
             "w" => QuorumScope::All, "own_region" => QuorumScope::OwnRegion,
             "each_region" => QuorumScope::EachRegion; or "w"
         ].only(NONE),
-        knob: pick("write-among", "A write waits for", &[
-            ("w", "W copies", "Any W copies, in whatever region they are."),
+        knob: pick("write-among", msg!("A write waits for"), &[
+            ("w", msg!(context: "option of a setting", "W copies"),
+                msg!("Any W copies, in whatever region they are.")),
             OWN_REGION, EACH_REGION,
         ]);
 
@@ -46,8 +47,9 @@ settings! {
             "r" => QuorumScope::All, "own_region" => QuorumScope::OwnRegion,
             "each_region" => QuorumScope::EachRegion; or "r"
         ].only(NONE),
-        knob: pick("read-among", "A read waits for", &[
-            ("r", "R copies", "Any R copies, in whatever region they are."),
+        knob: pick("read-among", msg!("A read waits for"), &[
+            ("r", msg!(context: "option of a setting", "R copies"),
+                msg!("Any R copies, in whatever region they are.")),
             OWN_REGION, EACH_REGION,
         ]);
 
@@ -56,29 +58,35 @@ settings! {
     COORDINATOR: Coordinator = "/protocol/coordinator",
         one_of!["proxy" => Coordinator::Proxy, "node" => Coordinator::Node, "client" => Coordinator::Proxy; or "proxy"]
             .only(NONE).fixed(),
-        knob: pick("coordinator", "Who coordinates", &[
-            ("proxy", "A proxy", "A proxy that holds nothing: every leg goes over the network."),
-            ("node", "A replica", "One of the replicas: what it asks of itself is local."),
-            ("client", "Each client", "Each client sends to the copies itself, and counts their answers."),
+        knob: pick("coordinator", msg!("Who coordinates"), &[
+            ("proxy", msg!(context: "option of a setting", "A proxy"),
+                msg!("A proxy that holds nothing: every leg goes over the network.")),
+            ("node", msg!(context: "option of a setting", "A replica"),
+                msg!("One of the replicas: what it asks of itself is local.")),
+            ("client", msg!(context: "option of a setting", "Each client"),
+                msg!("Each client sends to the copies itself, and counts their answers.")),
         ]),
         swarm: EACH;
 
     /// A read asks `all` copies, or only `r` of them.
     READS_SENT_TO: ReadsSentTo = "/protocol/reads_sent_to",
         one_of!["all" => ReadsSentTo::All, "r" => ReadsSentTo::R; or "all"].only(NONE),
-        knob: pick("reads-sent-to", "A read asks", &[
-            ("all", "All copies", "All copies, and takes the first R answers (Dynamo)."),
-            ("r", "Only R", "Only R of them, as Cassandra does: fewer messages, but the read waits for a slow one, \
-                 unless it may ask one more."),
+        knob: pick("reads-sent-to", msg!("A read asks"), &[
+            ("all", msg!(context: "option of a setting", "All copies"),
+                msg!("All copies, and takes the first R answers (Dynamo).")),
+            ("r", msg!(context: "option of a setting", "Only R"),
+                msg!("Only R of them, as Cassandra does: fewer messages, but the read waits for a slow one, unless it \
+                    may ask one more.")),
         ]),
         swarm: EACH;
 
     /// If `reads_sent_to` is `r`: when a read asks one more copy, because too few have responded.
     SPECULATIVE_RETRY_MS: Option<u64> = "/protocol/speculative_retry_ms", ms(limits::TIMEOUT_MS).or_none().only(NONE),
         default: "never",
-        knob: slider("one-more", "Ask one more copy after", &[0, 5, 10, 20, 50, 100, 200, 500, 1000]).off("never")
-            .note("If too few copies have answered by then, one of them may be slow or down."),
-        change: ["a read asks one more copy after {}", "a read does not ask one more copy"],
+        knob: slider("one-more", msg!("Ask one more copy after"), &[0, 5, 10, 20, 50, 100, 200, 500, 1000])
+            .off(msg!(context: "value of a setting", "never"))
+            .note(msg!("If too few copies have answered by then, one of them may be slow or down.")),
+        change: [msg!("a read asks one more copy after {}"), msg!("a read does not ask one more copy")],
         swarm: among(&[10, 60]).in_percent(20);
 
     /// What a read does if the value that it found is missing on some copies: `off`, nothing; `background`, it answers
@@ -89,32 +97,38 @@ settings! {
             "off" => Repair::Off, "background" => Repair::Background, "contacted" => Repair::Contacted,
             "write_back" => Repair::WriteBack; or "off"
         ].only(NONE),
-        knob: pick("repair", "A read repairs old copies", &[
-            ("off", "Never", "A read repairs nothing."),
-            ("background", "Later", "A read answers first. Then it sends the newest value to the copies that miss it."),
-            ("contacted", "Those asked", "Before a read answers, it repairs the copies that it asked, as in \
-                 Cassandra. The other copies may still be old."),
-            ("write_back", "W copies first", "Before a read answers, it brings the value to W copies. If W + R > N \
-                 and all clocks agree, each key is linearizable."),
+        knob: pick("repair", msg!("A read repairs old copies"), &[
+            ("off", msg!(context: "option of a setting", "Never"),
+                msg!("A read repairs nothing.")),
+            ("background", msg!(context: "option of a setting", "Later"),
+                msg!("A read answers first. Then it sends the newest value to the copies that miss it.")),
+            ("contacted", msg!(context: "option of a setting", "Those asked"),
+                msg!("Before a read answers, it repairs the copies that it asked, as in Cassandra. The other copies \
+                    may still be old.")),
+            ("write_back", msg!(context: "option of a setting", "W copies first"),
+                msg!("Before a read answers, it brings the value to W copies. If W + R > N and all clocks agree, each \
+                    key is linearizable.")),
         ]),
         change: [
-            "reads repair nothing",
-            "reads repair what they found, after answering",
-            "reads repair whom they heard from, before answering",
-            "before a read answers, it copies the newest value to W copies",
+            msg!("reads repair nothing"),
+            msg!("reads repair what they found, after answering"),
+            msg!("reads repair whom they heard from, before answering"),
+            msg!("before a read answers, it copies the newest value to W copies"),
         ];
 
     /// `strict`; or `sloppy`, where other nodes stand in for copies that are down, and keep hints. `sloppy` needs
     /// `copies` below `nodes`.
     SLOPPY: bool = "/protocol/quorum", one_of!["strict" => false, "sloppy" => true; or "strict"].only(NONE),
-        knob: pick("quorum", "Quorum", &[
-            ("strict", "Strict", "Only the key’s own copies count. If too few of them are there, a request is \
-                 refused or times out. A coordinator that is a replica keeps hints for copies that are away, but \
-                 these hints don’t count."),
-            ("sloppy", "Sloppy", "If copies are down, other nodes stand in and keep hints for them. Writes go on, \
-                 but W + R > N no longer promises anything."),
+        knob: pick("quorum", msg!("Quorum"), &[
+            ("strict", msg!(context: "option of a setting", "Strict"),
+                msg!("Only the key’s own copies count. If too few of them are there, a request is refused or times \
+                    out. A coordinator that is a replica keeps hints for copies that are away, but these hints don’t \
+                    count.")),
+            ("sloppy", msg!(context: "option of a setting", "Sloppy"),
+                msg!("If copies are down, other nodes stand in and keep hints for them. Writes go on, but W + R > N no \
+                    longer promises anything.")),
         ]),
-        change: ["the quorum is strict", "the quorum is sloppy"];
+        change: [msg!("the quorum is strict"), msg!("the quorum is sloppy")];
 
     /// How versions are told apart: `timestamps`, by the coordinator's clock; `dotted` (or `version_vectors`), which
     /// keep siblings.
@@ -123,11 +137,13 @@ settings! {
             "timestamps" => Versions::Timestamps, "dotted" => Versions::Dotted,
             "version_vectors" => Versions::Dotted; or "timestamps"
         ].only(NONE).fixed(),
-        knob: pick("versions", "Copies compare versions by", &[
-            ("timestamps", "Timestamps", "The last write wins, by the clock of its coordinator. If two writes come \
-                 at once, one is dropped. If a clock is wrong, even the later one can be dropped."),
-            ("dotted", "Vectors", "Version vectors say what each writer had seen. If two writers had not seen each \
-                 other’s write, both values stay until a client reads both and writes a new one."),
+        knob: pick("versions", msg!("Copies compare versions by"), &[
+            ("timestamps", msg!(context: "option of a setting", "Timestamps"),
+                msg!("The last write wins, by the clock of its coordinator. If two writes come at once, one is \
+                    dropped. If a clock is wrong, even the later one can be dropped.")),
+            ("dotted", msg!(context: "option of a setting", "Vectors"),
+                msg!("Version vectors say what each writer had seen. If two writers had not seen each other’s write, \
+                    both values stay until a client reads both and writes a new one.")),
         ]);
 
     /// Delays of a write, its acknowledgement, a read and its response. See [`/protocol/legs`](#protocollegs).
@@ -138,35 +154,37 @@ settings! {
 
     /// When a hint is dropped.
     HINT_EXPIRES_MS: u64 = "/protocol/hint_expires_ms", ms(limits::TIMEOUT_MS).or(60_000).only(NONE),
-        knob: slider("hint-expires", "A hint is dropped after",
+        knob: slider("hint-expires", msg!("A hint is dropped after"),
             &[200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000, 600_000])
-            .note("After that, the copy gets the write only by a repair."),
-        change: ["a hint is dropped after {}"],
+            .note(msg!("After that, the copy gets the write only by a repair.")),
+        change: [msg!("a hint is dropped after {}")],
         swarm: among(&[300, 60_000]);
 
     /// Silence before a coordinator considers a replica down.
     DOUBT_AFTER_MS: u64 = "/protocol/doubt_after_ms", ms(limits::TIMEOUT_MS).or(150).only(NONE),
-        knob: slider("doubt-after", "Copy considered down after", &[20, 50, 100, 150, 200, 300, 500, 1000, 2000, 60_000])
-            .note("How long a coordinator waits for its answer."),
+        knob: slider("doubt-after", msg!("Copy considered down after"),
+            &[20, 50, 100, 150, 200, 300, 500, 1000, 2000, 60_000])
+            .note(msg!("How long a coordinator waits for its answer.")),
         swarm: between(60, 200);
 
     /// How often each replica compares with another.
     ANTI_ENTROPY_MS: Option<u64> = "/protocol/anti_entropy_ms", ms(limits::TIMEOUT_MS).or_none().only(NONE),
         default: "never",
-        knob: slider("anti-entropy", "Replicas compare every", &[0, 100, 200, 500, 1000, 2000, 5000, 10_000])
-            .off("never")
-            .note("Anti-entropy: two replicas compare what they have, and send each other what is missing."),
-        change: ["replicas compare what they have every {}", "replicas no longer compare what they have"],
+        knob: slider("anti-entropy", msg!("Replicas compare every"), &[0, 100, 200, 500, 1000, 2000, 5000, 10_000])
+            .off(msg!(context: "value of a setting", "never"))
+            .note(msg!("Anti-entropy: two replicas compare what they have, and send each other what is missing.")),
+        change: [msg!("replicas compare what they have every {}"), msg!("replicas no longer compare what they have")],
         swarm: between(100, 400).in_percent(60);
 
     /// How long after a deletion each replica drops its [tombstone](#tombstones). Only with `timestamps`.
     TOMBSTONE_EXPIRES_MS: Option<u64> = "/protocol/tombstone_expires_ms", ms(limits::TIMEOUT_MS).or_none().only(NONE),
         default: "never",
-        knob: slider("tombstone-expires", "A tombstone is dropped after",
+        knob: slider("tombstone-expires", msg!("A tombstone is dropped after"),
             &[0, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000, 600_000])
-            .off("never")
-            .note("A tombstone marks a deleted value. Without it, a copy that was away can bring the value back."),
-        change: ["replicas drop a tombstone after {}", "replicas keep every tombstone"];
+            .off(msg!(context: "value of a setting", "never"))
+            .note(msg!("A tombstone marks a deleted value. Without it, a copy that was away can bring the value \
+                back.")),
+        change: [msg!("replicas drop a tombstone after {}"), msg!("replicas keep every tombstone")];
 }
 
 /// What [`COORDINATOR`] says beyond its [`Coordinator`].

@@ -10,6 +10,9 @@
 //!     swarm: between(1, 20).in_percent(30);                        the draw in the swarm
 //! ```
 //!
+//! The words of a knob and of a change are marked with `msg!`, and the page translates them. The label of an option has
+//! the context "option of a setting", and the words for "off" have "value of a setting".
+//!
 //! A new option goes into `options.rs`, which also makes its field of [`Options`]. The other files have the fields
 //! behind [`Settings`](super::Settings) and [`Structure`](super::Structure), which can't grow. Rules across fields
 //! are in `read/`.

@@ -33,10 +33,10 @@ settings! {
 
     /// How high it rises.
     SPIKES_TO_MS: f64 = "/network/lag_spikes/to_ms", float_ms(limits::LAG_MS).required(),
-        knob: slider("lag-spikes", "At times the lag rises to",
+        knob: slider("lag-spikes", msg!("At times the lag rises to"),
             &[0, 100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 30_000, 60_000])
-            .off("never")
-            .note("Followers are late then. “Done” is late too if it waits for them and the lag is on the way.");
+            .off(msg!(context: "value of a setting", "never"))
+            .note(msg!("Followers are late then. “Done” is late too if it waits for them and the lag is on the way."));
 
     /// How long it is higher than usual; at least `to_ms`.
     SPIKES_FOR_MS: u64 = "/network/lag_spikes/for_ms", ms(limits::TIMEOUT_MS),
@@ -46,21 +46,22 @@ settings! {
     /// How often this happens, on average; at least `for_ms`.
     SPIKES_EVERY_MS: u64 = "/network/lag_spikes/every_ms", ms(limits::TIMEOUT_MS),
         default: "10 times `for_ms`",
-        knob: slider("lag-spikes-every", "That happens about every",
+        knob: slider("lag-spikes-every", msg!("That happens about every"),
             &[1000, 2000, 5000, 10_000, 20_000, 50_000, 100_000, 200_000, 600_000]);
 
     /// Whether it rises for all followers of a leader at once.
     SPIKES_TOGETHER: bool = "/network/lag_spikes/together", flag(false),
-        knob: switch("lag-spikes-together", "For all followers at once")
-            .note("That happens if the leader is the cause, for example with a very large write.");
+        knob: switch("lag-spikes-together", msg!("For all followers at once"))
+            .note(msg!("That happens if the leader is the cause, for example with a very large write."));
 
     /// How many writes a second can be sent to one replica. If there are more, they wait at the sender.
     STREAM_WRITES_PER_S: f64 = "/network/stream_writes_per_s",
         number(limits::STREAM_PER_S).nullable().only(ONE | MANY),
         default: "no limit",
-        knob: slider("stream-rate", "Writes a second to each follower", &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000])
-            .written("{} a second").off("no limit")
-            .note("If clients write faster, the rest waits at the leader."),
+        knob: slider("stream-rate", msg!("Writes a second to each follower"),
+            &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000])
+            .written(msg!("{} a second")).off(msg!(context: "value of a setting", "no limit"))
+            .note(msg!("If clients write faster, the rest waits at the leader.")),
         // This is enough for all writes of the clients, so that nothing remains to be sent at the end.
         swarm: between(60, 300).in_percent(15);
 
@@ -71,7 +72,8 @@ settings! {
 
     /// Median delay between client and replica.
     CLIENT_MS: f64 = "/network/client_ms", float_ms(limits::LAG_MS).or(10),
-        knob: slider("client-delay", "Between clients and replicas", &[0, 1, 2, 5, 10, 20, 25, 50, 100, 200, 500]),
+        knob: slider("client-delay", msg!("Between clients and replicas"),
+            &[0, 1, 2, 5, 10, 20, 25, 50, 100, 200, 500]),
         swarm: among(&[1, 5, 20]);
 
     /// The 99th percentile of `client_ms`, as a multiple of the median.
@@ -82,32 +84,32 @@ settings! {
 
     /// Median delay of every other message between replicas.
     PEER_MS: f64 = "/network/peer_ms", float_ms(limits::LAG_MS).or(5),
-        knob: slider("peer-delay", "Between replicas, one way", &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500])
-            .note("An acknowledgement takes about twice this long: there and back."),
+        knob: slider("peer-delay", msg!("Between replicas, one way"), &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500])
+            .note(msg!("An acknowledgement takes about twice this long: there and back.")),
         swarm: among(&[1, 5, 15]);
 
     /// Messages lost.
     LOSS_PERCENT: u32 = "/network/loss_percent", percent(),
-        knob: slider("loss", "Messages lost", SHARES_PPM),
-        change: ["{} of all messages are lost"],
+        knob: slider("loss", msg!("Messages lost"), SHARES_PPM),
+        change: [msg!("{} of all messages are lost")],
         swarm: between(1, 10).in_percent(40);
 
     /// Messages between replicas that arrive twice; never those of a stream.
     DUPLICATE_PERCENT: u32 = "/network/duplicate_percent", percent(),
-        knob: slider("duplicates", "Messages that arrive twice", SHARES_PPM),
-        change: ["{} of all messages arrive twice"],
+        knob: slider("duplicates", msg!("Messages that arrive twice"), SHARES_PPM),
+        change: [msg!("{} of all messages arrive twice")],
         swarm: between(1, 20).in_percent(30);
 
     /// Messages between replicas that are held back; never those of a stream.
     REORDER_PERCENT: u32 = "/network/reorder_percent", percent(),
-        knob: slider("reordered", "Messages held back", SHARES_PPM)
-            .note("Later ones overtake them. Never within a log’s stream, which is ordered."),
-        change: ["{} of all messages are held back, so that others overtake them"],
+        knob: slider("reordered", msg!("Messages held back"), SHARES_PPM)
+            .note(msg!("Later ones overtake them. Never within a log’s stream, which is ordered.")),
+        change: [msg!("{} of all messages are held back, so that others overtake them")],
         swarm: between(1, 20).in_percent(30);
 
     /// How long those are held back.
     REORDER_MS: u64 = "/network/reorder_ms", fractional_ms(limits::LAG_MS).or(100),
-        knob: slider("held-back", "Held back for", &[1, 5, 10, 20, 50, 100, 200, 500, 1000, 2000]),
+        knob: slider("held-back", msg!("Held back for"), &[1, 5, 10, 20, 50, 100, 200, 500, 1000, 2000]),
         swarm: between(20, 200);
 
     /// One way between any two regions, added to every delay.
@@ -121,9 +123,9 @@ settings! {
 
     /// How long a client waits; after that the outcome is unknown.
     CLIENT_TIMEOUT_MS: u64 = "/network/client_timeout_ms", ms(limits::TIMEOUT_MS).or(2000),
-        knob: slider("patience", "Clients give up after",
+        knob: slider("patience", msg!("Clients give up after"),
             &[100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 30_000, 60_000])
-            .note("Then they don’t know whether a write happened."),
-        change: ["clients give up after {}"],
+            .note(msg!("Then they don’t know whether a write happened.")),
+        change: [msg!("clients give up after {}")],
         swarm: between(200, 800);
 }

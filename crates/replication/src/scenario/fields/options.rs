@@ -28,84 +28,92 @@ options! {
     /// replace its own write.
     return_siblings, RETURN_SIBLINGS: bool = "/protocol/return_siblings", flag(true).only(MANY | NONE),
         knob: no_knob("No story is about it, and it only matters if siblings are kept."),
-        change: ["“done” carries no siblings", "“done” carries the siblings"],
+        change: [msg!("“done” carries no siblings"), msg!("“done” carries the siblings")],
         swarm: EACH.in_percent(30);
 
     /// Version vectors: whether clients write without their context. Such a write replaces nothing, so
     /// [siblings](#siblings) pile up.
     blind_writes, BLIND_WRITES: bool = "/protocol/blind_writes", flag(false).only(NONE),
-        knob: switch("blind-writes", "Writes carry no context")
-            .note("With version vectors, a write replaces only the values that its context names. Without a context, \
-                siblings pile up."),
-        change: ["writes carry their context", "writes carry no context"],
+        knob: switch("blind-writes", msg!("Writes carry no context"))
+            .note(msg!("With version vectors, a write replaces only the values that its context names. Without a \
+                context, siblings pile up.")),
+        change: [msg!("writes carry their context"), msg!("writes carry no context")],
         swarm: EACH.in_percent(6);
 
     /// Whether a leader tells its followers at once that entries are committed, with an extra heartbeat. Otherwise they
     /// hear of it with the next entry or heartbeat. With `"visible": "on_commit"`, followers then show a write sooner.
     announce_commits, ANNOUNCE_COMMITS: bool = "/protocol/announce_commits", flag(false).only(ONE),
-        knob: switch("announce-commits", "Followers hear of a commit at once")
-            .note("If this is off, they hear of it with the next write or heartbeat. That matters if readers see only \
-                committed writes."),
-        change: ["followers hear of a commit with the next message", "followers hear of a commit at once"],
+        knob: switch("announce-commits", msg!("Followers hear of a commit at once"))
+            .note(msg!("If this is off, they hear of it with the next write or heartbeat. That matters if readers see \
+                only committed writes.")),
+        change: [msg!("followers hear of a commit with the next message"), msg!("followers hear of a commit at once")],
         swarm: EACH.in_percent(50);
 
     /// Whether a follower that gets a read first asks the leader how much is committed, and answers once it shows that
     /// much. It only matters with `"leader": "confirmed"` in `reads`. Then reads at any replica are linearizable, as in
     /// etcd.
     followers_confirm, FOLLOWERS_CONFIRM: bool = "/protocol/followers_confirm", flag(false).only(ONE),
-        knob: switch("followers-confirm", "Followers confirm a read with the leader"),
-        change: ["followers answer reads without asking", "followers confirm each read with the leader"],
+        knob: switch("followers-confirm", msg!("Followers confirm a read with the leader")),
+        change: [msg!("followers answer reads without asking"), msg!("followers confirm each read with the leader")],
         swarm: EACH.in_percent(70);
 
     /// Whether a write waits until the last write to its key is "done". The leader appends it only then.
     row_locks, ROW_LOCKS: bool = "/protocol/row_locks", flag(false).only(ONE),
-        knob: switch("row-locks", "Writes to one key wait for each other"),
-        change: ["writes to one key do not wait for each other", "a write locks its key until it is “done”"],
+        knob: switch("row-locks", msg!("Writes to one key wait for each other")),
+        change: [
+            msg!("writes to one key do not wait for each other"),
+            msg!("a write locks its key until it is “done”"),
+        ],
         swarm: EACH.in_percent(40);
 
     /// `semi_sync`: whether each write waits for `timeout_ms` anew, as with Redis's `WAIT`. Otherwise the leader stops
     /// waiting until followers have caught up.
     ack_each_write, ACK_EACH_WRITE: bool = "/protocol/ack/each_write", flag(false).only(ONE),
-        knob: switch("each-write", "Each write waits anew"),
-        change: ["after a timeout, no write waits for followers", "each write has a timeout of its own"],
+        knob: switch("each-write", msg!("Each write waits anew")),
+        change: [msg!("after a timeout, no write waits for followers"), msg!("each write has a timeout of its own")],
         swarm: EACH.in_percent(50);
 
     /// `in_sync`: whether an entry is committed once all members have it, and not once a majority has it. With
     /// `"visible": "on_commit"`, readers then see only what the whole set has, as in Kafka.
     ack_high_watermark, ACK_HIGH_WATERMARK: bool = "/protocol/ack/high_watermark", flag(false).only(ONE),
-        knob: switch("high-watermark", "Committed means: the whole set has it"),
-        change: ["a write is committed once a majority has it", "a write is committed once the in-sync set has it"],
+        knob: switch("high-watermark", msg!("Committed means: the whole set has it")),
+        change: [
+            msg!("a write is committed once a majority has it"),
+            msg!("a write is committed once the in-sync set has it"),
+        ],
         swarm: EACH.in_percent(50);
 
     /// `in_sync`: whether "done" waits for the leader alone, as with Kafka's `acks=1`. The set still decides who may
     /// lead.
     ack_leader_alone, ACK_LEADER_ALONE: bool = "/protocol/ack/leader_alone", flag(false).only(ONE),
-        knob: switch("leader-alone", "“Done” does not wait for the set"),
-        change: ["“done” waits for the in-sync set", "“done” does not wait for the in-sync set"],
+        knob: switch("leader-alone", msg!("“Done” does not wait for the set")),
+        change: [msg!("“done” waits for the in-sync set"), msg!("“done” does not wait for the in-sync set")],
         swarm: EACH.in_percent(30);
 
     /// Whether the others notice at once that a process has crashed, since its connections close. A leader stops
     /// waiting for that standby or member, and a coordinator considers that replica down. A pause, or a crash behind a
     /// cut, is still noticed only after the timeout.
     notice_crashes, NOTICE_CRASHES: bool = "/protocol/notice_crashes", flag(false).only(ONE | NONE),
-        knob: switch("notice-crashes", "A crash is noticed at once")
-            .note("Its connections close. After a cut or a pause, only the timeout helps."),
-        change: ["a crash is noticed after the timeout", "a crash is noticed at once"],
+        knob: switch("notice-crashes", msg!("A crash is noticed at once"))
+            .note(msg!("Its connections close. After a cut or a pause, only the timeout helps.")),
+        change: [msg!("a crash is noticed after the timeout"), msg!("a crash is noticed at once")],
         swarm: EACH.in_percent(50);
 
     /// With `flush_ms`: whether a crash stops only the process. The operating system then keeps its cache, and the replica
     /// loses nothing that is in it. Otherwise a crash is a power cut.
     crash_keeps_cache, CRASH_KEEPS_CACHE: bool = "/protocol/crash_keeps_cache", flag(false),
-        knob: switch("crash-keeps-cache", "A crash stops only the process")
-            .note("The operating system keeps its cache, and flushes it later. If this is off, a crash is a power cut."),
-        change: ["a crash is a power cut", "a crash stops only the process"],
+        knob: switch("crash-keeps-cache", msg!("A crash stops only the process"))
+            .note(msg!("The operating system keeps its cache, and flushes it later. If this is off, a crash is a power \
+                cut.")),
+        change: [msg!("a crash is a power cut"), msg!("a crash stops only the process")],
         swarm: EACH.in_percent(30);
 
     /// With `notice_crashes`: how long a crashed leader may take to come back, before a failover begins. It is never
     /// longer than `failure_timeout_ms`.
     crash_timeout_us, CRASH_TIMEOUT_MS: u64 = "/protocol/crash_timeout_ms", ms(limits::WAIT_MS).or(0).only(ONE),
-        knob: slider("crash-timeout", "A crashed leader is replaced after", &[0, 100, 500, 1000, 2000, 5000, 10_000]),
-        change: ["a crashed leader is replaced after {}"],
+        knob: slider("crash-timeout", msg!("A crashed leader is replaced after"),
+            &[0, 100, 500, 1000, 2000, 5000, 10_000]),
+        change: [msg!("a crashed leader is replaced after {}")],
         swarm: between(0, 100).in_percent(50);
 
     /// `reachable`: what becomes of a leader that restarts before it was replaced: `waits`, it follows whoever is
@@ -116,16 +124,18 @@ options! {
             "waits" => RestartedLeader::Waits, "resumes" => RestartedLeader::Resumes,
             "overwrites" => RestartedLeader::Overwrites; or "waits"
         ].only(ONE),
-        knob: pick("restarted-leader", "A leader that restarts in time", &[
-            ("waits", "Waits", "It no longer leads. The failover comes after the timeout."),
-            ("resumes", "Resumes", "It leads again at once, unless a follower has more writes."),
-            ("overwrites", "Overwrites", "It leads again even if it is empty, and its followers copy that, as in \
-                 Redis."),
+        knob: pick("restarted-leader", msg!("A leader that restarts in time"), &[
+            ("waits", msg!(context: "option of a setting", "Waits"),
+                msg!("It no longer leads. The failover comes after the timeout.")),
+            ("resumes", msg!(context: "option of a setting", "Resumes"),
+                msg!("It leads again at once, unless a follower has more writes.")),
+            ("overwrites", msg!(context: "option of a setting", "Overwrites"),
+                msg!("It leads again even if it is empty, and its followers copy that, as in Redis.")),
         ]),
         change: [
-            "a restarted leader waits for the failover",
-            "a restarted leader leads again, unless a follower has more",
-            "a restarted leader leads again, even if it is empty",
+            msg!("a restarted leader waits for the failover"),
+            msg!("a restarted leader leads again, unless a follower has more"),
+            msg!("a restarted leader leads again, even if it is empty"),
         ],
         swarm: EACH.in_percent(70);
 
@@ -137,17 +147,21 @@ options! {
             "instant" => Backlog::Instant, "applied_first" => Backlog::AppliedFirst,
             "served_stale" => Backlog::ServedStale, "discarded" => Backlog::Discarded; or "instant"
         ].only(ONE),
-        knob: pick("backlog", "A new leader’s backlog", &[
-            ("instant", "Takes no time", "A new leader shows at once all that it has. Real systems need time for that."),
-            ("applied_first", "Comes first", "Clients wait until the new leader has applied all that it has."),
-            ("served_stale", "Comes later", "The new leader answers at once, with old data."),
-            ("discarded", "Is dropped", "The new leader throws away what it has not applied yet."),
+        knob: pick("backlog", msg!("A new leader’s backlog"), &[
+            ("instant", msg!(context: "option of a setting", "Takes no time"),
+                msg!("A new leader shows at once all that it has. Real systems need time for that.")),
+            ("applied_first", msg!(context: "option of a setting", "Comes first"),
+                msg!("Clients wait until the new leader has applied all that it has.")),
+            ("served_stale", msg!(context: "option of a setting", "Comes later"),
+                msg!("The new leader answers at once, with old data.")),
+            ("discarded", msg!(context: "option of a setting", "Is dropped"),
+                msg!("The new leader throws away what it has not applied yet.")),
         ]),
         change: [
-            "a new leader’s backlog takes no time",
-            "a new leader applies its backlog first",
-            "a new leader serves before it has applied its backlog",
-            "a new leader throws its backlog away",
+            msg!("a new leader’s backlog takes no time"),
+            msg!("a new leader applies its backlog first"),
+            msg!("a new leader serves before it has applied its backlog"),
+            msg!("a new leader throws its backlog away"),
         ],
         swarm: EACH.in_percent(60);
 
@@ -155,14 +169,17 @@ options! {
     /// can then lose the writes that only the old leader has.
     forces_promote, FORCES_PROMOTE: bool = "/protocol/forces_promote", flag(false).only(ONE),
         knob: no_knob("Presets turn it on. A replica’s menu can make it lead at once."),
-        change: ["a planned change of leader waits for the next leader", "a planned change of leader does not wait"],
+        change: [
+            msg!("a planned change of leader waits for the next leader"),
+            msg!("a planned change of leader does not wait"),
+        ],
         swarm: EACH.in_percent(20);
 
     /// Whether a leader steps down if no majority has answered it for `failure_timeout_ms`. With a failover manager, it
     /// does so one heartbeat earlier, so that it stops before it is replaced.
     steps_down, STEPS_DOWN: bool = "/protocol/steps_down", flag(false).only(ONE),
-        knob: switch("steps-down", "A leader without a majority steps down"),
-        change: ["a leader without a majority goes on", "a leader without a majority steps down"],
+        knob: switch("steps-down", msg!("A leader without a majority steps down")),
+        change: [msg!("a leader without a majority goes on"), msg!("a leader without a majority steps down")],
         swarm: EACH.in_percent(50);
 
     /// Whether a leader that steps down refuses the reads that wait there. Otherwise their clients time out.
@@ -173,17 +190,21 @@ options! {
     /// `majority`: whether a follower starts an election only after a majority has said that it misses the leader too.
     /// So a replica that was cut off does not unseat a working leader when it returns.
     pre_vote, PRE_VOTE: bool = "/protocol/pre_vote", flag(false).only(ONE),
-        knob: switch("pre-vote", "Ask before an election (pre-vote)")
-            .note("So a replica that was cut off does not unseat a working leader."),
-        change: ["an election starts without a pre-vote", "an election starts only after a pre-vote"],
+        knob: switch("pre-vote", msg!("Ask before an election (pre-vote)"))
+            .note(msg!("So a replica that was cut off does not unseat a working leader.")),
+        change: [msg!("an election starts without a pre-vote"), msg!("an election starts only after a pre-vote")],
         swarm: EACH.in_percent(50);
 
     /// `majority`: whether replicas vote as in Raft. A replica refuses a candidate whose log is older than its own, and
     /// the winner leads. Otherwise it votes for the first candidate, and the winner appoints the voter with the best log.
     raft_election, RAFT_ELECTION: bool = "/protocol/raft_election", flag(false).only(ONE),
-        knob: switch("raft-election", "No vote for an older log, as in Raft")
-            .note("If this is off, any candidate gets votes. The winner then appoints the voter with the best log."),
-        change: ["the winner of an election appoints the voter with the best log", "no replica votes for an older log"],
+        knob: switch("raft-election", msg!("No vote for an older log, as in Raft"))
+            .note(msg!("If this is off, any candidate gets votes. The winner then appoints the voter with the best \
+                log.")),
+        change: [
+            msg!("the winner of an election appoints the voter with the best log"),
+            msg!("no replica votes for an older log"),
+        ],
         swarm: EACH.in_percent(90);
 
     /// Adapts to the timeouts of real systems, which take seconds. Unless a fault is recent, the replicas count as at
@@ -198,15 +219,16 @@ options! {
 
     /// Whether a write waits at a replica until all that it depends on is there: see [causal delivery](#causal-delivery).
     causal_delivery, CAUSAL_DELIVERY: bool = "/protocol/causal_delivery", flag(false).only(MANY).fixed(),
-        knob: switch("causal-delivery", "A write waits for its causes (causal delivery)")
-            .note("Each write has a vector clock. A copy shows the write only when it has all that came before it."),
-        change: ["a write shows as soon as it arrives", "a write waits for what it depends on"],
+        knob: switch("causal-delivery", msg!("A write waits for its causes (causal delivery)"))
+            .note(msg!("Each write has a vector clock. A copy shows the write only when it has all that came before \
+                it.")),
+        change: [msg!("a write shows as soon as it arrives"), msg!("a write waits for what it depends on")],
         swarm: EACH.in_percent(80);
 
     /// With timestamps: whether each copy keeps the write that reaches it last. Copies can then differ for ever. Reads
     /// and repairs still prefer the later timestamp.
     last_to_arrive, LAST_TO_ARRIVE: bool = "/protocol/last_to_arrive", flag(false).only(NONE).fixed(),
-        knob: switch("last-to-arrive", "The last to arrive wins")
-            .note("Each copy keeps the write that reached it last, whatever its timestamp is."),
-        change: ["each copy keeps the later timestamp", "each copy keeps the write that arrives last"];
+        knob: switch("last-to-arrive", msg!("The last to arrive wins"))
+            .note(msg!("Each copy keeps the write that reached it last, whatever its timestamp is.")),
+        change: [msg!("each copy keeps the later timestamp"), msg!("each copy keeps the write that arrives last")];
 }

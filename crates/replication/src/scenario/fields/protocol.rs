@@ -24,7 +24,7 @@ settings! {
     /// Median time to persist.
     DISK_MS: f64 = "/protocol/disk_ms", float_ms(limits::WORK_MS).or(1),
         default: "1; 0 with the [legs of a measured system](#protocollegs)",
-        knob: slider("disk", "Writing to disk takes", &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500]),
+        knob: slider("disk", msg!("Writing to disk takes"), &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500]),
         swarm: among(&[0, 1, 5]);
 
     /// The 99th percentile of `disk_ms`, as a multiple of the median.
@@ -36,11 +36,12 @@ settings! {
     /// before the flush, its disk does not have the write, unless `crash_keeps_cache` is on.
     FLUSH_MS: Option<u64> = "/protocol/flush_ms", ms(limits::TIMEOUT_MS).or_none(),
         default: "at once",
-        knob: slider("flush", "Disks flush their cache", &[0, 100, 200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000])
-            .written("every {}").off("at once")
-            .note("If not “at once”, a replica acknowledges a write that is only in the disk’s cache. If it \
-                 crashes before the flush, the write is lost there."),
-        change: ["disks flush their cache every {}", "every write is on disk before it is acknowledged"],
+        knob: slider("flush", msg!("Disks flush their cache"),
+            &[0, 100, 200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000])
+            .written(msg!("every {}")).off(msg!(context: "value of a setting", "at once"))
+            .note(msg!("If not “at once”, a replica acknowledges a write that is only in the disk’s cache. If it \
+                crashes before the flush, the write is lost there.")),
+        change: [msg!("disks flush their cache every {}"), msg!("every write is on disk before it is acknowledged")],
         swarm: between(50, 1000).in_percent(8);
 
     /// How long to wait for an acknowledgement before sending again. If a message takes longer than this to arrive, the
@@ -51,8 +52,8 @@ settings! {
 
     /// From persisted to visible at a follower.
     APPLY_MS: u64 = "/protocol/apply_ms", fractional_ms(limits::WORK_MS).or(1).only(ONE | MANY),
-        knob: slider("apply", "From disk to visible", &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000])
-            .note("At a follower: a write can be on its disk before reads there show it."),
+        knob: slider("apply", msg!("From disk to visible"), &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000])
+            .note(msg!("At a follower: a write can be on its disk before reads there show it.")),
         swarm: among(&[0, 1, 20]);
 
     /// Which leader sends to which: `all_to_all`; `ring`, each to the next, which passes it on; `star`, all through the
@@ -61,12 +62,15 @@ settings! {
         one_of![
             "all_to_all" => Topology::AllToAll, "ring" => Topology::Ring, "star" => Topology::Star; or "all_to_all"
         ].only(MANY).fixed(),
-        knob: pick("topology", "Who sends to whom", &[
-            ("all_to_all", "All to all", "Each leader sends its writes to every other one."),
-            ("ring", "Ring", "Each leader sends to the next one, which sends on. If one leader is down, nothing \
-                 gets past it."),
-            ("star", "Star", "The first leader is the hub: it sends on what the others send to it. If it is down, \
-                 the others get nothing from each other."),
+        knob: pick("topology", msg!("Who sends to whom"), &[
+            ("all_to_all", msg!(context: "option of a setting", "All to all"),
+                msg!("Each leader sends its writes to every other one.")),
+            ("ring", msg!(context: "option of a setting", "Ring"),
+                msg!("Each leader sends to the next one, which sends on. If one leader is down, nothing gets past \
+                    it.")),
+            ("star", msg!(context: "option of a setting", "Star"),
+                msg!("The first leader is the hub: it sends on what the others send to it. If it is down, the others \
+                    get nothing from each other.")),
         ]),
         swarm: EACH;
 
@@ -81,23 +85,28 @@ settings! {
             "edit_wins" => Conflicts::HighestVersion, "last_to_arrive" => Conflicts::LastWriteWins;
             or "last_write_wins"
         ].only(MANY).fixed(),
-        knob: pick("conflicts", "If two leaders change the same thing", &[
-            ("last_write_wins", "Last wins", "The write with the later timestamp wins, by each leader’s own clock. \
-                 The other one is dropped, although its client heard “done”."),
-            ("highest_version", "Most edited", "The value with more edits wins. The other one is dropped, although \
-                 its client heard “done”."),
-            ("merge", "Merge", "Sets and counters are merged. Replicas with the same writes show the same value, \
-                 in any order. If an item is put in and taken out at the same time, it stays in. For all other \
-                 values, the later timestamp wins."),
-            ("siblings", "Keep both", "Both stay until a client reads both and writes a new value: the application \
-                 decides."),
-            ("refuse", "Refuse one", "The first one stands. The other one is refused, and its client can try \
-                 again. For that, all leaders agree on one order of writes before they say “done”, as in Galera. \
-                 Without a majority, a leader refuses everything."),
-            ("edit_wins", "Edit wins", "An edit wins over a deletion, as in CouchDB. Of two edited values, the one with \
-                 more edits wins. If they have as many, a hash of the value decides."),
-            ("last_to_arrive", "Last to arrive", "Each copy keeps the write that reached it last. Writes can reach \
-                 the copies in different orders, and then the copies stay different."),
+        knob: pick("conflicts", msg!("If two leaders change the same thing"), &[
+            ("last_write_wins", msg!(context: "option of a setting", "Last wins"),
+                msg!("The write with the later timestamp wins, by each leader’s own clock. The other one is dropped, \
+                    although its client heard “done”.")),
+            ("highest_version", msg!(context: "option of a setting", "Most edited"),
+                msg!("The value with more edits wins. The other one is dropped, although its client heard “done”.")),
+            ("merge", msg!(context: "option of a setting", "Merge"),
+                msg!("Sets and counters are merged. Replicas with the same writes show the same value, in any order. \
+                    If an item is put in and taken out at the same time, it stays in. For all other values, the later \
+                    timestamp wins.")),
+            ("siblings", msg!(context: "option of a setting", "Keep both"),
+                msg!("Both stay until a client reads both and writes a new value: the application decides.")),
+            ("refuse", msg!(context: "option of a setting", "Refuse one"),
+                msg!("The first one stands. The other one is refused, and its client can try again. For that, all \
+                    leaders agree on one order of writes before they say “done”, as in Galera. Without a majority, a \
+                    leader refuses everything.")),
+            ("edit_wins", msg!(context: "option of a setting", "Edit wins"),
+                msg!("An edit wins over a deletion, as in CouchDB. Of two edited values, the one with more edits wins. \
+                    If they have as many, a hash of the value decides.")),
+            ("last_to_arrive", msg!(context: "option of a setting", "Last to arrive"),
+                msg!("Each copy keeps the write that reached it last. Writes can reach the copies in different orders, \
+                    and then the copies stay different.")),
         ]);
 }
 

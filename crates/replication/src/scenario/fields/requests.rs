@@ -14,13 +14,13 @@ settings! {
 
     /// `leader_after_write`: how long after a write.
     WINDOW_MS: u64 = "/reads/window_ms", ms(limits::TIMEOUT_MS).or(1000).only(ONE),
-        knob: slider("window", "This long after a write", &[50, 100, 200, 300, 500, 1000, 2000, 5000, 10_000]),
+        knob: slider("window", msg!("This long after a write"), &[50, 100, 200, 300, 500, 1000, 2000, 5000, 10_000]),
         swarm: among(&[300]);
 
     /// `session_token`: how long a replica waits before the leader is asked.
     WAIT_MS: u64 = "/reads/wait_ms", ms(limits::WAIT_MS).or(200).only(ONE),
-        knob: slider("wait", "A replica waits at most", &[0, 50, 100, 200, 300, 500, 1000, 2000])
-            .note("Then the leader is asked."),
+        knob: slider("wait", msg!("A replica waits at most"), &[0, 50, 100, 200, 300, 500, 1000, 2000])
+            .note(msg!("Then the leader is asked.")),
         swarm: among(&[100]);
 
     /// `session_token`: what it names. `entry`, the last entry that the session wrote or saw: if a failover lost it,
@@ -30,20 +30,24 @@ settings! {
     /// back in time without a failover: that follower shows a write before the leader does.
     TOKEN: Token = "/reads/token",
         one_of!["entry" => Token::Entry, "position" => Token::Position; or "entry"].only(ONE),
-        knob: pick("token", "The token points to", &[
-            ("entry", "An entry", "If a failover lost that entry, the reader is told so once. After that, nobody \
-                 tells the reader that its data is old."),
-            ("position", "A position", "Only how far the log reached, as PostgreSQL’s LSN. After a failover that \
-                 loses writes, other entries can take their positions. Then the reader sees old data, and nobody \
-                 notices."),
+        knob: pick("token", msg!("The token points to"), &[
+            ("entry", msg!(context: "option of a setting", "An entry"),
+                msg!("If a failover lost that entry, the reader is told so once. After that, nobody tells the reader \
+                    that its data is old.")),
+            ("position", msg!(context: "option of a setting", "A position"),
+                msg!("Only how far the log reached, as PostgreSQL’s LSN. After a failover that loses writes, other \
+                    entries can take their positions. Then the reader sees old data, and nobody notices.")),
         ]),
-        change: ["a session token names an entry of the log", "a session token names only a position in the log"],
+        change: [
+            msg!("a session token names an entry of the log"),
+            msg!("a session token names only a position in the log"),
+        ],
         swarm: EACH.in_percent(67);
 
     /// `lag_budget`: how often clients ask for lags.
     REPORT_MS: u64 = "/reads/report_ms", ms(limits::TIMEOUT_MS).or(100).only(ONE),
-        knob: slider("report", "Lag is reported every", &[20, 50, 100, 200, 500, 1000, 2000])
-            .note("A reader knows only what it was last told."),
+        knob: slider("report", msg!("Lag is reported every"), &[20, 50, 100, 200, 500, 1000, 2000])
+            .note(msg!("A reader knows only what it was last told.")),
         swarm: among(&[60]);
 
     /// `lag_budget`: nobody reads from a replica with more lag than this.
@@ -69,23 +73,25 @@ settings! {
             or "local"
         ].only(ONE | MANY), knob: CUSTOM,
         change: [
-            "the leader answers reads without asking",
-            "the leader answers reads while it holds a lease",
-            "the leader has a majority confirm it before it answers a read",
+            msg!("the leader answers reads without asking"),
+            msg!("the leader answers reads while it holds a lease"),
+            msg!("the leader has a majority confirm it before it answers a read"),
         ];
 
     /// Which leader: `local`, of the client's region; `home`, of the key's home region. If that one does not answer:
     /// the next region's.
     WRITE_TO_HOME: bool = "/writes/policy", one_of!["local" => false, "home" => true; or "local"].only(MANY),
-        knob: pick("writes", "A write goes to", &[
-            ("local", "Nearest leader", "A write goes to the leader of the client’s own region. That is fast, but \
-                 two regions can change the same key at once."),
-            ("home", "Key’s home", "A write goes to the leader of its key’s home region, so one leader takes all \
-                 writes to a key. If that leader does not answer, the next one takes them."),
+        knob: pick("writes", msg!("A write goes to"), &[
+            ("local", msg!(context: "option of a setting", "Nearest leader"),
+                msg!("A write goes to the leader of the client’s own region. That is fast, but two regions can change \
+                    the same key at once.")),
+            ("home", msg!(context: "option of a setting", "Key’s home"),
+                msg!("A write goes to the leader of its key’s home region, so one leader takes all writes to a key. If \
+                    that leader does not answer, the next one takes them.")),
         ]),
         change: [
-            "writes go to the leader of the client’s own region",
-            "writes go to the leader of the key’s home region",
+            msg!("writes go to the leader of the client’s own region"),
+            msg!("writes go to the leader of the key’s home region"),
         ],
         swarm: EACH.in_percent(60);
 
@@ -96,23 +102,23 @@ settings! {
 
     /// How often.
     BACKUP_EVERY_MS: u64 = "/backups/every_ms", ms(limits::TIMEOUT_MS).or(1000),
-        knob: slider("backup-every", "All disks are copied every",
+        knob: slider("backup-every", msg!("All disks are copied every"),
             &[0, 200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000])
-            .off("never")
-            .note("A replica copies a mistake too. A backup still has the data from before.");
+            .off(msg!(context: "value of a setting", "never"))
+            .note(msg!("A replica copies a mistake too. A backup still has the data from before."));
 
     /// How many are kept.
     BACKUP_KEEP: u32 = "/backups/keep", whole(limits::BACKUPS).or(5),
-        knob: slider("backup-keep", "Copies kept", &[1, 2, 3, 4, 5, 6, 7, 8]);
+        knob: slider("backup-keep", msg!("Copies kept"), &[1, 2, 3, 4, 5, 6, 7, 8]);
 
     /// Whether they fail without any message. The oldest is deleted all the same.
     BACKUP_FAILING: bool = "/backups/failing", flag(false),
-        knob: switch("backup-failing", "Backups fail without a message")
-            .note("The job runs and deletes old copies, but makes no new one.");
+        knob: switch("backup-failing", msg!("Backups fail without a message"))
+            .note(msg!("The job runs and deletes old copies, but makes no new one."));
 
     /// Whether the log is kept too, so that a restore can stop at any moment.
     BACKUP_POINT_IN_TIME: bool = "/backups/point_in_time", flag(false).only(ONE),
-        knob: switch("backup-point", "Backups include the log")
-            .note("Then you can go back to any moment. Without the log, you can only go back to when a backup was \
-                 made.");
+        knob: switch("backup-point", msg!("Backups include the log"))
+            .note(msg!("Then you can go back to any moment. Without the log, you can only go back to when a backup was \
+                made."));
 }

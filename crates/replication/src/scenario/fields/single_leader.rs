@@ -22,11 +22,13 @@ settings! {
         one_of![
             "majority" => Promotion::Majority, "reachable" => Promotion::Reachable; or "majority"
         ].only(ONE).fixed(),
-        knob: pick("promotion", "Who promotes a follower", &[
-            ("majority", "A majority", "The replicas vote. A new leader needs more than half of all votes. So it \
-                 has every committed write."),
-            ("reachable", "A manager", "A failover manager takes the most caught-up follower that it can reach. It \
-                 can’t ask the others, so even a write that a majority has may be lost."),
+        knob: pick("promotion", msg!("Who promotes a follower"), &[
+            ("majority", msg!(context: "option of a setting", "A majority"),
+                msg!("The replicas vote. A new leader needs more than half of all votes. So it has every committed \
+                    write.")),
+            ("reachable", msg!(context: "option of a setting", "A manager"),
+                msg!("A failover manager takes the most caught-up follower that it can reach. It can’t ask the others, \
+                    so even a write that a majority has may be lost.")),
         ]);
 
     /// When a write can be read: `on_append`, as soon as a replica has it; `on_ack`, at the leader once `ack` is met,
@@ -36,25 +38,28 @@ settings! {
             "on_append" => Visible::OnAppend, "on_ack" => Visible::OnAck, "on_commit" => Visible::OnCommit
         ].only(ONE),
         default: "`on_commit` with `quorum`, else `on_ack`",
-        knob: pick("visible", "When do readers see a new write?", &[
-            ("on_append", "At once", "A replica shows a write as soon as it has it, perhaps before its writer \
-                 hears “done” (MySQL’s AFTER_COMMIT): it can be seen, and vanish in a failover."),
-            ("on_ack", "With “done”", "The leader shows a write once it may say “done” (MySQL’s AFTER_SYNC); a \
-                 follower once it has applied it."),
-            ("on_commit", "Committed", "Every replica shows a write only once it knows that a majority has it."),
+        knob: pick("visible", msg!("When do readers see a new write?"), &[
+            ("on_append", msg!(context: "option of a setting", "At once"),
+                msg!("A replica shows a write as soon as it has it, perhaps before its writer hears “done” (MySQL’s \
+                    AFTER_COMMIT): it can be seen, and vanish in a failover.")),
+            ("on_ack", msg!(context: "option of a setting", "With “done”"),
+                msg!("The leader shows a write once it may say “done” (MySQL’s AFTER_SYNC); a follower once it has \
+                    applied it.")),
+            ("on_commit", msg!(context: "option of a setting", "Committed"),
+                msg!("Every replica shows a write only once it knows that a majority has it.")),
         ]);
 
     /// How often the leader says that it is alive. It is less than `failure_timeout_ms`.
     HEARTBEAT_MS: u64 = "/protocol/heartbeat_ms", ms(limits::TIMEOUT_MS).or(100).only(ONE | MANY),
-        knob: slider("heartbeat", "A heartbeat every", &[20, 50, 100, 150, 200, 300, 500, 1000, 2000, 10_000]),
+        knob: slider("heartbeat", msg!("A heartbeat every"), &[20, 50, 100, 150, 200, 300, 500, 1000, 2000, 10_000]),
         swarm: among(&[40]);
 
     /// Silence before a failover, or before a leader considers a follower down. With many leaders, this and
     /// `heartbeat_ms` matter only if they [refuse conflicts](#conflicts-that-are-refused).
     FAILURE_TIMEOUT_MS: u64 = "/protocol/failure_timeout_ms", ms(limits::TIMEOUT_MS).or(400).only(ONE | MANY),
-        knob: slider("failure-timeout", "Leader considered down after",
+        knob: slider("failure-timeout", msg!("Leader considered down after"),
             &[150, 200, 300, 400, 600, 800, 1000, 1500, 2000, 3000, 5000, 10_000, 15_000, 20_000, 30_000, 60_000])
-            .note("A slow or paused leader looks the same as one that is down."),
+            .note(msg!("A slow or paused leader looks the same as one that is down.")),
         swarm: between(120, 300);
 
     /// `reachable`: how many failover managers there are. If there are several, more than half of them must agree that
@@ -72,11 +77,13 @@ settings! {
         one_of![
             "follows" => ReplacedLeader::Follows, "goes_on" => ReplacedLeader::GoesOn; or "follows"
         ].only(ONE),
-        knob: pick("replaced-leader", "A replaced leader that comes back", &[
-            ("follows", "Follows", "It discards what the new leader does not have, and follows it. Tools like \
-                 Patroni make it do so."),
-            ("goes_on", "Goes on", "It goes on taking writes, as in PostgreSQL and MySQL, until somebody stops it \
-                 and rebuilds its data."),
+        knob: pick("replaced-leader", msg!("A replaced leader that comes back"), &[
+            ("follows", msg!(context: "option of a setting", "Follows"),
+                msg!("It discards what the new leader does not have, and follows it. Tools like Patroni make it do \
+                    so.")),
+            ("goes_on", msg!(context: "option of a setting", "Goes on"),
+                msg!("It goes on taking writes, as in PostgreSQL and MySQL, until somebody stops it and rebuilds its \
+                    data.")),
         ]);
 
     /// Leases, so that an old leader stops. With `true`, its fields have their defaults.
@@ -88,27 +95,28 @@ settings! {
     /// `heartbeat_ms`, leases run out although nothing is wrong.
     LEASE_MS: u64 = "/protocol/fencing/lease_ms", ms(limits::TIMEOUT_MS),
         default: "300, or twice `heartbeat_ms` if that is more",
-        knob: slider("lease", "Lease", &[50, 100, 150, 200, 300, 500, 750, 1000, 2000, 5000])
-            .note("If no majority answers for this long, the leader stops saying “done” and answering reads. Set \
-                 this above the time between two heartbeats.");
+        knob: slider("lease", msg!("Lease"), &[50, 100, 150, 200, 300, 500, 750, 1000, 2000, 5000])
+            .note(msg!("If no majority answers for this long, the leader stops saying “done” and answering reads. Set \
+                this above the time between two heartbeats."));
 
     /// How much longer the next leader waits.
     CLOCK_ERROR_MS: u64 = "/protocol/fencing/clock_error_ms", ms(limits::WAIT_MS).or(50),
-        knob: slider("clock-error", "Allowed for clocks", &[0, 10, 20, 50, 100, 200, 500, 1000])
-            .note("A new leader waits for the lease plus this long before its first “done”.");
+        knob: slider("clock-error", msg!("Allowed for clocks"), &[0, 10, 20, 50, 100, 200, 500, 1000])
+            .note(msg!("A new leader waits for the lease plus this long before its first “done”."));
 
     /// How many of its last entries a log can still send. A follower that misses more gets a snapshot.
     LOG_KEEPS: Option<u32> = "/protocol/log_keeps",
         whole(1..=*limits::ENTRIES.end()).unit(Unit::Entries).or_none().only(ONE),
         default: "all",
-        knob: slider("log-keeps", "The log keeps", &[0, 1, 2, 5, 10, 20, 50, 100, 500]).off("everything")
-            .note("A follower that is further behind gets a snapshot first."),
-        change: ["a log keeps {}", "a log keeps all its entries"],
+        knob: slider("log-keeps", msg!("The log keeps"), &[0, 1, 2, 5, 10, 20, 50, 100, 500])
+            .off(msg!(context: "value of a setting", "everything"))
+            .note(msg!("A follower that is further behind gets a snapshot first.")),
+        change: [msg!("a log keeps {}"), msg!("a log keeps all its entries")],
         swarm: between(1, 20).in_percent(30);
 
     /// How much longer a snapshot takes than an entry.
     SNAPSHOT_MS: u64 = "/protocol/snapshot_ms", ms(limits::WAIT_MS).or(200).only(ONE),
-        knob: slider("snapshot", "A snapshot takes longer by", &[0, 50, 100, 200, 500, 1000, 2000, 5000]),
+        knob: slider("snapshot", msg!("A snapshot takes longer by"), &[0, 50, 100, 200, 500, 1000, 2000, 5000]),
         swarm: among(&[50]);
 
     /// What is streamed: `statement`, evaluated by each replica; `write_ahead_log`, which only the same storage version
@@ -118,19 +126,22 @@ settings! {
             "statement" => Stream::Statement, "write_ahead_log" => Stream::WriteAheadLog,
             "logical" => Stream::LogicalRows; or "logical"
         ].only(ONE),
-        knob: pick("stream", "What is in the stream", &[
-            ("logical", "Rows", "The rows after the change. They are the same on every replica, even on one with a \
-                 newer version."),
-            ("statement", "Statements", "Each replica runs the statement itself, so NOW(), RAND() and UUID() give \
-                 different values. (MySQL sends the time and the seed along, so there only UUID(), SYSDATE() and \
-                 similar functions differ. Since version 5.7.7 it sends rows by default.)"),
-            ("write_ahead_log", "Log bytes", "The changed bytes of the storage engine. They are exact, but only \
-                 fit the same storage version."),
+        knob: pick("stream", msg!("What is in the stream"), &[
+            ("logical", msg!(context: "option of a setting", "Rows"),
+                msg!("The rows after the change. They are the same on every replica, even on one with a newer \
+                    version.")),
+            ("statement", msg!(context: "option of a setting", "Statements"),
+                msg!("Each replica runs the statement itself, so NOW(), RAND() and UUID() give different values. \
+                    (MySQL sends the time and the seed along, so there only UUID(), SYSDATE() and similar functions \
+                    differ. Since version 5.7.7 it sends rows by default.)")),
+            ("write_ahead_log", msg!(context: "option of a setting", "Log bytes"),
+                msg!("The changed bytes of the storage engine. They are exact, but only fit the same storage \
+                    version.")),
         ]),
         change: [
-            "the stream holds statements",
-            "the stream holds the storage engine’s bytes",
-            "the stream holds rows",
+            msg!("the stream holds statements"),
+            msg!("the stream holds the storage engine’s bytes"),
+            msg!("the stream holds rows"),
         ];
 
     /// Replicas of another storage version, by their names: `L`, `F1` and so on.
@@ -185,8 +196,8 @@ settings! {
             or "persisted"
         ], knob: CUSTOM,
         change: [
-            "followers answer the leader as soon as they have received a write",
-            "followers answer the leader when a write is on their disks",
-            "followers answer the leader only when readers can see the write",
+            msg!("followers answer the leader as soon as they have received a write"),
+            msg!("followers answer the leader when a write is on their disks"),
+            msg!("followers answer the leader only when readers can see the write"),
         ];
 }

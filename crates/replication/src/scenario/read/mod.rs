@@ -27,6 +27,7 @@ pub(crate) mod variants;
 pub(crate) mod visible;
 
 use serde_json::{Map, Value as Json};
+use text::language::in_english;
 
 use super::fields::objects;
 use super::{
@@ -62,9 +63,12 @@ pub(super) fn from_document(document: Json) -> Read<Scenario> {
     spell_out_and_read(reader::within_depth(document)?)
 }
 
+/// In any language of the page, documents and errors are English and have the names as they were written.
 fn spell_out_and_read(mut document: Json) -> Read<Scenario> {
-    pins::spell_out(&mut document)?;
-    read(systems::spelled_out(document)?)
+    in_english(|| {
+        pins::spell_out(&mut document)?;
+        read(systems::spelled_out(document)?)
+    })
 }
 
 /// Reads the document of a scenario after a change. Even if it has lost its words, it is about what its story was about.
