@@ -61,6 +61,14 @@ impl Job {
     pub fn groups(&self) -> [FixGroup; 2] {
         let mut rest = self.rows();
         let mut holding: Vec<FixRow> = Vec::new();
+        let verbs = Vec::from_iter(
+            rest.iter()
+                .map(|row| (row.number, self.work().fix(row.number).verb())),
+        );
+        let verb = |row: &FixRow| verbs.iter().find(|it| it.0 == row.number).map(|it| &it.1);
+        // Two fixes are alike if they cost the same, or do the same kind of thing.
+        let is_alike =
+            |one: &FixRow, other: &FixRow| one.gist == other.gist || verb(one) == verb(other);
         let is_good = |row: &FixRow| row.finding == Finding::Holds && row.not_in.is_empty();
         while holding.len() < HOLDING_SHOWN
             && let Some(next) = (0..rest.len())
@@ -166,12 +174,10 @@ impl Job {
 /// How many words a row has while it is folded, with its button.
 fn words(row: &FixRow) -> usize {
     let lines = [&row.name, &row.gist].into_iter().chain(row.how.first());
-    1 + lines.flat_map(|line| line.split(' ')).count()
-}
-
-/// Whether two fixes begin with the same verb, or have the same cost. The first rows should offer a real choice.
-fn is_alike(one: &FixRow, other: &FixRow) -> bool {
-    one.gist == other.gist || one.name.split(' ').next() == other.name.split(' ').next()
+    // Chinese has no spaces, and about two characters for a word.
+    let wide = |word: &str| word.chars().filter(|it| *it >= '\u{3000}').count();
+    let words = lines.flat_map(|line| line.split(' '));
+    1 + words.map(|word| 1 + wide(word) / 2).sum::<usize>()
 }
 
 #[cfg(test)]

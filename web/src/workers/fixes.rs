@@ -12,6 +12,7 @@ use controls::worker_api::RunSpec;
 use gloo_timers::callback::Timeout;
 use replication::fixes::{self, Given};
 use replication::scenario::Scenario;
+use text::language::is_translating;
 use yew::prelude::*;
 
 use crate::platform;
@@ -143,7 +144,9 @@ impl<W: Work + 'static> Inner<W> {
             this.worker.take();
             return;
         };
-        if let Some(worker) = &*this.worker.borrow() {
+        // A trial has sentences and names in it, and a worker knows no language but English.
+        let needs_language = task.seeds == 0 && is_translating();
+        if !needs_language && let Some(worker) = &*this.worker.borrow() {
             let run = RunSpec::new(&task.scenario, task.seed);
             let seeds = task.seeds;
             if worker.send(&RunTrial { run, seeds }).is_ok() {

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use replication::explore::{Answer, Bounds, FaultBounds, Search};
+use replication::explore::{Answer, Bounds, FaultBounds, Search, Summary};
 use replication::primitives::time::SimTime;
 use replication::promise::{PromiseId, SearchRequest};
 use replication::scenario::{Promotion, ProtocolKind, ReadPolicy, Scenario, Token};
@@ -34,6 +34,8 @@ pub struct Exploration {
     pub finding: SearchFinding,
     /// What it has found so far, in words.
     pub says: String,
+    /// Whether `says` tells why there can be no search. That is English in every language.
+    pub is_refused: bool,
     /// The scenario that is searched.
     document: String,
     /// Whether the visitor has asked for more than a short search.
@@ -78,6 +80,7 @@ impl Searches {
             Exploration {
                 promise,
                 finding,
+                is_refused: !says.is_empty(),
                 says,
                 document,
                 is_long: false,
@@ -131,10 +134,16 @@ impl Searches {
         let Some(case) = self.under_way() else { return };
         let run = report
             .run
-            .and_then(|run| Scenario::from_bytes(run.as_bytes()).ok());
-        case.says = report.says;
+            .and_then(|run| Scenario::from_bytes(run.as_bytes()).ok())
+            .map(Arc::new);
+        case.is_refused = report.summary.is_none();
+        case.says = match (report.summary, &run) {
+            (Some(summary), Some(run)) => summary.retold(run, case.promise).sentence(),
+            (Some(summary), None) => summary.sentence(),
+            (None, _) => report.refusal,
+        };
         case.finding = match run {
-            Some(run) => SearchFinding::Broken(Arc::new(run)),
+            Some(run) => SearchFinding::Broken(run),
             None if report.is_never => SearchFinding::Never,
             None if report.is_over => SearchFinding::Unanswered,
             None if report.states >= SHORT_STATES && !case.is_long => SearchFinding::CutShort,
@@ -238,7 +247,10 @@ pub(super) fn with_requests(
 /// What a search knows so far.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct SearchReport {
-    says: String,
+    /// A worker knows no language but English, so the page puts this into words.
+    summary: Option<Summary>,
+    /// Why there can be no search.
+    refusal: String,
     is_over: bool,
     /// Whether it has tried every order, and none breaks the promise.
     is_never: bool,
@@ -274,7 +286,7 @@ impl Searcher {
                 // If a case can't be searched, that is an answer too.
                 Err(why) => {
                     return Ok(SearchReport {
-                        says: why.to_string(),
+                        refusal: why.to_string(),
                         is_over: true,
                         ..SearchReport::default()
                     });
@@ -293,7 +305,8 @@ impl Searcher {
         };
         let progress = search.progress();
         Ok(SearchReport {
-            says: search.sentence(),
+            summary: Some(search.summary()),
+            refusal: String::new(),
             is_over: progress.is_over,
             is_never: answer == Answer::Never,
             states: progress.states,

@@ -8,6 +8,8 @@ use replication::fixes::{Attempt, Finding, FixSearch, Given, SEEDS, Sample, Task
 use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
+use text::language::sentences;
+use text::{tr, trn};
 
 /// The number of steps in which this module makes a run.
 const STEPS: u64 = 512;
@@ -48,7 +50,7 @@ pub struct Job<W = FixSearch> {
     /// The runs that are being made; `None` once there is nothing left to run.
     task: Option<Task>,
     progress: WorkProgress,
-    /// Whether any task has a result yet.
+    /// Whether a worker has given any result yet.
     has_begun: bool,
     /// The current run, if it is made here.
     run: Option<Box<dyn Run>>,
@@ -97,7 +99,7 @@ impl<W: Work> Job<W> {
         self.progress
     }
 
-    /// Whether any task has a result yet.
+    /// Whether a worker has given any result yet.
     pub fn has_begun(&self) -> bool {
         self.has_begun
     }
@@ -127,6 +129,7 @@ impl<W: Work> Job<W> {
             .task()
             .is_some_and(|task| is_trial == (task.seeds == 0));
         if fits {
+            self.has_begun = true;
             self.take(given);
         }
         fits
@@ -166,7 +169,8 @@ impl<W: Work> Job<W> {
     }
 
     fn take(&mut self, given: Given) {
-        self.has_begun = true;
+        // A worker may finish a task that was begun here.
+        (self.run, self.sample) = (None, Sample::default());
         self.work.take(given);
         self.task = self.work.next_task();
         if self.task.is_none() {
@@ -189,19 +193,21 @@ impl Job {
         let (here, settled, of) = (search.tried_here(), search.settled(), search.of());
         let before = search.before_seeds();
         let so_far = match here == of {
-            false => format!("{here} of {of} tried in this run"),
+            false => tr!("{here} of {of} tried in this run"),
             true if settled < of => {
-                format!("Trying each change in many runs: {settled} of {of}")
+                tr!("Trying each change in many runs: {settled} of {of}")
             }
-            true => "Trying two changes at once".to_owned(),
+            true => tr!("Trying two changes at once").to_owned(),
         };
         match self.progress {
-            _ if of == 0 => "Theory offers no other setting for this promise here.".to_owned(),
+            _ if of == 0 => tr!("Theory offers no other setting for this promise here.").to_owned(),
             WorkProgress::Going => so_far,
-            WorkProgress::Failed => format!("The search failed because of a bug: {so_far}."),
-            WorkProgress::Done if (before.tried as usize) < SEEDS => format!(
-                "This run is large, so only {} other runs were tried. That is too few to rule out luck.",
-                before.tried
+            WorkProgress::Failed => tr!("The search failed because of a bug: {so_far}."),
+            WorkProgress::Done if (before.tried as usize) < SEEDS => trn!(
+                before.tried,
+                "This run is large, so only {runs} other runs were tried. That is too few to rule out luck.",
+                "This run is large, so only {runs} other runs were tried. That is too few to rule out luck.",
+                runs = before.tried
             ),
             WorkProgress::Done => {
                 let tried = search.tried().into_iter();
@@ -209,18 +215,32 @@ impl Job {
                 let (singles, pairs): (Vec<_>, Vec<_>) =
                     holding.partition(|tried| tried.number < of);
                 let singles = match singles.len() {
-                    0 => "None".to_owned(),
-                    some => some.to_string(),
+                    0 => tr!(context: "changes", "None of {of} kept the promise every time"),
+                    some => {
+                        trn!(context: "changes", some, "{some} of {of} kept the promise every time", "{some} of {of} kept the promise every time")
+                    }
                 };
-                let pairs = match pairs.len() {
-                    0 => "",
-                    1 => ", and so did one pair of changes",
-                    _ => ", and so did two pairs of changes",
+                let kept = match pairs.len() {
+                    0 => tr!("{singles}."),
+                    1 => tr!(
+                        "{changes_kept_it}, and so did one pair of changes.",
+                        changes_kept_it = singles
+                    ),
+                    _ => tr!(
+                        "{changes_kept_it}, and so did two pairs of changes.",
+                        changes_kept_it = singles
+                    ),
                 };
-                let share = before.share(before.broken);
-                format!(
-                    "Each change was tried in this run, in 1,000 others, and with other timings. {singles} of {of} kept the promise every time{pairs}. Without a change, it is broken in {share}."
-                )
+                sentences(&[
+                    tr!(
+                        "Each change was tried in this run, in 1,000 others, and with other timings."
+                    ),
+                    &kept,
+                    &tr!(
+                        "Without a change, it is broken in {runs}.",
+                        runs = before.share(before.broken)
+                    ),
+                ])
             }
         }
     }

@@ -4,6 +4,7 @@ use replication::fixes::{self, Fix, SiblingPile, Trial};
 use replication::promise::PromiseId;
 use replication::run::Run;
 use replication::scenario::Scenario;
+use text::tr;
 
 use crate::store::PageState;
 
@@ -39,7 +40,7 @@ impl CompareOffer {
 pub fn offers(store: &PageState, run: &dyn Run) -> Vec<Offer> {
     let branches = store.branches.all().iter().filter(|it| it.id != store.id);
     let mut offers = vec![Offer {
-        name: "Runs of this story".to_owned(),
+        name: tr!("Runs of this story").to_owned(),
         rivals: branches
             .map(|branch| CompareOffer::Branch(branch.id, branch.name.clone()))
             .collect(),
@@ -65,12 +66,15 @@ pub fn offers(store: &PageState, run: &dyn Run) -> Vec<Offer> {
     for promise in broken(run) {
         let changes = fixes::candidates_for(&store.scenario, promise);
         add(
-            format!("What theory offers for “{}”", promise.title()),
+            tr!(
+                "What theory offers for “{promise}”",
+                promise = tr(promise.title())
+            ),
             changes,
         );
     }
     let pile = SiblingPile::fix_for(&store.scenario, &Trial::of_run(run));
-    add("If siblings pile up".to_owned(), Vec::from_iter(pile));
+    add(tr!("If siblings pile up").to_owned(), Vec::from_iter(pile));
     offers.retain(|offer| !offer.rivals.is_empty());
     offers
 }

@@ -2,12 +2,14 @@
 
 use std::sync::Arc;
 
-use replication::explore::{Bounds, FinalValue, OutcomeSearch, Possible, ReadResult};
+use replication::explore::{Bounds, FinalValue, OutcomeSearch, Possible, ReadResult, Summary};
 use replication::primitives::time::SimTime;
 use replication::promise::SearchRequest::{Read, Write};
-use replication::scenario::{Does, Scenario};
+use replication::scenario::{Does, Names, Scenario};
 use scene::picture::tone::Hue;
 use serde::{Deserialize, Serialize};
+use text::language::name;
+use text::tr;
 
 use super::explore::{BYTES, SLICE, with_requests};
 
@@ -21,6 +23,8 @@ const STEPS: usize = 12;
 pub struct Listed {
     /// Whether the lists are complete, in words.
     pub says: String,
+    /// What `says` is made of, unless there can be no list.
+    summary: Option<Summary>,
     /// Whether the search is over. Until then, there are no tables.
     pub is_over: bool,
     /// Whether no other result is possible.
@@ -58,6 +62,44 @@ pub struct Chip {
     pub text: String,
     /// Equal values have the same colour, a number below 8.
     pub colour: u8,
+}
+
+impl Listed {
+    /// Whether `says` tells why there can be no list. That is English in every language.
+    pub fn is_refused(&self) -> bool {
+        self.summary.is_none()
+    }
+
+    /// Puts what a worker has listed into the language of this thread. `names` are those of the scenario.
+    pub fn translate(&mut self, names: &Names) {
+        if let Some(summary) = &self.summary {
+            self.says = summary.sentence();
+        }
+        for ResultTable { columns, rows } in [&mut self.reads, &mut self.finals] {
+            for (who, key) in columns {
+                (*who, *key) = (name(who).to_owned(), name(key).to_owned());
+            }
+            for chip in rows.iter_mut().flat_map(|row| &mut row.cells).flatten() {
+                chip.text = shown(&chip.text, names);
+            }
+        }
+    }
+}
+
+/// The English text of a chip as it is shown: a value, siblings, a set, or a word such as "(refused)".
+fn shown(text: &str, names: &Names) -> String {
+    let each = |parts: &str, between| {
+        Vec::from_iter(parts.split(between).map(|it| shown(it, names))).join(between)
+    };
+    if names.texts.iter().chain(&names.items).any(|it| it == text) {
+        name(text).to_owned()
+    } else if text.contains(" | ") {
+        each(text, " | ")
+    } else if let Some(items) = text.strip_prefix('{').and_then(|it| it.strip_suffix('}')) {
+        format!("{{{}}}", each(items, ", "))
+    } else {
+        tr(text).to_owned()
+    }
 }
 
 impl ResultRow {
@@ -151,6 +193,7 @@ impl Listing {
         let (outcomes, names) = (&self.outcomes, &self.scenario.names);
         let mut listed = Listed {
             says: outcomes.sentence(),
+            summary: Some(outcomes.summary()),
             is_over: outcomes.progress().is_over,
             is_complete: outcomes.is_complete(),
             has_stand_ins: self.has_stand_ins,

@@ -5,6 +5,7 @@ use replication::primitives::delay::Delay;
 use replication::scenario::fields::{self, Field};
 use replication::scenario::{ProtocolKind, Scenario};
 use serde_json::json;
+use text::tr;
 
 use crate::edits::untold;
 use crate::playground::{Mode, Parameter, Setup, is_round};
@@ -80,8 +81,8 @@ impl MapAxes {
         let (w, value) = self.values(field);
         match (self.across, self.mode(w)) {
             (Parameter::Read, _) => format!("W {w}, R {value}"),
-            (_, Some(mode)) => format!("W {w} ({}), lag {value} ms", mode.name()),
-            (_, None) => format!("Lag {value} ms"),
+            (_, Some(mode)) => tr!("W {w} ({mode}), lag {value} ms", mode = mode.name()),
+            (_, None) => tr!("Lag {value} ms"),
         }
     }
 

@@ -1,6 +1,6 @@
 //! What a field of the map says about a promise.
 
-use scene::quantity::count;
+use text::{tr, trn};
 
 /// What the runs of a field have found. As in a survey, only the runs that test the promise count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,13 +48,21 @@ impl FieldFinding {
     /// The same in full.
     pub fn words(self) -> String {
         match self {
-            Self::Waiting => "no runs yet".to_owned(),
-            Self::Hidden => "try it to find out".to_owned(),
-            Self::Refused => "not possible with the other settings".to_owned(),
-            Self::Untested => "no run tests this promise".to_owned(),
-            Self::Kept { runs } => format!("broken in none of {}", count(runs, "run", "runs")),
+            Self::Waiting => tr!("no runs yet").to_owned(),
+            Self::Hidden => tr!("try it to find out").to_owned(),
+            Self::Refused => tr!("not possible with the other settings").to_owned(),
+            Self::Untested => tr!("no run tests this promise").to_owned(),
+            Self::Kept { runs } => trn!(
+                runs,
+                "broken in none of {runs} run",
+                "broken in none of {runs} runs"
+            ),
             Self::Broken { hits, runs, .. } => {
-                format!("broken in {hits} of {}", count(runs, "run", "runs"))
+                trn!(
+                    runs,
+                    "broken in {hits} of {runs} run",
+                    "broken in {hits} of {runs} runs"
+                )
             }
         }
     }
@@ -65,13 +73,17 @@ impl FieldFinding {
             Self::Kept { runs } => Some(*runs),
             _ => None,
         });
-        let kept = kept
-            .min()
-            .map(|runs| format!("✓ means none of {}", count(runs, "run", "runs")));
+        let kept = kept.min().map(|runs| {
+            trn!(
+                runs,
+                "✓ means none of {runs} run",
+                "✓ means none of {runs} runs"
+            )
+        });
         let is_untested = all
             .iter()
             .any(|it| matches!(it, Self::Untested | Self::Refused));
-        let untested = is_untested.then(|| "– Not tested".to_owned());
+        let untested = is_untested.then(|| tr!("– Not tested").to_owned());
         Vec::from_iter(kept.into_iter().chain(untested)).join(" · ")
     }
 }

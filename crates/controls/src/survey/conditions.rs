@@ -10,6 +10,7 @@ use replication::scenario::presets::Preset;
 use replication::scenario::{Does, ProtocolKind, Scenario};
 use scene::quantity::{decimal, duration};
 use serde_json::{Value as Json, json};
+use text::tr;
 
 use super::{Lab, Line, has_lag, has_same_runs, without_words};
 use crate::editing::presets::kind_named;
@@ -39,16 +40,16 @@ impl WorldDial {
     /// What the page calls it.
     pub fn name(self) -> &'static str {
         match self {
-            WorldDial::Lag => "Lag",
-            WorldDial::Writes => "Writes a second",
+            WorldDial::Lag => tr!("Lag"),
+            WorldDial::Writes => tr!("Writes a second"),
         }
     }
 
     /// Why no design has it, if none has.
     pub fn why_not(self) -> &'static str {
         match self {
-            WorldDial::Lag => "Lag applies only to designs with a leader",
-            WorldDial::Writes => "The story decides who writes when",
+            WorldDial::Lag => tr!("Lag applies only to designs with a leader"),
+            WorldDial::Writes => tr!("The story decides who writes when"),
         }
     }
 

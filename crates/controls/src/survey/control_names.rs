@@ -1,18 +1,29 @@
 //! What the page calls the places in a scenario that a survey's warnings and assumptions point to.
 
+use text::{msg, tr};
+
 const NAMES: [(&str, &str); 6] = [
-    ("/limits/time_ms", "A run ends after"),
-    ("/network/client_timeout_ms", "Clients give up after"),
-    ("/network/lag_split", "Where the lag is"),
-    ("/network/lag_spikes/to_ms", "At times the lag rises to"),
-    ("/network/lag_spikes/every_ms", "That happens about every"),
-    ("/network/lag_spikes/together", "For all followers at once"),
+    ("/limits/time_ms", msg!("A run ends after")),
+    ("/network/client_timeout_ms", msg!("Clients give up after")),
+    ("/network/lag_split", msg!("Where the lag is")),
+    (
+        "/network/lag_spikes/to_ms",
+        msg!("At times the lag rises to"),
+    ),
+    (
+        "/network/lag_spikes/every_ms",
+        msg!("That happens about every"),
+    ),
+    (
+        "/network/lag_spikes/together",
+        msg!("For all followers at once"),
+    ),
 ];
 
 /// The name of the control that sets this place, if a single one does.
 pub fn control_name(pointer: &str) -> Option<&'static str> {
     let found = NAMES.iter().find(|(place, _)| *place == pointer);
-    found.map(|(_, name)| *name)
+    found.map(|(_, name)| tr(name))
 }
 
 #[cfg(test)]

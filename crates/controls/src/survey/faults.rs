@@ -8,6 +8,7 @@ use replication::scenario::{
     ClientPlan, Does, Intervention, ProtocolKind, Scenario, Scripted, Target,
 };
 use serde_json::{Value as Json, json};
+use text::tr;
 
 use super::{Lab, Line, has_same_runs};
 
@@ -30,21 +31,25 @@ impl WorldFault {
     /// What the page calls it.
     pub fn name(self) -> &'static str {
         match self {
-            WorldFault::Nothing => "Nothing fails",
-            WorldFault::Crash => "The leader crashes",
-            WorldFault::Split => "The network splits",
+            WorldFault::Nothing => tr!("Nothing fails"),
+            WorldFault::Crash => tr!("The leader crashes"),
+            WorldFault::Split => tr!("The network splits"),
         }
     }
 
     /// What exactly happens.
     pub fn meaning(self) -> &'static str {
         match self {
-            WorldFault::Nothing => "No fault is added to the runs.",
+            WorldFault::Nothing => tr!("No fault is added to the runs."),
             WorldFault::Crash => {
-                "In each run, the leader crashes and stays down. If there is no single leader, the first replica crashes."
+                tr!(
+                    "In each run, the leader crashes and stays down. If there is no single leader, the first replica crashes."
+                )
             }
             WorldFault::Split => {
-                "In each run, the first replica and the first client are cut off from all others. With one leader, that replica is the leader. The split lasts long enough for the design to fail over, and then it heals."
+                tr!(
+                    "In each run, the first replica and the first client are cut off from all others. With one leader, that replica is the leader. The split lasts long enough for the design to fail over, and then it heals."
+                )
             }
         }
     }

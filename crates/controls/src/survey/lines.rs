@@ -6,7 +6,10 @@ use replication::primitives::time::SimTime;
 use replication::scenario::presets::{Preset, presets};
 use replication::scenario::{ClientPlan, Does, Scenario};
 use serde_json::Value as Json;
+use text::language::{in_english, reworded, title};
+use text::tr;
 
+use super::real_systems::SYSTEMS;
 use super::{LINES_MAX, Lab, Line, first_runs, has_same_runs, without_words};
 use crate::editing::presets::{holds, on_its_kind};
 use crate::store::PageState;
@@ -63,10 +66,11 @@ impl Lab {
             line.origin = (name, Arc::clone(settings));
         }
         let (name, before) = &line.origin;
-        line.name = match has_same_runs(before, settings) {
-            true => name.clone(),
+        let named = |name: &str| match has_same_runs(before, settings) {
+            true => name.to_owned(),
             false => with_change(name, crate::knobs::change_name(before, settings, (0, 0))),
         };
+        (line.name, line.label) = (in_english(|| named(name)), named(&label_of(name)));
         self.start_again(self.current, settings);
     }
 
@@ -105,16 +109,26 @@ impl Lab {
         let known = self.lines.iter().filter_map(|line| line.preset.as_ref());
         others.retain(|other| known.clone().all(|known| known.system != other.system));
         let line = others.iter().find_map(|preset| self.line_of(preset).ok());
-        let line = line.ok_or("No other real system fits this story. Copy a design instead.")?;
+        let line = line.ok_or(tr!(
+            "No other real system fits this story. Copy a design instead."
+        ))?;
         self.insert(self.lines.len(), line);
         Ok(())
     }
 
     /// Puts a copy of a line below it, as the current one.
     pub fn copy(&mut self, place: usize) {
-        let Line { settings, name, .. } = &self.lines[place];
-        let (settings, name) = (Arc::clone(settings), name.clone());
-        let line = self.line(&settings, &name, first_runs());
+        let Line {
+            settings,
+            name,
+            label,
+            ..
+        } = &self.lines[place];
+        let (settings, name, label) = (Arc::clone(settings), name.clone(), label.clone());
+        let line = Line {
+            label,
+            ..self.line(&settings, &name, first_runs())
+        };
         self.insert(place + 1, line);
         self.current = (place + 1).min(self.lines.len() - 1);
     }
@@ -131,6 +145,7 @@ impl Lab {
     pub fn rename(&mut self, place: usize, name: &str) {
         let line = &mut self.lines[place];
         line.name = name.chars().take(NAME_CHARS).collect();
+        line.label.clone_from(&line.name);
         line.origin = (line.name.clone(), Arc::clone(&line.settings));
     }
 
@@ -198,7 +213,7 @@ impl Lab {
 /// The name of the visitor's run as a design: the title of its story, and the last change.
 pub fn name_of(store: &PageState) -> String {
     match store.branches.parent() {
-        Some(_) => with_change(&store.scenario.title, store.name.clone()),
+        Some(_) => with_change(title(&store.scenario.title), store.name.clone()),
         None => store.scenario.title.clone(),
     }
 }
@@ -212,15 +227,23 @@ pub(super) fn preset_of(settings: &Scenario, name: &str) -> Option<Preset> {
 
 /// The name of a line for one kind of read.
 fn reads_named(name: &str) -> String {
-    format!("reads of “{name}”")
+    tr!("reads of “{name}”", name = text::language::name(name))
 }
 
 /// The name of settings after a change: "Cassandra: W = 2". If that is too long, the change alone.
 fn with_change(name: &str, change: String) -> String {
-    let whole = format!("{name}: {change}");
+    let whole = tr!("{name}: {change}");
     let name = match whole.chars().count() <= NAME_CHARS {
         true => whole,
         false => change,
     };
-    name.chars().take(NAME_CHARS).collect()
+    reworded(&name, &|name| name.chars().take(NAME_CHARS).collect())
+}
+
+/// The name of a design as it is shown. That of a real system or of a shipped story is translated.
+pub(super) fn label_of(name: &str) -> String {
+    let is_system = text::language::is_translating()
+        && (SYSTEMS.iter().any(|(_, it)| *it == name)
+            || presets().iter().any(|it| it.name == name));
+    if is_system { tr(name) } else { title(name) }.to_owned()
 }

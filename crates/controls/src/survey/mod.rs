@@ -21,7 +21,7 @@ use std::sync::Arc;
 use replication::scenario::presets::Preset;
 use replication::scenario::{ProtocolKind, Scenario};
 use replication::survey::{Asked, SeedSet, Survey, Surveyor};
-use scene::quantity::count as counted;
+use text::{msg, tr, trn};
 
 use crate::edits::untold;
 
@@ -44,11 +44,11 @@ const BATCH_MS: f64 = 100.0;
 const WITHOUT_EFFECT: [&str; 4] = ["seed", "story", "narration", "expect"];
 
 /// Warnings next to runs that are of another story than the first ones, or have other events.
-const OTHER_PEOPLE: &str = "Other people read and write in these runs.";
+const OTHER_PEOPLE: &str = msg!("Other people read and write in these runs.");
 const OTHER_LENGTH: &str =
-    "These runs have another length, so don’t compare how many writes and reads fail.";
+    msg!("These runs have another length, so don’t compare how many writes and reads fail.");
 const OTHER_SCRIPT: &str =
-    "Other things happen in these runs: their script is not that of the first design.";
+    msg!("Other things happen in these runs: their script is not that of the first design.");
 
 /// A design, and the results of many runs with it.
 pub struct Line {
@@ -56,6 +56,8 @@ pub struct Line {
     pub id: u32,
     /// Its name.
     pub name: String,
+    /// The name as it is shown. Only `name` is put into a link, or compared with the name of a preset.
+    pub label: String,
     /// The real system that has these settings, if there is one.
     pub preset: Option<Preset>,
     /// The settings that the visitor chose.
@@ -147,6 +149,7 @@ impl Lab {
         Line {
             id: self.next_id,
             name: name.to_owned(),
+            label: lines::label_of(name),
             preset: lines::preset_of(settings, name),
             settings: Arc::clone(settings),
             origin: (name.to_owned(), Arc::clone(settings)),
@@ -172,6 +175,7 @@ impl Lab {
         let old = &self.lines[place];
         let (name, origin) = (old.name.clone(), old.origin.clone());
         self.lines[place] = Line {
+            label: old.label.clone(),
             origin,
             ..self.line(settings, &name, first_runs())
         };
@@ -255,15 +259,17 @@ impl Lab {
     pub fn status(&self, goes_on: bool) -> String {
         let (made, of) = self.progress();
         match (self.has_more() && self.is_from_link, made < of) {
-            (true, true) if goes_on => format!(
-                "{made} of the {} that the sender of this link had. Until then, the numbers can change.",
-                counted(of, "run", "runs")
+            (true, true) if goes_on => trn!(
+                of,
+                "{made} of the {of} run that the sender of this link had. Until then, the numbers can change.",
+                "{made} of the {of} runs that the sender of this link had. Until then, the numbers can change."
             ),
-            (true, false) => format!(
-                "{}, as the sender of this link had them",
-                counted(made, "run", "runs")
+            (true, false) => trn!(
+                made,
+                "{made} run, as the sender of this link had them",
+                "{made} runs, as the sender of this link had them"
             ),
-            _ => counted(made, "run", "runs"),
+            _ => trn!(made, "{made} run", "{made} runs"),
         }
     }
 }
@@ -295,11 +301,11 @@ impl Line {
                 .collect()
         };
         if names(self) != names(other) {
-            Some(OTHER_PEOPLE)
+            Some(tr(OTHER_PEOPLE))
         } else if script(self) != script(other) {
-            Some(OTHER_SCRIPT)
+            Some(tr(OTHER_SCRIPT))
         } else if self.settings.limits.time != other.settings.limits.time {
-            Some(OTHER_LENGTH)
+            Some(tr(OTHER_LENGTH))
         } else {
             None
         }

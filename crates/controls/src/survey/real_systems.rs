@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use replication::scenario::Scenario;
 use replication::scenario::presets::presets;
+use text::msg;
 
 use super::{Lab, WorldFault, first_runs};
 use crate::editing::presets::on_its_kind;
@@ -12,11 +13,11 @@ use crate::editing::presets::on_its_kind;
 pub const REAL_SYSTEMS: &str = "designs";
 
 /// Their presets and names. Each of them pays another price.
-const SYSTEMS: [(&str, &str); 4] = [
-    ("postgresql", "PostgreSQL, async"),
-    ("postgresql-remote-apply", "PostgreSQL, remote_apply"),
-    ("cassandra-quorum", "Cassandra, QUORUM"),
-    ("etcd", "etcd (Raft)"),
+pub(super) const SYSTEMS: [(&str, &str); 4] = [
+    ("postgresql", msg!("PostgreSQL, async")),
+    ("postgresql-remote-apply", msg!("PostgreSQL, remote_apply")),
+    ("cassandra-quorum", msg!("Cassandra, QUORUM")),
+    ("etcd", msg!("etcd (Raft)")),
 ];
 
 impl Lab {

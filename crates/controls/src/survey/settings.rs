@@ -1,6 +1,7 @@
 //! The settings behind the results, for readers who want to check or repeat them.
 
 use serde_json::Value as Json;
+use text::tr;
 
 use super::Line;
 
@@ -44,8 +45,8 @@ pub fn settings(lines: &[Line]) -> Vec<Note> {
     for fields in others {
         fields.retain(|field| !shared.contains(field));
     }
-    let about_all = (lines.len() > 1).then(|| "All designs".to_owned());
-    let about = lines.iter().map(|line| Some(line.name.clone()));
+    let about_all = (lines.len() > 1).then(|| tr!("All designs").to_owned());
+    let about = lines.iter().map(|line| Some(line.label.clone()));
     let named = [about_all].into_iter().chain(about);
     let notes = named.zip([shared].into_iter().chain(all));
     let notes = notes.filter(|(_, fields)| !fields.is_empty());

@@ -77,7 +77,7 @@ impl Default for Bounds {
 }
 
 /// What can stop a search.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Limit {
     /// [`Bounds::states`].
     States,

@@ -2,13 +2,14 @@
 
 use std::fmt::{self, Display};
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
+use text::tr;
 
 use super::{Bounds, FaultBounds};
 use crate::scenario::{Conflicts, ProtocolKind, Scenario};
 
 /// Something that a search does not try. As text, it is a noun: "slow disks".
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum LeftOut {
@@ -80,15 +81,25 @@ impl LeftOut {
 impl Display for LeftOut {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            LeftOut::Timeouts => "timeouts (such as a client that gives up)",
-            LeftOut::Heartbeats => "heartbeats",
-            LeftOut::Script => "the script",
-            LeftOut::SlowDisks => "slow disks",
-            LeftOut::Losses => "messages that are lost by chance",
-            LeftOut::Duplicates => "messages that arrive twice",
-            LeftOut::AntiEntropy => "anti-entropy",
-            LeftOut::ExpiringTombstones => "tombstones that expire",
-            LeftOut::NoticedCrashes => "connections that close in a crash",
+            LeftOut::Timeouts => {
+                tr!(context: "a search leaves out", "timeouts (such as a client that gives up)")
+            }
+            LeftOut::Heartbeats => tr!(context: "a search leaves out", "heartbeats"),
+            LeftOut::Script => tr!(context: "a search leaves out", "the script"),
+            LeftOut::SlowDisks => tr!(context: "a search leaves out", "slow disks"),
+            LeftOut::Losses => {
+                tr!(context: "a search leaves out", "messages that are lost by chance")
+            }
+            LeftOut::Duplicates => {
+                tr!(context: "a search leaves out", "messages that arrive twice")
+            }
+            LeftOut::AntiEntropy => tr!(context: "a search leaves out", "anti-entropy"),
+            LeftOut::ExpiringTombstones => {
+                tr!(context: "a search leaves out", "tombstones that expire")
+            }
+            LeftOut::NoticedCrashes => {
+                tr!(context: "a search leaves out", "connections that close in a crash")
+            }
         })
     }
 }

@@ -67,3 +67,5 @@ pub use results::{FinalValue, Got, ReadResult};
 pub use search::{Answer, Progress, Search};
 pub use space::Space;
 pub use target::SearchTarget;
+#[doc(hidden)]
+pub use words::Summary;

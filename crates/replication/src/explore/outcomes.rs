@@ -11,7 +11,7 @@ use super::results::{FinalValue, Got, ReadResult};
 use super::searched::with_heartbeats;
 use super::system::Event;
 use super::target::{Aim, SearchTarget};
-use super::{Bounds, Found, Limit, Progress, Refused, words};
+use super::{Bounds, Found, Limit, Progress, Refused, Summary};
 use crate::primitives::ids::{KeyId, Value};
 use crate::protocol::Replica;
 use crate::protocol::leaderless::Leaderless;
@@ -174,8 +174,14 @@ impl OutcomeSearch {
 
     /// Whether the lists are complete, in words. It says exactly what was searched, and claims no more.
     pub fn sentence(&self) -> String {
+        self.summary().sentence()
+    }
+
+    /// What the sentence is made of.
+    #[doc(hidden)]
+    pub fn summary(&self) -> Summary {
         let lists = &self.lists;
-        words::of_outcomes(self, &lists.scenario, &lists.bounds, lists.is_full)
+        Summary::of_outcomes(self, &lists.scenario, &lists.bounds, lists.is_full)
     }
 }
 

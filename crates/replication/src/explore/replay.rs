@@ -7,6 +7,7 @@
 use std::sync::Arc;
 
 use serde_json::{Value as Json, json};
+use text::language::in_english;
 
 use super::draws::{self, ForcedDraw};
 use super::parts::{Applying, Letter, Packet, take_oldest};
@@ -249,17 +250,17 @@ impl<'a> Plan<'a> {
             }
             Event::Crash(node) => {
                 self.applying.remove(node);
-                let node = self.names.node(node);
+                let node = &self.names.nodes[usize::from(node.0)];
                 self.script
                     .push(with(json!({ "crash": node }), at(self.now_us)));
             }
             Event::Stands(node) => {
-                let node = self.names.node(node);
+                let node = &self.names.nodes[usize::from(node.0)];
                 let entry = json!({ "promote": node, "forced": true });
                 self.script.push(with(entry, at(self.now_us)));
             }
             Event::Restart(node) => {
-                let node = self.names.node(node);
+                let node = &self.names.nodes[usize::from(node.0)];
                 self.script
                     .push(with(json!({ "restart": node }), at(self.now_us)));
             }
@@ -344,7 +345,7 @@ impl<'a> Plan<'a> {
 
     /// How `deliveries` names a message.
     fn entry(&self, it: &Delivery) -> Json {
-        let (from, to) = (self.names.place(it.from), self.names.place(it.to));
+        let (from, to) = in_english(|| (self.names.place(it.from), self.names.place(it.to)));
         json!({ "message": it.message.name(), "from": from, "to": to, "number": it.number })
     }
 

@@ -1,5 +1,7 @@
 //! The results of one run: what its reads return, and what its copies hold in the end.
 
+use text::tr;
+
 use crate::primitives::ids::{KeyId, OpId, Value};
 use crate::scenario::{Names, Structure};
 use crate::view::NodeView;
@@ -45,9 +47,9 @@ impl ReadResult {
     pub fn text(&self, names: &Names) -> String {
         match &self.got {
             Got::Values(values) => siblings_text(values, names),
-            Got::Refused => "(refused)".to_owned(),
-            Got::NoAnswer => "(no answer)".to_owned(),
-            Got::Skipped => "(skipped)".to_owned(),
+            Got::Refused => tr!("(refused)").to_owned(),
+            Got::NoAnswer => tr!("(no answer)").to_owned(),
+            Got::Skipped => tr!("(skipped)").to_owned(),
         }
     }
 }

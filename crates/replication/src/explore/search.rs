@@ -1,20 +1,18 @@
 //! A search, for any protocol.
 
 use std::fmt::Debug;
-use std::sync::Arc;
 
 use super::bfs::{Breadth, SearchEnd};
 use super::bounds::check;
 use super::ledger::{LedgerChecker, OF_ONE_KEY};
 use super::searched::with_heartbeats;
-use super::words;
+use super::words::{Summary, harm_in};
 use super::{Bounds, Found, Limit, Refused, SearchTarget};
 use crate::promise::{Promise, PromiseId};
 use crate::protocol::Replica;
 use crate::protocol::leaderless::Leaderless;
 use crate::protocol::multi_leader::MultiLeader;
 use crate::protocol::single_leader::SingleLeader;
-use crate::run;
 use crate::scenario::{ProtocolKind, Scenario};
 
 /// A search for a run that breaks a promise.
@@ -130,7 +128,13 @@ impl Search {
 
     /// The result in words. It says exactly what was searched, and claims no more.
     pub fn sentence(&self) -> String {
-        words::sentence(
+        self.summary().sentence()
+    }
+
+    /// What the sentence is made of.
+    #[doc(hidden)]
+    pub fn summary(&self) -> Summary {
+        Summary::of_answer(
             &self.scenario,
             &self.bounds,
             &self.answer(),
@@ -145,10 +149,7 @@ impl Search {
         if promise.standard().is_some() {
             return Some(found.violation.as_ref()?.sentence.clone());
         }
-        let mut run = run::open(Arc::clone(&found.scenario), found.scenario.seed);
-        run.seek(found.at);
-        let violation = run.all_violations().iter().find(|it| it.promise == promise);
-        Some(violation?.sentence.clone())
+        harm_in(&found.scenario, found.at, promise)
     }
 }
 

@@ -6,6 +6,7 @@
 use serde::{Deserialize, Serialize};
 use text::number::count;
 use text::time::duration;
+use text::{msg, tr};
 
 use super::answers::Heard;
 use super::trial::{Price, Standing, Trial};
@@ -68,7 +69,9 @@ pub fn compare_for(before: &Trial, after: &Trial, promise: PromiseId) -> Compari
     };
     let mut verdict = match effect {
         FixEffect::Broken => broken(standing),
-        FixEffect::Untested => format!("no longer tested: {}", why_untested(&after.price)),
+        FixEffect::Untested => {
+            tr!(context: "said of a promise", "no longer tested: {why}", why = why_untested(&after.price))
+        }
         _ if !is_tested(standing) => format!("kept: {NO_LONGER_DONE}"),
         FixEffect::Kept | FixEffect::KeptBut => kept(standing),
     };
@@ -96,7 +99,7 @@ pub fn compare_for(before: &Trial, after: &Trial, promise: PromiseId) -> Compari
 }
 
 /// How a change keeps a promise that nothing tests any more.
-pub(super) const NO_LONGER_DONE: &str = "the client no longer hears “done”";
+pub(super) const NO_LONGER_DONE: &str = msg!("the client no longer hears “done”");
 
 /// What a change did to a promise, whatever it did to the others.
 pub(super) fn effect(before: &Trial, after: &Trial, promise: PromiseId) -> FixEffect {
@@ -144,13 +147,15 @@ fn why_untested(price: &Price) -> &'static str {
     let none_done = |operations: &Operations| operations.ok == 0 && begun(operations) > 0;
     let all_refused = |operations: &Operations| operations.refused == begun(operations);
     match price {
-        Price { reads, .. } if none_done(reads) && all_refused(reads) => "every read was refused",
-        Price { writes, .. } if none_done(writes) && all_refused(writes) => {
-            "every write was refused"
+        Price { reads, .. } if none_done(reads) && all_refused(reads) => {
+            tr!("every read was refused")
         }
-        Price { reads, .. } if none_done(reads) => "no read was answered",
-        Price { writes, .. } if none_done(writes) => "no write heard “done”",
-        _ => "nothing that happens in the run tests it",
+        Price { writes, .. } if none_done(writes) && all_refused(writes) => {
+            tr!("every write was refused")
+        }
+        Price { reads, .. } if none_done(reads) => tr!("no read was answered"),
+        Price { writes, .. } if none_done(writes) => tr!("no write heard “done”"),
+        _ => tr!("nothing that happens in the run tests it"),
     }
 }
 
@@ -183,14 +188,15 @@ const POINTS_OF_FAILURES: u64 = 10;
 /// A sentence if a change makes many more operations fail. That may be all that keeps the promise: a write that gets no
 /// "done" can't be lost, and a read that gets no value can't be stale.
 pub(super) fn failures(before: &Price, after: &Price) -> Option<String> {
-    let (what, [was, is]) = match more_fail([&before.writes, &after.writes]) {
-        Some(shares) => ("writes get no “done”", shares),
-        None => (
-            "reads get no value",
-            more_fail([&before.reads, &after.reads])?,
-        ),
-    };
-    Some(format!("But {is} % of the {what} (before: {was} %)"))
+    if let Some([was, is]) = more_fail([&before.writes, &after.writes]) {
+        return Some(tr!(
+            "But {is} % of the writes get no “done” (before: {was} %)"
+        ));
+    }
+    let [was, is] = more_fail([&before.reads, &after.reads])?;
+    Some(tr!(
+        "But {is} % of the reads get no value (before: {was} %)"
+    ))
 }
 
 /// The shares of operations that fail before and after a change, in percent, if the second one is much larger.
@@ -276,9 +282,9 @@ fn truth(before: &Trial, after: &Trial) -> Vec<String> {
         .filter(|(was, is)| was != is)
         .map(|(was, is)| {
             let (was, values) = (was.values.join(" | "), is.values.join(" | "));
-            format!(
-                "In the end, {} is {values}. Without the change, it is {was}.",
-                is.key
+            tr!(
+                "In the end, {key} is {values}. Without the change, it is {was}.",
+                key = is.key
             )
         })
         .collect()

@@ -234,8 +234,12 @@ fn together(scenario: &Scenario) -> Option<(u64, Changes)> {
         groups = others;
         groups.push(group);
     }
-    let named =
-        |group: &KeySet| -> Vec<&str> { group.iter().map(|key| scenario.names.key(key)).collect() };
+    let named = |group: &KeySet| -> Vec<&str> {
+        group
+            .iter()
+            .map(|key| &*scenario.names.keys[usize::from(key.0)])
+            .collect()
+    };
     let groups = groups.iter().map(named).filter(|group| group.len() > 1);
     let groups: Vec<Vec<&str>> = groups.collect();
     let change = ("/protocol/together".to_owned(), json!(groups));

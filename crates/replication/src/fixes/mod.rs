@@ -26,6 +26,8 @@ use std::sync::Arc;
 
 use serde::Serialize;
 use serde_json::Value as Json;
+use text::language::tr_with;
+use text::tr;
 
 use crate::primitives::time::SimTime;
 use crate::promise::{Promise, PromiseId};
@@ -87,6 +89,14 @@ impl Fix {
     /// never happens for [`candidates`] of the same scenario.
     pub fn applied_to(&self, scenario: &Scenario) -> Result<Scenario, ScenarioError> {
         scenario.with_throughout(&self.changes)
+    }
+
+    /// What kind of thing it does, in every language: the first word of its English name, such as "Wait" or "Read".
+    #[doc(hidden)]
+    pub fn verb(&self) -> Option<String> {
+        let (id, data) = (self.id.split('+').next()?, data());
+        let entry = data["fixes"].as_array()?.iter().find(|it| it["id"] == id)?;
+        Some(entry["name"].as_str()?.split(' ').next()?.to_owned())
     }
 }
 
@@ -188,8 +198,8 @@ fn read(
     let name = entry["name"].as_str()?;
     Some(Fix {
         id: id.to_owned(),
-        name: name.replace("{n}", &words),
-        why: why.to_owned(),
+        name: tr_with(name, &[("n", &words)]),
+        why: tr(why).to_owned(),
         changes,
     })
 }

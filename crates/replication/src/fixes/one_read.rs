@@ -1,6 +1,8 @@
 //! Sends only the reads that broke a promise to the leader. Applications often do this for one page or one job.
 
 use serde_json::{Value as Json, json};
+use text::language::joined;
+use text::tr;
 
 use crate::primitives::ids::{ClientId, KeySet, OpId};
 use crate::promise::PromiseId;
@@ -64,14 +66,15 @@ pub(super) fn changes(run: &dyn Run, promise: PromiseId) -> Option<(String, Vec<
     let names = &scenario.names;
     let named = stale.iter().take(NAMED_MAX).map(|(client, keys)| {
         let keys: Vec<&str> = keys.iter().map(|key| names.key(key)).collect();
-        format!("{} reads {}", names.client(*client), keys.join(" and "))
+        let keys = joined(&keys, &|a, b| tr!("{a} and {b}"));
+        tr!("{client} reads {keys}", client = names.client(*client))
     });
-    let named = named.collect::<Vec<_>>().join("; ");
+    let named = joined(&named.collect::<Vec<_>>(), &|a, b| tr!("{a}; {b}"));
     let words = match stale.len() {
         0 => return None,
-        1 => format!("this read to the leader ({named})"),
-        2..=NAMED_MAX => format!("these reads to the leader ({named})"),
-        _ => format!("these reads to the leader ({named}; …)"),
+        1 => tr!(context: "Send only …", "this read to the leader ({named})"),
+        2..=NAMED_MAX => tr!(context: "Send only …", "these reads to the leader ({named})"),
+        _ => tr!(context: "Send only …", "these reads to the leader ({named}; …)"),
     };
     Some((words, changes))
 }

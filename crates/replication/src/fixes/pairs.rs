@@ -1,6 +1,8 @@
 //! Combines two changes, for a promise that neither of them keeps alone.
 
 use serde_json::Value as Json;
+use text::language::uncapitalised;
+use text::tr;
 
 use super::search::Finding;
 use super::{Fix, data};
@@ -60,11 +62,19 @@ fn both(one: &Fix, other: &Fix) -> Option<Fix> {
         }
         changes.push(change.clone());
     }
-    let (first, rest) = other.name.split_at(other.name.chars().next()?.len_utf8());
+
     Some(Fix {
         id: format!("{}+{}", one.id, other.id),
-        name: format!("{}, and {}{rest}", one.name, first.to_lowercase()),
-        why: format!("Neither is enough alone. {} {}", one.why, other.why),
+        name: tr!(
+            "{one}, and {other}",
+            one = one.name,
+            other = uncapitalised(&other.name)
+        ),
+        why: tr!(
+            "Neither is enough alone. {one} {other}",
+            one = one.why,
+            other = other.why
+        ),
         changes,
     })
 }

@@ -15,7 +15,9 @@ use std::sync::Arc;
 
 use serde::Serialize;
 use serde_json::Value as Json;
+use text::language::joined;
 use text::number::grouped;
+use text::{tr, trn};
 
 use super::compare::{self, FixEffect, NO_LONGER_DONE, does_less, failures};
 use super::pairs::{self, PAIRS_OFFERED};
@@ -212,8 +214,16 @@ impl Seeds {
     pub fn share(&self, count: u32) -> String {
         let (count, counted) = (grouped(count.into()), grouped(self.counted.into()));
         match self.counted == self.tried {
-            true => format!("{count} of {counted} runs"),
-            false => format!("{count} of the {counted} runs that test it"),
+            true => trn!(
+                self.counted,
+                "{count} of {counted} runs",
+                "{count} of {counted} runs"
+            ),
+            false => trn!(
+                self.counted,
+                "{count} of the {counted} runs that test it",
+                "{count} of the {counted} runs that test it"
+            ),
         }
     }
 }
@@ -222,27 +232,40 @@ impl Tried<'_> {
     /// How the promise fares if the change helps in this run: "kept in 1,000 of 1,000 seeds", "luck: kept on
     /// this run, broken in 163 of 1,000 seeds".
     pub fn verdict(&self) -> String {
+        self.verdict_with(None)
+    }
+
+    /// `how` is how the promise is kept, if that needs saying.
+    fn verdict_with(&self, how: Option<&str>) -> String {
         let Seeds { kept, broken, .. } = self.seeds;
-        match self.finding {
+        let mut more = Vec::new();
+        let first = match self.finding {
             Finding::Holds | Finding::HoldsBut => {
-                let untested = match self.seeds.counted - kept {
-                    0 => String::new(),
-                    1 => ". The other one did not test it".to_owned(),
-                    others => format!(". The other {others} did not test it"),
-                };
-                let failures = failures(&self.prices[0], &self.prices[1]);
-                let but = failures.map_or_else(String::new, |but| format!(". {but}"));
-                format!("kept in {}{untested}{but}", self.seeds.share(kept))
+                let others = self.seeds.counted - kept;
+                more.extend((others > 0).then(|| trn!(context: "runs", others, "The other one did not test it", "The other {others} did not test it")));
+                more.extend(failures(&self.prices[0], &self.prices[1]));
+                tr!(context: "said of a promise", "kept in {runs}", runs = self.seeds.share(kept))
             }
-            Finding::Luck if broken == 0 => "luck: kept only with this story’s timing".to_owned(),
+            Finding::Luck if broken == 0 => {
+                tr!(context: "said of a promise", "luck: kept only with this story’s timing")
+                    .to_owned()
+            }
             Finding::Luck => {
-                let share = self.seeds.share(broken);
-                format!("luck: kept in this run, broken in {share}")
+                tr!(context: "said of a promise", "luck: kept in this run, broken in {runs}", runs = self.seeds.share(broken))
             }
-            _ if kept == 0 => "kept in this run".to_owned(),
-            _ if kept == 1 => "kept in this run and in one other".to_owned(),
-            _ => format!("kept in this run and in {} others", grouped(kept.into())),
-        }
+            _ if kept == 0 => tr!(context: "said of a promise", "kept in this run").to_owned(),
+            _ => {
+                trn!(context: "said of a promise", kept, "kept in this run and in one other", "kept in this run and in {runs} others", runs = grouped(kept.into()))
+            }
+        };
+        more.insert(
+            0,
+            match how {
+                Some(how) => tr!("{first}: {how}"),
+                None => first,
+            },
+        );
+        joined(&more, &|sentence, next| tr!("{sentence}. {next}"))
     }
 }
 
@@ -669,14 +692,12 @@ impl FixSearch {
     pub fn verdict(&self, tried: &Tried) -> String {
         match self.other_timing(tried.number) {
             Some((timing, _)) if tried.finding == Finding::Luck => {
-                format!("luck: kept with this story’s timing, broken if {timing}")
+                tr!(context: "said of a promise", "luck: kept with this story’s timing, broken if {timing}")
             }
             _ if tried.finding <= Finding::Unproven
                 && !compare::is_tested(tried.after.standing(self.promise)) =>
             {
-                let verdict = tried.verdict();
-                let (kept, rest) = verdict.split_at(verdict.find('.').unwrap_or(verdict.len()));
-                format!("{kept}: {NO_LONGER_DONE}{rest}")
+                tried.verdict_with(Some(tr(NO_LONGER_DONE)))
             }
             _ => tried.verdict(),
         }

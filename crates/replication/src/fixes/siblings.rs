@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 use serde_json::{Value as Json, json};
+use text::msg;
 
 use super::trial::{Trial, trial};
 use super::{Fix, data, differs, read};
@@ -57,7 +58,7 @@ impl SiblingPile {
         })?;
         let (id, data) = ("read_first", data());
         let entry = data["fixes"].as_array()?.iter().find(|of| of["id"] == id)?;
-        let why = "A write replaces only the values that its context names.";
+        let why = msg!("A write replaces only the values that its context names.");
         let fix = read(id, entry, why, scenario, None)?;
         differs(&fix.applied_to(scenario).ok()?, scenario).then_some(fix)
     }
@@ -98,7 +99,7 @@ fn with_reads(scenario: &Scenario, steps: &[Step], written: &[Json]) -> Vec<Json
             && step.when == When::default()
             && !matches!(last, Some(ClientOperation::Read(keys)) if keys.contains(key))
         {
-            let mut read = json!({ "read": [scenario.names.key(key)] });
+            let mut read = json!({ "read": [scenario.names.keys[usize::from(key.0)]] });
             if let Some(wait_ms) = json.as_object_mut().and_then(|it| it.remove("wait_ms")) {
                 read["wait_ms"] = wait_ms;
             }

@@ -16,6 +16,8 @@
 
 use serde::Serialize;
 use serde_json::Value as Json;
+use text::language::{joined, tr_with};
+use text::{msg, tr};
 
 use super::{Fix, TIME_LIMIT};
 use crate::primitives::time::SimTime;
@@ -127,7 +129,8 @@ impl RealSystem {
         let mut said = self.says_of(fix);
         said.retain(|said| said.support == Support::Lacking);
         let names: Vec<&str> = said.iter().map(|said| &*said.system).collect();
-        (!names.is_empty() && names.len() == self.entries.len()).then(|| names.join(" or "))
+        (!names.is_empty() && names.len() == self.entries.len())
+            .then(|| joined(&names, &|a, b| tr!("{a} or {b}")))
     }
 
     fn with_presets(scenario: &Scenario, presets: &[&str]) -> Self {
@@ -156,20 +159,21 @@ impl RealSystem {
         let said = halves.iter().flatten().filter_map(|half| match *half {
             _ if support == Support::Lacking => None,
             (Support::Application, None) if support == Support::Setting => {
-                Some("a change in the application")
+                Some(msg!("a change in the application"))
             }
             (_, how) => how,
         });
-        let how = said.collect::<Vec<_>>().join("; ");
+        let said = Vec::from_iter(said.map(|how| self.filled_in(how, fix)));
+        let how = joined(&said, &|a, b| tr!("{a}; {b}"));
         Some(InSystem {
             system: entry["name"].as_str()?.to_owned(),
             support,
-            how: (!how.is_empty()).then(|| self.filled_in(how, fix)),
+            how: (!how.is_empty()).then_some(how),
         })
     }
 
     /// Puts the numbers of the scenario and the fix into a setting.
-    fn filled_in(&self, how: String, fix: &Fix) -> String {
+    fn filled_in(&self, how: &str, fix: &Fix) -> String {
         let set = |pointer: &str| {
             let change = fix.changes.iter().find(|(place, _)| place == pointer);
             change.and_then(|(_, value)| value.as_u64()).unwrap_or(0)
@@ -187,35 +191,32 @@ impl RealSystem {
         };
         let (w, r) = (set("/protocol/w"), set("/protocol/r"));
         let timeout_ms = set("/protocol/failure_timeout_ms");
-        let numbers = [
-            ("{nodes}", nodes),
-            ("{followers}", nodes - 1),
-            // The followers that make a majority together with their leader.
-            ("{half}", nodes / 2),
-            ("{timeout_ms}", timeout_ms),
-            ("{timeout_s}", timeout_ms.div_ceil(1000)),
-            ("{w}", w),
-            ("{r}", r),
-        ];
-        let how = how
-            .replace("{w_level}", level(w))
-            .replace("{r_level}", level(r));
-        let put = |how: String, (name, number): (&str, u64)| how.replace(name, &number.to_string());
-        numbers.into_iter().fold(how, put)
+        tr_with(
+            how,
+            &[
+                ("nodes", &nodes),
+                ("followers", &(nodes - 1)),
+                ("half", &(nodes / 2)),
+                ("timeout_ms", &timeout_ms),
+                ("timeout_s", &timeout_ms.div_ceil(1000)),
+                ("w", &w),
+                ("r", &r),
+                ("w_level", &level(w)),
+                ("r_level", &level(r)),
+            ],
+        )
     }
 }
 
 impl std::fmt::Display for InSystem {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let system = &self.system;
-        match (self.support, &self.how) {
-            (Support::Lacking, _) => write!(f, "Not available in {system}"),
-            (_, None) => write!(f, "In the application"),
-            (Support::Application, Some(how)) => {
-                write!(f, "In the application, with {system}: {how}")
-            }
-            (Support::Setting, Some(how)) => write!(f, "In {system}: {how}"),
-        }
+        f.write_str(&match (self.support, &self.how) {
+            (Support::Lacking, _) => tr!("Not available in {system}"),
+            (_, None) => tr!("In the application").to_owned(),
+            (Support::Application, Some(how)) => tr!("In the application, with {system}: {how}"),
+            (Support::Setting, Some(how)) => tr!("In {system}: {how}"),
+        })
     }
 }
 

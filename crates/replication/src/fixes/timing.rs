@@ -6,6 +6,8 @@
 use std::fmt;
 
 use serde_json::{Value as Json, json};
+use text::language::joined;
+use text::tr;
 
 use crate::primitives::delay::Delay;
 use crate::primitives::time::SimTime;
@@ -288,11 +290,11 @@ fn slow_apply(scenario: &Scenario, us: u64, changes: &mut Vec<(String, Json)>) -
 /// no such entry.
 fn with_shared_faults(scenario: &Scenario, had: u8) -> Option<Scenario> {
     let mut managers = scenario.structure.managers();
-    let first = json!(scenario.names.node(managers.next()?));
+    let first = json!(scenario.names.nodes[usize::from(managers.next()?.0)]);
     let entries = scenario.document["script"].as_array().into_iter().flatten();
     let mut script: Vec<Json> = entries.clone().cloned().collect();
     for added in managers.skip(usize::from(had) - 1) {
-        let name = json!(scenario.names.node(added));
+        let name = json!(scenario.names.nodes[usize::from(added.0)]);
         for entry in entries.clone() {
             let mut again = entry.clone();
             replace(&mut again, &first, &name);
@@ -362,44 +364,44 @@ fn move_script(scenario: &Scenario, halves: u64, changes: &mut Vec<(String, Json
 impl fmt::Display for Timing {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let times = |halves: u64| match halves {
-            1 => "half".to_owned(),
-            4 => "twice".to_owned(),
-            _ => format!("{} times", halves / 2),
+            1 => tr!(context: "… as long", "half").to_owned(),
+            4 => tr!(context: "… as long", "twice").to_owned(),
+            _ => tr!(context: "… as long", "{factor} times", factor = halves / 2),
         };
-        match self.pace {
-            Pace::AsWritten => {}
-            Pace::Clients(halves) => {
-                write!(
-                    f,
-                    "clients wait {} as long between their steps",
-                    times(halves)
-                )?;
+        let pace = match self.pace {
+            Pace::AsWritten => None,
+            Pace::Clients(halves) => Some(tr!(
+                "clients wait {twice} as long between their steps",
+                twice = times(halves)
+            )),
+            Pace::Story(halves) => Some(tr!(
+                "all waits and faults take {twice} as long",
+                twice = times(halves)
+            )),
+            Pace::AfterWindow { window_us } => Some(tr!(
+                "a client reads {ms} ms after its write",
+                ms = window_us / 1000
+            )),
+            Pace::LongFaults { by_us } => {
+                Some(tr!("faults last {ms} ms longer", ms = by_us / 1000))
             }
-            Pace::Story(halves) => {
-                write!(f, "all waits and faults take {} as long", times(halves))?;
-            }
-            Pace::AfterWindow { window_us } => {
-                write!(f, "a client reads {} ms after its write", window_us / 1000)?;
-            }
-            Pace::LongFaults { by_us } => write!(f, "faults last {} ms longer", by_us / 1000)?,
-            Pace::SlowApply { us } => {
-                write!(f, "followers take {} ms to apply a write", us / 1000)?;
-            }
-            Pace::BeyondWindow { window_us } => {
-                write!(f, "followers are more than {} ms behind", window_us / 1000)?;
-            }
-            Pace::Jitter => write!(f, "delays vary")?,
-        }
+            Pace::SlowApply { us } => Some(tr!(
+                "followers take {ms} ms to apply a write",
+                ms = us / 1000
+            )),
+            Pace::BeyondWindow { window_us } => Some(tr!(
+                "followers are more than {ms} ms behind",
+                ms = window_us / 1000
+            )),
+            Pace::Jitter => Some(tr!("delays vary").to_owned()),
+        };
         let patience = self
             .client_timeout_ms
-            .map(|ms| format!("clients wait {ms} ms for an answer"));
+            .map(|ms| tr!("clients wait {ms} ms for an answer"));
         let managers = self
             .had_managers
-            .map(|_| "the new managers suffer the same faults as the first".to_owned());
-        for (place, condition) in patience.into_iter().chain(managers).enumerate() {
-            let is_first = place == 0 && self.pace == Pace::AsWritten;
-            write!(f, "{}{condition}", if is_first { "" } else { ", and " })?;
-        }
-        Ok(())
+            .map(|_| tr!("the new managers suffer the same faults as the first").to_owned());
+        let all = Vec::from_iter([pace, patience, managers].into_iter().flatten());
+        f.write_str(&joined(&all, &|one, other| tr!("{one}, and {other}")))
     }
 }

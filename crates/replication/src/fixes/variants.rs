@@ -4,6 +4,7 @@
 //! data, in `variants.json`. It says nothing about the effect of a change.
 
 use serde_json::Value as Json;
+use text::tr;
 
 use super::{Fix, computed, differs};
 use crate::scenario::{ProtocolKind, Scenario};
@@ -36,13 +37,13 @@ pub fn variants(scenario: &Scenario) -> Vec<Variants> {
     });
     let mut found: Vec<Variants> = groups
         .map(|group| Variants {
-            name: group["name"].as_str().unwrap_or_default().to_owned(),
+            name: tr(group["name"].as_str().unwrap_or_default()).to_owned(),
             fixes: fitting(scenario, read(group)),
         })
         .collect();
     if scenario.structure.kind == ProtocolKind::Leaderless {
         let quorums = Variants {
-            name: "How many copies must answer?".to_owned(),
+            name: tr!("How many copies must answer?").to_owned(),
             fixes: fitting(scenario, quorums(scenario)),
         };
         found.insert(0, quorums);
@@ -78,7 +79,7 @@ fn read(group: &Json) -> Vec<Fix> {
         let changes = changes.map(|(pointer, value)| (pointer.clone(), value.clone()));
         Fix {
             id: entry["id"].as_str().unwrap_or_default().to_owned(),
-            name: entry["name"].as_str().unwrap_or_default().to_owned(),
+            name: tr(entry["name"].as_str().unwrap_or_default()).to_owned(),
             why: String::new(),
             changes: changes.collect(),
         }

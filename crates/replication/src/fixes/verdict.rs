@@ -6,6 +6,8 @@
 use std::fmt;
 use std::sync::Arc;
 
+use text::{tr, trn};
+
 use super::attempt::AttemptOutcome;
 use super::hardships::Hardships;
 use super::overlap::{self, Gap};
@@ -282,16 +284,19 @@ impl Runs {
 /// Why the settings do not reach the goal, as a clause: "it fails if delays vary more".
 impl fmt::Display for Refutation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Refutation::NoOverlap { w, r, n } => write!(
-                f,
-                "a write to {w} and a read from {r} of {n} copies can miss each other"
+        f.write_str(&match self {
+            Refutation::NoOverlap { w, r, n } => {
+                tr!("a write to {w} and a read from {r} of {n} copies can miss each other")
+            }
+            Refutation::MoreRuns { runs } => trn!(
+                *runs,
+                "it fails if {runs} runs are made",
+                "it fails if {runs} runs are made"
             ),
-            Refutation::MoreRuns { runs } => write!(f, "it fails if {runs} runs are made"),
-            Refutation::MoreJitter { .. } => write!(f, "it fails if delays vary more"),
-            Refutation::OtherTiming { timing } => write!(f, "it fails if {timing}"),
-            Refutation::NoWrites => write!(f, "when it matters, no write gets its “done”"),
-            Refutation::NoReads => write!(f, "when it matters, no read gets an answer"),
-        }
+            Refutation::MoreJitter { .. } => tr!("it fails if delays vary more").to_owned(),
+            Refutation::OtherTiming { timing } => tr!("it fails if {timing}"),
+            Refutation::NoWrites => tr!("when it matters, no write gets its “done”").to_owned(),
+            Refutation::NoReads => tr!("when it matters, no read gets an answer").to_owned(),
+        })
     }
 }

@@ -1,7 +1,9 @@
 //! What the figures of a survey take for granted, if that matters for them.
 
 use super::Survey;
+use text::language::{joined, name};
 use text::time::duration;
+use text::{msg, tr};
 
 /// Something that the figures depend on, and that may be different in the reader's own system.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,42 +21,74 @@ pub struct Assumption {
 type Assumed = fn(&Survey) -> Option<String>;
 
 const SUBJECTS: [(&str, &str, Assumed); 6] = [
-    ("Lag not sent yet", "/network/lag_split", |survey| {
+    (msg!("Lag not sent yet"), "/network/lag_split", |survey| {
         let premises = &survey.premises;
         let loses = survey.lost_writes.some.hits > 0;
         let has_many_leaders = premises.lag_us.is_some() && premises.silence_us.is_none();
         let skips = premises.skips_lag && !survey.write_latency.is_empty();
         let value = match (skips, premises.halves_lag && loses) {
-            _ if has_many_leaders && loses => "all that is not on the way",
-            (true, true) => "half in a crash, none while “done” waits",
-            (true, false) if premises.spikes_us.is_some() => "only half of each rise",
-            (true, false) => "none while “done” waits",
-            (false, true) => "half",
+            _ if has_many_leaders && loses => {
+                tr!(context: "how much of the lag", "all that is not on the way")
+            }
+            (true, true) => {
+                tr!(context: "how much of the lag", "half in a crash, none while “done” waits")
+            }
+            (true, false) if premises.spikes_us.is_some() => {
+                tr!(context: "how much of the lag", "only half of each rise")
+            }
+            (true, false) => tr!(context: "how much of the lag", "none while “done” waits"),
+            (false, true) => tr!(context: "how much of the lag", "half"),
             (false, false) => return None,
         };
         Some(value.to_owned())
     }),
-    ("The lag rises", "/network/lag_spikes/together", |survey| {
-        let [to_us, every_us] = survey.premises.spikes_us?;
-        let whom = match survey.premises.spikes_together {
-            true => "all followers at once",
-            false => "each follower alone",
-        };
-        let (to, every) = (duration(to_us), duration(every_us));
-        Some(format!("to {to} about every {every}, for {whom}"))
-    }),
-    ("Lag with the distance", "/network/distance_ms", |survey| {
-        let far_us = survey.premises.far_lag_us?;
-        (survey.stale.hits > 0).then(|| format!("up to {}", duration(far_us)))
-    }),
-    ("Time to another copy", "/protocol/legs", |survey| {
+    (
+        msg!("The lag rises"),
+        "/network/lag_spikes/together",
+        |survey| {
+            let [to_us, every_us] = survey.premises.spikes_us?;
+            let (to, every) = (duration(to_us), duration(every_us));
+            Some(match survey.premises.spikes_together {
+                true => {
+                    tr!(context: "the lag rises", "to {to} about every {every}, for all followers at once")
+                }
+                false => {
+                    tr!(context: "the lag rises", "to {to} about every {every}, for each follower alone")
+                }
+            })
+        },
+    ),
+    (
+        msg!("Lag with the distance"),
+        "/network/distance_ms",
+        |survey| {
+            let far_us = survey.premises.far_lag_us?;
+            (survey.stale.hits > 0).then(|| tr!("up to {time}", time = duration(far_us)))
+        },
+    ),
+    (msg!("Time to another copy"), "/protocol/legs", |survey| {
         let [there_us, _] = survey.premises.copy_us?;
-        Some(format!("{}, and no replication lag", duration(there_us)))
+        Some(tr!(
+            "{time}, and no replication lag",
+            time = duration(there_us)
+        ))
     }),
-    ("“Done” usually waits for", "/protocol/ack", |survey| {
-        survey.premises.waits_for.clone()
-    }),
-    ("Keys that can conflict", "/clients", |survey| {
+    (
+        msg!("“Done” usually waits for"),
+        "/protocol/ack",
+        |survey| {
+            // A survey is a document, so it has this in English: "B in eu and C in us".
+            let standbys = survey.premises.waits_for.as_ref()?.split(" and ");
+            let standbys = standbys.map(|standby| match standby.split_once(" in ") {
+Some((replica, region)) => tr!(context: "a replica in a region", "{replica} in {region}", replica = name(replica), region = name(region)),
+None => standby.to_owned(),
+});
+            Some(joined(&Vec::from_iter(standbys), &|a, b| {
+                tr!("{a} and {b}")
+            }))
+        },
+    ),
+    (msg!("Keys that can conflict"), "/clients", |survey| {
         (survey.dropped.hits > 0).then(|| survey.premises.written_keys.to_string())
     }),
 ];

@@ -3,6 +3,7 @@
 //! A figure can be right and still mislead: no read misses the writes of others if nobody reads what others write.
 
 use serde::{Deserialize, Serialize};
+use text::language::in_english;
 
 use super::WarmUp;
 use super::regions::with_clients;
@@ -122,7 +123,7 @@ impl Premises {
         let written = keys.iter().flat_map(|(_, written)| written.iter());
         written.for_each(|key| written_keys.insert(key));
         Premises {
-            too_late: too_late(scenario).map(|warning| warning.message),
+            too_late: in_english(|| too_late(scenario)).map(|warning| warning.message),
             clients: scenario.clients.len(),
             client_regions: with_clients(scenario).len(),
             reads: reach(scenario, &keys, |(read, _)| read),
@@ -177,7 +178,7 @@ impl Premises {
                     .document
                     .pointer("/network/lag_spikes/every_ms")
                     .is_none(),
-            waits_for: waits_for(scenario),
+            waits_for: in_english(|| waits_for(scenario)),
             local_copies: local_copies(scenario),
         }
     }

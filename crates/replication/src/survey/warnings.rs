@@ -3,7 +3,9 @@
 use super::{Reach, Survey};
 use crate::promise::Promise;
 use crate::warning::{Warning, WarningKind};
+use text::language::untranslated;
 use text::time::duration;
+use text::{tr, trn};
 
 impl Survey {
     /// The warnings about these results, the most important first. `all` are the surveys that this one is compared with.
@@ -13,7 +15,7 @@ impl Survey {
         // The sentence is part of the saved survey. It begins with its place.
         warnings.extend(self.premises.too_late.as_ref().map(|said| {
             let pointer = said.split(' ').next().unwrap_or_default();
-            Warning::new(TooLate, pointer, said)
+            Warning::new(TooLate, pointer, untranslated(said))
         }));
         if self.ended.whole == 0 {
             return warnings;
@@ -50,13 +52,27 @@ impl Survey {
     fn stopped_early(&self) -> Option<Warning> {
         let ended = &self.ended;
         let limits = [
-            (ended.records, "events", "/limits/records"),
-            (ended.operations, "operations", "/limits/operations"),
-            (ended.in_flight, "messages on the wire", "/limits/in_flight"),
+            (
+                ended.records,
+                tr!(context: "the limit of", "events"),
+                "/limits/records",
+            ),
+            (
+                ended.operations,
+                tr!(context: "the limit of", "operations"),
+                "/limits/operations",
+            ),
+            (
+                ended.in_flight,
+                tr!(context: "the limit of", "messages on the wire"),
+                "/limits/in_flight",
+            ),
         ];
         let (_, limit, pointer) = limits.into_iter().max_by_key(|(runs, ..)| *runs)?;
         let (seed, stopped) = (ended.stopped_seeds.seeds().first()?, ended.stopped());
-        let said = format!(
+        let said = trn!(
+            stopped,
+            "{stopped} of the runs stopped early, first that of seed {seed}, and no figure includes them. Raise the limit of {limit}, or make the runs shorter.",
             "{stopped} of the runs stopped early, first that of seed {seed}, and no figure includes them. Raise the limit of {limit}, or make the runs shorter."
         );
         Some(Warning::new(WarningKind::StoppedEarly, pointer, said))
@@ -67,17 +83,16 @@ impl Survey {
         let has_failover = self.unended_outages.hits > 0
             || self.may_hide_a_failover()
             || self.longest_outage_us.typical()? >= timeout_us.saturating_sub(heartbeat_us);
-        let end = match self.premises.rest_us.filter(|_| has_failover)? {
-            0 => "before the failover is over".to_owned(),
-            rest_us => format!("{} after the failover", duration(rest_us)),
-        };
-        Some(format!(
-            "The runs end {end}, which is too soon to show all that it breaks. Make them longer."
-        ))
+        Some(match self.premises.rest_us.filter(|_| has_failover)? {
+0 => tr!("The runs end before the failover is over, which is too soon to show all that it breaks. Make them longer.").to_owned(),
+rest_us => tr!("The runs end {time} after the failover, which is too soon to show all that it breaks. Make them longer.", time = duration(rest_us)),
+})
     }
 
     fn no_warm_up(&self) -> Option<String> {
-        let said = "Stale reads look too frequent, because clients first have to notice which followers are late. Make the runs longer.";
+        let said = tr!(
+            "Stale reads look too frequent, because clients first have to notice which followers are late. Make the runs longer."
+        );
         (self.asked.staleness && !self.premises.settling?.is_left_out).then(|| said.to_owned())
     }
 
@@ -87,8 +102,7 @@ impl Survey {
         let is_meant_as_lag = self.premises.sets_lag || all.iter().any(has_it_as_lag);
         (is_meant_as_lag && there_us > back_us.saturating_mul(2)).then(|| {
             let (there, back) = (duration(there_us), duration(back_us));
-            format!(
-                "Without a leader, the replication lag is no lag: each write takes {there} to another copy, although the answer takes only {back}."
+            tr!("Without a leader, the replication lag is no lag: each write takes {there} to another copy, although the answer takes only {back}."
             )
         })
     }
@@ -96,36 +110,37 @@ impl Survey {
     fn slow_clients(&self) -> Option<String> {
         let made = self.slowed_writes_per_s()?;
         let planned = self.premises.writes_per_1000_s? as f64 / 1e3;
-        Some(format!(
+        Some(tr!(
             "Clients make only {made} of the {planned} planned writes a second, because each waits for its answer. So fewer writes are lost or in conflict."
         ))
     }
 
     fn no_shared_reads(&self) -> Option<String> {
-        let what = match self.premises.reads {
+        let said = match self.premises.reads {
             Reach::Any => return None,
-            Reach::OwnRegion => "what was written in another region",
-            Reach::Own => "what another one wrote",
+            Reach::OwnRegion => tr!(
+                "No client reads what was written in another region, so these runs can’t show whether such reads are stale."
+            ),
+            Reach::Own => tr!(
+                "No client reads what another one wrote, so these runs can’t show whether such reads are stale."
+            ),
         };
         // A single client that misses its own writes has shown enough.
         let is_open = self.stale.hits == 0 || self.premises.clients > 1;
-        (self.stale.tests > 0 && is_open).then(|| {
-            format!(
-                "No client reads {what}, so these runs can’t show whether such reads are stale."
-            )
-        })
+        (self.stale.tests > 0 && is_open).then(|| said.to_owned())
     }
 
     fn no_shared_writes(&self) -> Option<String> {
-        let who = match self.premises.conflicts {
+        let said = match self.premises.conflicts {
             Reach::Any => return None,
-            Reach::OwnRegion => "regions",
-            Reach::Own => "clients",
+            Reach::OwnRegion => {
+                tr!("No two regions write the same key, so no conflict could happen.")
+            }
+            Reach::Own => tr!("No two clients write the same key, so no conflict could happen."),
         };
         let mut promises = self.promises.iter();
         let conflicts = promises.find(|stats| stats.promise == Promise::NoSilentOverwrite)?;
-        (self.premises.clients > 1 && conflicts.runs.hits == 0)
-            .then(|| format!("No two {who} write the same key, so no conflict could happen."))
+        (self.premises.clients > 1 && conflicts.runs.hits == 0).then(|| said.to_owned())
     }
 
     fn rare_loss(&self) -> Option<String> {
@@ -133,14 +148,15 @@ impl Survey {
         let worst_us = self.lost_us.worst.map_or(0, |worst| worst.value);
         (self.lost_writes.some.hits > 0 && worst_us < most_us - most_us / 10).then(|| {
             let most = duration(most_us);
-            format!(
-                "No run has shown the worst loss yet: if the leader crashes while the lag to all followers is high, it loses the writes of up to {most}."
+            tr!("No run has shown the worst loss yet: if the leader crashes while the lag to all followers is high, it loses the writes of up to {most}."
             )
         })
     }
 
     fn lucky_failover(&self) -> Option<String> {
-        let said = "No write is lost here, because the failover reaches a follower that has it. If that follower is down or cut off too, writes can be lost.";
+        let said = tr!(
+            "No write is lost here, because the failover reaches a follower that has it. If that follower is down or cut off too, writes can be lost."
+        );
         let loses_none = self.asked.losses && self.lost_writes.some.hits == 0;
         let has_failover = self.outage_us.some.hits > 0 || self.may_hide_a_failover();
         (self.premises.may_promote_others && has_failover && loses_none).then(|| said.to_owned())
@@ -152,12 +168,14 @@ impl Survey {
     }
 
     fn guessed_spikes(&self) -> Option<String> {
-        let said = "How often the lag rises is a guess, and many figures depend on it.";
+        let said = tr!("How often the lag rises is a guess, and many figures depend on it.");
         self.premises.guesses_spikes.then(|| said.to_owned())
     }
 
     fn few_local_copies(&self) -> Option<String> {
-        let said = "One region has fewer than three copies of a key, so a single crash there stops its writes. Give each region three replicas and three copies.";
+        let said = tr!(
+            "One region has fewer than three copies of a key, so a single crash there stops its writes. Give each region three replicas and three copies."
+        );
         (self.premises.local_copies? < 3 && self.failed_writes.hits > 0).then(|| said.to_owned())
     }
 
@@ -167,8 +185,7 @@ impl Survey {
         let mut slowest = usual.iter().filter_map(|latency| latency.quantile(0.999));
         let timeout = duration(self.premises.patience_us?);
         slowest.any(|us| self.is_given_up(us.value as u64)).then(|| {
-            format!(
-                "Clients give up after {timeout}. To see how long the slowest answers take, let them wait longer."
+            tr!("Clients give up after {timeout}. To see how long the slowest answers take, let them wait longer."
             )
         })
     }

@@ -1,6 +1,7 @@
 //! How long a run lasts. If a run stopped early, its numbers cover less time than planned.
 
 use replication::run::{End, Run};
+use text::tr;
 
 use crate::quantity::duration;
 
@@ -27,9 +28,9 @@ impl Ending {
     pub fn limit(self) -> Option<&'static str> {
         match self.end {
             End::Time | End::Quiet => None,
-            End::Records => Some("its limit of events"),
-            End::Operations => Some("its limit of operations"),
-            End::InFlight => Some("its limit of messages on the wire"),
+            End::Records => Some(tr!("its limit of events")),
+            End::Operations => Some(tr!("its limit of operations")),
+            End::InFlight => Some(tr!("its limit of messages on the wire")),
         }
     }
 
@@ -46,14 +47,17 @@ impl Ending {
     pub fn stopped_early(self) -> Option<String> {
         let limit = self.limit()?;
         let (at, planned) = (duration(self.at_us), duration(self.planned_us));
-        Some(format!(
-            "stopped early, at {at} of {planned}: it reached {limit}"
-        ))
+        Some(
+            tr!(context: "said of a run", "stopped early, at {at} of {planned}: it reached {limit}"),
+        )
     }
 }
 
 /// A sentence for the numbers of a run that stopped early, once its cursor is at that moment.
 pub fn stopped_early(run: &dyn Run) -> Option<String> {
     let ending = Ending::of(run).filter(|ending| run.now().0 >= ending.at_us)?;
-    Some(format!("This run {}.", ending.stopped_early()?))
+    Some(tr!(
+        "This run {stopped_early}.",
+        stopped_early = ending.stopped_early()?
+    ))
 }

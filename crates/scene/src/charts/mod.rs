@@ -20,6 +20,8 @@ use replication::primitives::ids::KeyId;
 use replication::run::Run;
 use replication::scenario::ProtocolKind;
 use replication::trace::Outcome;
+use text::language::sentences;
+use text::{tr, trn};
 
 pub use draw::{ChartShape, PLOT_H, PLOT_W};
 pub use ending::{Ending, stopped_early};
@@ -28,7 +30,7 @@ pub use tally::ChartData;
 pub use trilemma::{Measure, trilemma};
 
 use crate::picture::tone::Tone;
-use crate::quantity::{count, duration, listed};
+use crate::quantity::{duration, listed};
 use crate::timeline::length_us;
 use draw::{Axis, Plot};
 use lag::Behind;
@@ -105,7 +107,7 @@ struct Look<'a> {
 impl Look<'_> {
     fn node(&self, node: usize) -> String {
         let names = &self.run.scenario().names.nodes;
-        names.get(node).cloned().unwrap_or_default()
+        text::language::name(names.get(node).map_or("", String::as_str)).to_owned()
     }
 
     fn over_time(
@@ -153,8 +155,8 @@ impl Look<'_> {
             ChartRow {
                 name: self.node(node),
                 value: match behind.entries {
-                    0 if !has_copies(node) => "no copy".to_owned(),
-                    0 => "caught up".to_owned(),
+                    0 if !has_copies(node) => tr!("no copy").to_owned(),
+                    0 => tr!("caught up").to_owned(),
                     entries => format!("−{entries} · {}", duration(behind.us_at(self.now_us))),
                 },
                 tone: match behind.entries {
@@ -170,29 +172,31 @@ impl Look<'_> {
             most(steps, self.happened, self.now_us).map(|us| (us, node))
         });
         let sentence = match so_far.max_by_key(|(us, node)| (*us, usize::MAX - node)) {
-            Some((us, node)) if us > 0 => format!(
-                "At most {} so far, at {}. Full height: {}.",
-                duration(us),
-                self.node(node),
-                duration(highest_us)
+            Some((us, node)) if us > 0 => tr!(
+                "At most {lag} so far, at {replica}. Full height: {highest}.",
+                lag = duration(us),
+                replica = self.node(node),
+                highest = duration(highest_us)
             ),
-            _ => "No replica has fallen behind yet.".to_owned(),
+            _ => tr!("No replica has fallen behind yet.").to_owned(),
         };
-        self.over_time("lag", "How far behind each replica is", sentence, rows)
+        self.over_time("lag", tr!("How far behind each replica is"), sentence, rows)
     }
 
     fn copies(&self) -> Chart {
         let now = self.tally.copies.at(self.happened);
         let value = now.map_or("–".to_owned(), |now| {
-            format!("{} of {}", now.have, now.of)
+            tr!(context: "a number out of all", "{some} of {all}", some = now.have, all = now.of)
         });
         let sentence = match now {
-            None => "No write is “done” yet.".to_owned(),
-            Some(now) => format!(
-                "#{}, the newest acknowledged write, or what replaced it, is on {} of {}.",
-                now.write.0,
-                now.have,
-                count(u64::from(now.of), "disk", "disks"),
+            None => tr!("No write is “done” yet.").to_owned(),
+            Some(now) => trn!(
+                now.of,
+                "#{write}, the newest acknowledged write, or what replaced it, is on {some} of {all} disk.",
+                "#{write}, the newest acknowledged write, or what replaced it, is on {some} of {all} disks.",
+                write = now.write.0,
+                some = now.have,
+                all = now.of
             ),
         };
         let tone = match now {
@@ -204,12 +208,12 @@ impl Look<'_> {
         let steps = &self.tally.copies.0;
         let shapes = Plot::new(self.axis).shares(steps, self.known_us);
         let row = ChartRow {
-            name: "on disk".to_owned(),
+            name: tr!("on disk").to_owned(),
             value,
             tone,
             shapes,
         };
-        let title = "Copies of the newest write";
+        let title = tr!("Copies of the newest write");
         self.over_time("copies", title, sentence, vec![row])
     }
 
@@ -221,20 +225,30 @@ impl Look<'_> {
                 .filter(|op| op.is_answered() && op.write == write);
             answered.map(|op| op.took_us).collect()
         };
-        let all = [("writes", took(true)), ("reads", took(false))];
+        let all = [true, false].map(|is_write| (is_write, took(is_write)));
         let longest_us = all.iter().flat_map(|(_, took)| took).max().copied();
         let longest_us = longest_us.unwrap_or(0).max(1);
         let mut said = Vec::new();
         let mut rows = Vec::new();
-        for (name, took) in all {
+        for (is_write, took) in all {
             let number = took.len();
+            let (name, counted) = match is_write {
+                true => (
+                    tr!(context: "plural noun", "writes"),
+                    trn!(number, "{number} write", "{number} writes"),
+                ),
+                false => (
+                    tr!(context: "plural noun", "reads"),
+                    trn!(number, "{number} read", "{number} reads"),
+                ),
+            };
             let shapes = Plot::new(Axis::Wait { longest_us });
             let of = latency(took.clone());
             let Some(Latency { p50, p99 }) = of else {
                 rows.push(ChartRow::empty(name));
                 continue;
             };
-            said.push(count(number as u64, &name[..name.len() - 1], name));
+            said.push(counted);
             rows.push(ChartRow {
                 name: name.to_owned(),
                 value: both(p50, p99),
@@ -244,15 +258,23 @@ impl Look<'_> {
         }
         let left_out = ended.iter().filter(|op| !op.is_answered()).count();
         let mut sentence = match said.is_empty() {
-            true => "Nothing has been answered yet.".to_owned(),
-            false => format!("{}: half, and 99 in 100, took no longer.", listed_of(&said)),
+            true => tr!("Nothing has been answered yet.").to_owned(),
+            false => tr!(
+                "p50 and p99 are of {operations}: half, and 99 in 100, took no longer.",
+                operations = listed(&said)
+            ),
         };
         if left_out > 0 {
-            sentence += &format!(" Left out: {left_out} refused or without an answer.");
+            let left_out = trn!(
+                left_out,
+                "Left out: {left_out} refused or without an answer.",
+                "Left out: {left_out} refused or without an answer."
+            );
+            sentence = sentences(&[sentence, left_out]);
         }
         Chart {
             id: "waits",
-            title: "How long clients waited: p50 · p99",
+            title: tr!("How long clients waited: p50 · p99"),
             sentence,
             rows,
             cursor: None,
@@ -263,11 +285,17 @@ impl Look<'_> {
     fn answers(&self) -> Chart {
         let total = self.tally.ended_before(self.happened).len();
         let kinds: [(&str, Tone, IsOne); 3] = [
-            ("answered", Tone::Ok, Ended::is_answered),
-            ("refused", Tone::Warn, |op| {
+            (
+                tr!(context: "operations", "answered"),
+                Tone::Ok,
+                Ended::is_answered,
+            ),
+            (tr!(context: "operations", "refused"), Tone::Warn, |op| {
                 matches!(op.outcome, Outcome::Refused | Outcome::PositionLost)
             }),
-            ("unknown", Tone::Bad, |op| op.outcome == Outcome::Unknown),
+            (tr!(context: "operations", "unknown"), Tone::Bad, |op| {
+                op.outcome == Outcome::Unknown
+            }),
         ];
         let mut numbers = Vec::new();
         let rows = kinds.map(|(name, tone, is)| {
@@ -283,39 +311,47 @@ impl Look<'_> {
             }
         });
         let sentence = match total {
-            0 => "No operation is over yet.".to_owned(),
-            _ => format!(
-                "{} of {} got an answer. “Unknown” means no answer in time. The operation may still have happened.",
-                numbers[0],
-                count(total as u64, "operation", "operations"),
-            ),
+            0 => tr!("No operation is over yet.").to_owned(),
+            _ => sentences(&[
+                &trn!(
+                    total,
+                    "{some} of {total} operation got an answer.",
+                    "{some} of {total} operations got an answer.",
+                    some = numbers[0]
+                ),
+                tr!("“Unknown” means no answer in time. The operation may still have happened."),
+            ]),
         };
-        let title = "How each operation ended";
+        let title = tr!("How each operation ended");
         self.over_time("answers", title, sentence, rows.into())
     }
 
     fn reads(&self) -> Chart {
         let before = self.tally.reads_before(self.happened);
-        let rows =
-            [("fresh", Tone::Ok, false), ("stale", Tone::Bad, true)].map(|(name, tone, stale)| {
-                let number = before.iter().filter(|read| read.stale == stale).count();
-                let at = self.tally.reads.iter().filter(|read| read.stale == stale);
-                ChartRow {
-                    name: name.to_owned(),
-                    value: number.to_string(),
-                    tone: if number > 0 { tone } else { Tone::Muted },
-                    shapes: Plot::new(self.axis).marks_of(at.map(|read| read.at_us), tone, &[]),
-                }
-            });
+        let rows = [
+            (tr!(context: "reads", "fresh"), Tone::Ok, false),
+            (tr!(context: "reads", "stale"), Tone::Bad, true),
+        ]
+        .map(|(name, tone, stale)| {
+            let number = before.iter().filter(|read| read.stale == stale).count();
+            let at = self.tally.reads.iter().filter(|read| read.stale == stale);
+            ChartRow {
+                name: name.to_owned(),
+                value: number.to_string(),
+                tone: if number > 0 { tone } else { Tone::Muted },
+                shapes: Plot::new(self.axis).marks_of(at.map(|read| read.at_us), tone, &[]),
+            }
+        });
         let stale = before.iter().filter(|read| read.stale).count();
         let sentence = match before.len() {
-            0 => "Nothing has been read yet.".to_owned(),
-            all => format!(
-                "{stale} of {} missed a write that was acknowledged before.",
-                count(all as u64, "value that was read", "values that were read"),
+            0 => tr!("Nothing has been read yet.").to_owned(),
+            all => trn!(
+                all,
+                "{stale} of {all} value that was read missed a write that was acknowledged before.",
+                "{stale} of {all} values that were read missed a write that was acknowledged before."
             ),
         };
-        self.over_time("reads", "What reads returned", sentence, rows.into())
+        self.over_time("reads", tr!("What reads returned"), sentence, rows.into())
     }
 
     fn load(&self) -> Chart {
@@ -342,16 +378,20 @@ impl Look<'_> {
             .map(|(node, _)| self.node(node))
             .collect();
         let sentence = match most {
-            0 => "No message has reached a node yet.".to_owned(),
-            most => format!(
-                "Most reached {}: {}, heartbeats too. The first part of each bar came from clients.",
-                listed(&busiest),
-                count(most as u64, "message", "messages")
-            ),
+            0 => tr!("No message has reached a node yet.").to_owned(),
+            most => sentences(&[
+                &trn!(
+                    most,
+                    "Most reached {replicas}: {most} message, heartbeats too.",
+                    "Most reached {replicas}: {most} messages, heartbeats too.",
+                    replicas = listed(&busiest)
+                ),
+                tr!("The first part of each bar came from clients."),
+            ]),
         };
         Chart {
             id: "load",
-            title: "Load: messages in · from clients",
+            title: tr!("Load: messages in · from clients"),
             sentence,
             rows: rows.collect(),
             cursor: None,
@@ -367,11 +407,6 @@ fn both(p50: u64, p99: u64) -> String {
         (Some(p50), true) => format!("{p50} · {p99}"),
         _ => format!("{p50} · {p99}"),
     }
-}
-
-/// "p50 and p99 are of 3 writes and 12 reads".
-fn listed_of(numbers: &[String]) -> String {
-    format!("p50 and p99 are of {}", listed(numbers))
 }
 
 impl ChartRow {

@@ -4,11 +4,13 @@ use replication::measure::Loss;
 use replication::measure::outage::Outage;
 use replication::promise::Promise;
 use replication::run::Run;
+use text::language::sentences;
+use text::{tr, trn};
 
 use super::tally::ChartData;
 use super::trilemma::Measure;
 use crate::picture::tone::Tone;
-use crate::quantity::{count, duration, moment};
+use crate::quantity::{duration, moment};
 
 /// Both measures at the cursor. The tally must be up to date.
 pub fn recovery(run: &dyn Run, tally: &ChartData) -> [Measure; 2] {
@@ -17,15 +19,17 @@ pub fn recovery(run: &dyn Run, tally: &ChartData) -> [Measure; 2] {
 
 fn without_service(run: &dyn Run, tally: &ChartData) -> Measure {
     let now = run.now();
-    let (title, so_far) = ("Without service", duration(now.0));
+    let (title, so_far) = (tr!("Without service"), duration(now.0));
     let Some(longest) = tally.outages.longest(now) else {
         return Measure {
             title,
-            value: "never".to_owned(),
+            value: tr!(context: "without service", "never").to_owned(),
             share: Some(0.0),
             tone: Tone::Ok,
-            how: "At every moment so far, a client that knows where to write could have written."
-                .to_owned(),
+            how: tr!(
+                "At every moment so far, a client that knows where to write could have written."
+            )
+            .to_owned(),
         };
     };
     let (longest_us, all_us) = (longest.us_until(now), tally.outages.total_us(now));
@@ -35,36 +39,44 @@ fn without_service(run: &dyn Run, tally: &ChartData) -> Measure {
     // Other keys may be on other replicas, and still be writable. Other regions may still write.
     let has_some_keys = structure.partitions > 1 || structure.copies < structure.nodes;
     let mut regions = structure.region_by_client.iter();
-    let (was, is) = match (has_some_keys, regions.next()) {
-        (true, _) => (
-            "some keys could not be written",
-            "some keys can't be written",
-        ),
-        (false, Some(first)) if regions.any(|other| other != first) => {
-            ("a region could not write", "a region can’t write")
-        }
-        _ => ("no write was possible", "no write is possible"),
-    };
-    let from = moment(longest.since.0);
-    let mut how = match goes_on(&longest) {
-        true => format!("Since {from}, {is}."),
-        false => format!("From {from} on, {was} for {}.", duration(longest_us)),
+    let has_regions = regions
+        .next()
+        .is_some_and(|first| regions.any(|other| other != first));
+    let (from, time, all) = (
+        moment(longest.since.0),
+        duration(longest_us),
+        duration(all_us),
+    );
+    let when = match (goes_on(&longest), has_some_keys, has_regions) {
+        (true, true, _) => tr!("Since {from}, some keys can't be written."),
+        (true, _, true) => tr!("Since {from}, a region can’t write."),
+        (true, ..) => tr!("Since {from}, no write is possible."),
+        (false, true, _) => tr!("From {from} on, some keys could not be written for {time}."),
+        (false, _, true) => tr!("From {from} on, a region could not write for {time}."),
+        (false, ..) => tr!("From {from} on, no write was possible for {time}."),
     };
     let number = outages.len();
-    if number > 1 {
-        how += &format!(
-            " That is the longest of {number} outages, {} together.",
-            duration(all_us)
-        );
-    }
-    how += &format!(
-        " It counts whether anybody wanted to write or not. People call this the recovery time (RTO). The whole bar is the time so far: {so_far}."
-    );
+    let among = match number {
+        0 | 1 => String::new(),
+        _ => trn!(
+            number,
+            "That is the longest of {number} outage, {all} together.",
+            "That is the longest of {number} outages, {all} together."
+        ),
+    };
+    let how = sentences(&[
+        &when,
+        &among,
+        tr!(
+            "It counts whether anybody wanted to write or not. People call this the recovery time (RTO)."
+        ),
+        &tr!("The whole bar is the time so far: {so_far}."),
+    ]);
     Measure {
         title,
         value: match number {
-            1 => duration(longest_us),
-            _ => format!("{}, {} in all", duration(longest_us), duration(all_us)),
+            1 => time,
+            _ => tr!("{time}, {all} in all"),
         },
         share: Some(share(all_us, now.0)),
         tone: match outages.last().is_some_and(goes_on) {
@@ -83,26 +95,31 @@ fn lost(run: &dyn Run, tally: &ChartData) -> Measure {
         .filter(|violation| violation.promise == Promise::NoAckedWriteLost)
         .filter(|violation| violation.at.index() < happened);
     let loss = Loss::of(records, &tally.crashes, lost);
-    let title = "Time span of lost writes";
+    let title = tr!("Time span of lost writes");
     if loss.writes == 0 {
         return Measure {
             title,
-            value: "none lost".to_owned(),
+            value: tr!("none lost").to_owned(),
             share: Some(0.0),
             tone: Tone::Ok,
-            how: "No write that a client heard “done” for is lost so far.".to_owned(),
+            how: tr!("No write that a client heard “done” for is lost so far.").to_owned(),
         };
     }
     let back_us = loss.goes_back_us();
-    let writes = count(u64::from(loss.writes), "write", "writes");
+    let writes = trn!(
+        loss.writes,
+        "{number} write",
+        "{number} writes",
+        number = loss.writes
+    );
     let back = match loss.is_from_a_crash() {
-        true => format!(
-            "The oldest lost write was acknowledged {} before the crash.",
-            duration(back_us)
+        true => tr!(
+            "The oldest lost write was acknowledged {time} before the crash.",
+            time = duration(back_us)
         ),
-        false => format!(
-            "The lost writes were acknowledged within {} of each other.",
-            duration(back_us)
+        false => tr!(
+            "The lost writes were acknowledged within {time} of each other.",
+            time = duration(back_us)
         ),
     };
     Measure {
@@ -113,10 +130,15 @@ fn lost(run: &dyn Run, tally: &ChartData) -> Measure {
         },
         share: Some(share(back_us, now.0)),
         tone: Tone::Bad,
-        how: format!(
-            "Lost although a client heard “done”: {writes}. {back} People call this the recovery point (RPO). The whole bar is the time so far: {}.",
-            duration(now.0)
-        ),
+        how: sentences(&[
+            &tr!("Lost although a client heard “done”: {writes}."),
+            &back,
+            tr!("People call this the recovery point (RPO)."),
+            &tr!(
+                "The whole bar is the time so far: {so_far}.",
+                so_far = duration(now.0)
+            ),
+        ]),
     }
 }
 

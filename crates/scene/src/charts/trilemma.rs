@@ -5,10 +5,12 @@ use replication::primitives::ids::{KeyId, Version};
 use replication::promise::Promise;
 use replication::run::Run;
 use replication::trace::Outcome;
+use text::language::sentences;
+use text::{tr, trn};
 
 use super::tally::ChartData;
 use crate::picture::tone::Tone;
-use crate::quantity::{count, duration};
+use crate::quantity::duration;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
 use crate::query::trace_index::Acked;
@@ -50,17 +52,18 @@ fn durable(now: &Moment<'_>, tally: &ChartData, happened: usize) -> Measure {
         .filter(|op| matches!(op.outcome, Outcome::Written { .. }))
         .count();
     let risky = at_risk(now, tally, happened);
-    let how = format!(
-        "Of {} that clients heard “done” for: {lost} lost, and {risky} on one disk alone now.",
-        count(acked as u64, "write", "writes")
+    let how = trn!(
+        acked,
+        "Of {acked} write that clients heard “done” for: {lost} lost, and {risky} on one disk alone now.",
+        "Of {acked} writes that clients heard “done” for: {lost} lost, and {risky} on one disk alone now."
     );
     Measure {
-        title: "Acknowledged writes lost or at risk",
+        title: tr!("Acknowledged writes lost or at risk"),
         value: match (acked, lost, risky) {
             (0, ..) => "–".to_owned(),
-            (_, 0, risky) => format!("{risky} of {acked} at risk"),
-            (_, lost, 0) => format!("{lost} of {acked} lost"),
-            (_, lost, risky) => format!("{lost} lost, {risky} at risk, of {acked}"),
+            (_, 0, risky) => tr!(context: "writes", "{risky} of {acked} at risk"),
+            (_, lost, 0) => tr!(context: "writes", "{lost} of {acked} lost"),
+            (_, lost, risky) => tr!(context: "writes", "{lost} lost, {risky} at risk, of {acked}"),
         },
         share: (acked > 0).then(|| ((lost + risky) as f64 / acked as f64).min(1.0)),
         tone: match (lost, risky) {
@@ -135,16 +138,11 @@ fn fast(run: &dyn Run, tally: &ChartData, happened: usize) -> Measure {
     let wait_us = run.settings().client_timeout_us.max(1);
     let p99 = latency(took).map(|latency| latency.p99);
     Measure {
-        title: "Write p99",
-        value: p99.map_or("–".to_owned(), |us| format!("{} of {done}", duration(us))),
+        title: tr!("Write p99"),
+        value: p99.map_or("–".to_owned(), |us| tr!(context: "a percentile of so many writes", "{time} of {done}", time = duration(us))),
         share: p99.map(|us| (us as f64 / wait_us as f64).min(1.0)),
         tone: p99.map_or(Tone::Muted, |_| Tone::Client),
-        how: format!(
-            "99th percentile of {} acknowledged writes. {} others are not counted. The whole bar is how long a client waits: {}.",
-            count(done as u64, "write", "writes"),
-            all - done,
-            duration(wait_us)
-        ),
+        how: sentences(&[trn!(done, "99th percentile of {done} write acknowledged writes.", "99th percentile of {done} writes acknowledged writes."), trn!(all - done, "{others} others are not counted.", "{others} others are not counted.", others = all - done), tr!("The whole bar is how long a client waits: {time}.", time = duration(wait_us))]),
     }
 }
 
@@ -155,10 +153,10 @@ fn available(tally: &ChartData, happened: usize) -> Measure {
     let all = during.len();
     let share = (all > 0).then(|| answered as f64 / all as f64);
     Measure {
-        title: "Answered during faults",
+        title: tr!("Answered during faults"),
         value: match all {
             0 => "–".to_owned(),
-            _ => format!("{answered} of {all}"),
+            _ => tr!(context: "a number out of all", "{answered} of {all}"),
         },
         share,
         tone: match share {
@@ -167,11 +165,20 @@ fn available(tally: &ChartData, happened: usize) -> Measure {
             Some(_) => Tone::Ok,
         },
         how: match all {
-            0 => "No operation that overlapped a fault has finished yet.".to_owned(),
-            _ => format!(
-                "{} met a fault: a node was down or paused, or a link was cut or slow. {answered} got an answer (a refusal is not one). Those that still wait are left out.",
-                count(all as u64, "operation", "operations")
-            ),
+            0 => tr!("No operation that overlapped a fault has finished yet.").to_owned(),
+            _ => sentences(&[
+                &trn!(
+                    all,
+                    "{all} operation met a fault: a node was down or paused, or a link was cut or slow.",
+                    "{all} operations met a fault: a node was down or paused, or a link was cut or slow."
+                ),
+                &trn!(
+                    answered,
+                    "{answered} got an answer (a refusal is not one).",
+                    "{answered} got an answer (a refusal is not one)."
+                ),
+                tr!("Those that still wait are left out."),
+            ]),
         },
     }
 }

@@ -1,6 +1,8 @@
 //! What one choice gives, and what it costs, compared with another.
 
 use replication::survey::{Estimate, Period, Proportion, Staleness, Survey, Timed};
+use text::language::{joined, name};
+use text::{msg, tr};
 
 use super::{lasted, percent};
 use crate::quantity::{duration, listed};
@@ -53,14 +55,14 @@ const OF_LENGTH: usize = 2;
 const QUANTITIES: [Quantity; 11] = [
     Quantity {
         of: |survey, _, _| survey.failed_writes.estimate(),
-        words: ["fewer writes fail", "more writes fail"],
+        words: [msg!("fewer writes fail"), msg!("more writes fail")],
         has_moment: false,
         has_regions: false,
         written: share,
     },
     Quantity {
         of: |survey, _, _| survey.failed_reads.estimate(),
-        words: ["fewer reads fail", "more reads fail"],
+        words: [msg!("fewer reads fail"), msg!("more reads fail")],
         has_moment: false,
         has_regions: false,
         written: share,
@@ -68,8 +70,8 @@ const QUANTITIES: [Quantity; 11] = [
     Quantity {
         of: |survey, beside, _| at_one_moment(survey, beside),
         words: [
-            "fewer reads miss anybody’s write",
-            "more reads miss anybody’s write",
+            msg!("fewer reads miss anybody’s write"),
+            msg!("more reads miss anybody’s write"),
         ],
         has_moment: true,
         has_regions: false,
@@ -78,8 +80,8 @@ const QUANTITIES: [Quantity; 11] = [
     Quantity {
         of: |survey, _, _| survey.lost_writes.some.estimate(),
         words: [
-            "fewer runs lose a write after “done”",
-            "more runs lose a write after “done”",
+            msg!("fewer runs lose a write after “done”"),
+            msg!("more runs lose a write after “done”"),
         ],
         has_moment: false,
         has_regions: false,
@@ -91,8 +93,8 @@ const QUANTITIES: [Quantity; 11] = [
             _ => survey.usually_dropped.estimate(),
         },
         words: [
-            "fewer writes are dropped in conflicts",
-            "more writes are dropped in conflicts",
+            msg!("fewer writes are dropped in conflicts"),
+            msg!("more writes are dropped in conflicts"),
         ],
         has_moment: false,
         has_regions: false,
@@ -100,7 +102,7 @@ const QUANTITIES: [Quantity; 11] = [
     },
     Quantity {
         of: |survey, _, region| survey.latency(Timed::Writes, region).quantile(0.5),
-        words: ["writes are faster", "writes take longer"],
+        words: [msg!("writes are faster"), msg!("writes take longer")],
         has_moment: false,
         has_regions: true,
         written: time,
@@ -114,8 +116,8 @@ const QUANTITIES: [Quantity; 11] = [
             median.filter(|_| fail_alike(failed))
         },
         words: [
-            "writes are faster once something has failed",
-            "writes take longer once something has failed",
+            msg!("writes are faster once something has failed"),
+            msg!("writes take longer once something has failed"),
         ],
         has_moment: false,
         has_regions: true,
@@ -123,7 +125,7 @@ const QUANTITIES: [Quantity; 11] = [
     },
     Quantity {
         of: |survey, _, region| survey.latency(Timed::Reads, region).quantile(0.5),
-        words: ["reads are faster", "reads take longer"],
+        words: [msg!("reads are faster"), msg!("reads take longer")],
         has_moment: false,
         has_regions: true,
         written: time,
@@ -135,8 +137,8 @@ const QUANTITIES: [Quantity; 11] = [
             median.filter(|_| fail_alike(failed))
         },
         words: [
-            "reads are faster once something has failed",
-            "reads take longer once something has failed",
+            msg!("reads are faster once something has failed"),
+            msg!("reads take longer once something has failed"),
         ],
         has_moment: false,
         has_regions: true,
@@ -150,7 +152,7 @@ const QUANTITIES: [Quantity; 11] = [
             let high = if is_open { f64::INFINITY } else { outage.high };
             Some(Estimate { high, ..outage })
         },
-        words: ["outages are shorter", "outages are longer"],
+        words: [msg!("outages are shorter"), msg!("outages are longer")],
         has_moment: false,
         has_regions: false,
         written: |survey, us| lasted(&survey.longest_outage_us, us.value as u64),
@@ -162,8 +164,8 @@ const QUANTITIES: [Quantity; 11] = [
             unended.or_else(|| survey.outage_us.some.estimate())
         },
         words: [
-            "fewer outages last until the run ends",
-            "more outages last until the run ends",
+            msg!("fewer outages last until the run ends"),
+            msg!("more outages last until the run ends"),
         ],
         has_moment: false,
         has_regions: false,
@@ -215,23 +217,34 @@ pub fn against(first: &Survey, second: &Survey, is_as_long: bool) -> Vec<String>
             let now = (quantity.written)(second, other);
             let before = (quantity.written)(first, one);
             if now != before {
-                let from = region.map_or_else(String::new, |region| format!("from {region}: "));
-                values[side].push(format!("{from}{now}, not {before}"));
+                let change = tr!(context: "two numbers", "{now}, not {before}");
+                values[side].push(match region {
+                    Some(region) => tr!("from {region}: {change}", region = name(region)),
+                    None => change,
+                });
             }
         }
         let moment = moment(first, second).filter(|_| quantity.has_moment);
-        let when = moment.map_or(String::new(), |us| format!(" {} after it", duration(us)));
+
         for ((side, words), values) in sides.iter_mut().zip(quantity.words).zip(values) {
             if !values.is_empty() {
-                side.push(format!("{words}{when} ({})", values.join("; ")));
+                let finding = match moment.map(duration) {
+                    Some(time) => tr!(
+                        "{reads_miss_a_write} {time} after it",
+                        reads_miss_a_write = tr(words)
+                    ),
+                    None => tr(words).to_owned(),
+                };
+                let numbers = joined(&values, &|a, b| tr!("{a}; {b}"));
+                side.push(tr!("{finding} ({numbers})"));
             }
         }
     }
     let [gives, costs] = sides.map(|side| listed(&side));
     match (gives.is_empty(), costs.is_empty()) {
         (true, true) => Vec::new(),
-        (false, true) => vec![format!("It is better: {gives}.")],
-        (true, false) => vec![format!("It is worse: {costs}.")],
-        (false, false) => vec![format!("It is worse: {costs}."), format!("But {gives}.")],
+        (false, true) => vec![tr!("It is better: {gives}.")],
+        (true, false) => vec![tr!("It is worse: {costs}.")],
+        (false, false) => vec![tr!("It is worse: {costs}."), tr!("But {gives}.")],
     }
 }

@@ -2,6 +2,8 @@
 
 use replication::survey::Survey;
 use replication::warning::Warning;
+use text::language::sentences;
+use text::{msg, tr};
 
 use super::{Cell, RowGroup, SurveyRow};
 use crate::quantity::listed;
@@ -14,7 +16,7 @@ pub fn assumptions(surveys: &[&Survey]) -> Option<RowGroup> {
     let mut rows: Vec<SurveyRow> = Vec::new();
     for (column, survey) in surveys.iter().enumerate() {
         for assumption in survey.assumptions() {
-            let row = match rows.iter().position(|row| row.name == assumption.subject) {
+            let row = match rows.iter().position(|row| row.id.0 == assumption.subject) {
                 Some(known) => &mut rows[known],
                 None => rows.push_mut(SurveyRow {
                     pointer: Some(assumption.pointer),
@@ -24,7 +26,7 @@ pub fn assumptions(surveys: &[&Survey]) -> Option<RowGroup> {
             row.cells[column].value = assumption.value;
         }
     }
-    let title = "What these numbers assume";
+    let title = msg!("What these numbers assume");
     (!rows.is_empty()).then_some(RowGroup { title, rows })
 }
 
@@ -44,13 +46,17 @@ pub fn warnings(surveys: &[&Survey], names: &[String]) -> Vec<Warning> {
         }
     }
     let said = |(warning, about): &(Warning, Vec<&String>)| match about.len() < surveys.len() {
-        true => format!("{}: {}", listed(about), warning.message),
+        true => tr!(
+            "{designs}: {warning}",
+            designs = listed(about),
+            warning = warning.message
+        ),
         false => warning.message.clone(),
     };
     let kinds = all.chunk_by(|one, other| one.0.kind == other.0.kind);
     let joined = kinds.take(WARNINGS_MAX).map(|of_kind| {
         let mut warning = of_kind[0].0.clone();
-        warning.message = Vec::from_iter(of_kind.iter().map(said)).join(" ");
+        warning.message = sentences(&Vec::from_iter(of_kind.iter().map(said)));
         warning
     });
     joined.collect()

@@ -1,6 +1,8 @@
 //! Single results as text, with their ranges.
 
 use replication::survey::{Estimate, PerRun, Proportion, StalenessPoint, Survey};
+use text::language::joined;
+use text::tr;
 
 use crate::quantity::{decimal, duration};
 
@@ -43,7 +45,7 @@ pub(super) fn missed(point: Option<StalenessPoint>, when: &str) -> Cell {
     };
     let (value, range) = percent(Some(point.share));
     let outages = match point.is_of_outages() {
-        true => "mostly during outages",
+        true => tr!("mostly during outages"),
         false => "",
     };
     let range = [&range, when, outages]
@@ -51,7 +53,7 @@ pub(super) fn missed(point: Option<StalenessPoint>, when: &str) -> Cell {
         .filter(|it| !it.is_empty());
     Cell {
         value,
-        range: range.collect::<Vec<&str>>().join(", "),
+        range: with_commas(&range.collect::<Vec<&str>>()),
         seed: point.seeds.first().copied(),
     }
 }
@@ -70,7 +72,7 @@ pub(super) fn part((count, all): (u64, u64)) -> Cell {
 /// How long an outage or a wait was: "at least 2 s" if some run ended too soon to tell.
 pub(super) fn lasted(runs: &PerRun, us: u64) -> String {
     match runs.is_at_least(us) {
-        true => format!("at least {}", duration(us)),
+        true => tr!("at least {time}", time = duration(us)),
         false => duration(us),
     }
 }
@@ -93,7 +95,9 @@ pub(super) fn time(survey: &Survey, estimate: Option<Estimate>) -> Cell {
     let patience_us = survey.premises.patience_us.unwrap_or_default();
     estimate.map_or_else(Cell::default, |estimate| {
         match survey.is_given_up(estimate.value as u64) {
-            true => Cell::plain(format!("over {}", duration(patience_us))),
+            true => Cell::plain(
+                tr!(context: "longer than", "over {time}", time = duration(patience_us)),
+            ),
             false => Cell {
                 value: duration(estimate.value as u64),
                 range: time_range(estimate),
@@ -109,8 +113,8 @@ fn time_range(Estimate { low, high, .. }: Estimate) -> String {
     match high.is_finite().then(|| duration(high as u64)) {
         Some(to) if from == to => String::new(),
         Some(to) => range(&from, &to),
-        None if low > 0.0 => format!("{from} or more"),
-        None => "too few runs for a range".to_owned(),
+        None if low > 0.0 => tr!("{from} or more"),
+        None => tr!("too few runs for a range").to_owned(),
     }
 }
 
@@ -140,9 +144,16 @@ pub(super) fn percent(estimate: Option<Estimate>) -> (String, String) {
 /// "2.9 to 3.3 %". The unit is written only once if both have the same.
 fn range(low: &str, high: &str) -> String {
     match (low.rsplit_once(' '), high.rsplit_once(' ')) {
-        (Some((low, unit)), Some((_, other))) if unit == other => format!("{low} to {high}"),
-        _ => format!("{low} to {high}"),
+        (Some((low, unit)), Some((_, other))) if unit == other => {
+            tr!(context: "range of numbers", "{low} to {high}")
+        }
+        _ => tr!(context: "range of numbers", "{low} to {high}"),
     }
+}
+
+/// The parts of one cell.
+pub(super) fn with_commas<T: AsRef<str>>(parts: &[T]) -> String {
+    joined(parts, &|a, b| tr!("{a}, {b}"))
 }
 
 #[cfg(test)]

@@ -4,6 +4,8 @@
 //! another, and none needs a legend.
 
 use replication::survey::{Estimate, PerRun, Period, Proportion, StalenessPoint, Survey, Timed};
+use text::language::sentences;
+use text::{msg, tr};
 
 use super::cells::{lasted, percent, time};
 use super::scale::{Linear, Logarithmic, Tick, Unit};
@@ -20,6 +22,7 @@ const INTERVAL_MAX: f64 = 0.2;
 #[derive(Clone, Debug, PartialEq)]
 pub struct DesignChart {
     /// "Stale reads".
+    /// It is English, and is translated where it is shown.
     pub title: &'static str,
     /// What exactly it shows, in a few words.
     pub subtitle: String,
@@ -81,10 +84,10 @@ pub struct CurvePaths {
 pub fn charts(surveys: &[&Survey]) -> Vec<DesignChart> {
     let any = |holds: fn(&Survey) -> bool| surveys.iter().any(|survey| holds(survey));
     let fails = any(Survey::has_faults);
-    let until = if fails { ", until something fails" } else { "" };
+
     let mut charts = vec![
-        stale_by_time(surveys, until).unwrap_or_else(|| stale(surveys)),
-        latency(surveys, until),
+        stale_by_time(surveys, fails).unwrap_or_else(|| stale(surveys)),
+        latency(surveys, fails),
     ];
     if fails || any(|it| it.lost_writes.some.hits + it.dropped.hits > 0) {
         charts.push(lost(surveys));
@@ -96,7 +99,7 @@ pub fn charts(surveys: &[&Survey]) -> Vec<DesignChart> {
 }
 
 /// `None` if the reads come at too few different times for a curve.
-fn stale_by_time(surveys: &[&Survey], until: &str) -> Option<DesignChart> {
+fn stale_by_time(surveys: &[&Survey], fails: bool) -> Option<DesignChart> {
     let points = |survey: &&Survey| {
         let mut points = survey.seen(Period::Usual).any_reads.curve();
         points.retain(|point| middle_us(point) >= FROM_US);
@@ -118,12 +121,12 @@ fn stale_by_time(surveys: &[&Survey], until: &str) -> Option<DesignChart> {
     let shares = lines.iter().flatten().map(|point| point.share.high);
     let y = Linear::around(Unit::Share, shares);
     let plots = surveys.iter().zip(&lines).map(|(survey, line)| Plot {
-        readings: vec![share("all reads", survey.seen(Period::Usual).stale).reading],
+        readings: vec![share(tr!("all reads"), survey.seen(Period::Usual).stale).reading],
         curve: Some(curve(line, &x, &y)),
     });
     Some(DesignChart {
-        title: "Stale reads",
-        subtitle: format!("by the time since the write{until}"),
+        title: msg!("Stale reads"),
+        subtitle: until(tr!("by the time since the write"), fails),
         plots: plots.collect(),
         ticks: x.ticks(),
     })
@@ -148,15 +151,15 @@ fn curve(line: &[StalenessPoint], x: &Logarithmic, y: &Linear) -> CurvePaths {
     let told = line.iter().step_by(line.len() / 5 + 1).map(|point| {
         let (missed, interval) = percent(Some(point.share));
         let after = super::after(point);
-        format!("After {after}, {missed} of reads miss the write ({interval}).")
+        tr!("After {after}, {missed} of reads miss the write ({interval}).")
     });
     CurvePaths {
         line: through(&places(|share| share.value)),
         band: through(&band),
         top: y.label(100.0),
         words: match line {
-            [] => "There are too few reads for a curve.".to_owned(),
-            _ => told.collect::<Vec<_>>().join(" "),
+            [] => tr!("There are too few reads for a curve.").to_owned(),
+            _ => sentences(&told.collect::<Vec<_>>()),
         },
     }
 }
@@ -168,24 +171,30 @@ fn middle_us(point: &StalenessPoint) -> u64 {
 }
 
 fn stale(surveys: &[&Survey]) -> DesignChart {
-    let subtitle = "reads that miss a write after “done”".to_owned();
-    bars("Stale reads", subtitle, Unit::Share, surveys, &|survey| {
-        vec![
-            share("anybody’s write", &survey.stale),
-            share("their own write", &survey.missed_own),
-        ]
-    })
+    let subtitle = tr!("reads that miss a write after “done”").to_owned();
+    bars(
+        msg!("Stale reads"),
+        subtitle,
+        Unit::Share,
+        surveys,
+        &|survey| {
+            vec![
+                share(tr!("anybody’s write"), &survey.stale),
+                share(tr!("their own write"), &survey.missed_own),
+            ]
+        },
+    )
 }
 
-fn latency(surveys: &[&Survey], until: &str) -> DesignChart {
+fn latency(surveys: &[&Survey], fails: bool) -> DesignChart {
     // The median of all regions together can be a time that no client sees.
-    let place = match surveys.iter().any(|survey| !survey.regions.is_empty()) {
-        true => " in the slowest region",
-        false => "",
+    let subtitle = match surveys.iter().any(|survey| !survey.regions.is_empty()) {
+        true => tr!("median and p99 in the slowest region"),
+        false => tr!("median and p99"),
     };
-    let subtitle = format!("median and p99{place}{until}");
+    let subtitle = until(subtitle, fails);
     bars(
-        "Latency",
+        msg!("Latency"),
         subtitle,
         Unit::Microseconds,
         surveys,
@@ -194,7 +203,10 @@ fn latency(surveys: &[&Survey], until: &str) -> DesignChart {
                 let words = |estimate| time(survey, Some(estimate)).value;
                 median(label, slowest(survey, timed), &words)
             };
-            vec![timed("writes", Timed::Writes), timed("reads", Timed::Reads)]
+            vec![
+                timed(tr!(context: "plural noun", "writes"), Timed::Writes),
+                timed(tr!(context: "plural noun", "reads"), Timed::Reads),
+            ]
         },
     )
 }
@@ -209,30 +221,36 @@ pub(super) fn slowest(survey: &Survey, timed: Timed) -> [Option<Estimate>; 2] {
 }
 
 fn lost(surveys: &[&Survey]) -> DesignChart {
-    let subtitle = "after the client heard “done”".to_owned();
-    bars("Writes lost", subtitle, Unit::Share, surveys, &|survey| {
-        let mut all = vec![share(
-            "runs with a loss by failure",
-            &survey.lost_writes.some,
-        )];
-        if survey.dropped.hits > 0 {
-            all.push(share("writes lost in conflicts", &survey.dropped));
-        }
-        all
-    })
+    let subtitle = tr!("after the client heard “done”").to_owned();
+    bars(
+        msg!("Writes lost"),
+        subtitle,
+        Unit::Share,
+        surveys,
+        &|survey| {
+            let mut all = vec![share(
+                tr!("runs with a loss by failure"),
+                &survey.lost_writes.some,
+            )];
+            if survey.dropped.hits > 0 {
+                all.push(share(tr!("writes lost in conflicts"), &survey.dropped));
+            }
+            all
+        },
+    )
 }
 
 fn outage(surveys: &[&Survey]) -> DesignChart {
-    let subtitle = "longest in a run: median and p99".to_owned();
-    let title = "Time without service";
+    let subtitle = tr!("longest in a run: median and p99").to_owned();
+    let title = msg!("Time without service");
     bars(title, subtitle, Unit::Microseconds, surveys, &|survey| {
         let who = match survey.premises.client_regions > 1 {
-            true => "outage in a region",
-            false => "write outage",
+            true => tr!("outage in a region"),
+            false => tr!("write outage"),
         };
         vec![
             per_run(who, &survey.longest_outage_us),
-            per_run("a client’s wait", &survey.longest_wait_us),
+            per_run(tr!("a client’s wait"), &survey.longest_wait_us),
         ]
     })
 }
@@ -292,7 +310,7 @@ fn per_run(label: &'static str, runs: &PerRun) -> Measured {
         })
     };
     let words = |estimate: Estimate| match estimate.value as u64 {
-        0 => "none".to_owned(),
+        0 => tr!(context: "no outage or loss", "none").to_owned(),
         us => lasted(runs, us),
     };
     median(label, [0.5, 0.99].map(quantile), &words)
@@ -331,5 +349,13 @@ fn bars(
         subtitle,
         plots: plots.collect(),
         ticks: scale.ticks(),
+    }
+}
+
+/// A subtitle, which says that the chart ends at the first fault if there is one.
+fn until(subtitle: &str, fails: bool) -> String {
+    match fails {
+        true => tr!("{subtitle}, until something fails"),
+        false => subtitle.to_owned(),
     }
 }

@@ -3,24 +3,27 @@
 use replication::primitives::ids::{NodeId, Place};
 use replication::scenario::{Intervention, ProtocolKind, ReadPolicy, Scenario};
 use replication::survey::Survey;
+use text::language::name;
+use text::{msg, tr, trn};
 
+use super::cells::with_commas;
 use super::{Cell, RowGroup, SurveyRow};
 use crate::phrases::settings::{ack_name, among_words, reads_name};
-use crate::quantity::{count, decimal, duration};
+use crate::quantity::{decimal, duration};
 
 /// The title of these rows. They are known before any run is made.
-pub const DESIGNS: &str = "What is compared";
+pub const DESIGNS: &str = msg!("What is compared");
 
 /// The parts of a cell. Commas stand between them.
 type Words = fn(&Scenario, &Survey) -> Vec<String>;
 
 const ROWS: [(&str, Words); 6] = [
-    ("Replicas", replicas),
-    ("“Done” waits for", done),
-    ("Reads go to", reads),
-    ("Lag", lag),
-    ("Random clients", clients),
-    ("Each run", run),
+    (msg!("Replicas"), replicas),
+    (msg!("“Done” waits for"), done),
+    (msg!("Reads go to"), reads),
+    (msg!("Lag"), lag),
+    (msg!("Random clients"), clients),
+    (msg!("Each run"), run),
 ];
 
 /// The rows for these designs, each with its survey.
@@ -28,7 +31,7 @@ pub fn designs(designs: &[(&Scenario, &Survey)]) -> RowGroup {
     let rows = ROWS.iter().map(|(name, words)| {
         let cells = designs
             .iter()
-            .map(|(scenario, survey)| Cell::plain(words(scenario, survey).join(", ")));
+            .map(|(scenario, survey)| Cell::plain(with_commas(&words(scenario, survey))));
         SurveyRow::new(name, cells.collect())
     });
     RowGroup {
@@ -45,18 +48,16 @@ fn replicas(
 ) -> Vec<String> {
     if structure.regions < 2 {
         let per_key = structure.copies < structure.nodes;
-        let per_key = per_key.then(|| format!("{} for each key", structure.copies));
+        let per_key = per_key.then(|| tr!("{copies} for each key", copies = structure.copies));
         return [structure.nodes.to_string()]
             .into_iter()
             .chain(per_key)
             .collect();
     }
-    let regions = names.regions.iter().zip(0..).map(|(name, region)| {
+    let regions = names.regions.iter().zip(0..).map(|(written, region)| {
         let is_there = |node: &u8| structure.region_of(Place::Node(NodeId(*node))).0 == region;
-        format!(
-            "{} in {name}",
-            (0..structure.nodes).filter(is_there).count()
-        )
+        let replicas = (0..structure.nodes).filter(is_there).count();
+tr!(context: "a number of replicas in a region", "{replicas} in {region}", region = name(written))
     });
     regions.collect()
 }
@@ -70,10 +71,10 @@ fn done(
     _: &Survey,
 ) -> Vec<String> {
     vec![match structure.kind {
-        _ if scenario.is_chain() => "the tail of the chain".to_owned(),
+        _ if scenario.is_chain() => tr!("the tail of the chain").to_owned(),
         ProtocolKind::SingleLeader => ack_name(settings.ack),
-        ProtocolKind::MultiLeader if structure.has_one_log() => "a majority".to_owned(),
-        ProtocolKind::MultiLeader => "one leader".to_owned(),
+        ProtocolKind::MultiLeader if structure.has_one_log() => tr!("a majority").to_owned(),
+        ProtocolKind::MultiLeader => tr!("one leader").to_owned(),
         ProtocolKind::Leaderless => among_words(settings.write_quorum, settings.w),
     }]
 }
@@ -86,17 +87,21 @@ fn reads(
     }: &Scenario,
     _: &Survey,
 ) -> Vec<String> {
-    let name = reads_name(settings.reads);
+    let copies = reads_name(settings.reads);
     let budget_us = settings.paths.first().and_then(|path| path.max_us);
     vec![match (structure.kind, settings.reads, budget_us) {
         (ProtocolKind::Leaderless, ..) => among_words(settings.read_quorum, settings.r),
         (_, ReadPolicy::Any, _) if structure.regions > 1 => {
-            format!("{name} in any region, leaders too")
+            tr!("{copies} in any region, leaders too")
         }
         (_, ReadPolicy::LagBudget { .. }, Some(us)) => {
-            format!("{name} of {}, else the leader", duration(us))
+            tr!(
+                "{within_a_lag_budget} of {time}, else the leader",
+                within_a_lag_budget = copies,
+                time = duration(us)
+            )
         }
-        _ => name.to_owned(),
+        _ => copies.to_owned(),
     }]
 }
 
@@ -108,13 +113,16 @@ fn lag(scenario: &Scenario, Survey { premises, .. }: &Survey) -> Vec<String> {
     words.extend(
         premises
             .spikes_us
-            .map(|[to_us, _]| format!("at times {}", duration(to_us))),
+            .map(|[to_us, _]| tr!("at times {lag}", lag = duration(to_us))),
     );
     let split = &scenario.document["network"]["lag_split"];
     for (place, name) in [
-        ("unsent", "before sending"),
-        ("on_wire", "on the way"),
-        ("unapplied", "before applying"),
+        ("unsent", tr!(context: "where the lag is", "before sending")),
+        ("on_wire", tr!(context: "where the lag is", "on the way")),
+        (
+            "unapplied",
+            tr!(context: "where the lag is", "before applying"),
+        ),
     ] {
         words.extend((split[place].as_f64() > Some(0.0)).then(|| name.to_owned()));
     }
@@ -126,31 +134,38 @@ fn clients(scenario: &Scenario, survey: &Survey) -> Vec<String> {
     let rates = scenario.settings.rates.iter();
     let per_s: f64 = rates.map(|rates| rates.writes_per_s).sum();
     let writes = decimal((per_s * 100.0).round() as u64, 100);
-    let keys = count(premises.written_keys as u64, "key", "keys");
-    let all = if premises.written_keys > 1 {
-        "; a client reads all its keys at once"
-    } else {
-        ""
-    };
     let writes = match survey.slowed_writes_per_s() {
-        Some(made) => format!("only {made} of {writes} planned"),
+        Some(made) => tr!("only {made} of {writes} planned"),
         None => writes,
     };
-    Vec::from_iter((per_s > 0.0).then(|| format!("{writes} writes/s to {keys}{all}")))
+    let keys = premises.written_keys;
+    let load = trn!(
+        keys,
+        "{writes} writes/s to {keys} key",
+        "{writes} writes/s to {keys} keys"
+    );
+    Vec::from_iter((per_s > 0.0).then(|| match keys > 1 {
+        true => tr!("{load}; a client reads all its keys at once"),
+        false => load,
+    }))
 }
 
 fn run(scenario: &Scenario, Survey { premises, .. }: &Survey) -> Vec<String> {
     let mut words = vec![duration(scenario.limits.time.0)];
     let crash = scenario.script.iter().find_map(|entry| match entry.does {
-        Intervention::Crash { within_us: 0, .. } => Some(("at", entry)),
-        Intervention::Crash { .. } => Some(("after", entry)),
+        Intervention::Crash { within_us: 0, .. } => Some((true, entry)),
+        Intervention::Crash { .. } => Some((false, entry)),
         _ => None,
     });
-    if let Some((when, entry)) = crash {
-        words.push(format!("crash {when} {}", duration(entry.at.0)));
+    if let Some((is_exact, entry)) = crash {
+        let time = duration(entry.at.0);
+        words.push(match is_exact {
+            true => tr!("crash at {time}"),
+            false => tr!("crash after {time}"),
+        });
         // Some systems notice a crash sooner than silence.
         let failover_us = premises.silence_us.and(scenario.patience_us(entry));
-        words.extend(failover_us.map(|us| format!("failover after {}", duration(us))));
+        words.extend(failover_us.map(|us| tr!("failover after {time}", time = duration(us))));
     }
     let when = |is_it: fn(&Intervention) -> bool| {
         let entry = scenario.script.iter().find(|entry| is_it(&entry.does))?;
@@ -158,7 +173,7 @@ fn run(scenario: &Scenario, Survey { premises, .. }: &Survey) -> Vec<String> {
     };
     let cut = when(|does| matches!(does, Intervention::Cut { .. }));
     let healed = when(|does| matches!(does, Intervention::Heal { .. }));
-    words.extend(cut.map(|at| format!("cut at {at}")));
-    words.extend(healed.map(|at| format!("healed at {at}")));
+    words.extend(cut.map(|at| tr!(context: "the network", "cut at {at}")));
+    words.extend(healed.map(|at| tr!(context: "the network", "healed at {at}")));
     words
 }

@@ -14,8 +14,10 @@ mod tests;
 
 use replication::promise::Promise;
 use replication::survey::{Period, Survey};
+use text::language::tr_with;
+use text::{msg, tr, trn};
 
-use crate::quantity::{count, listed};
+use crate::quantity::listed;
 
 pub use against::against;
 pub use caveats::{assumptions, warnings};
@@ -43,29 +45,38 @@ pub fn sentences(survey: &Survey, all: &[&Survey]) -> Vec<String> {
     let promise = match worst {
         Some(stats) => {
             let (broken, range) = percent(stats.runs.estimate());
-            Some(format!(
-                "“{}” is broken in {broken} of the runs ({range}).",
-                stats.promise.title()
+            Some(tr!(
+                "“{promise}” is broken in {broken} of the runs ({range}).",
+                promise = tr(stats.promise.title())
             ))
         }
-        None => (survey.promises.len() == Promise::ALL.len())
-            .then(|| format!("No promise is broken in {}.", count(runs, "run", "runs"))),
+        None => (survey.promises.len() == Promise::ALL.len()).then(|| {
+            trn!(
+                runs,
+                "No promise is broken in {runs} run.",
+                "No promise is broken in {runs} runs."
+            )
+        }),
     };
     let failed = [
-        ("writes", &survey.failed_writes),
-        ("reads", &survey.failed_reads),
+        (msg!("{percent} of writes"), &survey.failed_writes),
+        (msg!("{percent} of reads"), &survey.failed_reads),
     ];
     let failed = failed
         .into_iter()
         .filter(|(_, failed)| survey.asked.latencies && failed.hits > 0);
-    let failed = failed.map(|(what, failed)| format!("{} of {what}", percent(failed.estimate()).0));
+    let failed =
+        failed.map(|(what, failed)| tr_with(what, &[("percent", &percent(failed.estimate()).0)]));
     let failed = listed(&failed.collect::<Vec<String>>());
     let failed = (!failed.is_empty()).then(|| {
         let length = match survey.has_faults() {
-            true => " That share depends on how long the runs are.",
+            true => tr!("That share depends on how long the runs are."),
             false => "",
         };
-        format!("{failed} fail: they are refused or get no answer.{length}")
+        text::language::sentences(&[
+            &tr!("{failed} fail: they are refused or get no answer."),
+            length,
+        ])
     });
     let sentences = [promise].into_iter().chain(of_reads(survey, all));
     sentences.chain([failed]).flatten().collect()
@@ -86,32 +97,29 @@ fn of_reads(survey: &Survey, all: &[&Survey]) -> [Option<String>; 3] {
         (worst.share.low > told.share.high).then(|| {
             let (missed, range) = percent(Some(worst.share));
             let after = after(&worst);
-            let outages = match worst.is_of_outages() {
-                true => ", mostly during outages",
-                false => "",
-            };
-            format!(
-                "Later reads can be worse: {after} after it, {missed} miss it ({range}){outages}."
-            )
+            match worst.is_of_outages() {
+true => tr!("Later reads can be worse: {after} after it, {missed} miss it ({range}), mostly during outages."),
+false => tr!("Later reads can be worse: {after} after it, {missed} miss it ({range})."),
+}
         })
     });
     let stale = match told {
         Some(point) => {
             let (missed, range) = percent(Some(point.share));
             let after = after(&point);
-            Some(format!(
+            Some(tr!(
                 "A read {after} after anybody’s write misses it in {missed} of cases ({range})."
             ))
         }
         None => (seen.stale.tests > 0)
-            .then(|| "No read missed a write that was “done” before it began.".to_owned()),
+            .then(|| tr!("No read missed a write that was “done” before it began.").to_owned()),
     };
     let failed = survey.seen(Period::AfterFault).stale.estimate();
     let failed = failed
         .filter(|_| period == Period::Usual && survey.stale.hits > 0)
         .map(|stale| {
             let (missed, _) = percent(Some(stale));
-            format!("That holds until something fails. After that, {missed} of reads miss a write.")
+            tr!("That holds until something fails. After that, {missed} of reads miss a write.")
         });
     [stale, later, failed]
 }

@@ -2,17 +2,18 @@
 
 use replication::promise::Promise;
 use replication::survey::{Period, Proportion, Survey, Timed};
+use text::{msg, tr, trn};
 
-use super::cells::{lasted, percent, time};
+use super::cells::{percent, time};
 use super::charts::slowest;
-use crate::quantity::count;
+use crate::quantity::duration;
 
 /// The questions. Less is always better.
 pub const SCORES: [&str; 4] = [
-    "Stale reads",
-    "A write takes",
-    "Writes lost",
-    "No writes for",
+    msg!("Stale reads"),
+    msg!("A write takes"),
+    msg!("Writes lost"),
+    msg!("No writes for"),
 ];
 
 /// All designs.
@@ -65,7 +66,7 @@ pub fn scoreboard(surveys: &[&Survey], names: &[&str]) -> Scoreboard {
     let is_ready = surveys.iter().all(|survey| !survey.seeds.is_empty());
     let (headline, price) = match is_ready {
         true => (headline(&rows), price(&rows, surveys, names)),
-        false => ("Making the first runs…".to_owned(), None),
+        false => (tr!("Making the first runs…").to_owned(), None),
     };
     Scoreboard {
         headline,
@@ -87,18 +88,24 @@ fn headline(rows: &[ScoreRow]) -> String {
     let clean = rows.iter().filter(|row| row.is_clean()).count();
     let words = match (rows, clean) {
         _ if !rows.iter().all(is_measured) => {
-            "These runs have too few reads or writes for a verdict."
+            tr!("These runs have too few reads or writes for a verdict.")
         }
         ([only], _) => match [0, 2].map(|question| only.scores[question].is_none) {
-            [true, true] => "This design had no stale read and lost no write.",
-            [true, false] => "This design had no stale read, but it lost writes.",
-            [false, true] => "This design had stale reads, but it lost no write.",
-            [false, false] => "This design had stale reads, and it lost writes.",
+            [true, true] => tr!("This design had no stale read and lost no write."),
+            [true, false] => tr!("This design had no stale read, but it lost writes."),
+            [false, true] => tr!("This design had stale reads, but it lost no write."),
+            [false, false] => tr!("This design had stale reads, and it lost writes."),
         },
-        (_, 0) => "Each of these had stale reads or lost writes.",
-        (_, 1) => "Only one of these had no stale read and lost no write.",
-        _ if clean == rows.len() => "None of these had a stale read or lost a write.",
-        _ => return format!("{clean} of these had no stale read and lost no write."),
+        (_, 0) => tr!("Each of these had stale reads or lost writes."),
+        (_, 1) => tr!("Only one of these had no stale read and lost no write."),
+        _ if clean == rows.len() => tr!("None of these had a stale read or lost a write."),
+        _ => {
+            return trn!(
+                clean,
+                "{clean} of these had no stale read and lost no write.",
+                "{clean} of these had no stale read and lost no write."
+            );
+        }
     };
     words.to_owned()
 }
@@ -115,12 +122,11 @@ fn price(rows: &[ScoreRow], surveys: &[&Survey], names: &[&str]) -> Option<Strin
     };
     let ((clean, slow), (other, fast)) = (fastest(true)?, fastest(false)?);
     let [takes, not] = [clean, other].map(|at| &rows[at].scores[1].value);
-    let name = match rows.iter().filter(|row| row.is_clean()).count() {
-        1 => format!("“{}”", names[clean]),
-        _ => format!("Even the fastest of them, “{}”,", names[clean]),
-    };
-    (slow.low > fast.high && takes != not)
-        .then(|| format!("{name} pays for it: a write takes {takes}, not {not}."))
+    let design = names[clean];
+    (slow.low > fast.high && takes != not).then(|| match rows.iter().filter(|row| row.is_clean()).count() {
+1 => tr!("“{design}” pays for it: a write takes {takes}, not {not}."),
+_ => tr!("Even the fastest of them, “{design}”, pays for it: a write takes {takes}, not {not}."),
+})
 }
 
 /// The higher of the shares before and after a fault. A share of whole runs would depend on how long they are.
@@ -129,8 +135,8 @@ fn stale(survey: &Survey) -> Score {
     let value = |share: &Proportion| share.estimate().map_or(0.0, |it| it.value);
     match () {
         () if survey.stale.hits == 0 => share(&survey.stale, ""),
-        () if value(after) > value(usual) => share(after, "after the fault"),
-        () if survey.reads_after_faults() => share(usual, "before the fault"),
+        () if value(after) > value(usual) => share(after, tr!("after the fault")),
+        () if survey.reads_after_faults() => share(usual, tr!("before the fault")),
         () => share(usual, ""),
     }
 }
@@ -150,10 +156,19 @@ fn lost(survey: &Survey) -> Score {
         // The other bars of this question are shares of runs.
         (0, 1..) => Score {
             bar: 0.0,
-            ..share(&survey.dropped, "of writes, in conflicts")
+            ..share(
+                &survey.dropped,
+                tr!(context: "after a percentage", "of writes, in conflicts"),
+            )
         },
-        (_, 0) => share(&survey.lost_writes.some, "of runs"),
-        _ => share(&survey.lost_writes.some, "of runs, plus conflicts"),
+        (_, 0) => share(
+            &survey.lost_writes.some,
+            tr!(context: "after a percentage", "of runs"),
+        ),
+        _ => share(
+            &survey.lost_writes.some,
+            tr!(context: "after a percentage", "of runs, plus conflicts"),
+        ),
     }
 }
 
@@ -164,12 +179,18 @@ fn outage(survey: &Survey) -> Score {
         return share(&runs.some, "");
     };
     Score {
-        value: lasted(runs, us).replace("at least", "≥"),
+        value: match runs.is_at_least(us) {
+            true => format!("≥ {}", duration(us)),
+            false => duration(us),
+        },
         note: match () {
             () if runs.some.hits < runs.some.tests => {
-                format!("in {} of runs", percent(runs.some.estimate()).0)
+                tr!(
+                    "in {percent} of runs",
+                    percent = percent(runs.some.estimate()).0
+                )
             }
-            () if survey.premises.client_regions > 1 => "in one region".to_owned(),
+            () if survey.premises.client_regions > 1 => tr!("in one region").to_owned(),
             () => String::new(),
         },
         is_none: false,
@@ -181,8 +202,8 @@ fn share(of: &Proportion, note: &str) -> Score {
     match of.estimate() {
         None => Score::default(),
         Some(_) if of.hits == 0 => Score {
-            value: "none".to_owned(),
-            note: format!("in {}", count(of.runs, "run", "runs")),
+            value: tr!(context: "no outage or loss", "none").to_owned(),
+            note: trn!(of.runs, "in {runs} run", "in {runs} runs", runs = of.runs),
             is_none: true,
             bar: 0.0,
         },

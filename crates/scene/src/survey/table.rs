@@ -4,6 +4,8 @@ use replication::promise::Promise;
 use replication::survey::{
     AFTER_US, BUDGETS_US, LATE_US, MOMENTS_US, PerRun, Period, Survey, Timed,
 };
+use text::language::{tr_in, tr_with};
+use text::{msg, tr};
 
 use super::cells::{Cell, after, between, lasted, missed, part, share, time};
 use super::figures::{self, Figure, PERCENTILES, Shown, Source, stats};
@@ -13,6 +15,7 @@ use crate::quantity::duration;
 #[derive(Clone, Debug, PartialEq)]
 pub struct RowGroup {
     /// What they are about.
+    /// It is English, and is translated where it is shown.
     pub title: &'static str,
     /// The rows.
     pub rows: Vec<SurveyRow>,
@@ -21,6 +24,8 @@ pub struct RowGroup {
 /// One result for each of the settings.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SurveyRow {
+    /// What tells it from the other rows of its group in every language: an English label, and a number.
+    pub id: (&'static str, usize),
     /// Its name: "writes, median".
     pub name: String,
     /// Its value for each of the settings.
@@ -41,10 +46,10 @@ pub fn table(surveys: &[&Survey], with_details: bool) -> Vec<RowGroup> {
     };
     let [misses, takes] = match table.any(&Survey::has_faults) {
         true => [
-            "Until something fails: reads that miss a write",
-            "Until something fails: how long it takes",
+            msg!("Until something fails: reads that miss a write"),
+            msg!("Until something fails: how long it takes"),
         ],
-        false => ["Reads that miss a write", "How long it takes"],
+        false => [msg!("Reads that miss a write"), msg!("How long it takes")],
     };
     let [any_after, own_after, any, own, ages] = figures::READS;
     let reads = [own, own_after, any, any_after, ages];
@@ -52,19 +57,25 @@ pub fn table(surveys: &[&Survey], with_details: bool) -> Vec<RowGroup> {
     table.group(misses, &reads, Period::Usual);
     table.group(takes, &latencies, Period::Usual);
     if table.any(&shows_failures) {
-        table.of_whole_runs("When something fails", figures::FAILURES);
+        table.of_whole_runs(msg!("When something fails"), figures::FAILURES);
     }
-    let misses = "After a failure: reads that miss a write";
-    let takes = "After a failure: how long it takes, if an answer comes";
+    let misses = msg!("After a failure: reads that miss a write");
+    let takes = msg!("After a failure: how long it takes, if an answer comes");
     table.group(misses, &reads, Period::AfterFault);
     table.group(takes, &latencies, Period::AfterFault);
     if table.any(&|survey| survey.asked.latencies) {
-        table.of_whole_runs("In whole runs", figures::OPERATIONS);
+        table.of_whole_runs(msg!("In whole runs"), figures::OPERATIONS);
     }
     if table.any(&|survey| survey.dropped.hits > 0) {
-        table.of_whole_runs("“Done” writes that a conflict drops", figures::CONFLICTS);
+        table.of_whole_runs(
+            msg!("“Done” writes that a conflict drops"),
+            figures::CONFLICTS,
+        );
     }
-    table.of_whole_runs("Runs that break a promise at least once", figures::PROMISES);
+    table.of_whole_runs(
+        msg!("Runs that break a promise at least once"),
+        figures::PROMISES,
+    );
     let is_shown = |row: &SurveyRow| (with_details || !row.is_detail) && row.has_values();
     table.groups.retain_mut(|group| {
         group.rows.retain(is_shown);
@@ -79,9 +90,10 @@ pub fn shows_failures(survey: &Survey) -> bool {
 }
 
 impl SurveyRow {
-    pub(super) fn new(name: &str, cells: Vec<Cell>) -> Self {
+    pub(super) fn new(label: &'static str, cells: Vec<Cell>) -> Self {
         SurveyRow {
-            name: name.to_owned(),
+            id: (label, 0),
+            name: tr(label).to_owned(),
             cells,
             promise: None,
             pointer: None,
@@ -123,19 +135,29 @@ impl Table<'_> {
     ) -> &mut SurveyRow {
         let cells = self.surveys.iter().map(|survey| cell(survey)).collect();
         let group = self.groups.last_mut().expect("a title comes first");
+        let before = group.rows.iter().filter(|row| row.id.0 == figure.label);
         group.rows.push_mut(SurveyRow {
+            id: (figure.label, before.count()),
+            name: name.to_owned(),
+            cells,
             promise: figure.promise,
+            pointer: None,
             is_detail: figure.shown == Shown::Detail,
-            ..SurveyRow::new(name, cells)
         })
     }
 
     /// Adds the rows of a figure.
     fn add(&mut self, figure: &Figure, period: Period) {
         // One region may still write while another can't.
-        let label = &match self.any(&|survey| survey.premises.client_regions > 1) {
-            true => figure.label.replace("nobody can", "a region can’t"),
-            false => figure.label.to_owned(),
+        let has_regions = self.any(&|survey| survey.premises.client_regions > 1);
+        let label = match figure.name {
+            "longest_outage_typical_us" if has_regions => {
+                tr!("Time in which a region can’t write: median")
+            }
+            "longest_outage_worst_us" if has_regions => {
+                tr!("Time in which a region can’t write: most")
+            }
+            _ => tr(figure.label),
         };
         let is_always = figure.shown == Shown::Always;
         let amount = |runs: &PerRun, value: u64| match figure.is_time() {
@@ -150,11 +172,19 @@ impl Table<'_> {
                     let is_main = period == Period::Usual
                         && figure.promise == Some(Promise::ReadYourWrites)
                         && (50_000..=1_000_000).contains(&us);
-                    let name = format!("{label}, after {}", between(us, bucket[1]));
+                    let name = tr!(
+                        "{whose_write}, after {time}",
+                        whose_write = label,
+                        time = between(us, bucket[1])
+                    );
                     let cell = |survey: &Survey| missed(of(survey.seen(period)).at(us), "");
                     self.row(figure, &name, &cell).is_detail = !is_main;
                 }
-                let name = format!("{label}, at worst after {} or more", duration(LATE_US));
+                let name = tr!(
+                    "{whose_write}, at worst after {time} or more",
+                    whose_write = label,
+                    time = duration(LATE_US)
+                );
                 let cell = |survey: &Survey| {
                     let worst = of(survey.seen(period)).worst_from(LATE_US);
                     let when = worst.as_ref().map(after).unwrap_or_default();
@@ -166,7 +196,7 @@ impl Table<'_> {
             Source::Ages => {
                 for (place, us) in BUDGETS_US.into_iter().enumerate() {
                     if self.any(&|survey| survey.seen(period).old[place].hits > 0) {
-                        let name = label.replace("{}", &duration(us));
+                        let name = tr_with(figure.label, &[("", &duration(us))]);
                         let cell = |survey: &Survey| share(&survey.seen(period).old[place]);
                         self.row(figure, &name, &cell).is_detail = period != Period::Usual;
                     }
@@ -188,7 +218,7 @@ impl Table<'_> {
                 self.row(figure, label, &|survey| match of(survey).typical() {
                     Some(median) => Cell::plain(amount(of(survey), median)),
                     None if is_always && of(survey).some.tests > 0 => {
-                        Cell::plain("none".to_owned())
+                        Cell::plain(tr!(context: "no outage or loss", "none").to_owned())
                     }
                     None => Cell::default(),
                 });
@@ -210,14 +240,20 @@ impl Table<'_> {
 
     fn latency(&mut self, figure: &Figure, timed: Timed) {
         for region in Survey::regions_of(self.surveys) {
-            let from = region.map_or_else(String::new, |region| format!(" from {region}"));
+            let operations = tr_in("plural noun", figure.label);
+            let operations = match region.map(text::language::name) {
+                Some(region) => {
+                    tr!(context: "writes or reads from a region", "{operations} from {region}")
+                }
+                None => operations.to_owned(),
+            };
             for (_, rank, share) in PERCENTILES {
                 let is_main = match timed {
                     Timed::Writes | Timed::Reads => share != 0.99,
                     Timed::WritesAfterFault => share == 0.5,
                     Timed::ReadsAfterFault => false,
                 };
-                let name = format!("{}{from}, {rank}", figure.label);
+                let name = tr!("{operations}, {rank}", rank = tr(rank));
                 let cell = |it: &Survey| time(it, it.latency(timed, region).quantile(share));
                 self.row(figure, &name, &cell).is_detail = !is_main;
             }
@@ -230,7 +266,8 @@ impl Table<'_> {
         let is_said = promise == Promise::NoAckedWriteLost;
         let cell =
             |it: &Survey| stats(it, promise).map_or_else(Cell::default, |stats| share(&stats.runs));
-        let row = self.row(figure, &figure.label.replace("{}", promise.title()), &cell);
+        let name = tr_with(figure.label, &[("", &tr(promise.title()))]);
+        let row = self.row(figure, &name, &cell);
         row.promise = Some(promise);
         row.is_detail = is_said || !is_broken && promise != Promise::ReadYourWrites;
     }

@@ -3,6 +3,7 @@
 use controls::survey::Line;
 use replication::survey::Survey;
 use scene::survey::{CurvePaths, DesignChart, IntervalBar, Reading, Tick, charts};
+use text::tr;
 use yew::prelude::*;
 
 use crate::paint::number;
@@ -19,11 +20,11 @@ pub fn all(lines: &[Line], surveys: &[&Survey]) -> Html {
 
 fn chart(chart: &DesignChart, lines: &[Line]) -> Html {
     html! {
-        <figure key={chart.title} class="cost-chart" aria-label={chart.title}>
-            <figcaption><b>{ chart.title }</b>{ " " }<span>{ &chart.subtitle }</span></figcaption>
+        <figure key={chart.title} class="cost-chart" aria-label={tr(chart.title)}>
+            <figcaption><b>{ tr(chart.title) }</b>{ " " }<span>{ &chart.subtitle }</span></figcaption>
             for (place, (plot, line)) in chart.plots.iter().zip(lines).enumerate() {
                 <div class={format!("design-plot c{place}")}>
-                    if lines.len() > 1 { <b class="design">{ &line.name }</b> }
+                    if lines.len() > 1 { <b class="design">{ &line.label }</b> }
                     <div class="readings">
                         for it in &plot.readings { { reading(it, line) } }
                         if let Some(it) = &plot.curve { { curve(it, &chart.ticks) } }

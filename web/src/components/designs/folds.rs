@@ -3,7 +3,9 @@
 use controls::survey::{Lab, Line, control_name, settings};
 use replication::promise::single_runs_only;
 use replication::survey::Survey;
+use replication::warning::WarningKind;
 use scene::survey::{DESIGNS, RowGroup, against, assumptions, designs, sentences, table, warnings};
+use text::tr;
 use yew::prelude::*;
 
 use super::{LabHandle, charts, show};
@@ -17,18 +19,18 @@ pub fn figures(lab: &Lab, surveys: &[&Survey], handle: &LabHandle) -> Html {
     let has_sentences = has_details || lines.len() <= 2;
     let ondetails = handle.does(move |lab| lab.unfolded.details = !has_details);
     html! {
-        <section class={classes!("figures", (!has_sentences).then_some("brief"))} aria-label="Curves and all figures">
+        <section class={classes!("figures", (!has_sentences).then_some("brief"))} aria-label={tr!("Curves and all figures")}>
             <div class="figure-tools">
-                <label class="flip"><input type="checkbox" checked={has_details} onchange={ondetails}/><span>{ "Show all numbers and settings" }</span></label>
-                <button type="button" onclick={|_| platform::print()}>{ "Print" }</button>
+                <label class="flip"><input type="checkbox" checked={has_details} onchange={ondetails}/><span>{ tr!("Show all numbers and settings") }</span></label>
+                <button type="button" onclick={|_| platform::print()}>{ tr!(context: "button", "Print") }</button>
             </div>
             { charts::all(lines, surveys) }
-            <p class="quiet-words">{ "Shorter and lower is better. Thin lines, bands and small ranges are 95 % confidence intervals: the true value is likely in them." }</p>
+            <p class="quiet-words">{ tr!("Shorter and lower is better. Thin lines, bands and small ranges are 95 % confidence intervals: the true value is likely in them.") }</p>
             if has_sentences {
                 <ul class="sentences">
                     for (place, line) in lines.iter().enumerate() {
                         <li class={format!("c{place}")}>
-                            if lines.len() > 1 { <b>{ &line.name }</b>{ " " } }
+                            if lines.len() > 1 { <b>{ &line.label }</b>{ " " } }
                             { in_words(line, &lines[0], surveys) }
                         </li>
                     }
@@ -36,10 +38,10 @@ pub fn figures(lab: &Lab, surveys: &[&Survey], handle: &LabHandle) -> Html {
             }
             { grid(&table(surveys, has_details), lines, &handle.app) }
             if has_details {
-                <h3>{ "Settings of these runs" }</h3>
+                <h3>{ tr!("Settings of these runs") }</h3>
                 <ul class="quiet-words">
                     for note in settings(lines) {
-                        <li>if let Some(about) = note.about { <b>{ about }{ ": " }</b> }{ note.words }</li>
+                        <li>if let Some(about) = note.about { <b>{ about }{ ": " }</b> }<span lang="en">{ note.words }</span></li>
                     }
                 </ul>
             }
@@ -50,33 +52,33 @@ pub fn figures(lab: &Lab, surveys: &[&Survey], handle: &LabHandle) -> Html {
 /// Warnings, and the settings that the figures depend on most. Paper has them even if the screen does not.
 pub fn assumed(lab: &Lab, surveys: &[&Survey], app: &AppContext) -> Html {
     let lines = lab.lines();
-    let names = Vec::from_iter(lines.iter().map(|line| format!("“{}”", line.name)));
+    let names = Vec::from_iter(lines.iter().map(|line| tr!("“{name}”", name = line.label)));
     let compared = Vec::from_iter(lines.iter().map(|line| (&*line.scenario, &line.survey)));
     let groups = [designs(&compared)].into_iter().chain(assumptions(surveys));
     let about =
-        |line: &Line, words: &str| html! { <li><b>{ &line.name }{ ": " }</b>{ words }</li> };
+        |line: &Line, words: &str| html! { <li><b>{ &line.label }{ ": " }</b>{ words }</li> };
     html! {
-        <section class={classes!("assumed", lab.unfolded.assumptions.then_some("open"))} aria-label="What this assumes">
-            <h3>{ "What to know about these numbers" }</h3>
+        <section class={classes!("assumed", lab.unfolded.assumptions.then_some("open"))} aria-label={tr!("What this assumes")}>
+            <h3>{ tr!("What to know about these numbers") }</h3>
             <ul>
-                <li>{ "This is a model, not a benchmark: times follow from its delays and timeouts. Each run has other delays, drawn by chance." }</li>
+                <li>{ tr!("This is a model, not a benchmark: times follow from its delays and timeouts. Each run has other delays, drawn by chance.") }</li>
                 <li>{ lab.fault().meaning() }</li>
-                <li class="of-rows">{ "“Stale reads” is the higher of the shares before and after a fault. “A write takes” is the median before it. “No writes for” is the median of the longest outages (recovery time)." }</li>
-                <li class="of-rows">{ "“Measured with” means that the preset was compared with a real server of that version. The numbers here are simulated." }</li>
+                <li class="of-rows">{ tr!("“Stale reads” is the higher of the shares before and after a fault. “A write takes” is the median before it. “No writes for” is the median of the longest outages (recovery time).") }</li>
+                <li class="of-rows">{ tr!("“Measured with” means that the preset was compared with a real server of that version. The numbers here are simulated.") }</li>
                 if lines.iter().any(|line| !line.has_lag()) {
-                    <li>{ "“Lag” does not change a design without a leader. Its Settings have the delay of a write to a copy instead." }</li>
+                    <li>{ tr!("“Lag” does not change a design without a leader. Its Settings have the delay of a write to a copy instead.") }</li>
                 }
                 if let Some(note) = single_runs_only(&lines[lab.current()].scenario) { <li>{ note }</li> }
                 for line in lines {
                     if let Some(words) = line.warning(&lines[0]) { { about(line, words) } }
                 }
                 for warning in warnings(surveys, &names) {
-                    <li>{ &warning.message }{ control(&warning.pointer) }</li>
+                    <li><span lang={(warning.kind == WarningKind::TooLate).then_some("en")}>{ &warning.message }</span>{ control(&warning.pointer) }</li>
                 }
             </ul>
             <ul class="of-rows">
                 for line in lines {
-                    if let Some(preset) = &line.preset { { about(line, &preset.leaves_out) } }
+                    if let Some(preset) = &line.preset { { about(line, tr(&preset.leaves_out)) } }
                 }
             </ul>
             { grid(&Vec::from_iter(groups), lines, app) }
@@ -88,7 +90,7 @@ pub fn assumed(lab: &Lab, surveys: &[&Survey], app: &AppContext) -> Html {
 fn in_words(line: &Line, first: &Line, surveys: &[&Survey]) -> String {
     let mut said = sentences(&line.survey, surveys);
     said.extend(against(&first.survey, &line.survey, line.is_as_long(first)));
-    said.join(" ")
+    text::language::sentences(&said)
 }
 
 /// A table with a column for each design. On a phone it scrolls by itself.
@@ -97,7 +99,7 @@ fn grid(groups: &[RowGroup], lines: &[Line], app: &AppContext) -> Html {
         <div class="sideways" tabindex="0">
             <table>
                 if lines.len() > 1 {
-                    <thead><tr><td/>{ for lines.iter().map(|line| html! { <th scope="col">{ &line.name }</th> }) }</tr></thead>
+                    <thead><tr><td/>{ for lines.iter().map(|line| html! { <th scope="col">{ &line.label }</th> }) }</tr></thead>
                 }
                 // In a fragment of its own, each group keeps its buttons when others appear.
                 <>{ for groups.iter().map(|group| body(group, lines, app)) }</>
@@ -109,15 +111,15 @@ fn grid(groups: &[RowGroup], lines: &[Line], app: &AppContext) -> Html {
 fn body(group: &RowGroup, lines: &[Line], app: &AppContext) -> Html {
     html! {
         <tbody key={group.title}>
-            <tr key=""><th scope="rowgroup" colspan={(lines.len() + 1).to_string()}>{ group.title }</th></tr>
+            <tr key=""><th scope="rowgroup" colspan={(lines.len() + 1).to_string()}>{ tr(group.title) }</th></tr>
             for row in &group.rows {
-                <tr key={row.name.clone()}>
+                <tr key={format!("{}{}", row.id.0, row.id.1)}>
                     <th scope="row">{ &row.name }{ row.pointer.map(control) }</th>
                     for (cell, line) in row.cells.iter().zip(lines) {
                         <td>
                             <span>{ if line.survey.seeds.is_empty() && group.title != DESIGNS { "…" } else if cell.value.is_empty() { "–" } else { &cell.value } }</span>
                             if !cell.range.is_empty() { { " " }<small>{ &cell.range }</small> }
-                            if let Some(seed) = cell.seed { { " " }<button type="button" class="link" aria-label={format!("Show a run: {}", row.name)} onclick={show(app, &line.scenario, seed, row.promise)}>{ "Show" }</button> }
+                            if let Some(seed) = cell.seed { { " " }<button type="button" class="link" aria-label={tr!("Show a run: {figure}", figure = row.name)} onclick={show(app, &line.scenario, seed, row.promise)}>{ tr!(context: "button", "Show") }</button> }
                         </td>
                     }
                 </tr>
@@ -129,6 +131,6 @@ fn body(group: &RowGroup, lines: &[Line], app: &AppContext) -> Html {
 /// Names the control that sets a place in the scenario.
 fn control(pointer: &str) -> Html {
     html! {
-        if let Some(name) = control_name(pointer) { { " " }<small>{ format!("see “{name}”") }</small> }
+        if let Some(name) = control_name(pointer) { { " " }<small>{ tr!("see “{setting}”", setting = name) }</small> }
     }
 }

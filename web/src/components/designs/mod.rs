@@ -16,6 +16,8 @@ use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::scenario::presets::presets;
 use scene::survey::scoreboard;
+use text::language::{sentences, untranslated};
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
@@ -81,7 +83,7 @@ pub fn Designs(props: &AppProps) -> Html {
     });
     // What a change in the panel has done besides. That a new run begins goes without saying here.
     let notice = app.store().notice.clone();
-    let notice = notice.filter(|notice| notice != NEW_RUN && app.store().panel.is_some());
+    let notice = notice.filter(|notice| notice != tr(NEW_RUN) && app.store().panel.is_some());
     let add = {
         let handle = handle.clone();
         Callback::from(move |_: MouseEvent| {
@@ -93,7 +95,7 @@ pub fn Designs(props: &AppProps) -> Html {
     };
     with_lab(|lab| {
         let surveys = Vec::from_iter(lab.lines().iter().map(|line| &line.survey));
-        let names = Vec::from_iter(lab.lines().iter().map(|line| &*line.name));
+        let names = Vec::from_iter(lab.lines().iter().map(|line| &*line.label));
         let board = scoreboard(&surveys, &names);
         let unfolds = |name: &'static str, fold: fn(&mut Unfolded) -> &mut bool| {
             let is_open = *fold(&mut { lab.unfolded });
@@ -101,7 +103,7 @@ pub fn Designs(props: &AppProps) -> Html {
             html! { <button type="button" class="opener" aria-expanded={is_open.to_string()} {onclick}>{ name }</button> }
         };
         html! {
-            <section class="designs" aria-label="Compare" lang="en" translate="no">
+            <section class="designs" aria-label={tr!(context: "name of a page", "Compare")}>
                 { world::controls(lab, &handle) }
                 <div class="comparison">
                     <div class="finding">
@@ -109,22 +111,22 @@ pub fn Designs(props: &AppProps) -> Html {
                         if lab.has_other_worlds() {
                             { world::differences(lab, &handle) }
                         } else if lab.is_fault_late() {
-                            <p class="caveat">{ "The fault comes late in this story: nobody reads or writes after it." }</p>
+                            <p class="caveat">{ tr!("The fault comes late in this story: nobody reads or writes after it.") }</p>
                         } else {
                             <p>{ &board.price }</p>
                         }
                     </div>
                     { rows::table(lab, &board, &presets, &menu, &handle) }
                     <div class="below">
-                        if lab.has_room() { <button type="button" onclick={add}>{ "+ Add a design" }</button> }
-                        { unfolds("Curves and all figures", |it| &mut it.figures) }
-                        { unfolds("What this assumes", |it| &mut it.assumptions) }
+                        if lab.has_room() { <button type="button" onclick={add}>{ tr!("+ Add a design") }</button> }
+                        { unfolds(tr!("Curves and all figures"), |it| &mut it.figures) }
+                        { unfolds(tr!("What this assumes"), |it| &mut it.assumptions) }
                         { runs::controls(lab, &work) }
                     </div>
                     if let Some(notice) = notice { <p role="status">{ notice }</p> }
                     if lab.unfolded.figures { { folds::figures(lab, &surveys, &handle) } }
                     { folds::assumed(lab, &surveys, app) }
-                    <a class="address" href={address}>{ format!("Open this comparison at {} (in a PDF, click here)", platform::site()) }</a>
+                    <a class="address" href={address}>{ tr!("Open this comparison at {address} (in a PDF, click here)", address = platform::site()) }</a>
                 </div>
             </section>
         }
@@ -156,9 +158,10 @@ fn use_lines(app: &AppContext) {
         })),
         Some(Err(why)) => {
             with_lab(|lab| lab.arrive(&run, &name));
-            app.complain(format!(
-                "This link is damaged, so only one of its designs opens. The problem: {why}."
-            ));
+            app.complain(sentences(&[
+                tr!("This link is damaged, so only one of its designs opens."),
+                &tr!("The problem: {why}.", why = untranslated(&why)),
+            ]));
         }
     }
     open_current(app);

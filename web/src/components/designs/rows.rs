@@ -3,6 +3,7 @@
 use controls::survey::{Lab, Line, WorldDial};
 use replication::scenario::presets::Preset;
 use scene::survey::{SCORES, Score, ScoreRow, Scoreboard};
+use text::tr;
 use yew::prelude::*;
 
 use super::{LabHandle, show};
@@ -23,11 +24,11 @@ pub fn table(
     handle: &LabHandle,
 ) -> Html {
     html! {
-        <div class="scoreboard" role="table" aria-label="Designs">
+        <div class="scoreboard" role="table" aria-label={tr!("Designs")}>
             <div class="questions" role="row">
-                <span role="columnheader"><span class="unseen">{ "Design" }</span></span>
-                for name in SCORES { <span role="columnheader">{ name }</span> }
-                <span role="columnheader"><span class="unseen">{ "Example" }</span></span>
+                <span role="columnheader"><span class="unseen">{ tr!(context: "noun", "Design") }</span></span>
+                for name in SCORES { <span role="columnheader">{ tr(name) }</span> }
+                <span role="columnheader"><span class="unseen">{ tr!("Example") }</span></span>
             </div>
             for (place, scores) in board.rows.iter().enumerate() {
                 { row(lab, place, scores, presets, menu, handle) }
@@ -53,20 +54,24 @@ fn row(
     };
     let (seed, promise) = scores.worst.unwrap_or_default();
     let is_harmless = scores.worst.is_none() && !line.survey.seeds.is_empty();
-    let watch = if is_harmless { "A run" } else { "Worst run" };
+    let watch = if is_harmless {
+        tr!("A run")
+    } else {
+        tr!("Worst run")
+    };
     html! {
         <div class={classes!("design-row", format!("c{place}"))} role="row" aria-current={is_edited.then_some("true")}>
             <div class="named" role="rowheader">
                 { systems(line, place, presets, handle) }
                 <small>
-                    if is_edited { <b>{ "Open in Settings" }</b> } else { <span>{ evidence(line) }</span> }
-                    if !line.has_lag() && lab.dial(WorldDial::Lag).is_some() { <span>{ "Lag does not apply" }</span> }
+                    if is_edited { <b>{ tr!("Open in Settings") }</b> } else { <span>{ evidence(line) }</span> }
+                    if !line.has_lag() && lab.dial(WorldDial::Lag).is_some() { <span>{ tr!("Lag does not apply") }</span> }
                 </small>
             </div>
-            for (name, it) in SCORES.into_iter().zip(&scores.scores) { { score(name, it, line) } }
+            for (name, it) in SCORES.into_iter().zip(&scores.scores) { { score(tr(name), it, line) } }
             <div class="row-buttons" role="cell">
-                <button type="button" class="worst" aria-label={format!("{watch}: {}", line.name)} onclick={show(app, &line.scenario, seed, promise)}><span>{ watch }</span></button>
-                <button type="button" class="quiet icon" aria-label={format!("Change: {}", line.name)} aria-expanded={is_open.to_string()} onclick={toggle}>{ "⋯" }</button>
+                <button type="button" class="worst" aria-label={tr!("{watch}: {design}", design = line.label)} onclick={show(app, &line.scenario, seed, promise)}><span>{ watch }</span></button>
+                <button type="button" class="quiet icon" aria-label={tr!(context: "button", "Change: {design}", design = line.label)} aria-expanded={is_open.to_string()} onclick={toggle}>{ "⋯" }</button>
             </div>
             if is_open { { changes(lab, place, menu, handle) } }
         </div>
@@ -85,15 +90,15 @@ fn systems(line: &Line, place: usize, presets: &[Preset], handle: &LabHandle) ->
     let chosen = line.preset.as_ref().map_or("", |preset| &preset.id);
     let option = |preset: &Preset| {
         let name = if preset.id == chosen {
-            &line.name
+            &line.label
         } else {
-            &preset.name
+            tr(&preset.name)
         };
         html! { <option value={preset.id.clone()}>{ name }</option> }
     };
     html! {
-        <SystemList chosen={chosen.to_owned()} title={line.name.clone()} {onchange}>
-            if chosen.is_empty() { <option value="">{ &line.name }</option> }
+        <SystemList chosen={chosen.to_owned()} title={line.label.clone()} {onchange}>
+            if chosen.is_empty() { <option value="">{ &line.label }</option> }
             for system in presets.chunk_by(|one, next| one.system == next.system) {
                 <optgroup label={system[0].system.clone()}>{ for system.iter().map(option) }</optgroup>
             }
@@ -119,18 +124,18 @@ fn SystemList(props: &SystemListProps) -> Html {
         use_effect_with(chosen, move |chosen| platform::set_value(&list, chosen));
     }
     html! {
-        <select ref={list} aria-label="Real system" title={props.title.clone()} onchange={props.onchange.clone()}>{ props.children.clone() }</select>
+        <select ref={list} aria-label={tr!("Real system")} title={props.title.clone()} onchange={props.onchange.clone()}>{ props.children.clone() }</select>
     }
 }
 
 /// Where the settings come from.
 fn evidence(line: &Line) -> String {
     match line.preset.as_ref().map(Preset::measured_against) {
-        None => "own settings".to_owned(),
-        Some(None) => "from its documentation".to_owned(),
+        None => tr!("own settings").to_owned(),
+        Some(None) => tr!("from its documentation").to_owned(),
         Some(Some(server)) => {
             let version = server.rsplit(' ').next().unwrap_or(server);
-            format!("measured with version {version}")
+            tr!("measured with version {version}")
         }
     }
 }
@@ -178,11 +183,11 @@ fn changes(lab: &Lab, place: usize, menu: &Menu, handle: &LabHandle) -> Html {
     };
     html! {
         <div class="changes" role="cell">
-            <label>{ "Name" }<input type="text" value={lab.lines()[place].name.clone()} oninput={rename}/></label>
-            { button("Settings", Lab::take_up, true) }
-            if lab.has_room() { { button("Copy and change", Lab::copy, true) } }
-            if lab.has_other_reads(place) { { button("A design for each kind of read", Lab::each_read, false) } }
-            if lab.lines().len() > 1 { { button("Remove", Lab::remove, false) } }
+            <label>{ tr!("Name") }<input type="text" value={lab.lines()[place].label.clone()} oninput={rename}/></label>
+            { button(tr!("Settings"), Lab::take_up, true) }
+            if lab.has_room() { { button(tr!("Copy and change"), Lab::copy, true) } }
+            if lab.has_other_reads(place) { { button(tr!("A design for each kind of read"), Lab::each_read, false) } }
+            if lab.lines().len() > 1 { { button(tr!(context: "button", "Remove"), Lab::remove, false) } }
         </div>
     }
 }

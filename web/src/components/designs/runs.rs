@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use controls::survey::Lab;
+use text::tr;
 use yew::prelude::*;
 
 use crate::workers::pool::{WorkerPool, with_lab};
@@ -82,22 +83,22 @@ pub fn controls(lab: &Lab, work: &UseStateHandle<RunsState>) -> Html {
         })
     };
     let go = match **work {
-        RunsState::Going => Some("Stop"),
-        RunsState::Done => lab.has_more().then_some("More runs"),
-        _ => Some("Go on"),
+        RunsState::Going => Some(tr!(context: "button", "Stop")),
+        RunsState::Done => lab.has_more().then_some(tr!("More runs")),
+        _ => Some(tr!(context: "button", "Go on")),
     };
     let (made, of) = lab.progress();
     let runs = lab.status(**work == RunsState::Going);
     let status = match **work {
         RunsState::Failed => {
-            format!("{runs}. Then a part of the program did not answer. Try again.")
+            tr!("{runs}. Then a part of the program did not answer. Try again.")
         }
         _ => runs,
     };
     html! {
         <div class="runs-made">
             if **work != RunsState::Done {
-                <progress max={of.to_string()} value={made.to_string()} aria-label="Runs made"></progress>
+                <progress max={of.to_string()} value={made.to_string()} aria-label={tr!("Runs made")}></progress>
             }
             // While it counts, the number changes faster than anybody can hear it.
             <span role={(**work != RunsState::Going).then_some("status")}>{ status }</span>

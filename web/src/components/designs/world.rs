@@ -1,6 +1,7 @@
 //! The controls that change all designs at once: lag, traffic and the fault.
 
 use controls::survey::{Lab, WorldDial, WorldFault};
+use text::tr;
 use yew::prelude::*;
 
 use super::LabHandle;
@@ -9,10 +10,10 @@ use crate::platform;
 /// The sliders, and the choice of the fault.
 pub fn controls(lab: &Lab, handle: &LabHandle) -> Html {
     html! {
-        <div class="world" role="group" aria-label="For all designs">
-            <b aria-hidden="true">{ "For all designs" }</b>
+        <div class="world" role="group" aria-label={tr!("For all designs")}>
+            <b aria-hidden="true">{ tr!("For all designs") }</b>
             for dial in WorldDial::ALL { { slider(lab, dial, handle) } }
-            <div class="modes" role="radiogroup" aria-label="Fault">
+            <div class="modes" role="radiogroup" aria-label={tr!("Fault")}>
                 for fault in WorldFault::ALL {
                     <label title={fault.meaning()}>
                         <input type="radio" name="fault" checked={fault == lab.fault()} onchange={handle.does(move |lab| lab.fail(fault))}/>
@@ -34,8 +35,8 @@ pub fn differences(lab: &Lab, handle: &LabHandle) -> Html {
     });
     html! {
         <p class="caveat">
-            <span>{ "Their networks, clients or events differ." }</span>
-            if lab.can_share_world() { <button type="button" {onclick}>{ "Make them the same" }</button> }
+            <span>{ tr!("Their networks, clients or events differ.") }</span>
+            if lab.can_share_world() { <button type="button" {onclick}>{ tr!("Make them the same") }</button> }
         </p>
     }
 }

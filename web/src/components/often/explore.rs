@@ -6,6 +6,7 @@ use std::rc::Rc;
 use controls::searches::explore::{Exploration, SearchFinding, SearchReport, Searches};
 use controls::slider_map::FieldFinding;
 use replication::promise::Promise;
+use text::tr;
 use yew::prelude::*;
 
 use super::Subject;
@@ -124,24 +125,24 @@ pub(super) fn Ever(props: &Props) -> Html {
             onclick,
         } = chip(case, props, toggle, unfold);
         html! {
-            <button type="button" {class} aria-label={format!("{}: {means}", promise.title())} title={means} {onclick}>
-                <b>{ sign }</b>{ promise.title() }
+            <button type="button" {class} aria-label={tr!("{promise}: {means}", promise = tr(promise.title()))} title={means} {onclick}>
+                <b>{ sign }</b>{ tr(promise.title()) }
             </button>
         }
     };
     let work = work.borrow();
     let cases = work.searches.cases();
     html! {
-        <section class="ever" aria-label="Can it ever break?">
-            <h3>{ "Can it ever break?" }</h3>
+        <section class="ever" aria-label={tr!("Can it ever break?")}>
+            <h3>{ tr!("Can it ever break?") }</h3>
             <div class="row">{ for cases.iter().map(button) }</div>
-            <p class="signs">{ "✗ Yes: tap to watch · ✓ No, within bounds · ? Search longer" }</p>
+            <p class="signs">{ tr!("✗ Yes: tap to watch · ✓ No, within bounds · ? Search longer") }</p>
             <details ref={fold.clone()}>
-                <summary>{ "What was searched" }</summary>
-                <p>{ "Many runs can miss what is rare. A search tries every order of events instead: two people write and read once or twice, and one replica may crash. A tick says nothing about more than that." }</p>
+                <summary>{ tr!("What was searched") }</summary>
+                <p>{ tr!("Many runs can miss what is rare. A search tries every order of events instead: two people write and read once or twice, and one replica may crash. A tick says nothing about more than that.") }</p>
                 <dl>{ for cases.iter().map(|case| in_words(case, props)) }</dl>
             </details>
-            if work.has_failed { <p role="alert">{ "A part of the program did not answer. Try again." }</p> }
+            if work.has_failed { <p role="alert">{ tr!("A part of the program did not answer. Try again.") }</p> }
         </section>
     }
 }
@@ -163,24 +164,24 @@ fn chip(
         (SearchFinding::Broken(run), _) => (
             "some",
             "✗",
-            "Yes. Show the shortest run",
+            tr!("Yes. Show the shortest run"),
             show(run.clone(), run.seed),
         ),
         (_, Some(FieldFinding::Broken { seed, .. })) => (
             "some",
             "✗",
-            "Yes. Show a run of the map",
+            tr!("Yes. Show a run of the map"),
             show(props.subject.scenario.clone(), seed),
         ),
         (SearchFinding::Never, _) => (
             "none",
             "✓",
-            "No, within bounds. Show what was searched",
+            tr!("No, within bounds. Show what was searched"),
             unfold,
         ),
-        (SearchFinding::Unanswered, _) => ("", "–", "No answer. Show why", unfold),
-        (SearchFinding::CutShort, _) => ("", "?", "Not known yet. Search longer", toggle),
-        _ => ("", "…", "Searching. Stop the search", toggle),
+        (SearchFinding::Unanswered, _) => ("", "–", tr!("No answer. Show why"), unfold),
+        (SearchFinding::CutShort, _) => ("", "?", tr!("Not known yet. Search longer"), toggle),
+        _ => ("", "…", tr!("Searching. Stop the search"), toggle),
     };
     PromiseChip {
         class,
@@ -193,10 +194,10 @@ fn chip(
 fn in_words(case: &Exploration, props: &Props) -> Html {
     html! {
         <>
-            <dt>{ case.promise.title() }</dt>
+            <dt>{ tr(case.promise.title()) }</dt>
             <dd>
-                if let Some(finding) = seen(case, props) { { format!("In the map, it is {}. ", finding.words()) } }
-                { &case.says }
+                if let Some(finding) = seen(case, props) { { tr!("In the map, it is {broken_in_some_runs}.", broken_in_some_runs = finding.words()) }{ " " } }
+                if case.is_refused { <span lang="en">{ &case.says }</span> } else { { &case.says } }
             </dd>
         </>
     }

@@ -3,6 +3,7 @@
 use controls::playground::Parameter;
 use controls::slider_map::{FieldFinding, SliderMap};
 use controls::survey::has_same_runs;
+use text::tr;
 use yew::prelude::*;
 
 use super::map_work::with_map;
@@ -49,13 +50,13 @@ pub fn Grid(props: &Props) -> Html {
             }
         });
         let across = if axes.across == Parameter::Lag {
-            "Lag (ms)"
+            tr!("Lag (ms)")
         } else {
             "R"
         };
         html! {
             <div class={classes!("slider-map", (width > ROOMY_COLUMNS).then_some("dense"))}>
-                <table role="grid" aria-label="Runs that break the promise, in percent" {onkeydown}>
+                <table role="grid" aria-label={tr!("Runs that break the promise, in percent")} {onkeydown}>
                     <tbody>{ for axes.rows.iter().zip(props.findings.chunks(width)).enumerate().map(row) }</tbody>
                     <tfoot>
                         <tr>
@@ -64,7 +65,7 @@ pub fn Grid(props: &Props) -> Html {
                         </tr>
                     </tfoot>
                 </table>
-                <p class="axis">{ across }<span aria-hidden="true">{ " →" }</span>if width > ROOMY_COLUMNS { <small>{ "Fields are in %" }</small> }</p>
+                <p class="axis">{ across }<span aria-hidden="true">{ " →" }</span>if width > ROOMY_COLUMNS { <small>{ tr!("Fields are in %") }</small> }</p>
             </div>
         }
     })
@@ -80,15 +81,15 @@ fn button(
 ) -> Html {
     let is_here = field == map.here;
     let is_near = is_here && !map.is_exact;
-    let near = if is_near {
-        " (nearest to your lag)"
-    } else {
-        ""
-    };
     let is_share = matches!(finding, FieldFinding::Broken { .. });
-    let share = is_share.then(|| format!("{} %, ", finding.sign()));
-    let (position, share) = (map.axes.name(field), share.unwrap_or_default());
-    let name = format!("{position}{near}: {share}{}", finding.words());
+    let (mut position, mut words) = (map.axes.name(field), finding.words());
+    if is_near {
+        position = tr!("{position} (nearest to your lag)");
+    }
+    if is_share {
+        words = tr!("{share}, {words}", share = finding.sign() + " %");
+    }
+    let name = tr!("{position}: {words}");
     let class = match finding {
         FieldFinding::Kept { .. } => "none".to_owned(),
         FieldFinding::Broken { hits, runs, .. } => format!("some s{}", hits * 4 / runs),
@@ -115,7 +116,7 @@ fn go_to(app: &AppContext, field: usize) {
     match with_map(|map| map.axes.scenario(field)) {
         Some(there) if has_same_runs(&there, now) => {}
         Some(there) => app.adjust(there.with("/seed", now.seed.into()), None),
-        None => app.complain("This field does not fit the other settings.".to_owned()),
+        None => app.complain(tr!("This field does not fit the other settings.").to_owned()),
     }
 }
 

@@ -12,6 +12,7 @@ use controls::slider_map::FieldFinding;
 use controls::survey::has_same_runs;
 use replication::promise::{Promise, single_runs_only};
 use replication::scenario::Scenario;
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
@@ -97,27 +98,27 @@ pub fn Often(props: &AppProps) -> Html {
     });
     let legend = FieldFinding::legend(&findings);
     html! {
-        <div class="how-often" lang="en" translate="no">
-            <h2>{ "How many runs break it?" }</h2>
-            <select aria-label="Promise" {onchange}>
+        <div class="how-often">
+            <h2>{ tr!("How many runs break it?") }</h2>
+            <select aria-label={tr!("Promise")} {onchange}>
                 for (place, it) in Promise::ALL.into_iter().enumerate() {
                     // A list that the visitor has used ignores the attribute, so the chosen option is made anew.
-                    <option key={format!("{place}{}", it == *promise)} value={place.to_string()} selected={it == *promise}>{ it.title() }</option>
+                    <option key={format!("{place}{}", it == *promise)} value={place.to_string()} selected={it == *promise}>{ tr(it.title()) }</option>
                 }
             </select>
-            <p class="example">if subject.shows_example() { { "This is an example. Tap a field to go back." } }</p>
+            <p class="example">if subject.shows_example() { { tr!("This is an example. Tap a field to go back.") } }</p>
             <Grid app={app.clone()} {findings}/>
-            <progress class={(made == of).then_some("done")} max={of.to_string()} value={made.to_string()} aria-label="Runs made"></progress>
+            <progress class={(made == of).then_some("done")} max={of.to_string()} value={made.to_string()} aria-label={tr!("Runs made")}></progress>
             <p class="signs">{ legend }</p>
             if work.has_failed() {
                 <p role="alert">
-                    { "A part of the program did not answer. " }
-                    <button type="button" class="link" onclick={move |_| work.try_again()}>{ "Try again" }</button>
+                    { tr!("A part of the program did not answer.") }{ " " }
+                    <button type="button" class="link" onclick={move |_| work.try_again()}>{ tr!("Try again") }</button>
                 </p>
             }
             <Ever subject={subject.clone()} seen={here} settled={app.player().settled()}/>
             <Possible subject={subject.clone()}/>
-            <button type="button" class="all-figures" onclick={app.does(AppContext::toggle_survey)}>{ "All figures" }</button>
+            <button type="button" class="all-figures" onclick={app.does(AppContext::toggle_survey)}>{ tr!("All figures") }</button>
             if let Some(note) = single_runs_only(&subject.scenario) { <p class="signs">{ note }</p> }
         </div>
     }

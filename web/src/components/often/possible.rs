@@ -4,6 +4,8 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use controls::searches::results::{Chip, Listed, ResultRow, ResultTable};
+use text::language::{joined, name};
+use text::tr;
 use yew::prelude::*;
 
 use super::{Subject, SubjectProps};
@@ -48,7 +50,11 @@ pub fn Possible(props: &SubjectProps) -> Html {
             if work.take().worker.is_none() {
                 let heard = {
                     let (work, redraw) = (Rc::downgrade(&work), redraw.clone());
-                    Callback::from(move |listed| {
+                    let scenario = scenario.clone();
+                    Callback::from(move |mut listed: Option<Listed>| {
+                        if let Some(listed) = &mut listed {
+                            listed.translate(&scenario.names);
+                        }
                         if let Some(work) = work.upgrade() {
                             work.borrow_mut().hear(listed);
                             redraw.force_update();
@@ -66,30 +72,30 @@ pub fn Possible(props: &SubjectProps) -> Html {
     let is_listing = work.worker.is_some();
     let over = work.listed.as_ref().filter(|listed| listed.is_over);
     html! {
-        <details class="possible" aria-label="Which results are possible?">
-            <summary>{ "Which results are possible?" }</summary>
+        <details class="possible" aria-label={tr!("Which results are possible?")}>
+            <summary>{ tr!("Which results are possible?") }</summary>
             <div class="row">
-                <button type="button" {onclick}>{ if is_listing { "Stop listing" } else { "List them" } }</button>
+                <button type="button" {onclick}>{ if is_listing { tr!("Stop listing") } else { tr!("List them") } }</button>
                 <span role="status">
-                    if is_listing { { "Trying every order of events…" } }
-                    if work.has_failed { { "A part of the program did not answer. Try again." } }
+                    if is_listing { { tr!("Trying every order of events…") } }
+                    if work.has_failed { { tr!("A part of the program did not answer. Try again.") } }
                     if let Some(listed) = over {
                         if listed.is_complete {
-                            <b class="complete"><span aria-hidden="true">{ "✓ " }</span>{ "Complete" }</b>
+                            <b class="complete"><span aria-hidden="true">{ "✓ " }</span>{ tr!(context: "a list", "Complete") }</b>
                         } else {
-                            <b class="partial"><span aria-hidden="true">{ "… " }</span>{ "Not complete" }</b>
+                            <b class="partial"><span aria-hidden="true">{ "… " }</span>{ tr!(context: "a list", "Not complete") }</b>
                         }
                     }
                 </span>
             </div>
             if let Some(listed) = over {
-                { table("The reads can return", listed, |it| &it.reads, &props.subject) }
-                { table("The final values can be", listed, |it| &it.finals, &props.subject) }
+                { table(tr!("The reads can return"), listed, |it| &it.reads, &props.subject) }
+                { table(tr!("The final values can be"), listed, |it| &it.finals, &props.subject) }
             }
             if let Some(listed) = &work.listed {
                 <p>
-                    if listed.has_stand_ins { { "These clients do too much for a search, so Alice writes once and Bob reads twice. " } }
-                    { &listed.says }
+                    if listed.has_stand_ins { { tr!("These clients do too much for a search, so {alice} writes once and {bob} reads twice.", alice = name("Alice"), bob = name("Bob")) }{ " " } }
+                    if listed.is_refused() { <span lang="en">{ &listed.says }</span> } else { { &listed.says } }
                 </p>
             }
         </details>
@@ -116,11 +122,12 @@ fn table(
             .cells
             .iter()
             .map(|cell| Vec::from_iter(cell.iter().map(|chip| &*chip.text)).join(" ≠ "));
-        let label = format!("Show a run. {title}: {}", Vec::from_iter(cells).join(", "));
+        let values = joined(&Vec::from_iter(cells), &|a, b| tr!("{a}, {b}"));
+        let label = tr!("Show a run. {title}: {values}");
         html! {
             <tr {onclick}>
                 { for row.cells.iter().map(|cell| html! { <td>{ chips(cell) }</td> }) }
-                <td><button type="button" class="link" aria-label={label}>{ "Show" }</button></td>
+                <td><button type="button" class="link" aria-label={label}>{ tr!(context: "button", "Show") }</button></td>
             </tr>
         }
     };
@@ -152,7 +159,7 @@ fn chips(cell: &[Chip]) -> Html {
     html! {
         <>
             { for cell.iter().enumerate().map(chip) }
-            if cell.len() > 1 { { " " }<small>{ "copies differ" }</small> }
+            if cell.len() > 1 { { " " }<small>{ tr!("copies differ") }</small> }
         </>
     }
 }
