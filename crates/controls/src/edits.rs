@@ -5,9 +5,8 @@
 
 use std::sync::Arc;
 
-use replication::fixes::{self, Fix};
+use replication::fixes::Fix;
 use replication::primitives::time::SimTime;
-use replication::promise::PromiseId;
 use replication::scenario::{ProtocolKind, Scenario, ScenarioError, limits};
 use scene::quantity::moment;
 use serde_json::{Map, Value as Json, json};
@@ -372,36 +371,14 @@ pub fn untold(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
 
 fn changed_by(store: &PageState, fix: &Fix) -> Result<Scenario, ScenarioError> {
     let changed = fix.applied_to(&untold(&store.scenario)?)?;
-    if is_round(&changed) {
-        // The next change may take the fix away again, and the title would outlast it.
+    // In the playground, the next change may take the fix away again, and the title would outlast it. And the name of the
+    // fix is in the visitor's language, while a document stays in its author's.
+    if is_round(&changed) || is_translating() {
         return Ok(changed);
     }
-    let Some(name) = english_name(&store.scenario, fix) else {
-        return Ok(changed);
-    };
-    let title = format!("{} · {name}", store.scenario.title);
+    let title = format!("{} · {}", store.scenario.title, fix.name);
     // After several changes, the title may be too long. Then the scenario keeps the old one.
     Ok(changed.with("/title", json!(title)).unwrap_or(changed))
-}
-
-/// The name of a change for a document. In another language it is `None` for a change that only a search or a run finds.
-fn english_name(scenario: &Scenario, fix: &Fix) -> Option<String> {
-    if !is_translating() {
-        return Some(fix.name.clone());
-    }
-    let is_it = |other: &Fix| other.id == fix.id;
-    // Only what theory suggests has a reason.
-    let same = in_english(|| match fix.why.is_empty() {
-        true => fixes::variants(scenario)
-            .into_iter()
-            .find_map(|group| group.fixes.into_iter().find(is_it)),
-        false => PromiseId::all().find_map(|promise| {
-            fixes::candidates_for(scenario, promise)
-                .into_iter()
-                .find(is_it)
-        }),
-    });
-    same.map(|fix| fix.name)
 }
 
 fn text(refused: ScenarioError) -> String {

@@ -1,4 +1,4 @@
-//! The texts in JSON files that the program contains.
+//! The texts in JSON files that the program contains, and the title of its page.
 
 use std::path::Path;
 
@@ -8,11 +8,23 @@ use serde_json::Value as Json;
 use crate::{entry, read};
 
 /// Each file, with the fields whose texts the page shows.
-const FILES: [(&str, &[&str]); 1] = [("crates/replication/fixes.json", &["name"])];
+const FILES: [(&str, &[&str]); 4] = [
+    ("crates/replication/fixes.json", &["name"]),
+    ("crates/replication/variants.json", &["name"]),
+    ("crates/replication/real_settings.json", &["fixes"]),
+    (
+        "crates/replication/preset_texts.json",
+        &["system", "name", "version", "claims", "leaves_out"],
+    ),
+];
 
 /// All of them.
 pub fn texts() -> Result<Vec<CatalogueEntry>, String> {
-    let mut texts = Vec::new();
+    let page = read(Path::new("index.html"))?;
+    let title = page
+        .split_once("<title>")
+        .and_then(|(_, rest)| rest.split_once('<'));
+    let mut texts = vec![entry("", title.ok_or("index.html has no title")?.0)];
     for (file, fields) in FILES {
         let json = serde_json::from_str(&read(Path::new(file))?);
         let json: Json = json.map_err(|why| format!("{file}: {why}"))?;
@@ -21,16 +33,30 @@ pub fn texts() -> Result<Vec<CatalogueEntry>, String> {
     Ok(texts)
 }
 
-/// The texts that these fields have, at any depth. A field may also have a list of texts.
+/// The texts in these fields, at any depth, unless they have no letters.
 pub fn texts_of<'a>(json: &'a Json, fields: &[&str]) -> Vec<&'a str> {
-    let of_field = |(field, value): (&String, &'a Json)| match value {
-        _ if !fields.contains(&field.as_str()) => texts_of(value, fields),
-        Json::Array(all) => all.iter().filter_map(Json::as_str).collect(),
-        _ => value.as_str().into_iter().collect(),
-    };
+    let mut texts = Vec::new();
+    collect(json, fields, false, &mut texts);
+    texts.retain(|text| text.contains(char::is_alphabetic));
+    texts
+}
+
+fn collect<'a>(json: &'a Json, fields: &[&str], is_within: bool, texts: &mut Vec<&'a str>) {
     match json {
-        Json::Object(all) => all.iter().flat_map(of_field).collect(),
-        Json::Array(all) => all.iter().flat_map(|it| texts_of(it, fields)).collect(),
-        _ => Vec::new(),
+        Json::String(text) if is_within => texts.push(text),
+        Json::Array(all) => all
+            .iter()
+            .for_each(|it| collect(it, fields, is_within, texts)),
+        Json::Object(all) => {
+            for (field, value) in all {
+                collect(
+                    value,
+                    fields,
+                    is_within || fields.contains(&field.as_str()),
+                    texts,
+                );
+            }
+        }
+        _ => {}
     }
 }

@@ -1,7 +1,7 @@
 //! Times, numbers and lists in words: those of the crate `text`, each as a `String`.
 
 pub use text::language::{listed, uncapitalised};
-pub use text::number::{count, percent};
+pub use text::number::percent;
 pub use text::time::duration;
 
 /// A moment, as the time since the start of the run: "330 ms", "1.842 s".

@@ -19,11 +19,14 @@ pub fn percent(ppm: u64) -> String {
     format!("{} %", decimal(ppm, 10_000))
 }
 
-/// With commas between the thousands: "2,000,000".
+/// With a mark between the thousands: "2,000,000".
 pub fn grouped(number: u64) -> String {
     match number {
         0..1_000 => number.to_string(),
-        _ => format!("{},{:03}", grouped(number / 1_000), number % 1_000),
+        _ => {
+            let (thousands, rest) = (grouped(number / 1_000), format!("{:03}", number % 1_000));
+            crate::tr!(context: "digits of a large number", "{thousands},{rest}")
+        }
     }
 }
 

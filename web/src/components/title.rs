@@ -8,7 +8,7 @@ use crate::pages::Page;
 use crate::platform;
 
 thread_local! {
-    /// The title with which the page has come. It outlasts the component, which is made again when the language changes.
+    /// The title with which the page has come.
     static SITE: Option<String> = platform::document().map(|document| document.title());
 }
 
@@ -21,8 +21,8 @@ pub fn Title(props: &AppProps) -> Html {
         None if platform::fragment().is_empty() => None,
         None => Some(title(&props.app.store().scenario.title)),
     };
-    use_effect_with(name.map(str::to_owned), move |name| {
-        if let (Some(document), Some(site)) = (platform::document(), &site) {
+    use_effect_with((name.map(str::to_owned), site), |(name, site)| {
+        if let (Some(document), Some(site)) = (platform::document(), site) {
             let name = name.as_ref().map(|name| format!("{name} · {site}"));
             document.set_title(name.as_ref().unwrap_or(site));
         }

@@ -19,6 +19,7 @@ use replication::survey::Survey;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_wasm_bindgen::{Serializer, from_value, preserve};
+use text::language::in_english;
 use wasm_bindgen::JsValue;
 use web_sys::Blob;
 
@@ -187,11 +188,14 @@ impl WorkerRequest for ExportRun {
         let format = Format::named(&self.format).ok_or("there is no such format")?;
         let mut run = run::open(self.run.scenario()?, self.run.seed);
         run.seek(SimTime(u64::MAX));
-        let export = ::exports::export(run.as_ref(), format);
-        Ok(ExportedRun {
-            gaps: export.gaps(&run.scenario().names).join(". "),
-            file: files::file_of(&export.text).map_err(|_| "the browser makes no file")?,
-        })
+        // The page writes the file itself if it can have no worker.
+        let (export, gaps) = in_english(|| {
+            let export = ::exports::export(run.as_ref(), format);
+            let gaps = export.gaps(&run.scenario().names).join(". ");
+            (export, gaps)
+        });
+        let file = files::file_of(&export.text).map_err(|_| "the browser makes no file")?;
+        Ok(ExportedRun { gaps, file })
     }
 }
 

@@ -8,7 +8,10 @@ use crate::common::{Given, replicascope};
 const RELEASED: &str = "crates/cli/tests/catalogue-bf5733b5.json";
 
 fn converted(catalogue: &str, format: &str) -> Given {
-    replicascope(&["catalogue", "-", "--format", format], catalogue.as_bytes())
+    replicascope(
+        &["catalogue", "-", "--format", format],
+        catalogue.as_bytes(),
+    )
 }
 
 fn read(json: &str) -> Json {
@@ -22,7 +25,10 @@ fn a_catalogue_is_the_same_after_po_and_back() {
         let po = converted(catalogue, "po");
         let back = converted(&po.stdout, "json");
         assert_eq!((po.stderr, back.stderr), Default::default());
-        assert_eq!(read(&back.stdout), read(&converted(catalogue, "json").stdout));
+        assert_eq!(
+            read(&back.stdout),
+            read(&converted(catalogue, "json").stdout)
+        );
     }
     assert_eq!(read(&converted(polish, "json").stdout), read(polish));
     let po = converted(polish, "po").stdout;
@@ -37,22 +43,47 @@ fn po_is_read_as_translators_tools_save_it() {
         #, fuzzy\r\n#| msgid \"Paused\"\r\nmsgid \"Pause\"\r\nmsgstr \"Pausiert\"\r\n\r\n\
         #, fuzzy\r\n#~ msgid \"Old\"\r\n#~ msgstr \"Alt\"\r\n\r\nmsgid \"Language\"\r\nmsgstr \"Sprache\"";
     let given = converted(po, "json");
-    assert_eq!(read(&given.stdout)["texts"], json!({ "Play": "\"Los\"", "Language": "Sprache" }));
-    assert!(given.stderr.contains("1 translation is marked as fuzzy, and so left out"));
+    assert_eq!(
+        read(&given.stdout)["texts"],
+        json!({ "Play": "\"Los\"", "Language": "Sprache" })
+    );
+    assert!(
+        given
+            .stderr
+            .contains("1 translation is marked as fuzzy, and so left out")
+    );
 }
 
 #[test]
 fn a_bad_catalogue_gets_one_error_with_its_place() {
     for (file, error) in [
-        ("msgid \"Play\"\nmsgstr \"Los", "line 2: “msgstr \"Los” needs one text in quotation marks"),
-        ("msgid \"Play\"\n\nmsgid \"Pause\"", "line 3: “msgid \"Pause\"” can’t stand here. Allowed: msgid_plural, msgstr"),
-        ("msgid \"a\"\nmsgid_plural \"b\"\nmsgstr[1] \"c\"", "line 3: “msgstr[1] \"c\"” can’t stand here. Allowed: msgstr[0]"),
-        ("msgid \"Play\"", "line 1: the file ends in the middle of an entry"),
-        ("msgid \"Play\"\nmsgstr \"{x}\"", "the translation of “Play” has the placeholder {x}, and this text has none"),
+        (
+            "msgid \"Play\"\nmsgstr \"Los",
+            "line 2: “msgstr \"Los” needs one text in quotation marks",
+        ),
+        (
+            "msgid \"Play\"\n\nmsgid \"Pause\"",
+            "line 3: “msgid \"Pause\"” can’t stand here. Allowed: msgid_plural, msgstr",
+        ),
+        (
+            "msgid \"a\"\nmsgid_plural \"b\"\nmsgstr[1] \"c\"",
+            "line 3: “msgstr[1] \"c\"” can’t stand here. Allowed: msgstr[0]",
+        ),
+        (
+            "msgid \"Play\"",
+            "line 1: the file ends in the middle of an entry",
+        ),
+        (
+            "msgid \"Play\"\nmsgstr \"{x}\"",
+            "the translation of “Play” has the placeholder {x}, and this text has none",
+        ),
     ] {
         let given = converted(file, "json");
         assert_eq!((given.exit, &*given.stdout), (Some(2), ""), "{file}");
-        assert!(matches!(given.complaints()[..], [only] if only.contains(error)), "{given:?}");
+        assert!(
+            matches!(given.complaints()[..], [only] if only.contains(error)),
+            "{given:?}"
+        );
     }
 }
 
@@ -64,25 +95,40 @@ fn it_lists_what_is_out_of_date() {
     assert!(has("missing  \"Pause\"") && !has("missing  \"Play\""));
     assert!(has("unused   \"Begin the run\""));
     let last = listed.lines().last().unwrap();
-    assert!(last.contains(": 1 of ") && last.ends_with("Unused translations: 1."), "{last}");
+    assert!(
+        last.contains(": 1 of ") && last.ends_with("Unused translations: 1."),
+        "{last}"
+    );
 }
 
 #[test]
 fn a_released_catalogue_still_has_each_text_that_still_exists() {
     // A text without the names of its placeholders.
-    let shape = |text: &str| String::from_iter(text.split(['{', '}']).step_by(2).flat_map(|it| [it, "|"]));
+    let shape =
+        |text: &str| String::from_iter(text.split(['{', '}']).step_by(2).flat_map(|it| [it, "|"]));
     let released = read(include_str!("../catalogue-bf5733b5.json"));
     let released = released["texts"].as_object().unwrap();
     let now = read(&replicascope(&["catalogue", RELEASED, "--format", "json"], b"").stdout);
     let english = read(include_str!("../../../../web/languages/en.json"));
     let contexts = english["contexts"].as_object().unwrap().iter();
     let contexts = contexts.map(|(name, texts)| (texts, &now["contexts"][name]));
-    let released = std::collections::BTreeMap::from_iter(released.iter().map(|(text, it)| (shape(text), it)));
+    let released =
+        std::collections::BTreeMap::from_iter(released.iter().map(|(text, it)| (shape(text), it)));
     let mut kept = 0;
     for (texts, translations) in contexts.chain([(&english["texts"], &now["texts"])]) {
-        for text in texts.as_object().unwrap().iter().filter(|it| it.1.is_string()).map(|it| it.0) {
+        for text in texts
+            .as_object()
+            .unwrap()
+            .iter()
+            .filter(|it| it.1.is_string())
+            .map(|it| it.0)
+        {
             if let Some(old) = released.get(&shape(text)).and_then(|it| it.as_str()) {
-                assert_eq!(translations[text].as_str().map(shape), Some(shape(old)), "{text}");
+                assert_eq!(
+                    translations[text].as_str().map(shape),
+                    Some(shape(old)),
+                    "{text}"
+                );
                 kept += 1;
             }
         }

@@ -98,10 +98,18 @@ fn a_picture_is_in_a_shipped_language_or_in_that_of_a_released_catalogue() {
     for language in ["es", "crates/cli/tests/catalogue-bf5733b5.json"] {
         let svg = folder.svg(&format!("double-transfer --lang {language}"));
         assert!(svg.contains("La transferencia doble"), "{language}");
-        let words = svg.split('<').filter_map(|tag| Some(tag.split_once('>')?.1));
-        let words = words.filter(|words| !words.contains('{')).flat_map(|it| it.split(' '));
+        let words = svg
+            .split('<')
+            .filter_map(|tag| Some(tag.split_once('>')?.1));
+        let words = words
+            .filter(|words| !words.contains('{'))
+            .flat_map(|it| it.split(' '));
         let english = ["the", "waits", "for", "reads", "balance", "done", "her"];
-        assert_eq!(Vec::from_iter(words.filter(|it| english.contains(it))), [""; 0], "{language}");
+        assert_eq!(
+            Vec::from_iter(words.filter(|it| english.contains(it))),
+            [""; 0],
+            "{language}"
+        );
     }
 }
 

@@ -17,7 +17,9 @@ pub const ENGLISH: &str = "en";
 
 /// Says which story is open, so that its words are translated if it is one that the catalogue has.
 pub fn open(scenario: &Scenario) {
-    text::language::open_story(&scenario.title, &mut names_of(scenario));
+    // After a fix, the title also has the name of that.
+    let title = scenario.title.split(" · ").next().unwrap_or_default();
+    text::language::open_story(title, &mut names_of(scenario));
 }
 
 /// The names and values of a story, as they are written.
@@ -31,7 +33,8 @@ pub fn names_of(scenario: &Scenario) -> impl Iterator<Item = &str> {
         &names.items,
         &names.regions,
     ];
-    all.into_iter().flatten().map(String::as_str)
+    let paths = scenario.settings.paths.iter().map(|path| &path.name);
+    all.into_iter().flatten().chain(paths).map(String::as_str)
 }
 
 /// The tag of the language in which a story says that it is written.

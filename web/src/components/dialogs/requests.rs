@@ -135,7 +135,7 @@ pub fn Wishes(props: &Props) -> Html {
                         <label>
                             { tr!("Read path") }
                             <select ref={path}>
-                                for (i, path) in paths.iter().enumerate() { <option value={path.clone()} selected={i == 0}>{ path }</option> }
+                                for (i, path) in paths.iter().enumerate() { <option value={path.clone()} selected={i == 0}>{ text::language::name(path) }</option> }
                             </select>
                         </label>
                     }

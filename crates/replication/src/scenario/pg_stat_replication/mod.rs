@@ -25,6 +25,7 @@ mod tests;
 
 use serde_json::{Value as Json, json};
 use text::time::duration;
+use text::{msg, tr};
 
 use super::fields;
 
@@ -37,7 +38,7 @@ pub const BYTES_MAX: usize = 100_000;
 
 /// Why a row has no lags, and what to do.
 pub const EMPTY: &str =
-    "PostgreSQL shows a lag only while there are writes, and only to members of pg_monitor";
+    msg!("PostgreSQL shows a lag only while there are writes, and only to members of pg_monitor");
 
 /// If nobody has measured the round trip, it is assumed to be no longer than this. A longer `write_lag` is a backlog
 /// at the primary, and that is the part that a crash loses.
@@ -154,9 +155,9 @@ impl StandbyLag {
     /// The three places in words, each with its part.
     pub fn places(&self) -> [(&'static str, u64); 3] {
         [
-            ("not sent yet", self.unsent_us),
-            ("on the wire", self.on_wire_us),
-            ("not applied yet", self.unapplied_us),
+            (tr!("not sent yet"), self.unsent_us),
+            (tr!("on the wire"), self.on_wire_us),
+            (tr!("not applied yet"), self.unapplied_us),
         ]
     }
 
@@ -164,10 +165,10 @@ impl StandbyLag {
     pub fn assumption(&self) -> Option<String> {
         let round_trip = duration(self.round_trip_us);
         match self.given_round_trip_us {
-            None => Some(format!(
+            None => Some(tr!(
                 "This assumes a round trip of {round_trip}. If yours is shorter, more is unsent, and a crash loses that."
             )),
-            Some(given_us) if given_us > self.round_trip_us => Some(format!(
+            Some(given_us) if given_us > self.round_trip_us => Some(tr!(
                 "The round trip can’t be longer than write_lag, so it counts as {round_trip}."
             )),
             Some(_) => None,
@@ -180,7 +181,7 @@ impl StandbyLag {
     /// If the lag is longer than a scenario allows.
     pub fn changes(&self) -> Result<Vec<(String, Json)>, String> {
         if self.whole_us > LAG_US_MAX {
-            return Err(format!(
+            return Err(tr!(
                 "A scenario can have a lag of at most {}.",
                 duration(LAG_US_MAX)
             ));

@@ -158,7 +158,7 @@ fn budget(now: &Moment<'_>, client: ClientId) -> Option<Note> {
         0 => tr!("must be the newest").to_owned(),
         us => tr!("may be {time} old", time = duration(us)),
     };
-    let long = tr!("{path}: {limit}", path = told(&path.name));
+    let long = tr!("{path}: {limit}", path = text::language::name(&path.name));
     Some(
         Note::new("budget", Tone::Client, &[&long, &limit])
             .object()

@@ -38,7 +38,7 @@ impl Scenario {
             let mut among = among.iter();
             among.position(|known| Some(bare(known)) == name.as_str())
         };
-        let value = match &self.document["start"][bare(names.key(key))] {
+        let value = match &self.document["start"][bare(&names.keys[usize::from(key.0)])] {
             Json::Array(items) => {
                 let items = items.iter().filter_map(|item| number(&names.items, item));
                 let set = items.fold(ItemSet::default(), |set, it| set.with(ItemId(it as u8)));
