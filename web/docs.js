@@ -21,6 +21,23 @@
   if (chosen) root.dataset.theme = chosen;
 
   const site = new URL('.', document.baseURI).href;
+
+  /** @type {Record<string, string>} A translated page has them in its head: see `crates/xtask/src/documents/scripts.rs`. */
+  const translations = JSON.parse(document.querySelector('script#translations')?.textContent ?? '{}').contexts?.site ?? {};
+  /** @type {(text: string, values?: Record<string, unknown>) => string} The build finds each literal that this is called with. */
+  const tr = (text, values = {}) => (translations[text] ?? text).replace(/\{(\w+)\}/g, (_, name) => String(values[name]));
+
+  const storedLanguage = () => withStorage(() => sessionStorage.getItem(LANGUAGE) ?? localStorage.getItem(LANGUAGE));
+  /** The language of the figures in a translated page. It may be a regional form of the page's own. */
+  const figureLanguage = () => (storedLanguage() && !otherPage(storedLanguage()) ? storedLanguage() : root.lang);
+  // For `learn.js`.
+  globalThis.replicascopePage = { tr, figureLanguage };
+
+  if (isChosenByAddress()) withStorage(() => sessionStorage.setItem(LANGUAGE, root.lang));
+  else if (goTo(storedLanguage())) root.hidden = true;
+  // After Back, the page may be as it was left, while the choice is not.
+  addEventListener('pageshow', ({ persisted }) => persisted && goTo(storedLanguage()));
+
   renew().catch(() => {});
   // Some hosts have no page for a folder. Others send `index.html` on to an address from which the site does not work.
   const needsName = fetch(site).then((answer) => answer.text().then(() => [403, 404].includes(answer.status))).catch(() => false);
@@ -77,6 +94,36 @@
     }
   }
 
+  /**
+   * This page in a language, if that is another file. `es-MX` gets `es`, and a language without pages gets English.
+   * The manuals and the pages of a SCORM package have no other file.
+   * @param {string} tag
+   */
+  function otherPage(tag) {
+    const pages = [.../** @type {NodeListOf<HTMLLinkElement>} */ (document.querySelectorAll('link[hreflang]'))];
+    const inLanguage = (/** @type {string} */ wanted) => pages.find(({ hreflang }) => hreflang.toLowerCase() === wanted.toLowerCase());
+    const page = inLanguage(tag) ?? inLanguage(tag.split('-')[0]) ?? inLanguage('en');
+    return page?.hreflang === root.lang ? undefined : page?.href;
+  }
+
+  /**
+   * Goes to this page in a language. Returns whether that is another file.
+   * @param {string | null | undefined} tag
+   */
+  function goTo(tag) {
+    const page = tag && otherPage(tag);
+    if (page) location.replace(page + location.search + location.hash);
+    return Boolean(page);
+  }
+
+  /** Whether the address of a translated page makes a new choice, as `lang=es` does on the page with the program. */
+  function isChosenByAddress() {
+    if (root.lang === 'en') return false;
+    const [visit] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
+    const isFromOutside = visit?.type === 'navigate' && !document.referrer.startsWith(site);
+    return !storedLanguage() || (isFromOutside && Boolean(otherPage(storedLanguage())));
+  }
+
   function linkToTheRun() {
     const run = withStorage(() => sessionStorage.getItem(PLAYGROUND));
     for (const link of run ? document.querySelectorAll('.topbar :is(.brand, [href*="#playground"])') : []) {
@@ -113,14 +160,13 @@
   }
 
   /**
-   * The text of this page stays English. Its figures and the playground follow the choice.
+   * The lessons and the gallery have a page for each language. A manual stays English, but its figures follow the choice.
    * @param {HTMLSelectElement} list
    */
   function workLanguage(list) {
     // After Back, the page may be as it was left, while the choice is not.
     const showChoice = () => {
-      const tag = withStorage(() => sessionStorage.getItem(LANGUAGE) ?? localStorage.getItem(LANGUAGE));
-      if (!tag) return;
+      const tag = storedLanguage() || root.lang;
       if (![...list.options].some(({ value }) => value === tag)) list.options[0].after(new Option(tag));
       list.value = tag;
     };
@@ -133,6 +179,7 @@
         const run = sessionStorage.getItem(PLAYGROUND);
         if (run) sessionStorage.setItem(PLAYGROUND, run.replace(/([?&]lang=)[^&]*/, `$1${list.value}`));
       });
+      if (goTo(list.value)) return;
       linkToTheRun();
       // A figure reads the choice when it starts. Its address has its run.
       for (const frame of document.querySelectorAll('iframe')) frame.contentDocument?.location.reload();
@@ -150,7 +197,7 @@
     /** @type {ReturnType<typeof setTimeout>} */
     let timer;
     const copyLink = () => {
-      said.textContent = copy(location.href) ? 'Link copied' : 'Copy the link from the address bar';
+      said.textContent = copy(location.href) ? tr('Link copied') : tr('Copy the link from the address bar');
       clearTimeout(timer);
       timer = setTimeout(() => said.replaceChildren(), 3000);
     };

@@ -23,6 +23,11 @@
    * @property {number} [points] One for each right answer, and one for each solved challenge.
    */
 
+  /** From `docs.js`. A SCORM package is English, so the texts that only it shows are not marked. */
+  const { tr, figureLanguage } = globalThis.replicascopePage;
+
+  const isTranslated = document.documentElement.lang !== 'en';
+
   /** Whether this page is in a SCORM package: see `scorm/save.js`. */
   const isGraded = 'graded' in document.body.dataset;
 
@@ -31,11 +36,11 @@
 
   const storage = () => (isGraded ? course : localStorage);
 
-  const NOT_SAVED = !isGraded ? 'Your progress is not saved, because the browser’s storage is full or blocked.'
+  const NOT_SAVED = !isGraded ? tr('Your progress is not saved, because the browser’s storage is full or blocked.')
     : course ? 'Your course has not saved this. Check your connection, and try again.'
     : 'Questions and challenges count only in your course. Open this lesson there.';
 
-  const SOLVED = 'You have solved this challenge.';
+  const SOLVED = tr('You have solved this challenge.');
 
   /**
    * The progress by chapter, as it is now. Another tab may have changed it since this page was loaded.
@@ -71,10 +76,10 @@
   }
 
   /**
-   * The name of a chapter in the progress, from its address. Some hosts drop the `.html`.
+   * The name of a chapter in the progress, from its address. It is the same in each language. Some hosts drop the `.html`.
    * @param {string} address
    */
-  const chapterOf = (address) => /\/learn-([^/]+?)(\.html)?$/.exec(new URL(address, document.baseURI).pathname)?.[1];
+  const chapterOf = (address) => /\/learn-([^/.]+)[^/]*$/.exec(new URL(address, document.baseURI).pathname)?.[1];
 
   const questions = /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll('.question'));
   const challenges = /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll('[data-challenge]'));
@@ -156,7 +161,7 @@
     }
     const verdict = document.createElement('p');
     verdict.className = 'verdict';
-    verdict.textContent = chosen === right ? 'Right!' : `Not quite. The right answer is “${answers[right].textContent}”.`;
+    verdict.textContent = chosen === right ? tr('Right!') : tr('Not quite. The right answer is “{answer}”.', { answer: answers[right].textContent });
     const why = question.querySelector('template').content.cloneNode(true);
     question.querySelector('.reply').replaceChildren(verdict, why);
   }
@@ -169,15 +174,15 @@
     said.setAttribute('role', 'status');
     const bar = document.createElement('progress');
     bar.max = chapters.length;
-    bar.setAttribute('aria-label', 'Chapters done');
+    bar.setAttribute('aria-label', tr('Chapters done'));
     const forget = document.createElement('button');
     forget.type = 'button';
     forget.className = 'forget';
-    const ask = 'Forget my progress';
+    const ask = tr('Forget my progress');
     forget.textContent = ask;
     forget.addEventListener('click', () => {
       if (forget.textContent === ask) {
-        forget.textContent = 'Really forget it? Press again';
+        forget.textContent = tr('Really forget it? Press again');
         return;
       }
       forget.textContent = ask;
@@ -198,11 +203,11 @@
         if (!isBegun) continue;
         const mark = document.createElement('span');
         mark.className = isDone ? 'mark done' : 'mark';
-        mark.textContent = isDone ? '✓ Done' : 'Started';
+        mark.textContent = isDone ? tr('✓ Done') : tr('Started');
         link.after(' ', mark);
       }
       bar.value = done;
-      said.textContent = `You have done ${done} of ${chapters.length} chapters.`;
+      said.textContent = tr('You have done {done} of {all} chapters.', { done, all: chapters.length });
     };
     show();
     document.querySelector('main ol').before(said, bar);
@@ -230,14 +235,15 @@
   function whenNear(figure) {
     const template = figure.querySelector('template');
     if (!template) return;
-    // Until then, paper gets the story's poster. Browsers load it only to print it. Only the library's unchanged stories have one, and no package.
+    // Until then, paper gets the story's poster. Browsers load it only to print it. Only the library's unchanged stories have one, only in English, and no package.
     const element = template.content.firstElementChild;
-    if (!isGraded && !figure.hasAttribute('data-puzzle') && element.matches('[story]:not([set], [beside])')) {
+    if (!isGraded && !isTranslated && !figure.hasAttribute('data-puzzle') && element.matches('[story]:not([set], [beside])')) {
       const src = `pictures/posters/${element.getAttribute('story')}.svg`;
       figure.prepend(Object.assign(document.createElement('img'), { loading: 'lazy', alt: '', src }));
     }
     const load = () => {
       watch.disconnect();
+      if (isTranslated) element.setAttribute('lang', figureLanguage());
       // Until now a link has stood in for the figure, so that the Tab key does not pass it by.
       const hasFocus = figure.contains(document.activeElement);
       figure.replaceChildren(template.content);

@@ -1,6 +1,7 @@
 // The library. `scenarios/index.json` says what is in it, and a host may have changed that. `facts.json` has what the build
 // knows about its own entries: see `crates/scene/tests/integration/gallery`.
 import { ownStories } from './kept.js';
+import { tr } from './words.js';
 
 /**
  * @typedef {object} Story
@@ -12,6 +13,7 @@ import { ownStories } from './kept.js';
  * @property {string[]} terms The field's words for what it shows, the main one first.
  * @property {string} alsoIn Another chapter whose filter shows it, or nothing.
  * @property {string} twinOf The story that makes the same point, and is listed in its place, or nothing.
+ * @property {boolean} [isOwn] Whether the visitor wrote it. Then its title is not translated.
  * @property {boolean} hasPicture
  * @property {string} kind This and the rest are empty for stories that the build has not seen.
  * @property {string} mode
@@ -26,7 +28,7 @@ import { ownStories } from './kept.js';
 const UNKNOWN = { label: '', rows: [], terms: [], alsoIn: '', twinOf: '', hasPicture: false, kind: '', mode: '', promise: '', isBroken: false, story: '' };
 
 /** What the entries of a chapter are, by its `folder`. */
-const LABELS = new Map([['puzzles', 'Puzzle'], ['figures', 'Known figure'], ['histories', 'History']]);
+const labels = () => new Map([['puzzles', tr('Puzzle')], ['figures', tr('Known figure')], ['histories', tr('History')]]);
 
 /**
  * The visitor's own stories, then those of the site. If the list of the site can't be read, `isComplete` is false.
@@ -35,15 +37,15 @@ const LABELS = new Map([['puzzles', 'Puzzle'], ['figures', 'Known figure'], ['hi
 export async function loadCatalogue() {
   const [index, facts] = await Promise.all(['scenarios/index.json', 'gallery/facts.json'].map(read));
   const built = new Map(Object.entries(facts?.stories ?? {}));
-  const own = ownStories().map(({ address, title }) => ({ ...UNKNOWN, file: address, address, title, chapter: 'Your stories' }));
+  const own = ownStories().map(({ address, title }) => ({ ...UNKNOWN, file: address, address, title, isOwn: true, chapter: tr('Your stories') }));
   const listed = list(index?.chapters).flatMap((chapter) => list(chapter?.stories).filter((entry) => text(entry?.file)).map((entry) => ({
     ...UNKNOWN,
     ...factsOf(built.get(entry.file), chapter.folder),
     file: entry.file,
     address: addressOf(entry.file, chapter.folder),
-    label: LABELS.get(chapter.folder) ?? '',
+    label: labels().get(chapter.folder) ?? '',
     title: text(entry.title) || entry.file,
-    chapter: text(chapter.chapter) || 'More stories',
+    chapter: text(chapter.chapter) || tr('More stories'),
     terms: list(entry.terms).filter(text),
     alsoIn: text(entry.also_in),
     twinOf: text(entry.twin_of),

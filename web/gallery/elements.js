@@ -1,5 +1,6 @@
 // The gallery's elements. Texts come from hosts and visitors, so they are only ever added as text.
 import { drawWhenNear } from './pictures.js';
+import { shown, tr } from './words.js';
 
 /**
  * @template {keyof HTMLElementTagNameMap} Tag
@@ -19,27 +20,27 @@ const pictures = new WeakMap();
 /**
  * A story's card.
  * @param {import('./catalogue.js').Story} story
- * @param {{ href: string, isSeen: boolean, term?: string, label: string }} shown `term` says why a search has found it, and `label` what it is.
+ * @param {{ href: string, isSeen: boolean, term?: string, label: string }} how `term` says why a search has found it, and `label` what it is.
  */
 export function card(story, { href, isSeen, label, term = story.terms[0] ?? '' }) {
   if (!pictures.has(story)) pictures.set(story, picture(story));
   const verdict = element('span', { className: story.isBroken ? 'breaks' : 'keeps' },
     element('span', { ariaHidden: 'true' }, story.isBroken ? '✗ ' : '✓ '),
-    element('span', { className: 'unseen' }, story.isBroken ? 'Breaks: ' : 'Keeps: '),
-    story.promise);
-  const labels = [story.promise && verdict, ...[story.mode, label].map((text) => text && element('span', {}, text))].filter(Boolean);
+    element('span', { className: 'unseen' }, `${story.isBroken ? tr('Breaks:') : tr('Keeps:')} `),
+    shown.ofProgram(story.promise));
+  const labels = [story.promise && verdict, ...[shown.label(story.mode), label].map((text) => text && element('span', {}, text))].filter(Boolean);
   return element('li', {},
     pictures.get(story),
-    element('a', { href, dir: 'auto' }, story.title),
-    isSeen ? element('span', { className: 'mark done' }, '✓ Seen') : '',
-    term && element('p', {}, term[0].toUpperCase() + term.slice(1)),
+    element('a', { href, dir: 'auto' }, story.isOwn ? story.title : shown.title(story.title)),
+    isSeen ? element('span', { className: 'mark done' }, tr('✓ Seen')) : '',
+    term && element('p', {}, shown.label(term).replace(/^./u, (first) => first.toUpperCase())),
     labels.length > 0 ? element('p', { className: 'labels' }, ...labels.flatMap((one) => [one, ' '])) : '');
 }
 
 /** @param {import('./catalogue.js').Story} story */
 function picture(story) {
   if (story.rows.length > 0) {
-    const rows = element('pre', {}, story.rows.join('\n'));
+    const rows = element('pre', { translate: false }, story.rows.join('\n'));
     rows.style.setProperty('--columns', String(Math.max(...story.rows.map((row) => row.length))));
     return element('div', { className: 'key-moment rows', ariaHidden: 'true' }, rows);
   }
@@ -67,19 +68,19 @@ export function group(heading, cards, open) {
 
 /** @param {import('./catalogue.js').Term[]} terms */
 export function definitions(terms) {
-  return element('dl', {}, ...terms.map(({ name, means }) => element('div', {}, element('dt', {}, name), element('dd', {}, means))));
+  return element('dl', {}, ...terms.map(({ name, means }) => element('div', {}, element('dt', {}, shown.ofProgram(name)), element('dd', {}, shown.ofProgram(means)))));
 }
 
 /**
  * A filter as a list. Its first option filters nothing.
- * @param {string} name
- * @param {string} any
+ * @param {string} name Its name in the address. Its values are English there, in each language.
+ * @param {{ label: string, any: string, show: (value: string) => string }} words
  * @param {string[]} values
  */
-export function filter(name, any, values) {
-  const options = [...new Set(values)].filter(Boolean).map((value) => new Option(value, value));
-  const list = element('select', { name: name.toLowerCase() }, new Option(any, ''), ...options);
-  list.setAttribute('aria-label', name);
+export function filter(name, { label, any, show }, values) {
+  const options = [...new Set(values)].filter(Boolean).map((value) => new Option(show(value), value));
+  const list = element('select', { name }, new Option(any, ''), ...options);
+  list.setAttribute('aria-label', label);
   return list;
 }
 
@@ -90,6 +91,6 @@ export function filter(name, any, values) {
 export function chapterFilter(chapters) {
   const buttons = ['', ...new Set(chapters)].map((value) => element('label', {},
     element('input', { type: 'radio', name: 'chapter', value, checked: !value }),
-    element('span', {}, value || 'All')));
-  return element('fieldset', {}, element('legend', { className: 'unseen' }, 'Chapter'), ...buttons);
+    element('span', {}, shown.label(value) || tr('All'))));
+  return element('fieldset', {}, element('legend', { className: 'unseen' }, tr('Chapter')), ...buttons);
 }

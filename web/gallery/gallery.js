@@ -3,6 +3,7 @@ import { loadCatalogue } from './catalogue.js';
 import { card, chapterFilter, definitions, element, filter, group } from './elements.js';
 import { seenStories } from './kept.js';
 import { search } from './search.js';
+import { shown, tr } from './words.js';
 
 /** @typedef {import('./catalogue.js').Story} Story */
 
@@ -32,14 +33,14 @@ export async function showGallery(root, { page, choice = new URLSearchParams(), 
     const query = now.get('q');
     const found = query ? search(query, stories, glossary) : { stories: stories.map((story) => ({ story, term: undefined })), glossary: [], isExact: true };
     const passed = found.stories.filter(({ story }) => passes(story, now));
-    const shown = passed
+    const left = passed
       .filter(({ story }) => !passed.some((other) => other.story.file === story.twinOf))
       .filter(({ story }) => !(now.has('unseen') && seen.has(story.file)));
 
     /** @type {Map<string, HTMLElement[]>} */
     const chapters = new Map();
-    for (const { story, term } of shown) {
-      const heading = query ? 'Stories' : (now.get('chapter') ?? story.chapter);
+    for (const { story, term } of left) {
+      const heading = query ? tr('Stories') : shown.label(now.get('chapter') ?? story.chapter);
       if (!chapters.has(heading)) chapters.set(heading, []);
       chapters.get(heading).push(card(story, { href: `${page}#${story.address}`, isSeen: seen.has(story.file), term, label: query ? story.label : '' }));
     }
@@ -52,7 +53,7 @@ export async function showGallery(root, { page, choice = new URLSearchParams(), 
         ? [group(heading, cards, open.includes(heading))]
         : [element('h2', { className: query ? 'unseen' : '' }, heading), element('ul', {}, ...cards)])),
     );
-    status.textContent = summary(shown.length, found, shown.filter(({ story }) => seen.has(story.file)).length);
+    status.textContent = summary(left.length, found, left.filter(({ story }) => seen.has(story.file)).length);
   };
 
   form.addEventListener('input', () => {
@@ -62,7 +63,7 @@ export async function showGallery(root, { page, choice = new URLSearchParams(), 
   form.addEventListener('submit', (event) => event.preventDefault());
   SMALL.addEventListener('change', draw);
   root.append(form, status, results);
-  if (!isComplete) form.before(element('p', { role: 'alert' }, 'The list of stories did not load. Check your connection, and reload the page.'));
+  if (!isComplete) form.before(element('p', { role: 'alert' }, tr('The list of stories did not load. Check your connection, and reload the page.')));
   draw();
   return draw;
 }
@@ -81,16 +82,17 @@ export function openChapters(root) {
  * @param {URLSearchParams} choice
  */
 function formFor(stories, choice) {
-  const query = element('input', { type: 'search', name: 'q', value: choice.get('q') ?? '', placeholder: 'Search: split brain, Raft, Kafka…', maxLength: 100 });
-  query.setAttribute('aria-label', 'Search stories and words');
+  const query = element('input', { type: 'search', name: 'q', value: choice.get('q') ?? '', placeholder: tr('Search: split brain, Raft, Kafka…'), maxLength: 100 });
+  query.setAttribute('aria-label', tr('Search stories and words'));
   const chapters = chapterFilter(stories.map((story) => story.chapter));
+  const promises = stories.map((story) => story.promise).sort((one, other) => shown.ofProgram(one).localeCompare(shown.ofProgram(other)));
   const lists = [
-    filter('Mode', 'Any mode', stories.map((story) => story.mode)),
-    filter('Promise', 'Any promise', stories.map((story) => story.promise).sort()),
+    filter('mode', { label: tr('Mode'), any: tr('Any mode'), show: shown.label }, stories.map((story) => story.mode)),
+    filter('promise', { label: tr('Promise'), any: tr('Any promise'), show: shown.ofProgram }, promises),
   ];
   for (const button of chapters.querySelectorAll('input')) button.checked ||= button.value === choice.get('chapter');
   for (const list of lists) for (const option of list.options) option.selected ||= option.value === choice.get(list.name);
-  const unseen = element('label', {}, element('input', { type: 'checkbox', name: 'unseen', checked: choice.has('unseen') }), 'Not seen');
+  const unseen = element('label', {}, element('input', { type: 'checkbox', name: 'unseen', checked: choice.has('unseen') }), tr('Not seen'));
   return element('form', { role: 'search', autocomplete: 'off' }, query, chapters, element('div', { className: 'filters' }, ...lists, unseen));
 }
 
@@ -109,8 +111,10 @@ function passes(story, choice) {
  * @param {number} seen
  */
 function summary(count, found, seen) {
-  if (count === 0 && found.stories.length > 0) return 'These filters leave no story.';
-  if (count === 0 && found.glossary.length === 0) return 'Nothing was found. Try another word.';
-  const stories = count === 0 ? 'Only the glossary has this.' : `${count} ${count === 1 ? 'story' : 'stories'}${seen > 0 ? `, ${seen} seen` : ''}`;
-  return found.isExact ? stories : 'Nothing matches exactly. This comes closest:';
+  if (count === 0 && found.stories.length > 0) return tr('These filters leave no story.');
+  if (count === 0 && found.glossary.length === 0) return tr('Nothing was found. Try another word.');
+  if (!found.isExact) return tr('Nothing matches exactly. This comes closest:');
+  if (count === 0) return tr('Only the glossary has this.');
+  if (count === 1) return seen > 0 ? tr('1 story, 1 seen') : tr('1 story');
+  return seen > 0 ? tr('{count} stories, {seen} seen', { count, seen }) : tr('{count} stories', { count });
 }

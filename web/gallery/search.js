@@ -2,6 +2,9 @@
 //
 // It compares phrases first. Only if no story and no entry has the phrase does it try looser ways, and then it says so.
 // So "write skew" does not lead to a story about writes and clock skew.
+//
+// In another language, it finds both the translation and the English words.
+import { shown } from './words.js';
 
 /**
  * @typedef {import('./catalogue.js').Story} Story
@@ -49,13 +52,13 @@ const hasAnyWord = (wanted, words) => wanted.some((one) => one.length > 2 && !CO
 export function search(query, stories, glossary) {
   const wanted = wordsOf(query);
   if (wanted.length === 0) return NOTHING;
-  const isIt = (/** @type {string} */ text) => wordsOf(text).join('') === wanted.join('');
+  const isIt = (/** @type {string} */ text) => formsOf(text).some((form) => wordsOf(form).join('') === wanted.join(''));
   const named = glossary.filter((term) => [term.name, ...term.also].some(isIt));
   // "LWW" also finds the stories about "last write wins".
   const synonyms = named.map((term) => wordsOf(term.name));
 
   for (const match of [hasPhrase, beginsPhrase, hasAllWords, hasAnyWord]) {
-    const has = (/** @type {string} */ text) => match(wanted, wordsOf(text));
+    const has = (/** @type {string} */ text) => formsOf(text).some((form) => match(wanted, wordsOf(form)));
     const means = (/** @type {string} */ text) => has(text) || synonyms.some((name) => hasPhrase(name, wordsOf(text)));
     // Nearly every sentence has one word of a long query.
     const mentions = match === hasAnyWord ? () => false : has;
@@ -67,7 +70,7 @@ export function search(query, stories, glossary) {
       (story) => !story.label && [story.title, ...story.terms.slice(0, 1)].some(has),
       (story) => [story.title, ...story.terms, story.promise].some(has),
       (story) => [story.title, ...story.terms, story.promise, story.mode, story.kind, story.file].some(means),
-      (story) => mentions([story.title, ...story.terms, story.chapter, story.story].join(' . ')),
+      (story) => mentions([story.title, ...story.terms, story.chapter, story.story].flatMap(formsOf).join(' . ')),
     ]);
     const terms = named.length > 0 ? named : ranked(glossary, [(term) => [term.name, ...term.also].some(has), (term) => mentions(term.means)]);
     if (found.length + terms.length === 0) continue;
@@ -90,17 +93,27 @@ function ranked(things, tests) {
   return [...new Set(tests.flatMap((test) => things.filter(test)))];
 }
 
+/**
+ * A text in English, and as it may be shown.
+ * @param {string} text
+ */
+function formsOf(text) {
+  return [...new Set([text, ...Object.values(shown).map((show) => show(text))])];
+}
+
 /** @type {Map<string, string[]>} Each key that is pressed asks for the same texts again. */
 const known = new Map();
 
 /**
  * The words of a text, without case, accents, punctuation and endings. A full stop stays, so no phrase goes across it.
+ * Chinese and Japanese have no spaces, so each of their characters is a word.
  * @param {string} text
  */
 function wordsOf(text) {
   if (!known.has(text)) {
     const plain = text.normalize('NFD').toLowerCase().replace(/\p{M}|['’]s?/gu, '');
-    const words = plain.match(/[\p{L}\p{N}]+|[>≤]|\.(?= +\S)/gu) ?? [];
+    const spaced = plain.replaceAll('。', '. ').replace(/[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]/gu, ' $& ');
+    const words = spaced.match(/[\p{L}\p{N}]+|[>≤]|\.(?= +\S)/gu) ?? [];
     const telling = words.filter((word) => !FILLERS.has(word));
     known.set(text, (telling.length > 0 ? telling : words).map(stem));
   }

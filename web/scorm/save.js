@@ -19,7 +19,7 @@ const DEFLATED = 8;
 const NOT_FOR_FIGURES = /(^|\/)(split_(judge|surveys)\.wasm|editor\.js|offline\.js)$/;
 
 /** What no lesson loads either: the gallery's scripts, those that save a picture or translate, and the styles of pages and of the panel. */
-const NOT_FOR_LESSONS = /^(gallery\/(?!lessons|pictures)\w+|picture)\.js$|^(designs|history|inspector|often|practice|write)-\w+\.css$/;
+const NOT_FOR_LESSONS = /^(gallery\/(?!lessons|pictures|words)\w+|picture)\.js$|^(designs|history|inspector|often|practice|write)-\w+\.css$/;
 
 /** Hides the ways from a figure to the whole page. In another tab, a result would be lost. In this one, any exercise would count. */
 const NO_WAY_OUT = '.topbar,a[href^="#"][target]{display:none!important}';
@@ -112,7 +112,8 @@ async function figure(html, isExercise) {
 async function lessons() {
   /** @type {string[]} */
   const names = JSON.parse(await read('scorm/site-files.json'));
-  const chapters = names.filter((name) => /^learn-.*\.html$/.test(name));
+  // A package is English. The pages of other languages have names such as `learn-lag.es.html`.
+  const chapters = names.filter((name) => /^learn-[^.]*\.html$/.test(name));
   const pages = await Promise.all(['learn.html', ...chapters].map(async (name) => [name, graded(strFromU8(await bytes(name)))]));
   const text = pages.map(([, page]) => page).join('');
   const isOfProgram = (name) => /^(web-|index\.html$)|^[^/]*\.svg$|\.(css|js)$/.test(name) && !NOT_FOR_FIGURES.test(name);
@@ -140,7 +141,7 @@ async function lessons() {
 function graded(html) {
   const page = new DOMParser().parseFromString(html, 'text/html');
   page.body.dataset.graded = '';
-  for (const element of page.querySelectorAll('.not-in-package')) element.remove();
+  for (const element of page.querySelectorAll('.not-in-package, link[hreflang]')) element.remove();
   // Platforms have no page for a folder.
   for (const { content } of page.querySelectorAll('template')) content.querySelector('replica-scope')?.setAttribute('site', 'index.html');
   page.querySelector('.ways').replaceChildren(page.querySelector('.ways [href="learn.html"]'));

@@ -5,6 +5,9 @@ mod places;
 #[path = "../../../../web/src/app/shipped_languages.rs"]
 mod shipped_languages;
 
+use text::{escape, msg};
+
+use super::language::Language;
 use super::page::ManualPage;
 use places::Link;
 use shipped_languages::{ORIGINAL, TRANSLATED, TRANSLATED_BY};
@@ -40,9 +43,31 @@ pub struct Sheets<'a> {
     pub stage: &'a str,
 }
 
+/// The language of a page.
+pub struct Wording<'a> {
+    /// Its tag and its catalogue.
+    pub language: &'a Language,
+    /// What the scripts find in the head: the page's other languages, and their own words.
+    pub head: String,
+}
+
+/// Where a page is in each language. `web/docs.js` goes there.
+pub fn alternatives(name: &str, languages: &[Language]) -> String {
+    let link = |it: &Language| {
+        let (tag, file) = (&it.tag, it.page(name));
+        format!("<link rel=\"alternate\" hreflang=\"{tag}\" href=\"{file}\">\n")
+    };
+    languages.iter().map(link).collect()
+}
+
 /// The whole page.
-pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation) -> String {
-    let (title, mut body) = (&page.title, page.body.clone());
+pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation, wording: &Wording) -> String {
+    let Wording { language, head } = wording;
+    let (tag, title, mut body) = (
+        &language.tag,
+        escape::markup(&page.title),
+        page.body.clone(),
+    );
     let Sheets {
         tokens,
         bar: [bar, ways],
@@ -56,18 +81,31 @@ pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation) -> String 
 "#
         )
     };
-    let top = top_bar(match place {
-        Navigation::Reference => None,
-        Navigation::Gallery => Some(places::STORIES),
-        Navigation::Path | Navigation::Chapter { .. } => Some(places::LEARN),
-    });
+    let top = top_bar(
+        language,
+        match place {
+            Navigation::Reference => None,
+            Navigation::Gallery => Some(places::STORIES),
+            Navigation::Path | Navigation::Chapter { .. } => Some(places::LEARN),
+        },
+    );
     let mut class = "";
     let [mut before, mut after] = [String::new(), String::new()];
+    if !language.is_english() {
+        before = format!(
+            "<p class=\"translated-by\">{}</p>\n",
+            language.markup(TRANSLATED_BY, &[])
+        );
+    }
     let own = match place {
         Navigation::Reference => FIGURES.to_owned(),
         Navigation::Gallery => {
             class = " class=\"gallery\"";
-            after += "<noscript><p>The stories need JavaScript. Allow it for this page, and reload.</p></noscript>\n";
+            let needs = msg!("The stories need JavaScript. Allow it for this page, and reload.");
+            after = format!(
+                "<noscript><p>{}</p></noscript>\n",
+                language.markup(needs, &[])
+            );
             with_cards("stories.js")
         }
         Navigation::Path => {
@@ -80,18 +118,23 @@ pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation) -> String 
             of,
             next,
         } => {
-            before = format!("<p class=\"where\">Chapter {number} of {of}</p>\n");
+            let (number, of) = (number.to_string(), of.to_string());
+            let chapter = language.markup(
+                msg!("Chapter {number} of {all}"),
+                &[("number", &number), ("all", &of)],
+            );
+            before = format!("{before}<p class=\"where\">{chapter}</p>\n");
             if let Some(stories) = body.find(STORIES) {
                 body.insert_str(stories, "<section class=\"not-in-package\">\n");
                 body += "</section>\n";
             }
-            after = way_on(name, next.as_ref());
+            after = way_on(language, name, next.as_ref());
             format!("{FIGURES}{LEARN}")
         }
     };
     format!(
         r#"<!DOCTYPE html>
-<html lang="en">
+<html lang="{tag}">
 <head>
 <meta charset="utf-8">
 <title>{title} · Replicascope</title>
@@ -102,7 +145,7 @@ pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation) -> String 
 <link rel="stylesheet" href="{bar}">
 <link rel="stylesheet" href="{ways}">
 <link rel="stylesheet" href="docs.css">
-<script src="docs.js"></script>
+{head}<script src="docs.js"></script>
 {own}</head>
 <body>
 {top}
@@ -115,9 +158,9 @@ pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation) -> String 
 }
 
 /// The bar as `web/src/components/panels/topbar.rs` draws it, without what needs a run. `web/docs.js` works its buttons.
-fn top_bar(here: Option<Link>) -> String {
+fn top_bar(language: &Language, here: Option<Link>) -> String {
     let link = |class: &str, it: Link| {
-        let Link { label, address } = it;
+        let (label, address) = (language.markup(it.label, &[]), language.page(it.address));
         let page = if address.starts_with('#') { "./" } else { "" };
         let current = if here == Some(it) {
             r#" aria-current="page""#
@@ -134,13 +177,22 @@ fn top_bar(here: Option<Link>) -> String {
     let others = places::OTHERS.map(|it| link("", it)).concat();
     let option = |(tag, name)| format!(r#"<option value="{tag}" lang="{tag}">{name}</option>"#);
     let (original, translated) = (option(ORIGINAL), TRANSLATED.map(option).concat());
+    let [site, menu, list, translated_by, share, dark] = [
+        msg!("Site"),
+        msg!("Menu"),
+        msg!("Language"),
+        TRANSLATED_BY,
+        msg!("Share"),
+        msg!("Dark"),
+    ]
+    .map(|it| language.markup(it, &[]));
     format!(
         r#"<header class="topbar"><a class="brand" href="./"><img src="favicon.svg" width="22" height="22" alt=""><span class="name">Replicascope</span></a>
-<nav class="ways" aria-label="Site">{stories}<button type="button" class="more-ways" aria-label="Menu" aria-expanded="false">⋯</button>
+<nav class="ways" aria-label="{site}">{stories}<button type="button" class="more-ways" aria-label="{menu}" aria-expanded="false">⋯</button>
 <div class="listed">{tabs}
-<select class="language" aria-label="Language" autocomplete="off">{original}<optgroup label="{TRANSLATED_BY}">{translated}</optgroup></select>
-<button type="button" class="share-it">Share</button>
-<div class="other-ways">{others}<button type="button" class="theme">Dark</button></div></div></nav></header>"#
+<select class="language" aria-label="{list}" autocomplete="off">{original}<optgroup label="{translated_by}">{translated}</optgroup></select>
+<button type="button" class="share-it">{share}</button>
+<div class="other-ways">{others}<button type="button" class="theme">{dark}</button></div></div></nav></header>"#
     )
 }
 
@@ -155,13 +207,24 @@ const LEARN: &str =
 pub const STORIES: &str = "<h2 id=\"three-stories\">";
 
 /// The links at the end of a chapter.
-fn way_on(name: &str, next: Option<&(String, String)>) -> String {
+fn way_on(language: &Language, name: &str, next: Option<&(String, String)>) -> String {
     let next = next.map_or_else(String::new, |(file, title)| {
-        format!("<a class=\"next\" href=\"{file}\">Next chapter: {title}</a>\n")
+        let words = language.markup(msg!("Next chapter: {title}"), &[("title", title)]);
+        format!(
+            "<a class=\"next\" href=\"{}\">{words}</a>\n",
+            language.page(file)
+        )
     });
+    let [chapters, practice, all] = [
+        msg!("Chapters"),
+        msg!("Practice for this chapter"),
+        msg!("All chapters"),
+    ]
+    .map(|it| language.markup(it, &[]));
+    let list = language.page("learn.html");
     format!(
-        "<nav class=\"on\" aria-label=\"Chapters\">\n\
-         <a class=\"practice not-in-package\" href=\"./#practice?chapter={name}\">Practice for this chapter</a>\n\
-         {next}<a href=\"learn.html\">All chapters</a>\n</nav>\n"
+        "<nav class=\"on\" aria-label=\"{chapters}\">\n\
+         <a class=\"practice not-in-package\" href=\"./#practice?chapter={name}\">{practice}</a>\n\
+         {next}<a href=\"{list}\">{all}</a>\n</nav>\n"
     )
 }

@@ -1,20 +1,27 @@
 //! The texts of `docs/` that are also pages of the site: the manuals and the learning path.
 //!
 //! `docs/learn/README.md` lists the chapters of that path, which gives their order.
+//!
+//! The lessons and the gallery are written once more for each catalogue of the site, as in `learn-lag.es.html`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::process::ExitCode;
 use std::{env, fs};
+
+use text::language::STORY_TITLE;
 
 use crate::project::Project;
 use crate::site;
 
 mod frame;
+mod language;
 mod lesson;
 mod page;
+mod scripts;
 
-use frame::{Navigation, Sheets};
+use frame::{Navigation, Sheets, Wording};
+use language::Language;
 use page::ManualPage;
 
 /// Files of `web/` that only these pages need.
@@ -24,6 +31,9 @@ const GALLERY_TEXT: &str =
     "# Stories\n\n[Find a figure of your textbook](docs/reference/known-figures.md)";
 /// The page of the gallery. The scripts in `web/gallery` fill it.
 const GALLERY: &str = "stories.html";
+
+/// A text of a catalogue: its context, and its English words.
+pub type Text = (String, String);
 
 /// Writes the pages into a site, with the files that they need. Trunk calls this for each site that it builds, and says in
 /// a variable where the site is.
@@ -58,18 +68,80 @@ pub fn write(project: &Project) -> Result<ExitCode, String> {
         bar: [sheet("bar-")?, sheet("ways-")?],
         stage: sheet("stage-")?,
     };
-    let gallery = ManualPage::read(GALLERY, GALLERY_TEXT)?;
-    let text = frame::around(&gallery, &sheets, &Navigation::Gallery);
-    fs::write(dist.join(GALLERY), text).map_err(|error| format!("{GALLERY}: {error}"))?;
-    let pages = read(project.root())?;
-    for (name, page) in &pages {
+    for page in read(project.root())?.values() {
         for file in &page.files {
             copy(&project.root().join("docs"), file)?;
         }
-        let text = frame::around(page, &sheets, &place_of(name, &pages));
-        fs::write(dist.join(name), text).map_err(|error| format!("{name}: {error}"))?;
+    }
+    let languages = Language::all_in(&dist.join("languages"))?;
+    for (name, text) in whole_pages(project.root(), &sheets, &languages)? {
+        fs::write(dist.join(&name), text).map_err(|error| format!("{name}: {error}"))?;
     }
     Ok(ExitCode::SUCCESS)
+}
+
+/// The HTML of each page in each of its languages, by its name in the site.
+fn whole_pages(
+    root: &Path,
+    sheets: &Sheets,
+    languages: &[Language],
+) -> Result<BTreeMap<String, String>, String> {
+    let mut written = BTreeMap::new();
+    for language in languages {
+        let mut pages = read_in(language, root)?;
+        pages.insert(
+            GALLERY.to_owned(),
+            ManualPage::read_in(language, GALLERY, GALLERY_TEXT)?,
+        );
+        for (name, page) in &pages {
+            let mut head = String::new();
+            if language::is_translated(name) {
+                head = frame::alternatives(name, languages);
+                if !language.is_english() {
+                    head += &scripts::catalogue(
+                        &scripts::of_page(root, name, &page.stories)?,
+                        language,
+                    )?;
+                }
+            } else if !language.is_english() {
+                continue;
+            }
+            let text = frame::around(
+                page,
+                sheets,
+                &place_of(name, &pages),
+                &Wording { language, head },
+            );
+            written.insert(language.page(name), text);
+        }
+    }
+    Ok(written)
+}
+
+/// What a catalogue needs for these pages, in reading order and each text once: the blocks of the lessons, the titles
+/// that their links give to stories, the words on the gallery's cards, and those of the scripts. `msg!` marks the rest.
+///
+/// # Errors
+/// If a file can't be read, or a page can't be made.
+pub fn texts(root: &Path) -> Result<Vec<Text>, String> {
+    let pages = read(root)?;
+    let gallery = ManualPage::read_in(&Language::english(), GALLERY, GALLERY_TEXT)?;
+    let mut in_order = vec![&pages["learn.html"]];
+    in_order.extend(chapters(&pages).iter().map(|name| &pages[name]));
+    in_order.push(&gallery);
+    let mut texts = Vec::new();
+    for page in in_order {
+        let blocks = page.blocks.iter();
+        texts.extend(blocks.map(|it| (lesson::blocks::LESSON.to_owned(), it.english.clone())));
+        let titles = page.body.split("set=/title:").skip(1);
+        let titles = titles.filter_map(|rest| rest.split(['&', '"']).next());
+        texts.extend(titles.map(|it| (STORY_TITLE.to_owned(), it.replace("%20", " "))));
+    }
+    texts.extend(scripts::of_cards(root)?);
+    texts.extend(scripts::of_all(root)?);
+    let mut seen = BTreeSet::new();
+    texts.retain(|text| seen.insert(text.clone()));
+    Ok(texts)
 }
 
 /// Puts the puzzles and the known figures where the page looks for a name: `scenarios/NAME.json`. So a host's own story
@@ -108,8 +180,14 @@ fn name_in_site(path: &str) -> Option<String> {
     })
 }
 
-/// Reads the pages, by their names in the site, and checks the links between them.
+/// Reads the pages in English.
 fn read(root: &Path) -> Result<BTreeMap<String, ManualPage>, String> {
+    read_in(&Language::english(), root)
+}
+
+/// Reads the pages, by their English names in the site, and checks the links between them. The manuals stay English.
+fn read_in(language: &Language, root: &Path) -> Result<BTreeMap<String, ManualPage>, String> {
+    let english = Language::english();
     let mut texts = Vec::new();
     for (folder, _) in FOLDERS {
         let files =
@@ -125,7 +203,13 @@ fn read(root: &Path) -> Result<BTreeMap<String, ManualPage>, String> {
         };
         let text = fs::read_to_string(root.join(&path));
         let text = text.map_err(|error| format!("{path}: {error}"))?;
-        let page = ManualPage::read(&path, &text).map_err(|why| format!("{path}: {why}"))?;
+        let language = if language::is_translated(&name) {
+            language
+        } else {
+            &english
+        };
+        let page =
+            ManualPage::read_in(language, &path, &text).map_err(|why| format!("{path}: {why}"))?;
         if let Some(missing) = page
             .stories
             .iter()
@@ -153,6 +237,9 @@ fn read(root: &Path) -> Result<BTreeMap<String, ManualPage>, String> {
 /// The place of a page among the others. The chapters are in the order of their list.
 fn place_of(name: &str, pages: &BTreeMap<String, ManualPage>) -> Navigation {
     let chapters = chapters(pages);
+    if name == GALLERY {
+        return Navigation::Gallery;
+    }
     if name == "learn.html" {
         return Navigation::Path;
     }
@@ -178,8 +265,6 @@ fn chapters(pages: &BTreeMap<String, ManualPage>) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeSet;
-
     use super::*;
 
     #[test]

@@ -8,6 +8,8 @@ use std::iter;
 
 use pulldown_cmark::{CodeBlockKind, CowStr, Event, Options, Parser, Tag, TagEnd, html};
 
+use super::language::Language;
+use super::lesson::blocks::{self, Block};
 use super::{GALLERY, lesson, name_in_site};
 
 /// The address that the examples use for the site. `web/docs.js` knows it, too.
@@ -29,14 +31,22 @@ pub struct ManualPage {
     pub files: BTreeSet<String>,
     /// The stories that the page runs or shows.
     pub stories: BTreeSet<String>,
+    /// What a translator gets of it.
+    pub blocks: Vec<Block>,
 }
 
 impl ManualPage {
-    /// Reads a text. `path` says where it is in the repository.
+    /// Reads a text in English.
+    #[cfg(test)]
+    pub fn read(path: &str, markdown: &str) -> Result<Self, String> {
+        Self::read_in(&Language::english(), path, markdown)
+    }
+
+    /// Reads a text, and translates it. `path` says where it is in the repository.
     ///
     /// # Errors
-    /// If the site has no page for a link, or a question is not complete.
-    pub fn read(path: &str, markdown: &str) -> Result<Self, String> {
+    /// If the site has no page for a link, a question is not complete, or a translation can't be used.
+    pub fn read_in(language: &Language, path: &str, markdown: &str) -> Result<Self, String> {
         let folder = path.rfind('/').map_or("", |end| &path[..=end]);
         let mut page = Self {
             folder: folder.to_owned(),
@@ -46,12 +56,20 @@ impl ManualPage {
             links: Vec::new(),
             files: BTreeSet::new(),
             stories: BTreeSet::new(),
+            blocks: Vec::new(),
         };
         let options =
             Options::ENABLE_TABLES | Options::ENABLE_TASKLISTS | Options::ENABLE_WIKILINKS;
-        let events = Parser::new_ext(markdown, options).collect();
-        let mut events = lesson::enliven(events, &mut page.stories)?;
+        let (mut events, places): (Vec<_>, Vec<_>) = Parser::new_ext(markdown, options)
+            .into_offset_iter()
+            .unzip();
         page.name_headings(&mut events);
+        page.blocks = blocks::find(markdown, &events, &places);
+        if !language.is_english() {
+            blocks::translate(&mut events, &page.blocks, language)?;
+            page.title = language.tr_in(blocks::LESSON, &page.title).to_owned();
+        }
+        let events = lesson::enliven(events, &mut page.stories, language)?;
         let mut code = None::<String>;
         let mut written = Vec::new();
         for event in events {
@@ -63,7 +81,7 @@ impl ManualPage {
                     id,
                 }) => written.push(Event::Start(Tag::Link {
                     link_type,
-                    dest_url: page.link(&dest_url)?.into(),
+                    dest_url: page.link(&dest_url, language)?.into(),
                     title,
                     id,
                 })),
@@ -74,7 +92,7 @@ impl ManualPage {
                     id,
                 }) => written.push(Event::Start(Tag::Image {
                     link_type,
-                    dest_url: page.link(&dest_url)?.into(),
+                    dest_url: page.link(&dest_url, language)?.into(),
                     title,
                     id,
                 })),
@@ -150,7 +168,7 @@ impl ManualPage {
     }
 
     /// Where a link of the text leads in the site.
-    fn link(&mut self, to: &str) -> Result<String, String> {
+    fn link(&mut self, to: &str, language: &Language) -> Result<String, String> {
         if to.starts_with("https://") {
             return Ok(to.to_owned());
         }
@@ -171,7 +189,7 @@ impl ManualPage {
         let file = match name_in_site(&path) {
             _ if file.is_empty() => String::new(),
             Some(name) => name,
-            None if path == "scenarios" => return Ok(GALLERY.to_owned()),
+            None if path == "scenarios" => return Ok(language.page(GALLERY)),
             None => {
                 let beside = path
                     .strip_prefix("docs/")
@@ -183,7 +201,7 @@ impl ManualPage {
             }
         };
         let mark = if place.is_empty() { "" } else { "#" };
-        let link = format!("{file}{mark}{place}");
+        let link = format!("{}{mark}{place}", language.page(&file));
         self.links.push((file, place.to_owned()));
         Ok(link)
     }

@@ -38,9 +38,13 @@ pub fn paint<'a>(events: &[Event<'a>]) -> Result<Vec<Event<'a>>, String> {
 fn paint_section<'a>(mut rest: &[Event<'a>], values: &[&str], written: &mut Vec<Event<'a>>) {
     while let [first, others @ ..] = rest {
         let marked = match rest {
-            [Code(value), after @ ..] => of_value(value, values).map(|class| (class, value, after)),
+            [Code(value), after @ ..] => {
+                let (value, shown) = parts(value);
+                of_value(value, values).map(|class| (class, shown, after))
+            }
             [Start(Tag::Emphasis), Text(word), End(_), after @ ..] => {
-                of_word(word).map(|class| (class.to_owned(), word, after))
+                let (word, shown) = parts(word);
+                of_word(word).map(|class| (class.to_owned(), shown, after))
             }
             [
                 Start(Tag::Emphasis),
@@ -49,13 +53,13 @@ fn paint_section<'a>(mut rest: &[Event<'a>], values: &[&str], written: &mut Vec<
                 End(_),
                 End(_),
                 after @ ..,
-            ] => Some(("harm".to_owned(), words, after)),
+            ] => Some(("harm".to_owned(), words.as_ref(), after)),
             _ => None,
         };
         if let Some((class, words, after)) = marked {
             written.extend([
                 InlineHtml(format!("<b class=\"{class}\">").into()),
-                Text(words.clone()),
+                Text(words.to_owned().into()),
                 InlineHtml("</b>".into()),
             ]);
             rest = after;
@@ -64,6 +68,11 @@ fn paint_section<'a>(mut rest: &[Event<'a>], values: &[&str], written: &mut Vec<
             rest = others;
         }
     }
+}
+
+/// What a marked word names, and how it is shown. In a translation these differ: `leader|líder`.
+fn parts(marked: &str) -> (&str, &str) {
+    marked.split_once('|').unwrap_or((marked, marked))
 }
 
 /// Writes count from 1, and a value has the colour of its write. `crates/controls/src/tests/lessons` holds the list

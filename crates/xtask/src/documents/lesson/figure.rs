@@ -4,8 +4,10 @@ use std::fmt::Write;
 
 use pulldown_cmark::{CodeBlockKind, Event, Tag, TagEnd};
 use text::escape;
+use text::language::STORY_TITLE;
 
 use super::{PUZZLE, is_challenge, story_in};
+use crate::documents::language::Language;
 
 /// The playground has no file in `scenarios/`, so a chapter links to its manual.
 const PLAYGROUND: &str = "../playground.md";
@@ -86,7 +88,11 @@ impl<'a> LiveFigure<'a> {
 
     /// The figure waits in a template until the reader comes near, and a link stands in for it. Then `web/learn.js`
     /// takes it out. `web/learn.css` keeps room for it, by its kind and the number of its knobs.
-    pub fn html(&self) -> String {
+    pub fn html(&self, language: &Language) -> String {
+        let title = match self.source {
+            FigureSource::Written(_) => language.tr_in(STORY_TITLE, &self.title),
+            _ => &self.title,
+        };
         let parts = self
             .settings
             .split('&')
@@ -95,7 +101,7 @@ impl<'a> LiveFigure<'a> {
         let changes: Vec<&str> = changes.into_iter().map(|(_, change)| change).collect();
         // The element has one attribute for all changes.
         let set = changes.join(" ");
-        let mut element = attribute("title", &self.title);
+        let mut element = attribute("title", title);
         if !set.is_empty() {
             element += &attribute("set", &set);
         }
@@ -140,7 +146,7 @@ impl<'a> LiveFigure<'a> {
         }
         format!(
             "<div class=\"live\"{marks}><a{link}>{}</a><template><replica-scope{element}>{inside}</replica-scope></template></div>\n{solved}",
-            escape::markup(&self.title)
+            escape::markup(title)
         )
     }
 }

@@ -1,16 +1,19 @@
 //! What a reader can do in a text: answer a question, and run a story. CONTRIBUTING.md says how to write both.
 
+pub mod blocks;
 #[cfg(test)]
 mod chapters;
 mod colours;
 mod figure;
 mod terms;
+mod translation;
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
 use pulldown_cmark::{Event, Tag, TagEnd, html};
 
+use super::language::Language;
 use figure::{FigureSource, LiveFigure};
 
 /// The names of stories with a goal begin with this.
@@ -47,6 +50,7 @@ pub fn is_challenge(story: &str) -> bool {
 pub fn enliven<'a>(
     events: Vec<Event<'a>>,
     stories: &mut BTreeSet<String>,
+    language: &Language,
 ) -> Result<Vec<Event<'a>>, String> {
     let mut written = Vec::new();
     let mut questions = 0;
@@ -55,7 +59,7 @@ pub fn enliven<'a>(
     let mut rest = terms::link(colours::paint(&events)?).into_iter();
     loop {
         if let Some(figure) = LiveFigure::written(rest.as_slice()) {
-            written.push(Event::Html(figure.html().into()));
+            written.push(Event::Html(figure.html(language).into()));
             rest.find(|event| matches!(event, Event::End(_)));
         }
         let Some(event) = rest.next() else {
@@ -68,7 +72,7 @@ pub fn enliven<'a>(
                     if let FigureSource::Named(story) = figure.source {
                         stories.insert(story.to_owned());
                     }
-                    written.push(Event::Html(figure.html().into()));
+                    written.push(Event::Html(figure.html(language).into()));
                     continue;
                 }
                 asked = Some(written.len());
