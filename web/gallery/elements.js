@@ -68,7 +68,7 @@ export function group(heading, cards, open) {
 
 /** @param {import('./catalogue.js').Term[]} terms */
 export function definitions(terms) {
-  return element('dl', {}, ...terms.map(({ name, means }) => element('div', {}, element('dt', {}, shown.ofProgram(name)), element('dd', {}, shown.ofProgram(means)))));
+  return element('dl', {}, ...terms.map(({ name, means }) => element('div', {}, element('dt', {}, shown.term(name)), element('dd', {}, shown.ofProgram(means)))));
 }
 
 /**

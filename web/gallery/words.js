@@ -33,7 +33,9 @@ export const shown = {
   story: inContext('story'),
   /** A chapter, a term or a mode. */
   label: inContext('gallery'),
-  /** A promise, or a text of the glossary. */
+  /** The name of an entry in the glossary. */
+  term: inContext('term'),
+  /** A promise, or what an entry of the glossary means. */
   ofProgram: inContext(''),
 };
 

@@ -1,9 +1,9 @@
 //! The frame around the text of a page: its head, the bar at the top and, in a chapter, the link to the next one.
 
 #[path = "../../../../web/src/components/panels/places.rs"]
-mod places;
+pub mod places;
 #[path = "../../../../web/src/app/shipped_languages.rs"]
-mod shipped_languages;
+pub mod shipped_languages;
 
 use text::{escape, msg};
 
@@ -11,6 +11,9 @@ use super::language::Language;
 use super::page::ManualPage;
 use places::Link;
 use shipped_languages::{ORIGINAL, TRANSLATED, TRANSLATED_BY};
+
+/// The context of the labels in `places`.
+pub const OF_PLACES: &str = "page of the site";
 
 /// The place of a page among the others.
 pub enum Navigation {
@@ -94,7 +97,7 @@ pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation, wording: &
     if !language.is_english() {
         before = format!(
             "<p class=\"translated-by\">{}</p>\n",
-            language.markup(TRANSLATED_BY, &[])
+            language.markup("", TRANSLATED_BY, &[])
         );
     }
     let own = match place {
@@ -104,7 +107,7 @@ pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation, wording: &
             let needs = msg!("The stories need JavaScript. Allow it for this page, and reload.");
             after = format!(
                 "<noscript><p>{}</p></noscript>\n",
-                language.markup(needs, &[])
+                language.markup("", needs, &[])
             );
             with_cards("stories.js")
         }
@@ -120,6 +123,7 @@ pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation, wording: &
         } => {
             let (number, of) = (number.to_string(), of.to_string());
             let chapter = language.markup(
+                "",
                 msg!("Chapter {number} of {all}"),
                 &[("number", &number), ("all", &of)],
             );
@@ -160,7 +164,10 @@ pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation, wording: &
 /// The bar as `web/src/components/panels/topbar.rs` draws it, without what needs a run. `web/docs.js` works its buttons.
 fn top_bar(language: &Language, here: Option<Link>) -> String {
     let link = |class: &str, it: Link| {
-        let (label, address) = (language.markup(it.label, &[]), language.page(it.address));
+        let (label, address) = (
+            language.markup(OF_PLACES, it.label, &[]),
+            language.page(it.address),
+        );
         let page = if address.starts_with('#') { "./" } else { "" };
         let current = if here == Some(it) {
             r#" aria-current="page""#
@@ -177,15 +184,12 @@ fn top_bar(language: &Language, here: Option<Link>) -> String {
     let others = places::OTHERS.map(|it| link("", it)).concat();
     let option = |(tag, name)| format!(r#"<option value="{tag}" lang="{tag}">{name}</option>"#);
     let (original, translated) = (option(ORIGINAL), TRANSLATED.map(option).concat());
-    let [site, menu, list, translated_by, share, dark] = [
-        msg!("Site"),
-        msg!("Menu"),
-        msg!("Language"),
-        TRANSLATED_BY,
-        msg!("Share"),
-        msg!("Dark"),
-    ]
-    .map(|it| language.markup(it, &[]));
+    let words = |context, english| language.markup(context, english, &[]);
+    let site = words("this web site", msg!(context: "this web site", "Site"));
+    let share = words("button", msg!(context: "button", "Share"));
+    let dark = words("colour theme", msg!(context: "colour theme", "Dark"));
+    let [menu, list, translated_by] =
+        [msg!("Menu"), msg!("Language"), TRANSLATED_BY].map(|it| words("", it));
     format!(
         r#"<header class="topbar"><a class="brand" href="./"><img src="favicon.svg" width="22" height="22" alt=""><span class="name">Replicascope</span></a>
 <nav class="ways" aria-label="{site}">{stories}<button type="button" class="more-ways" aria-label="{menu}" aria-expanded="false">⋯</button>
@@ -209,7 +213,7 @@ pub const STORIES: &str = "<h2 id=\"three-stories\">";
 /// The links at the end of a chapter.
 fn way_on(language: &Language, name: &str, next: Option<&(String, String)>) -> String {
     let next = next.map_or_else(String::new, |(file, title)| {
-        let words = language.markup(msg!("Next chapter: {title}"), &[("title", title)]);
+        let words = language.markup("", msg!("Next chapter: {title}"), &[("title", title)]);
         format!(
             "<a class=\"next\" href=\"{}\">{words}</a>\n",
             language.page(file)
@@ -220,7 +224,7 @@ fn way_on(language: &Language, name: &str, next: Option<&(String, String)>) -> S
         msg!("Practice for this chapter"),
         msg!("All chapters"),
     ]
-    .map(|it| language.markup(it, &[]));
+    .map(|it| language.markup("", it, &[]));
     let list = language.page("learn.html");
     format!(
         "<nav class=\"on\" aria-label=\"{chapters}\">\n\

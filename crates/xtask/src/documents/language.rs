@@ -66,8 +66,8 @@ impl Language {
     }
 
     /// A text that `msg!` has marked, as HTML, with its `{placeholders}` filled.
-    pub fn markup(&self, english: &str, arguments: &[(&str, &str)]) -> String {
-        let mut text = self.tr_in("", english).to_owned();
+    pub fn markup(&self, context: &str, english: &str, arguments: &[(&str, &str)]) -> String {
+        let mut text = self.tr_in(context, english).to_owned();
         for (name, value) in arguments {
             text = text.replace(&format!("{{{name}}}"), value);
         }

@@ -19,6 +19,8 @@ mod language;
 mod lesson;
 mod page;
 mod scripts;
+#[cfg(test)]
+mod translated;
 
 use frame::{Navigation, Sheets, Wording};
 use language::Language;

@@ -78,8 +78,10 @@ fn of_program(root: &Path) -> Result<Vec<Text>, String> {
         texts.extend(text("", &story["promise"]));
         texts.extend(text(STORY, &story["story"]));
     }
-    let terms = list(&facts["glossary"]).flat_map(|term| [&term["name"], &term["means"]]);
-    texts.extend(terms.filter_map(|it| text("", it)));
+    for term in list(&facts["glossary"]) {
+        texts.extend(text("term", &term["name"]));
+        texts.extend(text("", &term["means"]));
+    }
     Ok(texts)
 }
 

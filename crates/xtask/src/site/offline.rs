@@ -20,7 +20,8 @@ pub const NAME: &str = "offline.js";
 /// If the site can't be read, or the script can't be written.
 pub fn write(project: &Project, dist: &Path) -> Result<(), String> {
     let files = site::files_of(dist)?;
-    // The pictures of the manual and the catalogues are kept only when a visitor has used them.
+    // The pictures of the manual and the catalogues are kept only when a visitor has used them. The translated
+    // lessons are all kept, because an English one leads to them at once.
     let kept: Vec<&String> = files
         .iter()
         .filter(|name| *name != one_file::NAME && !name.starts_with("pictures/"))

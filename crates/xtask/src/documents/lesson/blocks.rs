@@ -50,8 +50,9 @@ pub fn find(markdown: &str, events: &[Event], places: &[Range<usize>]) -> Vec<Bl
         if source[..length].matches("[[").count() > source[..length].matches("]]").count() {
             length += 1;
         }
-        let words = source[..length].split_whitespace();
-        let english = Vec::from_iter(words.filter(|word| *word != ">")).join(" ");
+        let lines = source[..length].lines();
+        let unquoted = lines.map(|line| line.trim_start_matches(['>', ' ']));
+        let english = Vec::from_iter(unquoted.flat_map(str::split_whitespace)).join(" ");
         if english.contains(char::is_alphabetic) {
             blocks.push(Block {
                 english,

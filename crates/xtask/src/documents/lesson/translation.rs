@@ -57,7 +57,15 @@ fn add<'a>(
             ("[[", "]]"),
         ];
         let pair = pairs.into_iter().find(|(start, _)| rest.starts_with(start));
-        let (start, end) = pair.unwrap_or(("[", "]("));
+        let is_link = rest
+            .find(']')
+            .is_some_and(|at| rest[at..].starts_with("]("));
+        let Some((start, end)) = pair.or(is_link.then_some(("[", "]("))) else {
+            // A plain bracket, as in a version vector.
+            written.push(text("["));
+            rest = &rest[1..];
+            continue;
+        };
         let unclosed = |end: &str| format!("has a {start} without a {end}");
         let inside;
         (inside, rest) = rest[start.len()..]
