@@ -37,7 +37,7 @@ pub fn texts() -> Result<Vec<CatalogueEntry>, String> {
 /// The words of a lesson's paragraph, if that is a story in the text form, or a link that changes a story.
 fn of_figure(paragraph: &str) -> Result<Vec<CatalogueEntry>, String> {
     let parts = |rest: &str| {
-        rest.split([' ', '\n', ')'])
+        rest.split([' ', '\n'])
             .next()
             .unwrap_or(rest)
             .to_owned()
@@ -50,7 +50,7 @@ fn of_figure(paragraph: &str) -> Result<Vec<CatalogueEntry>, String> {
     match link.and_then(|link| link.split_once(".json#")) {
         Some((file, rest)) if paragraph.starts_with('[') => {
             let story = read(&Path::new(LESSONS).join(format!("{file}.json")))?;
-            of_story(&parts(rest), &story)
+            of_story(&parts(rest.strip_suffix(')').unwrap_or(rest)), &story)
         }
         _ => Ok(Vec::new()),
     }

@@ -22,7 +22,7 @@ const ESCAPES: [(char, char); 5] = [
 
 /// Whether a file is PO, and not JSON.
 pub fn is_po(file: &[u8]) -> bool {
-    let text = text::file::text(file).unwrap_or_else(|_| String::from_utf8_lossy(file));
+    let text = text::file::text(file).unwrap_or_else(|_| String::from_utf8_lossy(file).into());
     text.lines().any(|line| line.starts_with("msgid"))
 }
 

@@ -1,8 +1,8 @@
 //! Surveys for people: the sentences, the table and the warnings of the page, as lines of text.
 
 use replication::survey::{Asked, Survey};
-use scene::quantity::count;
 use scene::survey::{Cell, RowGroup, assumptions, sentences, shows_failures, table, warnings};
+use text::number::count;
 
 use super::OfFile;
 use super::precision::Reached;

@@ -4,7 +4,6 @@ use replication::primitives::ids::{ClientId, NodeId, OpId, Place, Position, Writ
 use replication::run::{ClientView, NodeView, Role};
 use replication::scenario::{Does, ReadPath, ReadPolicy};
 use replication::trace::{Action, Kind, MessageKind, Outcome};
-use text::language::told;
 use text::tr;
 
 use super::icons::Icon;
