@@ -1,12 +1,12 @@
 // The key moments of stories. A picture becomes a part of the page, and no image of its own, so that the stage's style
 // sheets and the visitor's theme apply to it.
-import { isTranslating, translation } from './words.js';
+import { isTranslating, translatedLabel } from './words.js';
 
 /** A picture is loaded when its place is this near to the visible part of the page. */
 const NEAR = '400px';
 
 /** How much wider than the English label its translation may be. */
-const SLACK = 1.2;
+const SLACK = 1.1;
 
 const watch = new IntersectionObserver((entries) => {
   for (const { target } of entries.filter((entry) => entry.isIntersecting)) {
@@ -44,7 +44,7 @@ function translate(picture) {
   // All are measured before any is changed, so that the browser lays the page out only twice.
   const widths = () => labels.map((label) => label.getComputedTextLength());
   const before = widths();
-  for (const label of labels) label.textContent = translation('story', label.textContent) ?? translation('', label.textContent) ?? '';
+  for (const label of labels) label.textContent = translatedLabel(label.textContent) ?? '';
   for (const [at, width] of widths().entries()) {
     const room = before[at] * SLACK;
     if (width > room) labels[at].setAttribute('font-size', String((Number(labels[at].getAttribute('font-size')) * room) / width));

@@ -19,9 +19,18 @@ export const isTranslating = () => Boolean(catalogue);
  * @param {string} context
  * @param {string} text
  */
-export function translation(context, text) {
+function translation(context, text) {
   const found = (context ? catalogue?.contexts?.[context] : catalogue?.texts)?.[text];
   return (typeof found === 'string' && found) || undefined;
+}
+
+/**
+ * The same for a label of a picture, whose context is not known. A story's word comes first. Other contexts have to agree.
+ * @param {string} text
+ */
+export function translatedLabel(text) {
+  const others = [...new Set(Object.keys(catalogue?.contexts ?? {}).map((context) => translation(context, text)))].filter(Boolean);
+  return translation('story', text) ?? translation('', text) ?? (others.length === 1 ? others[0] : undefined);
 }
 
 /** @param {string} context */

@@ -60,6 +60,12 @@ impl Language {
         texts[english].as_str().filter(|it| !it.trim().is_empty())
     }
 
+    /// All contexts of the catalogue, and the empty one.
+    pub fn contexts(&self) -> impl Iterator<Item = &str> {
+        let named = self.catalogue["contexts"].as_object().into_iter().flatten();
+        named.map(|(name, _)| name.as_str()).chain([""])
+    }
+
     /// The translation of a text, or else the text.
     pub fn tr_in<'a>(&'a self, context: &str, english: &'a str) -> &'a str {
         self.find(context, english).unwrap_or(english)

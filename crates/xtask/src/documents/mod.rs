@@ -101,7 +101,7 @@ fn whole_pages(
                 head = frame::alternatives(name, languages);
                 if !language.is_english() {
                     head += &scripts::catalogue(
-                        &scripts::of_page(root, name, &page.stories)?,
+                        &scripts::of_page(root, language, name, &page.stories)?,
                         language,
                     )?;
                 }

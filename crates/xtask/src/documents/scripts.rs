@@ -85,14 +85,21 @@ fn of_program(root: &Path) -> Result<Vec<Text>, String> {
     Ok(texts)
 }
 
-/// The labels in the pictures of these stories. Each may be a word of its story, or of the program.
-fn of_pictures<'a>(root: &Path, names: impl Iterator<Item = &'a str>) -> Result<Vec<Text>, String> {
+/// The labels in the pictures of these stories. A picture does not say their contexts, so each comes with all that have it.
+fn of_pictures<'a>(
+    root: &Path,
+    language: &Language,
+    names: impl Iterator<Item = &'a str>,
+) -> Result<Vec<Text>, String> {
     let mut texts = Vec::new();
     for name in names {
         let picture = read(root, &format!("{CARDS}/{name}.svg"))?;
         for before in picture.split("</text>") {
             let label = before.rsplit('>').next().unwrap_or_default();
-            texts.extend([STORY, ""].map(|context| (context.to_owned(), label.to_owned())));
+            let contexts = language
+                .contexts()
+                .filter(|it| language.find(it, label).is_some());
+            texts.extend(contexts.map(|context| (context.to_owned(), label.to_owned())));
         }
     }
     Ok(texts)
@@ -102,16 +109,29 @@ fn of_pictures<'a>(root: &Path, names: impl Iterator<Item = &'a str>) -> Result<
 ///
 /// # Errors
 /// If a file can't be read.
-pub fn of_page(root: &Path, name: &str, stories: &BTreeSet<String>) -> Result<Vec<Text>, String> {
+pub fn of_page(
+    root: &Path,
+    language: &Language,
+    name: &str,
+    stories: &BTreeSet<String>,
+) -> Result<Vec<Text>, String> {
     if name == GALLERY {
         let files = site::files_of(&root.join(CARDS))?;
-        let pictures = of_pictures(root, files.iter().filter_map(|it| it.strip_suffix(".svg")))?;
+        let pictures = of_pictures(
+            root,
+            language,
+            files.iter().filter_map(|it| it.strip_suffix(".svg")),
+        )?;
         let own = literals(root, &of_gallery(root)?)?;
         return Ok([own, of_cards(root)?, of_program(root)?, pictures].concat());
     }
     let mut texts = literals(root, &["docs.js", "learn.js"])?;
     if name == "learn.html" {
-        texts.extend(of_pictures(root, stories.iter().map(String::as_str))?);
+        texts.extend(of_pictures(
+            root,
+            language,
+            stories.iter().map(String::as_str),
+        )?);
     }
     Ok(texts)
 }
