@@ -37,6 +37,10 @@
   else if (goTo(storedLanguage())) root.hidden = true;
   // After Back, the page may be as it was left, while the choice is not.
   addEventListener('pageshow', ({ persisted }) => persisted && goTo(storedLanguage()));
+  // The list can be used while the page's other scripts are still loading.
+  document.addEventListener('change', ({ target }) => {
+    if (target instanceof HTMLSelectElement && target.matches('.language')) chooseLanguage(target.value);
+  });
 
   renew().catch(() => {});
   // Some hosts have no page for a folder. Others send `index.html` on to an address from which the site does not work.
@@ -155,15 +159,15 @@
       theme.setAttribute('aria-pressed', String(isDark()));
       withStorage(() => localStorage.setItem(THEME, root.dataset.theme));
     });
-    workLanguage(language);
+    showLanguage(language);
     workShare(ways.querySelector('.share-it'));
   }
 
   /**
-   * The lessons and the gallery have a page for each language. A manual stays English, but its figures follow the choice.
+   * Shows the choice in the bar's list.
    * @param {HTMLSelectElement} list
    */
-  function workLanguage(list) {
+  function showLanguage(list) {
     // After Back, the page may be as it was left, while the choice is not.
     const showChoice = () => {
       const tag = storedLanguage() || root.lang;
@@ -172,18 +176,23 @@
     };
     showChoice();
     addEventListener('pageshow', showChoice);
-    list.addEventListener('change', () => {
-      withStorage(() => {
-        for (const storage of [sessionStorage, localStorage]) storage.setItem(LANGUAGE, list.value);
-        // An address that names the old language would bring it back.
-        const run = sessionStorage.getItem(PLAYGROUND);
-        if (run) sessionStorage.setItem(PLAYGROUND, run.replace(/([?&]lang=)[^&]*/, `$1${list.value}`));
-      });
-      if (goTo(list.value)) return;
-      linkToTheRun();
-      // A figure reads the choice when it starts. Its address has its run.
-      for (const frame of document.querySelectorAll('iframe')) frame.contentDocument?.location.reload();
+  }
+
+  /**
+   * The lessons and the gallery have a page for each language. A manual stays English, but its figures follow the choice.
+   * @param {string} tag
+   */
+  function chooseLanguage(tag) {
+    withStorage(() => {
+      for (const storage of [sessionStorage, localStorage]) storage.setItem(LANGUAGE, tag);
+      // An address that names the old language would bring it back.
+      const run = sessionStorage.getItem(PLAYGROUND);
+      if (run) sessionStorage.setItem(PLAYGROUND, run.replace(/([?&]lang=)[^&]*/, `$1${tag}`));
     });
+    if (goTo(tag)) return;
+    linkToTheRun();
+    // A figure reads the choice when it starts. Its address has its run.
+    for (const frame of document.querySelectorAll('iframe')) frame.contentDocument?.location.reload();
   }
 
   /**
