@@ -145,8 +145,8 @@ pub enum CliCommand {
     /// `replicascope catalogue en --format po > de.po` starts a translation, and
     /// `replicascope catalogue de.po --format json > de.json` makes the file for the site.
     Catalogue {
-        /// A catalogue in JSON or PO, one of `en`, `es` and `zh`, or - for standard input
-        #[arg(value_name = "FILE", value_hint = FilePath)]
+        /// A file in JSON or PO, one of `en`, `es` and `zh`, or - for standard input
+        #[arg(value_name = "CATALOGUE", value_hint = FilePath)]
         file: OsString,
         /// Print the catalogue in this format
         #[arg(long, value_name = "FORMAT")]

@@ -32,7 +32,7 @@ fn a_catalogue_is_the_same_after_po_and_back() {
     }
     assert_eq!(read(&converted(polish, "json").stdout), read(polish));
     let po = converted(polish, "po").stdout;
-    let entry = "msgid \"{1} entry\"\nmsgid_plural \"{1} entries\"\nmsgstr[0] \"{1} wpis\"\nmsgstr[1] \"{1} wpisy\"\nmsgstr[2] \"{1} wpisów\"\n";
+    let entry = "msgid \"{count} entry\"\nmsgid_plural \"{count} entries\"\nmsgstr[0] \"{count} wpis\"\nmsgstr[1] \"{count} wpisy\"\nmsgstr[2] \"{count} wpisów\"\n";
     assert!(po.contains(entry) && po.contains("\nmsgid \"Pause\"\nmsgstr \"\"\n"));
 }
 
@@ -89,11 +89,11 @@ fn a_bad_catalogue_gets_one_error_with_its_place() {
 
 #[test]
 fn it_lists_what_is_out_of_date() {
-    let file = json!({ "version": 2, "texts": { "Play": "Los", "Begin the run": "Anfangen" } });
+    let file = json!({ "version": 2, "texts": { "Play": "Los", "Begin\nthe \u{1b}run": "Anfangen" } });
     let listed = replicascope(&["catalogue", "-"], file.to_string().as_bytes()).stdout;
     let has = |line| listed.lines().any(|each| each == line);
     assert!(has("missing  \"Pause\"") && !has("missing  \"Play\""));
-    assert!(has("unused   \"Begin the run\""));
+    assert!(has(r#"unused   "Begin\nthe \u{1b}run""#));
     let last = listed.lines().last().unwrap();
     assert!(
         last.contains(": 1 of ") && last.ends_with("Unused translations: 1."),

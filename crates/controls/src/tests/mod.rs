@@ -2,6 +2,7 @@
 
 mod challenges;
 pub(crate) mod each_promise;
+mod languages;
 mod lessons;
 pub(crate) mod read_in_time;
 pub(crate) mod shipped;

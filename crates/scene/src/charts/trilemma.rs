@@ -142,7 +142,7 @@ fn fast(run: &dyn Run, tally: &ChartData, happened: usize) -> Measure {
         value: p99.map_or("–".to_owned(), |us| tr!(context: "a percentile of so many writes", "{time} of {done}", time = duration(us))),
         share: p99.map(|us| (us as f64 / wait_us as f64).min(1.0)),
         tone: p99.map_or(Tone::Muted, |_| Tone::Client),
-        how: sentences(&[trn!(done, "99th percentile of {done} write acknowledged writes.", "99th percentile of {done} writes acknowledged writes."), trn!(all - done, "{others} others are not counted.", "{others} others are not counted.", others = all - done), tr!("The whole bar is how long a client waits: {time}.", time = duration(wait_us))]),
+        how: sentences(&[trn!(done, "99th percentile of {done} acknowledged write.", "99th percentile of {done} acknowledged writes."), trn!(all - done, "{others} others are not counted.", "{others} others are not counted.", others = all - done), tr!("The whole bar is how long a client waits: {time}.", time = duration(wait_us))]),
     }
 }
 

@@ -1,4 +1,7 @@
-//! In a catalogue of version 1, an entry also stands for each of its sentences.
+//! In a catalogue of version 1, an entry also stands for texts that are like it: each of its sentences, the same with
+//! another first letter or full stop, a noun after a count, and a clause after what it goes on from.
+
+use text::language::{capital, in_english, uncapitalised};
 
 use super::file::CatalogueEntry;
 
@@ -7,19 +10,46 @@ const CLOSING: [char; 4] = ['”', '」', ')', '）'];
 
 /// The texts that the entries stand for, besides their own.
 pub(super) fn implied(entries: &[CatalogueEntry]) -> Vec<CatalogueEntry> {
-    let mut implied = Vec::new();
-    for entry in entries {
-        let (english, translation) = (split(&entry.english), split(&entry.forms[0]));
+    let own = entries.iter().filter_map(|it| Some((&*it.english, &**it.forms.first()?)));
+    let mut texts = Vec::from_iter(own.filter(|(_, translation)| !translation.is_empty()));
+    for (english, translation) in texts.clone() {
+        let (english, translation) = (split(english), split(translation));
         if english.len() > 1 && english.len() == translation.len() {
-            implied.extend(english.into_iter().zip(translation));
+            texts.extend(english.into_iter().zip(translation));
         }
     }
-    let entry = |(english, translation): (&str, &str)| CatalogueEntry {
-        context: String::new(),
-        english: english.to_owned(),
-        forms: vec![translation.to_owned()],
+    let stop = texts.iter().find(|(english, _)| *english == "{1}.");
+    let stop = stop.map_or(".", |(_, it)| it.trim_start_matches("{1}"));
+    let mut implied = Vec::new();
+    let mut add = |english: String, translation: String| {
+        implied.push(CatalogueEntry {
+            context: String::new(),
+            english,
+            forms: vec![translation],
+        });
     };
-    implied.into_iter().map(entry).collect()
+    for &(english, translation) in &texts {
+        add(english.to_owned(), translation.to_owned());
+    }
+    for (english, translation) in texts {
+        let other_end = match english.strip_suffix('.') {
+            Some(open) => [open, translation.trim_end_matches(stop)].map(str::to_owned),
+            None => [format!("{english}."), format!("{translation}{stop}")],
+        };
+        for [english, translation] in [[english, translation], [&other_end[0], &other_end[1]]] {
+            // Another language may be in use while this one is read.
+            in_english(|| {
+                add(capital(english), capital(translation));
+                add(uncapitalised(english), uncapitalised(translation));
+            });
+        }
+        if english.starts_with([',', ':', ';']) {
+            add(format!("{{}}{english}"), format!("{{}}{translation}"));
+        } else if !english.contains(' ') {
+            add(format!("{{}} {english}"), format!("{{}} {translation}"));
+        }
+    }
+    implied
 }
 
 /// Where each sentence of a text begins, in bytes.

@@ -83,6 +83,7 @@ fn a_text_with_a_context_takes_no_other_translation() {
 fn version_1_needs_neither_contexts_nor_plural_forms() {
     let texts = json!({
         "Read": "Leer",
+        "entries": "entradas",
         "{1} has lost a write": "{1} perdió una escritura",
         "{1} has lost {2} writes": "{1} perdió {2} escrituras",
         "{1} leads. {2} does not know it.": "{1} es líder. {2} no lo sabe.",
@@ -94,6 +95,8 @@ fn version_1_needs_neither_contexts_nor_plural_forms() {
         ["F1 perdió una escritura", "F1 perdió 3 escrituras"]
     );
     assert_eq!(tr!("{} does not know it.", "L"), "L no lo sabe.");
+    assert_eq!([tr!("read"), tr!("Read.")], ["leer", "Leer."]);
+    assert_eq!(trn!(2_u8, "{n} entry", "{n} entries", n = 2), "2 entradas");
 }
 
 #[test]

@@ -1,7 +1,8 @@
 // The page in other languages: the shipped catalogues, a teacher's own, and who chooses.
-import { problems, STORIES } from '../../catalogue.mjs';
 import { expect, test } from '../../fixtures.mjs';
-import { drawFrames, now_us } from '../../helpers.mjs';
+import { drawFrames } from '../../helpers.mjs';
+import { MADE_UP, MARKED, offer } from '../../made-up-language.mjs';
+import { LESSONS, look, PUZZLES, START_HERE, STORIES, Student } from '../../students-path.mjs';
 
 /** Words that are English, and not Spanish. Chinese may have only names in Latin letters. */
 const ENGLISH = {
@@ -9,74 +10,86 @@ const ENGLISH = {
   zh: /\b(?!(ms|Alice|Bob|Carol|Nora|Taro|Oslo|Lima|Replicascope|Shift)\b)[A-Za-z][a-z]+\b/,
 };
 const PLAY = { es: 'Iniciar', zh: '播放' };
+/** What is the same in every language: units, the product, and names of formats and of languages. */
+const NO_WORDS = /\b(ms|Replicascope|English|Español)\b/g;
 
 /**
- * All that is shown or spoken, and what is wider than its place.
+ * Walks along some screens, and expects that none has a bad text, or one that is wider than its place.
  * @param {import('@playwright/test').Page} page
+ * @param {string} site
+ * @param {string} tag
+ * @param {(text: string) => boolean} isBad
+ * @param {(student: Student) => Promise<void>} walk
  */
-const look = (page) =>
-  page.evaluate(() => {
-    const all = [...document.querySelectorAll('#app *')].filter((each) => !each.closest('#term-card, [translate=no]'));
-    const own = (/** @type {Element} */ each) => [...each.childNodes].filter((node) => node instanceof Text).map((node) => node.data);
-    const texts = all.flatMap((each) => [...own(each), ...['aria-label', 'aria-valuetext', 'title'].map((name) => each.getAttribute(name) ?? '')]);
-    // The diagram and the row of lamps are moved sideways.
-    const seen = all.filter((each) => own(each).join('').trim() && each.checkVisibility() && !each.closest('.unseen, .diagram, .lamps'));
-    const wide = seen.filter((each) => {
-      const { left, right, width } = each.getBoundingClientRect();
-      const isCut = each.matches('button') && each.scrollWidth > each.clientWidth + 1;
-      return width > 1 && (left < -1 || right > innerWidth + 1 || isCut);
-    });
-    const scrolls = document.documentElement.scrollWidth > innerWidth ? ['the page'] : [];
-    return { texts, wide: [...scrolls, ...wide.map((each) => each.textContent)] };
-  });
-
-test('no text of a catalogue is missing or unused', () => expect(problems()).toEqual([]));
+async function expectFine(page, site, tag, isBad, walk) {
+  const [left, wide] = [new Map(), new Map()];
+  const see = async (/** @type {string} */ screen) => {
+    const seen = await look(page);
+    expect(seen.texts.length, screen).toBeGreaterThan(5);
+    for (const text of seen.texts.filter(isBad)) left.set(text, screen);
+    for (const text of seen.wide) wide.set(text, screen);
+  };
+  await walk(new Student(page, site, tag, see));
+  expect({ left: [...left], wide: [...wide] }).toEqual({ left: [], wide: [] });
+}
 
 test.describe('on a phone', () => {
   test.use({ viewport: { width: 390, height: 844 } });
 
   for (const [tag, english] of Object.entries(ENGLISH)) {
-    test(`the playground and “Start here” have no English in ${tag}, and nothing overflows`, { tag: tag === 'es' ? [] : '@rare' }, async ({ page }) => {
-      const [left, wide] = [new Set(), new Set()];
-      const check = async () => {
-        await now_us(page);
-        const seen = await look(page);
-        for (const text of seen.texts) if (english.test(text)) left.add(text);
-        for (const text of seen.wide) wide.add(text);
-      };
-      const open = async (/** @type {string} */ address) => {
-        const shown = await page.evaluate(() => document.querySelector('[data-run-title]')?.getAttribute('data-run-title'));
-        // A figure gets its style sheet only when the page loads.
-        await page.goto(`./${address.includes('view=figure') ? 'index.html' : ''}#${address}`);
-        await expect(page.locator('[data-run-title]')).not.toHaveAttribute('data-run-title', shown ?? '');
-        await expect(page.locator('html')).toHaveAttribute('lang', tag);
-        await expect(page.locator('.strip')).toBeAttached();
-      };
-      const scrub = async (/** @type {number[]} */ shares) => {
-        const scrubber = page.locator('.transport input[type=range]').first();
-        for (const share of shares) {
-          await scrubber.fill(String(Math.round(Number(await scrubber.getAttribute('max')) * share)));
-          await check();
-        }
-      };
-      for (const [place, story] of STORIES.entries()) {
-        await open(`${story}?lang=${tag}&at=broken${place < 3 ? '&view=figure' : ''}`);
-        await expect(page.locator('.play')).not.toHaveText(/Play|Go on|Next/);
-        if (place === 0) await expect(page.locator('.offer .best')).toBeVisible();
-        await check();
-        await scrub([0, 0.35, 0.7, 1]);
-      }
-      await open(`playground?lang=${tag}`);
-      await expect(page.locator('.play')).toHaveText(PLAY[tag]);
-      const modes = page.locator('.toolbar input[type=radio]');
-      await expect(modes).toHaveCount(6);
-      for (const mode of await modes.all()) {
-        await mode.check({ force: true });
-        await scrub([0.3]);
-      }
-      expect({ left: [...left], wide: [...wide] }).toEqual({ left: [], wide: [] });
+    test(`the playground and “Start here” have no English in ${tag}, and nothing overflows`, { tag: tag === 'es' ? [] : '@rare' }, async ({ page, site }) => {
+      await expectFine(page, site.url, tag, (text) => english.test(text), async (student) => {
+        for (const [place, story] of START_HERE.entries()) await student.story(story, place < 3 ? '&view=figure' : '');
+        await student.playground();
+        await expect(page.locator('.play')).toHaveText(PLAY[tag]);
+      });
     });
   }
+});
+
+test.describe('a made-up language on a phone', () => {
+  test.use({ viewport: { width: 390, height: 844 }, cold: true });
+
+  const isUnmarked = (/** @type {string} */ text) => /[A-Za-z][a-z]/.test(text.replace(NO_WORDS, ''));
+  /** @type {[string, string[], (student: Student) => Promise<void>][]} */
+  const WALKS = [
+    ['the playground, a story and the panel', [], async (student) => {
+      await student.playground();
+      await student.story('leader-crash-async');
+      await student.panel('double-transfer');
+    }],
+    ['a puzzle, Practice, the glossary, the gallery and a lesson', [], async (student) => {
+      await student.puzzle(PUZZLES[0]);
+      for (const chapter of ['lag', 'no-leader']) await student.practice(`chapter=${chapter}`);
+      await student.glossary();
+      for (const name of ['stories', 'learn', 'learn-lag']) await student.text(name);
+    }],
+    ['all stories', ['@rare'], async (student) => {
+      for (const name of STORIES) await student.story(name);
+    }],
+    ['all puzzles and chapters', ['@rare'], async (student) => {
+      for (const name of PUZZLES) await student.puzzle(name);
+      for (const name of LESSONS) await student.practice(`chapter=${name}`);
+      for (const name of LESSONS) await student.text(`learn-${name}`);
+    }],
+  ];
+  for (const [what, tag, walk] of WALKS) {
+    test(`no text is unmarked and nothing overflows in ${what}`, { tag }, async ({ page, site }) => {
+      test.slow();
+      await offer(page, test.info().outputPath('site'));
+      await expectFine(page, site.url, MADE_UP, isUnmarked, walk);
+    });
+  }
+
+  test('if a quarter of the texts has no translation, no sentence is mixed', { tag: '@rare' }, async ({ page, site }) => {
+    await offer(page, test.info().outputPath('site'), (place) => place % 4 > 0);
+    const hasEnglish = (/** @type {string} */ sentence) => sentence.split(/[^\p{L}]+/u).some((word) => /^[a-z]{3,}$/.test(word) && ENGLISH.es.test(word));
+    const isMixed = (/** @type {string} */ text) => text.split(/(?<=[.?!]”?) /).some((it) => MARKED.test(it) && hasEnglish(it));
+    await expectFine(page, site.url, MADE_UP, isMixed, async (student) => {
+      for (const name of START_HERE) await student.story(name);
+      await student.playground();
+    });
+  });
 });
 
 test.describe('who chooses', () => {
@@ -87,7 +100,9 @@ test.describe('who chooses', () => {
     await expect(page.locator('.topbar .story')).toHaveText('The double transfer');
     await drawFrames(page, 5);
     expect(await page.evaluate(() => performance.getEntriesByType('resource').filter(({ name }) => /\/language/.test(name)).length)).toBe(0);
+    await page.getByRole('combobox', { name: 'Language' }).focus();
     await page.getByRole('combobox', { name: 'Language' }).selectOption('Español');
+    await expect(page.getByRole('combobox', { name: 'Idioma' })).toBeFocused();
     await expect(page.locator('.topbar .story')).toHaveText('La transferencia doble');
     await page.reload();
     const list = page.getByRole('combobox', { name: 'Idioma' });
@@ -98,7 +113,7 @@ test.describe('who chooses', () => {
     await expect(page.locator('html')).toHaveAttribute('lang', 'en');
   });
 
-  test('a lesson has the same choice: its figures and the playground follow it', { tag: ['@desk', '@phone'] }, async ({ page, isMobile }) => {
+  test('a lesson has the same choice: its text, its figures and the playground follow it', { tag: ['@desk', '@phone'] }, async ({ page, isMobile }) => {
     const list = page.locator('.ways .language');
     await page.goto('./learn-why-copies.html');
     await page.locator('.live').first().scrollIntoViewIfNeeded();
@@ -108,9 +123,12 @@ test.describe('who chooses', () => {
     // A click on the list does not close the menu.
     await list.dispatchEvent('click');
     await list.selectOption('Español');
+    await expect(page.locator('html')).toHaveAttribute('lang', 'es');
+    await page.locator('.live').first().scrollIntoViewIfNeeded();
     await expect(figure.locator('html')).toHaveAttribute('lang', 'es');
-    await expect(page.locator('html')).toHaveAttribute('lang', 'en');
-    await page.getByRole('link', { name: 'Playground', exact: true }).click();
+    if (isMobile) await page.getByRole('button', { name: 'Menú' }).click();
+    await page.getByRole('link', { name: 'Laboratorio', exact: true }).click();
+    await expect(page.locator('.play')).toHaveText(/Iniciar|Pausa/);
     await expect(page.locator('html')).toHaveAttribute('lang', 'es');
     if (isMobile) await page.getByRole('button', { name: 'Menú' }).click();
     await list.dispatchEvent('click');
