@@ -10,6 +10,9 @@ export const MADE_UP = 'qaa';
 /** A letter of that language. */
 export const MARKED = /[À-ÖØ-öø-ɏḀ-ỿ]/;
 
+/** The catalogue that it is made from. */
+export const ENGLISH_TEXTS = JSON.parse(readFileSync(new URL('../languages/en.json', import.meta.url), 'utf8'));
+
 const PLAIN = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
 const ACCENTED = 'áḃçďéḟğĥíĵķĺḿñóṕɋŕšţúṽŵẋýžÁḂÇĎÉḞĞĤÍĴĶĹḾÑÓṔɊŔŠŢÚṼŴẊÝŽ';
 /** What a translator leaves as it is: placeholders, and the marks and addresses of a lesson. */
@@ -59,7 +62,7 @@ export async function offer(page, folder, has) {
  */
 export function writeSite(folder, has = () => true) {
   cpSync(SITE, folder, { recursive: true });
-  const catalogue = JSON.parse(readFileSync(join(SITE, 'languages/en.json'), 'utf8'));
+  const catalogue = structuredClone(ENGLISH_TEXTS);
   let place = 0;
   for (const [context, texts] of [['', catalogue.texts], ...Object.entries(catalogue.contexts)]) {
     for (const [english, forms] of Object.entries(texts)) {

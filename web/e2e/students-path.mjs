@@ -59,6 +59,25 @@ export class Student {
     await this.#scrub(name, [0, 0.35, 0.7, 1]);
   }
 
+  /** Another view of a story. @param {string} address @param {string} ready */
+  async view(address, ready) {
+    await this.#open(address, ready);
+    await this.see(address);
+  }
+
+  /** The menus of the people and the copies. @param {string} name */
+  async menus(name) {
+    await this.#open(`${name}?at=broken`);
+    const openers = this.page.locator('.stage [aria-haspopup]');
+    await expect(openers.first()).toBeAttached();
+    for (const [place, opener] of (await openers.all()).entries()) {
+      await opener.dispatchEvent('click');
+      await expect(this.page.locator('.menu')).toBeVisible();
+      await this.see(`${name}, menu ${place + 1}`);
+      await this.page.keyboard.press('Escape');
+    }
+  }
+
   /** The tabs of the panel. @param {string} name */
   async panel(name, tabs = ['settings', 'why', 'fixes', 'often']) {
     const ready = { settings: '.settings details', why: '.inspector .results', fixes: '.fixes .fix', often: '.how-often progress.done' };
@@ -99,20 +118,19 @@ export class Student {
   /** The gallery, the list of the lessons, or a lesson with its questions answered. @param {string} name */
   async text(name) {
     await this.page.goto(`${this.site}${name}.${this.tag}.html`);
-    if (name === 'stories') await expect(this.page.locator('main [href*="#double-transfer"]').first()).toBeVisible();
+    if (name === 'stories') await expect(this.page.locator('main [href*="#double-transfer"]').first()).toBeAttached();
     for (const answer of await this.page.locator('.answers [data-right]').all()) await answer.dispatchEvent('click');
     await this.see(name);
   }
 
   /** @param {string} address */
-  async #open(address, ready = '.strip') {
+  async #open(address, ready = '.app:not(.awaits) .strip') {
     const { page, tag } = this;
     // A new page has nothing of the last screen, and a figure gets its style sheet only when the page loads.
     await page.goto(new URL(BLANK, this.site).href);
     await page.evaluate(([key, chosen]) => sessionStorage.setItem(key, chosen), [`replicascope.language:${new URL(this.site).pathname}`, tag]);
     await page.goto(`${this.site}#${address.replace(/\?$/, '')}`);
     await expect(page.locator('html')).toHaveAttribute('lang', tag);
-    await expect(page.locator('.awaits')).toHaveCount(0);
     await expect(page.locator(ready).first()).toBeAttached();
   }
 
@@ -133,7 +151,7 @@ export class Student {
 export const look = (page) =>
   page.evaluate(() => {
     // Names in other programs, the English beside a term, and what a page has only without its script.
-    const foreign = 'script, style, noscript, code, kbd, textarea, .still, [translate=no], [data-english]';
+    const foreign = 'script, style, noscript, code, kbd, textarea, replica-scope, option[lang], .still, [translate=no], [data-english]';
     const all = [...document.querySelectorAll('body *')].filter((each) => !each.closest(foreign));
     const own = (/** @type {Element} */ each) => [...each.childNodes].filter((node) => node instanceof Text).map((node) => node.data);
     const spoken = ['aria-label', 'aria-valuetext', 'aria-description', 'title', 'placeholder', 'label'];

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use controls::links::address::{self, Address};
-use controls::playground;
+use controls::playground::{self, Mode, Parameter, Setup};
 use replication::scenario::Scenario;
 use scene::language::{CatalogueEntry, names_of};
 use text::language::{STORY, STORY_TITLE};
@@ -19,6 +19,12 @@ const FIELDS: [&str; 5] = ["story", "say", "as", "why", "but"];
 /// All of them, story by story.
 pub fn texts() -> Result<Vec<CatalogueEntry>, String> {
     let mut texts = of_story("", playground::OPENING)?;
+    // With many leaders, the replicas are named after their regions.
+    let opening = playground::opening();
+    let most = Setup::of(&opening).in_mode(Mode::MultiLeader);
+    let most = most.turned(Parameter::Copies, most.places(Parameter::Copies)[2]);
+    let most = most.applied_to(&opening).map_err(|why| why.to_string())?;
+    texts.extend(words_of(&most));
     for folder in FOLDERS {
         for file in files_in(Path::new(folder))? {
             let found = of_story("", &read(&file)?);
@@ -36,12 +42,7 @@ pub fn texts() -> Result<Vec<CatalogueEntry>, String> {
 
 /// The words of a lesson's paragraph, if that is a story in the text form, or a link that changes a story.
 fn of_figure(paragraph: &str) -> Result<Vec<CatalogueEntry>, String> {
-    let parts = |rest: &str| {
-        rest.split([' ', '\n'])
-            .next()
-            .unwrap_or(rest)
-            .to_owned()
-    };
+    let parts = |rest: &str| rest.split([' ', '\n']).next().unwrap_or(rest).to_owned();
     if let Some(block) = paragraph.strip_prefix("```replicascope #") {
         let story = block.split_once('\n').unwrap_or_default().1;
         return of_story(&parts(block), story.trim_end_matches('`'));

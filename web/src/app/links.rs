@@ -1,6 +1,7 @@
 //! Links to runs: the page opens what its address says, and its address says what is open.
 
 use std::cell::{Cell, RefCell};
+use std::rc::Rc;
 
 use controls::edits::Edit;
 use controls::links::address::{self, Address, LinkedMoment, Play, StorySource, Theme, ViewMode};
@@ -18,6 +19,7 @@ use crate::app::language;
 use crate::app::late;
 use crate::app::store::Intent;
 use crate::app::stories;
+use crate::components::translator::in_chosen_language;
 use crate::pages::Page;
 use crate::platform;
 
@@ -117,10 +119,10 @@ pub fn open(app: &AppContext) {
 }
 
 /// Goes to the run, and to its moment. Then says what was wrong with the link, if anything was.
-fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>) {
-    let (app, address, text) = (app.clone(), address.clone(), writing::tidy(text));
+fn enter(page: &AppContext, address: &Address, text: &str, damage: Option<String>) {
+    let (app, address, text) = (page.clone(), address.clone(), writing::tidy(text));
     let fragment = platform::fragment();
-    late::then(move || {
+    let open = Rc::new(move || {
         if platform::fragment() != fragment {
             return;
         }
@@ -186,6 +188,10 @@ fn enter(app: &AppContext, address: &Address, text: &str, damage: Option<String>
             // Where nobody sees it, time stands still.
             app.play_alone();
         }
+    });
+    in_chosen_language(page, move || {
+        let open = Rc::clone(&open);
+        late::then(move || open());
     });
 }
 

@@ -5,11 +5,11 @@ use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
 use scene::language::{self, Catalogue, ENGLISH};
-use text::language::{is_translating, speak_english};
+use text::language::speak_english;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
-use crate::app::language::{note_change, wanted};
+use crate::app::language::{chosen, note_change, wanted};
 use crate::platform;
 
 /// The catalogue for a language. English needs none.
@@ -61,15 +61,31 @@ pub fn Translator(props: &AppProps) -> Html {
     }
 }
 
+/// Calls `open` once the page is in the language that the address or the visitor has chosen, or can't be. So what a link
+/// names gets its name in that language. [`Translator`] says what has gone wrong.
+pub fn in_chosen_language(app: &AppContext, open: impl Fn() + 'static) {
+    let (app, tag) = (app.clone(), chosen());
+    let Ok(names) = language::catalogues_for(&tag) else {
+        return open();
+    };
+    let names = names.into_iter().map(str::to_owned).collect();
+    let heard = Callback::from(move |found: Found| {
+        if let (Ok(found), true) = (found, chosen() == tag) {
+            speak(&app, found.map(|found| (&*tag, found)));
+        }
+        open();
+    });
+    find(names, heard);
+}
+
 /// Reads the first of these catalogues that the site has. There is at least one name.
 fn find(mut names: Vec<String>, heard: Callback<Found>) {
     if names.last().is_some_and(|name| name == ENGLISH) {
         return heard.emit(Ok(None));
     }
     let path = format!("languages/{}.json", names.remove(0));
-    let known = READ.with_borrow(|read| Some(read.iter().find(|(each, _)| *each == path)?.1));
-    if known.is_some() {
-        return heard.emit(Ok(known));
+    if let Some(known) = known(&path) {
+        return heard.emit(Ok(Some(known)));
     }
     let file = path.clone();
     let read = Callback::from(move |bytes: Option<Vec<u8>>| {
@@ -84,7 +100,14 @@ fn find(mut names: Vec<String>, heard: Callback<Found>) {
     platform::read_file_bytes(&file, read);
 }
 
+fn known(path: &str) -> Option<&'static Catalogue> {
+    READ.with_borrow(|read| Some(read.iter().find(|(each, _)| each == path)?.1))
+}
+
 fn keep(path: &str, bytes: &[u8]) -> Found {
+    if let Some(known) = known(path) {
+        return Ok(Some(known));
+    }
     let refused = |why| format!("The page stays English, because {path} can’t be used: {why}.");
     let catalogue = &*Box::leak(Box::new(Catalogue::read(bytes).map_err(refused)?));
     READ.with_borrow_mut(|read| read.push((path.to_owned(), catalogue)));
@@ -93,13 +116,15 @@ fn keep(path: &str, bytes: &[u8]) -> Found {
 
 /// Shows the page in the language of this tag and catalogue, or in English.
 fn speak(app: &AppContext, found: Option<(&str, &'static Catalogue)>) {
+    let root = platform::document().and_then(|page| page.document_element());
+    let tag = found.map_or(ENGLISH, |(tag, _)| tag);
+    let Some(root) = root.filter(|root| root.get_attribute("lang").as_deref() != Some(tag)) else {
+        return;
+    };
+    let _ = root.set_attribute("lang", tag);
     match found {
         Some((_, catalogue)) => text::language::speak(catalogue),
-        None if is_translating() => speak_english(),
-        None => return,
-    }
-    if let Some(root) = platform::document().and_then(|page| page.document_element()) {
-        let _ = root.set_attribute("lang", found.map_or(ENGLISH, |(tag, _)| tag));
+        None => speak_english(),
     }
     if platform::focused().is_some_and(|it| it.matches(".ways .language") == Ok(true)) {
         // The list is drawn anew. On a phone it is then in the closed menu.

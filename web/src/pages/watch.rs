@@ -89,7 +89,7 @@ pub fn Watch() -> Html {
             </></>
             if store.open == Open::Keys { <Asked app={app.clone()} view={LateView::Keys}/> }
             if store.open == Open::Share { <Asked app={app.clone()} view={LateView::Share}/> }
-            <Late app={app.clone()} view={LateView::TermCard}/>
+            <Late key={language} app={app.clone()} view={LateView::TermCard}/>
             <Late app={app.clone()} view={LateView::Flow}/>
             if platform::is_framed() { <Asked app={app.clone()} view={LateView::Host}/> }
         </div>

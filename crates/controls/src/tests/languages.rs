@@ -34,13 +34,20 @@ fn facts_and_words(story: &Scenario) -> (Vec<String>, Vec<String>) {
     run.seek(SimTime(u64::MAX));
     facts.push(trace::fingerprint(run.records()));
     let violations = run.all_violations();
-    facts.extend(violations.iter().map(|it| format!("{:?}", (it.promise, it.at, &it.evidence))));
+    facts.extend(
+        violations
+            .iter()
+            .map(|it| format!("{:?}", (it.promise, it.at, &it.evidence))),
+    );
     if let Some(first) = violations.first() {
         let fixed = fixes::candidates_for(&story, first.promise).into_iter();
         let fixed = fixed.filter_map(|fix| fix.applied_to(&story).ok());
         facts.extend(fixed.map(|it| it.to_text()));
     }
-    (facts, violations.iter().map(|it| it.title.clone()).collect())
+    (
+        facts,
+        violations.iter().map(|it| it.title.clone()).collect(),
+    )
 }
 
 #[test]
@@ -48,7 +55,10 @@ fn each_story_has_the_same_run_verdicts_and_changes_in_another_language() {
     speak(&Marking);
     for (name, story) in shipped::all() {
         scene::language::open(&story);
-        let (english, marked) = (in_english(|| facts_and_words(&story)), facts_and_words(&story));
+        let (english, marked) = (
+            in_english(|| facts_and_words(&story)),
+            facts_and_words(&story),
+        );
         assert_eq!(english.0, marked.0, "{name}");
         assert!(marked.1.iter().all(|title| title.contains('«')), "{name}");
     }

@@ -17,31 +17,52 @@ pub const THINGS_TO_DO: [&str; 4] = [
 
 /// The keys that are used most, and what they do.
 pub const KEYS: [(&str, &str); 6] = [
-    ("Space", msg!("play or pause")),
+    (
+        msg!(context: "key of the keyboard", "Space"),
+        msg!("play or pause"),
+    ),
     ("← →", msg!("step back or forward")),
-    ("Home", msg!("go to the start")),
+    (
+        msg!(context: "key of the keyboard", "Home"),
+        msg!("go to the start"),
+    ),
     ("N", msg!("go to the next broken promise")),
     ("U", msg!("undo your last change")),
-    ("Escape", msg!("close the panel, a menu or a view")),
+    (
+        msg!(context: "key of the keyboard", "Escape"),
+        msg!("close the panel, a menu or a view"),
+    ),
 ];
 
 /// The other keys.
 pub const MORE_KEYS: [(&str, &str); 10] = [
-    ("Shift+N", msg!("go to the previous broken promise")),
-    ("Tab, Enter", msg!("choose and open something on the stage")),
+    (
+        msg!(context: "key of the keyboard", "Shift+N"),
+        msg!("go to the previous broken promise"),
+    ),
+    (
+        msg!(context: "key of the keyboard", "Tab, Enter"),
+        msg!("choose and open something on the stage"),
+    ),
     ("C", msg!("show two runs side by side")),
     ("L", msg!("open or leave the lecture view")),
     (
-        "Page Down",
+        msg!(context: "key of the keyboard", "Page Down"),
         msg!("in a lecture: play to the next key moment"),
     ),
-    ("Page Up", msg!("in a lecture: go back one key moment")),
+    (
+        msg!(context: "key of the keyboard", "Page Up"),
+        msg!("in a lecture: go back one key moment"),
+    ),
     (
         "↑ ↓",
         msg!("in the diagram: read the events; Enter goes there"),
     ),
     ("+ − 0", msg!("in the diagram: zoom in, zoom out, show all")),
-    ("Shift ← →", msg!("in the diagram: move left or right")),
+    (
+        msg!(context: "key of the keyboard", "Shift ← →"),
+        msg!("in the diagram: move left or right"),
+    ),
     ("?", msg!("open this help")),
 ];
 

@@ -10,7 +10,9 @@ const CLOSING: [char; 4] = ['”', '」', ')', '）'];
 
 /// The texts that the entries stand for, besides their own.
 pub(super) fn implied(entries: &[CatalogueEntry]) -> Vec<CatalogueEntry> {
-    let own = entries.iter().filter_map(|it| Some((&*it.english, &**it.forms.first()?)));
+    let own = entries
+        .iter()
+        .filter_map(|it| Some((&*it.english, &**it.forms.first()?)));
     let mut texts = Vec::from_iter(own.filter(|(_, translation)| !translation.is_empty()));
     for (english, translation) in texts.clone() {
         let (english, translation) = (split(english), split(translation));

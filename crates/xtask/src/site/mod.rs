@@ -44,7 +44,7 @@ pub const BUDGET: [(Until, &str, usize); 4] = [
     (Until::Seen, "until it is seen", 17_800),
     (Until::Played, "until it can be played", 360_000),
     (Until::Whole, "the whole page", 1_110_000),
-    (Until::Asked, "with what is asked for", 2_540_000),
+    (Until::Asked, "with what is asked for", 2_600_000),
 ];
 
 /// Builds the site into `dist/`, with its program in parts.

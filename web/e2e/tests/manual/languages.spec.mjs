@@ -1,7 +1,7 @@
 // The page in other languages: the shipped catalogues, a teacher's own, and who chooses.
 import { expect, test } from '../../fixtures.mjs';
 import { drawFrames } from '../../helpers.mjs';
-import { MADE_UP, MARKED, offer } from '../../made-up-language.mjs';
+import { ENGLISH_TEXTS, MADE_UP, MARKED, offer } from '../../made-up-language.mjs';
 import { LESSONS, look, PUZZLES, START_HERE, STORIES, Student } from '../../students-path.mjs';
 
 /** Words that are English, and not Spanish. Chinese may have only names in Latin letters. */
@@ -10,8 +10,8 @@ const ENGLISH = {
   zh: /\b(?!(ms|Alice|Bob|Carol|Nora|Taro|Oslo|Lima|Replicascope|Shift)\b)[A-Za-z][a-z]+\b/,
 };
 const PLAY = { es: 'Iniciar', zh: '播放' };
-/** What is the same in every language: units, the product, and names of formats and of languages. */
-const NO_WORDS = /\b(ms|Replicascope|English|Español)\b/g;
+/** What is the same in every language: a unit, two products, and the second person in a search for runs. */
+const NO_WORDS = /\b(ms|Replicascope|PostgreSQL|Bob)\b/g;
 
 /**
  * Walks along some screens, and expects that none has a bad text, or one that is wider than its place.
@@ -57,6 +57,7 @@ test.describe('a made-up language on a phone', () => {
       await student.playground();
       await student.story('leader-crash-async');
       await student.panel('double-transfer');
+      await student.menus('double-transfer');
     }],
     ['a puzzle, Practice, the glossary, the gallery and a lesson', [], async (student) => {
       await student.puzzle(PUZZLES[0]);
@@ -83,11 +84,13 @@ test.describe('a made-up language on a phone', () => {
 
   test('if a quarter of the texts has no translation, no sentence is mixed', { tag: '@rare' }, async ({ page, site }) => {
     await offer(page, test.info().outputPath('site'), (place) => place % 4 > 0);
+    const TITLES = new RegExp(Object.keys(ENGLISH_TEXTS.contexts['story title']).filter((it) => /^[\w ,:]{15,}$/.test(it)).sort((a, b) => b.length - a.length).join('|'), 'g');
     const hasEnglish = (/** @type {string} */ sentence) => sentence.split(/[^\p{L}]+/u).some((word) => /^[a-z]{3,}$/.test(word) && ENGLISH.es.test(word));
-    const isMixed = (/** @type {string} */ text) => text.split(/(?<=[.?!]”?) /).some((it) => MARKED.test(it) && hasEnglish(it));
+    const isMixed = (/** @type {string} */ text) => text.replace(TITLES, '').split(/(?<=[.?!]”?) |\n/).some((it) => MARKED.test(it) && hasEnglish(it));
     await expectFine(page, site.url, MADE_UP, isMixed, async (student) => {
       for (const name of START_HERE) await student.story(name);
       await student.playground();
+      await student.puzzle(PUZZLES[5]);
     });
   });
 });
@@ -135,6 +138,12 @@ test.describe('who chooses', () => {
     await list.selectOption('中文');
     await page.goBack();
     await expect(list).toHaveValue('zh');
+  });
+
+  test('what a link has changed is named in its language', async ({ page }) => {
+    await page.route('**/languages/de.json', (route) => route.fulfill({ json: { version: 2, texts: { 'Read from the leader': 'Vom Leiter lesen' } } }));
+    await page.goto('./#double-transfer?beside=/reads/policy:leader&lang=de');
+    await expect(page.locator('.compare')).toContainText('Vom Leiter lesen');
   });
 
   test('a story chooses, unless the address does; its own words keep their language', { tag: '@rare' }, async ({ page }) => {

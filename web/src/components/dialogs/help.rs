@@ -35,7 +35,7 @@ pub fn Keys(props: &AppProps) -> Html {
 fn keys(keys: &[(&'static str, &'static str)]) -> Html {
     html! {
         <dl class="keys">
-            for (key, does) in keys { <div><dt><kbd translate="no">{ tr(key) }</kbd></dt><dd>{ tr(does) }</dd></div> }
+            for (key, does) in keys { <div><dt><kbd translate="no">{ text::language::tr_in("key of the keyboard", key) }</kbd></dt><dd>{ tr(does) }</dd></div> }
         </dl>
     }
 }
