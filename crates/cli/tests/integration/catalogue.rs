@@ -89,11 +89,10 @@ fn a_bad_catalogue_gets_one_error_with_its_place() {
 
 #[test]
 fn it_lists_what_is_out_of_date() {
-    let file =
-        json!({ "version": 2, "texts": { "Play": "Los", "Begin\nthe \u{1b}run": "Anfangen" } });
+    let file = json!({ "version": 2, "texts": { "Language": "Sprache", "Begin\nthe \u{1b}run": "Anfangen" } });
     let listed = replicascope(&["catalogue", "-"], file.to_string().as_bytes()).stdout;
     let has = |line| listed.lines().any(|each| each == line);
-    assert!(has("missing  \"Pause\"") && !has("missing  \"Play\""));
+    assert!(has("missing  \"Copies N\"") && !has("missing  \"Language\""));
     assert!(has(r#"unused   "Begin\nthe \u{1b}run""#));
     let last = listed.lines().last().unwrap();
     assert!(

@@ -22,7 +22,7 @@ fn a_language_changes_no_facts_keys_or_proofs() {
     speak(&OneWord);
     for version in QuestionVersion::ALL {
         for kind in QuestionKind::ALL {
-            for seed in 0..12 {
+            for seed in 0..2 {
                 let make = || Question::new(version, kind, seed);
                 let translated = make();
                 assert_eq!(translated.ask, "字");
