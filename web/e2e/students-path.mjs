@@ -27,7 +27,9 @@ export class Student {
    * @param {(screen: string) => Promise<void>} see
    */
   constructor(page, site, tag, see) {
-    Object.assign(this, { page, site, tag });
+    this.page = page;
+    this.site = site;
+    this.tag = tag;
     this.see = async (/** @type {string} */ screen) => {
       await drawFrames(page, 3);
       await see(screen);

@@ -19,7 +19,7 @@ use crate::playground::{is_round, start_of};
 use crate::store::{Beside, HeldEvent, Intent, NewRun, PageState, Rival};
 use crate::texts::bidi::as_written;
 
-/// The notice for a visitor if an edit only started a new run. An edit has it in English: see [`shown_notice`].
+/// The notice for a visitor if an edit only started a new run.
 pub const NEW_RUN: &str = msg!("This started a new run from 0.");
 const OVER: &str = msg!("The run is over here: go back to an earlier moment, and act there.");
 const FORKED: &str = msg!("From here on, the run is different.");
@@ -34,14 +34,6 @@ pub struct Edit {
 
 /// An edit, or the reason why it is refused.
 pub type Edited = Result<Edit, String>;
-
-/// The notice of an edit, all in the page's language.
-pub fn shown_notice(notice: String) -> String {
-    match notice.strip_prefix(NEW_RUN) {
-        Some(rest) => sentences(&[tr(NEW_RUN), rest.trim_start()]),
-        None => notice,
-    }
-}
 
 /// Whether the run is over at a moment. Then the visitor can't do anything there.
 pub fn is_over(store: &PageState, now: SimTime) -> bool {
@@ -75,7 +67,7 @@ pub fn change(store: &PageState, now: SimTime, change: &KnobChange) -> Edited {
             let scenario =
                 untold(&store.scenario).and_then(|scenario| with_all(&scenario, changes));
             let scenario = scenario.map(Scenario::with_time_for_failover);
-            let notice = is_over(store, now).then_some(NEW_RUN);
+            let notice = is_over(store, now).then_some(tr(NEW_RUN));
             from_start(store, now, scenario, store.seed, notice)
         }
         KnobChange::Renew(changes) => remake(store, now, &|scenario| with_all(scenario, changes)),
@@ -133,7 +125,7 @@ pub fn remake(
         .as_ref()
         .ok()
         .and_then(|made| delays_words(&scenario, made));
-    let notice = sentences(&[NEW_RUN, &left_out, &delays.unwrap_or_default()]);
+    let notice = sentences(&[tr(NEW_RUN), &left_out, &delays.unwrap_or_default()]);
     from_start(store, now, made, store.seed, Some(&notice))
 }
 
@@ -170,7 +162,7 @@ pub fn holding(store: &PageState, edit: Edit, held: HeldEvent) -> Edit {
     if let Some(before) = store.branches.parent().filter(|_| is_dragged_on) {
         new.name = change_name(&before.scenario, &new.scenario, (before.seed, new.seed));
     }
-    let notice = notice.map(|words| words.replace(NEW_RUN, "").trim().to_owned());
+    let notice = notice.map(|words| words.replace(tr(NEW_RUN), "").trim().to_owned());
     Edit {
         action: Intent::Adjust {
             new,
@@ -230,7 +222,7 @@ pub fn rewrite(
     scenario: Result<Scenario, ScenarioError>,
 ) -> Edited {
     let seed = scenario.as_ref().map_or(0, |scenario| scenario.seed);
-    from_start(store, now, scenario, seed, Some(NEW_RUN))
+    from_start(store, now, scenario, seed, Some(tr(NEW_RUN)))
 }
 
 /// Runs the same scenario under another seed, from the start. `typed` is the visitor's text.
@@ -248,7 +240,7 @@ pub fn reseed(store: &PageState, now: SimTime, typed: &str) -> Edited {
         ));
     };
     let scenario = Scenario::clone(&store.scenario);
-    from_start(store, now, Ok(scenario), seed, Some(NEW_RUN))
+    from_start(store, now, Ok(scenario), seed, Some(tr(NEW_RUN)))
 }
 
 /// The same run with one change, at the same moment: the same seed, and the same interventions.

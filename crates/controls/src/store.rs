@@ -16,7 +16,6 @@ use scene::{Branch, Branches};
 use text::{tr, trn};
 
 use crate::editing::anchor::Anchor;
-use crate::edits::shown_notice;
 use crate::playback::lamps::EarlierBreaks;
 use crate::playback::speed::Speed;
 pub use crate::playback::stops::Stopped;
@@ -435,7 +434,7 @@ impl PageState {
                 let forgotten = store.branches.grow(name, scenario, seed, left, forked_at);
                 store.notice = match forgotten {
                     Some(branch) => Some(forgot(&branch.name)),
-                    None => notice.map(shown_notice),
+                    None => notice,
                 };
                 store.begin();
                 if goes_on {

@@ -81,13 +81,13 @@ pub fn written(compared: &Compared) -> String {
 
 /// An entry while it is read.
 #[derive(Default)]
-struct Message {
+struct PoEntry {
     is_fuzzy: bool,
     /// Its keywords so far, each with its text.
     fields: Vec<(String, String)>,
 }
 
-impl Message {
+impl PoEntry {
     fn field(&self, name: &str) -> Option<&String> {
         let found = self.fields.iter().find(|(each, _)| each == name);
         found.map(|(_, text)| text)
@@ -150,8 +150,8 @@ pub fn read(file: &[u8]) -> Result<(CatalogueFile, u64), String> {
     Ok((catalogue, fuzzy))
 }
 
-fn messages(text: &str) -> Result<Vec<Message>, String> {
-    let (mut messages, mut open) = (Vec::new(), Message::default());
+fn messages(text: &str) -> Result<Vec<PoEntry>, String> {
+    let (mut messages, mut open) = (Vec::new(), PoEntry::default());
     for (number, line) in (1..).zip(text.lines().map(str::trim)) {
         let wrong = |why: &str| format!("line {number}: “{}” {why}", cut(line, 60));
         let (keyword, rest) = line.split_at(line.find('"').unwrap_or(line.len()));

@@ -35,7 +35,7 @@ const GALLERY_TEXT: &str =
 const GALLERY: &str = "stories.html";
 
 /// A text of a catalogue: its context, and its English words.
-pub type Text = (String, String);
+pub type PageText = (String, String);
 
 /// Writes the pages into a site, with the files that they need. Trunk calls this for each site that it builds, and says in
 /// a variable where the site is.
@@ -125,7 +125,7 @@ fn whole_pages(
 ///
 /// # Errors
 /// If a file can't be read, or a page can't be made.
-pub fn texts(root: &Path) -> Result<Vec<Text>, String> {
+pub fn texts(root: &Path) -> Result<Vec<PageText>, String> {
     let pages = read(root)?;
     let gallery = ManualPage::read_in(&Language::english(), GALLERY, GALLERY_TEXT)?;
     let mut in_order = vec![&pages["learn.html"]];

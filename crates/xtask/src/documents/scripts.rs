@@ -8,7 +8,7 @@ use serde_json::{Value as Json, json};
 use text::language::{STORY, STORY_TITLE, template};
 
 use super::language::{Language, read_json};
-use super::{GALLERY, Text};
+use super::{GALLERY, PageText};
 use crate::site;
 
 /// The context of `tr('…')` in a script.
@@ -22,7 +22,7 @@ const CARDS: &str = "web/stories/cards";
 ///
 /// # Errors
 /// If a script can't be read.
-pub fn of_all(root: &Path) -> Result<Vec<Text>, String> {
+pub fn of_all(root: &Path) -> Result<Vec<PageText>, String> {
     let mut scripts = of_gallery(root)?;
     scripts.extend(["learn.js", "one-file/gallery.js"].map(str::to_owned));
     literals(root, &scripts)
@@ -36,7 +36,7 @@ fn of_gallery(root: &Path) -> Result<Vec<String>, String> {
     Ok(scripts)
 }
 
-fn literals(root: &Path, scripts: &[impl AsRef<str>]) -> Result<Vec<Text>, String> {
+fn literals(root: &Path, scripts: &[impl AsRef<str>]) -> Result<Vec<PageText>, String> {
     let mut texts = Vec::new();
     for name in scripts.iter().map(AsRef::as_ref) {
         let code = read(root, &format!("web/{name}"))?;
@@ -54,7 +54,7 @@ fn literals(root: &Path, scripts: &[impl AsRef<str>]) -> Result<Vec<Text>, Strin
 ///
 /// # Errors
 /// If the list of stories or its facts can't be read.
-pub fn of_cards(root: &Path) -> Result<Vec<Text>, String> {
+pub fn of_cards(root: &Path) -> Result<Vec<PageText>, String> {
     let index = read_json(&root.join("web/stories/index.json"))?;
     let facts = read_json(&root.join(CARDS).join("facts.json"))?;
     let mut texts = Vec::new();
@@ -71,7 +71,7 @@ pub fn of_cards(root: &Path) -> Result<Vec<Text>, String> {
 }
 
 /// What the gallery takes from the program: promises, the glossary and, for the search, what happens in each story.
-fn of_program(root: &Path) -> Result<Vec<Text>, String> {
+fn of_program(root: &Path) -> Result<Vec<PageText>, String> {
     let facts = read_json(&root.join(CARDS).join("facts.json"))?;
     let mut texts = Vec::new();
     for (_, story) in facts["stories"].as_object().into_iter().flatten() {
@@ -90,7 +90,7 @@ fn of_pictures<'a>(
     root: &Path,
     language: &Language,
     names: impl Iterator<Item = &'a str>,
-) -> Result<Vec<Text>, String> {
+) -> Result<Vec<PageText>, String> {
     let mut texts = Vec::new();
     for name in names {
         let picture = read(root, &format!("{CARDS}/{name}.svg"))?;
@@ -114,7 +114,7 @@ pub fn of_page(
     language: &Language,
     name: &str,
     stories: &BTreeSet<String>,
-) -> Result<Vec<Text>, String> {
+) -> Result<Vec<PageText>, String> {
     if name == GALLERY {
         let files = site::files_of(&root.join(CARDS))?;
         let pictures = of_pictures(
@@ -140,7 +140,7 @@ pub fn of_page(
 ///
 /// # Errors
 /// If a translation has other placeholders than its text.
-pub fn catalogue(texts: &[Text], language: &Language) -> Result<String, String> {
+pub fn catalogue(texts: &[PageText], language: &Language) -> Result<String, String> {
     let mut catalogue = json!({ "texts": {}, "contexts": {} });
     for (context, english) in texts {
         let Some(translation) = language.find(context, english) else {
@@ -165,7 +165,7 @@ fn list(json: &Json) -> impl Iterator<Item = &Json> {
     json.as_array().into_iter().flatten()
 }
 
-fn text(context: &str, json: &Json) -> Option<Text> {
+fn text(context: &str, json: &Json) -> Option<PageText> {
     let english = json.as_str().filter(|it| !it.is_empty())?;
     Some((context.to_owned(), english.to_owned()))
 }
