@@ -10,8 +10,8 @@ const ENGLISH = {
   zh: /\b(?!(ms|Alice|Bob|Carol|Nora|Taro|Oslo|Lima|Replicascope|Shift)\b)[A-Za-z][a-z]+\b/,
 };
 const PLAY = { es: 'Iniciar', zh: '播放' };
-/** What is the same in every language: a unit, two products, and the second person in a search for runs. */
-const NO_WORDS = /\b(ms|Replicascope|PostgreSQL|Bob)\b/g;
+/** What is the same in every language: a unit, the tag, two products, and the second person in a search for runs. */
+const NO_WORDS = /\b(ms|qaa|Replicascope|PostgreSQL|Bob)\b/g;
 
 /**
  * Walks along some screens, and expects that none has a bad text, or one that is wider than its place.
