@@ -94,7 +94,7 @@ pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation, wording: &
     );
     let mut class = "";
     let [mut before, mut after] = [String::new(), String::new()];
-    if !language.is_english() {
+    if TRANSLATED.iter().any(|(tag, _)| *tag == language.tag) {
         before = format!(
             "<p class=\"translated-by\">{}</p>\n",
             language.markup("", TRANSLATED_BY, &[])

@@ -30,17 +30,22 @@ impl Language {
         Self::new(ENGLISH, Json::Null)
     }
 
-    /// English, and then each language that has a catalogue in a folder.
+    /// English, and then each language whose catalogue in a folder has lessons. The program also reads catalogues that
+    /// are not plain JSON, so one of those is only named, and the site is still built.
     ///
     /// # Errors
-    /// If a catalogue can't be read, or is not plain JSON.
+    /// If the folder can't be read.
     pub fn all_in(folder: &Path) -> Result<Vec<Self>, String> {
         let mut all = vec![Self::english()];
         for name in site::files_of(folder)? {
             let is_tag = |tag: &&str| tag.chars().all(|it| it.is_alphanumeric() || it == '-');
             let tag = name.strip_suffix(".json").filter(is_tag);
             if let Some(tag) = tag.filter(|tag| *tag != ENGLISH) {
-                all.push(Self::new(tag, read_json(&folder.join(&name))?));
+                match read_json(&folder.join(&name)) {
+                    Ok(json) if json["contexts"]["lesson"].is_null() => {}
+                    Ok(json) => all.push(Self::new(tag, json)),
+                    Err(why) => eprintln!("{why}. Lessons in {tag} need plain JSON in UTF-8."),
+                }
             }
         }
         Ok(all)
@@ -110,4 +115,28 @@ pub fn read_json(path: &Path) -> Result<Json, String> {
     let text = fs::read_to_string(path).map_err(|error| error.to_string());
     let json = text.and_then(|text| serde_json::from_str(&text).map_err(|why| why.to_string()));
     json.map_err(|why| format!("{}: {why}", path.display()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::project::Project;
+
+    #[test]
+    fn only_a_catalogue_with_lessons_gets_pages_and_no_other_stops_the_build() {
+        let folder = Project::find().target().join("tmp/languages");
+        fs::create_dir_all(&folder).unwrap();
+        for (name, text) in [
+            ("de.json", "// German\n{\"version\": 1, \"texts\": {}}"),
+            ("fr.json", r#"{"version": 1, "texts": {}}"#),
+            (
+                "pl.json",
+                r#"{"version": 2, "texts": {}, "contexts": {"lesson": {}}}"#,
+            ),
+        ] {
+            fs::write(folder.join(name), text).unwrap();
+        }
+        let all = Language::all_in(&folder).unwrap();
+        assert_eq!(Vec::from_iter(all.iter().map(|it| &it.tag)), ["en", "pl"]);
+    }
 }
