@@ -1,5 +1,6 @@
 // Saves a SCORM package. Share adds this script again for each package: see `web/src/components/dialogs/scorm.rs`.
 import { strFromU8, strToU8, Zip, ZipPassThrough } from '../e2e/node_modules/fflate/esm/browser.js';
+import { trimmed } from './catalogue.js';
 import { LAUNCH, launchPage, manifest } from './manifest.js';
 
 /**
@@ -18,7 +19,10 @@ const DEFLATED = 8;
 /** The files that only the whole page needs, and no figure. With them, a package would be over that limit. */
 const NOT_FOR_FIGURES = /(^|\/)(split_(judge|surveys)\.wasm|editor\.js|offline\.js)$/;
 
-/** What no lesson loads either: the gallery's scripts, those that save a picture or translate, and the styles of pages and of the panel. */
+/** A file in the page that is a single file: its name, and its content. */
+const PACKED_FILE = /<script [^>]*data-file="([^"]+)">([^<]*)<\/script>/g;
+
+/** What no lesson loads either: the gallery's scripts, the one that saves a picture, and the styles of pages and of the panel. */
 const NOT_FOR_LESSONS = /^(gallery\/(?!lessons|pictures|words)\w+|picture)\.js$|^(designs|history|inspector|often|practice|write)-\w+\.css$/;
 
 /** Hides the ways from a figure to the whole page. In another tab, a result would be lost. In this one, any exercise would count. */
@@ -87,21 +91,33 @@ async function figure(html, isExercise) {
   element.setAttribute('site', 'replicascope.html');
   // Two runs side by side have no button that checks them.
   if (isExercise) element.removeAttribute('beside');
-  // Of the other stories, only their list stays. Catalogues have names such as `es.json` or `pt-BR.json`.
-  const isSpare = (name) => NOT_FOR_FIGURES.test(name) || (/\.(json|svg)$/.test(name) && !/^(index|[a-z]{2}(-[A-Z]\w+)?)\.json$/.test(name));
-  const page = (await read('replicascope.html')).replace(/<script [^>]*data-file="([^"]+)">[^<]*<\/script>/g, (file, name) => (isSpare(name) ? '' : file));
-  const files = {
-    'replicascope.html': strToU8(`${page}<style>${NO_WAY_OUT}${isExercise ? NO_HINTS : ''}</style>`),
-    'replica-scope.js': strToU8(await read('replica-scope.js')),
-  };
+  // The package is in the language in which the teacher sees the figure.
+  const tag = document.documentElement.lang;
+  element.setAttribute('lang', tag);
+  /** @type {Content['files']} */
+  const files = { 'replica-scope.js': strToU8(await read('replica-scope.js')) };
   // The site may have added or corrected the story since that file was built.
   const story = element.getAttribute('story');
   const path = element.getAttribute('src') ?? (story && story !== 'playground' && `scenarios/${story}.json`);
+  const text = path ? await read(path) : '';
   if (path) {
-    files['story.json'] = strToU8(await read(path));
+    files['story.json'] = strToU8(text);
     element.removeAttribute('story');
     element.setAttribute('src', 'story.json');
   }
+  // Of the other stories, only their list stays.
+  const catalogues = [tag, tag.split('-')[0]].map((name) => `${name}.json`);
+  const isSpare = (name) => NOT_FOR_FIGURES.test(name) || (/\.(json|svg)$/.test(name) && !['index.json', ...catalogues].includes(name));
+  let page = (await read('replicascope.html')).replace(PACKED_FILE, (file, name) => (isSpare(name) ? '' : file));
+  // A package has no Share, and so does not need this script.
+  page = page.replace(/<script type="text\/plain" id="scorm\/save\.js">[\s\S]*?<\/script>/, '');
+  const packed = [...page.matchAll(PACKED_FILE)];
+  const programs = packed.filter(([, name]) => name.endsWith('.wasm')).map(([, , content]) => content);
+  for (const [, , content] of packed.filter(([, name]) => catalogues.includes(name))) {
+    const { glossary } = JSON.parse(await read('gallery/facts.json'));
+    page = page.split(content).join(await trimmed(content, programs, text, glossary));
+  }
+  files['replicascope.html'] = strToU8(`${page}<style>${NO_WAY_OUT}${isExercise ? NO_HINTS : ''}</style>`);
   return { title: element.title.trim() || 'Replicascope', body: element.outerHTML, files };
 }
 

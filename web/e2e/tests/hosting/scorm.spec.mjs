@@ -79,10 +79,13 @@ const test = /** @type {typeof base.extend<{ upload: (name: string) => Promise<a
  * @param {string} name
  */
 async function save(page, name) {
-  await choose(page, 'Share');
-  await page.getByLabel('Package for Moodle').selectOption(name);
+  const tag = await page.locator('html').getAttribute('lang');
+  const { texts, contexts } = JSON.parse(await readFile(new URL(`../../../languages/${tag}.json`, import.meta.url), 'utf8'));
+  const tr = (/** @type {string} */ text) => [texts, ...Object.values(contexts)].find((each) => text in each)[text];
+  await page.locator('.ways .share-it').dispatchEvent('click');
+  await page.getByLabel(tr('Package for Moodle or Canvas, with a grade')).selectOption(name);
   const saving = page.waitForEvent('download');
-  await page.getByRole('button', { name: 'Save the package' }).click();
+  await page.getByRole('button', { name: tr('Save the package') }).click();
   await expect(page.getByRole('dialog').getByRole('status')).toContainText('Saved.');
   const zip = await readFile(await (await saving).path());
   expect(zip.length, 'it fits Moodle’s default limit').toBeLessThanOrEqual(2 * 1024 * 1024);
@@ -282,4 +285,18 @@ test('if a file is missing, Share names it and saves nothing', { tag: '@rare' },
   await page.getByRole('button', { name: 'Save the package' }).click();
   await expect(page.getByRole('dialog').getByRole('status')).toContainText('replicascope.html did not load');
   expect(downloads).toEqual([]);
+});
+
+test('a package is in the language in which it was saved, and still fits', async ({ page, upload }) => {
+  await page.goto('./#double-transfer?lang=es');
+  await expect(page.locator('.play')).toHaveText('Iniciar');
+  const option = page.locator('dialog option', { hasText: /figura.*SCORM 1\.2/i });
+  await page.locator('.ways .share-it').click();
+  const name = await option.textContent();
+  await page.keyboard.press('Escape');
+  const { inner } = await upload(name);
+  await expect(inner.locator('h1')).toHaveText('La transferencia doble');
+  await expect(inner.locator('.play')).toHaveText('Iniciar');
+  await expect(inner.locator('.scene').first()).toContainText('no espera a nadie');
+  await expect(inner.locator('.caption h2')).toContainText(/^Alice .* cuenta/);
 });
