@@ -9,6 +9,8 @@ const ENGLISH = {
   es: /\b(the|is|are|was|has|had|not|of|for|to|from|and|it|its|by|in|at|on|with|done|writes?|reads?|leader|cop(y|ies)|waits?|saw|sees|epoch)\b/i,
   zh: /\b(?!(ms|Alice|Bob|Carol|Nora|Taro|Oslo|Lima|Replicascope|Shift)\b)[A-Za-z][a-z]+\b/,
 };
+/** The formats and platforms that Share names. */
+const IN_SHARE = /JSON Lines|Jepsen|Moodle|Canvas/g;
 const PLAY = { es: 'Iniciar', zh: '播放' };
 /** What is the same in every language: a unit, the tag, two products, and the second person in a search for runs. */
 const NO_WORDS = /\b(ms|qaa|Replicascope|PostgreSQL|Bob)\b/g;
@@ -38,7 +40,7 @@ test.describe('on a phone', () => {
 
   for (const [tag, english] of Object.entries(ENGLISH)) {
     test(`the playground and “Start here” have no English in ${tag}, and nothing overflows`, { tag: tag === 'es' ? [] : '@rare' }, async ({ page, site }) => {
-      await expectFine(page, site.url, tag, (text) => english.test(text), async (student) => {
+      await expectFine(page, site.url, tag, (text) => english.test(text.replace(IN_SHARE, '')), async (student) => {
         for (const [place, story] of START_HERE.entries()) await student.story(story, place < 3 ? '&view=figure' : '');
         await student.playground();
         await expect(page.locator('.play')).toHaveText(PLAY[tag]);
