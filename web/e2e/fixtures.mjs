@@ -9,7 +9,7 @@
 import { mkdtemp, readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { test as base, expect } from '@playwright/test';
-import { BLANK, serve } from './server.mjs';
+import { BLANK, serve } from '../tools/server.mjs';
 import { Tabs } from './tabs.mjs';
 
 const AXE = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { SITE } from './server.mjs';
+import { SITE } from '../tools/server.mjs';
 
 /** A tag that is reserved for private use. */
 export const MADE_UP = 'qaa';

@@ -10,8 +10,8 @@
 //   @slow     As on a slow machine: see `interrupted` in `fixtures.mjs`.
 //   @firefox  In Firefox.
 import { defineConfig } from '@playwright/test';
-import { ARGUMENTS, executablePath } from './chromium.mjs';
-import { FIREFOX } from './firefox.mjs';
+import { ARGUMENTS, executablePath } from '../tools/chromium.mjs';
+import { FIREFOX } from '../tools/firefox.mjs';
 
 const DESK = /** @type {const} */ ({ viewport: { width: 1440, height: 900 }, colorScheme: 'light' });
 const PHONE = { ...DESK, viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 };

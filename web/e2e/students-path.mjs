@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect } from '@playwright/test';
 import { drawFrames } from './helpers.mjs';
-import { BLANK } from './server.mjs';
+import { BLANK } from '../tools/server.mjs';
 
 /** @typedef {import('@playwright/test').Page} Page */
 

@@ -10,7 +10,7 @@ const OWN_FOLDERS: [&str; 4] = [
     "target/tools/bin",
     "target/conda/trunk/bin",
     "target/conda/binaryen/bin",
-    "web/e2e/node_modules/.bin",
+    "web/node_modules/.bin",
 ];
 
 /// Where they are on Windows, too. There, conda has another folder. And `.bin` has only `esbuild.cmd`, which [`Command`]
@@ -18,9 +18,9 @@ const OWN_FOLDERS: [&str; 4] = [
 const OWN_FOLDERS_ON_WINDOWS: [&str; 5] = [
     "target/conda/trunk/Library/bin",
     "target/conda/binaryen/Library/bin",
-    "web/e2e/node_modules/@esbuild/win32-arm64",
-    "web/e2e/node_modules/@esbuild/win32-ia32",
-    "web/e2e/node_modules/@esbuild/win32-x64",
+    "web/node_modules/@esbuild/win32-arm64",
+    "web/node_modules/@esbuild/win32-ia32",
+    "web/node_modules/@esbuild/win32-x64",
 ];
 
 /// The working tree that this program belongs to.
@@ -55,6 +55,11 @@ impl Project {
 
     /// The folder from which npm installs, and into which it does.
     pub fn npm(&self) -> PathBuf {
+        self.root.join("web")
+    }
+
+    /// The folder of the tests in a browser.
+    pub fn browser_tests(&self) -> PathBuf {
         self.root.join("web/e2e")
     }
 
@@ -155,7 +160,7 @@ mod tests {
         let lock: serde_json::Value = serde_json::from_slice(&lock).unwrap();
         let packages = lock["packages"].as_object().unwrap().keys();
         let for_windows = packages.filter(|name| name.contains("@esbuild/win32-"));
-        let folders: Vec<String> = for_windows.map(|name| format!("web/e2e/{name}")).collect();
+        let folders: Vec<String> = for_windows.map(|name| format!("web/{name}")).collect();
         assert_eq!(folders, OWN_FOLDERS_ON_WINDOWS[2..]);
     }
 }

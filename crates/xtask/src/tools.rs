@@ -52,7 +52,7 @@ pub enum ToolSource {
         /// The version in conda-forge, and the lowest that is new enough.
         version: u32,
     },
-    /// The packages of `web/e2e/package-lock.json`.
+    /// The packages of `web/package-lock.json`.
     Npm,
     /// The packages of `conformance/requirements.txt`.
     Pip,
@@ -152,7 +152,7 @@ pub const PIP: Tool = Tool {
     kind: ToolSource::Pip,
 };
 
-/// The browser that runs all tests of the page. `web/e2e/chromium.mjs` looks for the same names.
+/// The browser that runs all tests of the page. `web/tools/chromium.mjs` looks for the same names.
 pub const CHROMIUM: Tool = Tool {
     name: "chromium",
     takes: "half a minute",
@@ -413,7 +413,7 @@ mod tests {
         assert!(read("crates/parts/Cargo.toml").contains(&library));
 
         let package: serde_json::Value =
-            serde_json::from_str(&read("web/e2e/package.json")).unwrap();
+            serde_json::from_str(&read("web/package.json")).unwrap();
         let binaryen = package["devDependencies"]["binaryen"].as_str().unwrap();
         let major = major(binaryen).unwrap();
         assert!(settings.contains(&format!("wasm_opt = \"version_{major}\"")));

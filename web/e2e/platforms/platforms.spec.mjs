@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { test, expect } from '@playwright/test';
 import { choose } from '../helpers.mjs';
-import { serve } from '../server.mjs';
+import { serve } from '../../tools/server.mjs';
 import { conda, follow, KEPT, RECIPES, ROOT } from './recipe.mjs';
 
 /**

@@ -1,6 +1,6 @@
 // For `cargo xtask platforms`. The ordinary tests don't look into this folder.
 import { defineConfig } from '@playwright/test';
-import { ARGUMENTS, executablePath } from '../chromium.mjs';
+import { ARGUMENTS, executablePath } from '../../tools/chromium.mjs';
 
 export default defineConfig({
   testDir: '.',

@@ -1,6 +1,6 @@
 // The fixtures themselves: they notice every kind of complaint, and make the test fail.
 import { test, expect } from '../fixtures.mjs';
-import { BLANK } from '../server.mjs';
+import { BLANK } from '../../tools/server.mjs';
 
 test.describe('the fixtures', () => {
   test.beforeEach(({ page }) => page.goto('./'));

@@ -3,7 +3,7 @@
 //   xvfb-run -a node --test webkit/stories.test.mjs
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { serve } from '../server.mjs';
+import { serve } from '../../tools/server.mjs';
 import { WebKit } from './driver.mjs';
 
 /** @type {Awaited<ReturnType<typeof serve>>} */

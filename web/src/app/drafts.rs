@@ -120,7 +120,7 @@ pub fn keep_title_beside(title: &str) {
     platform::keep(BESIDE, title);
 }
 
-/// The visitor's own stories, from all tabs. `web/gallery/kept.js` reads them, too.
+/// The visitor's own stories, from all tabs. `web/js/gallery/kept.js` reads them, too.
 pub fn own_stories() -> String {
     drafts::merged(&of_tab(STORIES).unwrap_or_default(), "", &shared(STORIES))
 }

@@ -12,7 +12,7 @@ use crate::app::stories;
 use crate::platform;
 
 /// Where a choice is kept: the visitor's for later visits, and that of an address until the tab is closed.
-/// `web/docs.js` keeps it there, too.
+/// `web/js/manual/docs.js` keeps it there, too.
 const KEY: &str = "replicascope.language";
 
 thread_local! {

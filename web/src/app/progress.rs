@@ -10,7 +10,7 @@ use crate::app::store::Stopped;
 use crate::app::stories;
 use crate::platform;
 
-/// Whether a story was played to its end. `web/gallery/kept.js` reads this, too.
+/// Whether a story was played to its end. `web/js/gallery/kept.js` reads this, too.
 fn is_seen(story: &Story) -> bool {
     let seen = platform::kept(platform::SEEN).unwrap_or_default();
     seen.split(' ').any(|file| file == story.file)

@@ -1,6 +1,6 @@
 //! A recording of the playground plays until the program is loaded. Then the run continues from the same moment.
 //!
-//! `scene::film` made the recording. `web/boot.js` shows it, and removes it as soon as the stage is drawn.
+//! `scene::film` made the recording. `web/js/page/boot.js` shows it, and removes it as soon as the stage is drawn.
 
 use std::cell::Cell;
 

@@ -18,7 +18,7 @@ use crate::app::store::{PanelTab, Stopped};
 use crate::pages::EXAMPLE_ADDRESS;
 use crate::platform;
 
-/// The name under which a tab keeps the visitor's run in the playground. `web/docs.js` reads it, too.
+/// The name under which a tab keeps the visitor's run in the playground. `web/js/manual/docs.js` reads it, too.
 const PLAYGROUND: &str = "replicascope.playground";
 
 thread_local! {

@@ -1,4 +1,4 @@
-//! Moving messages on a canvas, which a worker draws: `web/chips.js`.
+//! Moving messages on a canvas, which a worker draws: `web/js/page/chips.js`.
 //!
 //! The page sends the look of each message once. At each turn, it sends the movement of each message, and the worker
 //! moves them by itself until the next turn. The colours come from the style sheets: the page draws the same message as

@@ -1,7 +1,7 @@
 //! What is on the page as a picture, which looks the same wherever it is opened.
 //!
 //! Programs for slides and print know neither style sheets nor variables. So each shape gets the look that the browser
-//! gives it, as attributes. `web/picture.js` reads these, too.
+//! gives it, as attributes. `web/js/page/picture.js` reads these, too.
 
 use std::cell::Cell;
 

@@ -24,7 +24,7 @@ pub const FLOW: &str = "replicascope.flow";
 /// The stories that were played to their end, by the names of their files.
 pub const SEEN: &str = "replicascope.seen";
 
-// `web/boot.js` has these.
+// `web/js/page/boot.js` has these.
 #[wasm_bindgen]
 extern "C" {
     #[wasm_bindgen(js_namespace = replicascopeSite, js_name = read)]

@@ -1,4 +1,4 @@
-//! A worker that does long work outside the page's thread. It runs `web/worker.js` with the code that this page has
+//! A worker that does long work outside the page's thread. It runs `web/js/page/worker.js` with the code that this page has
 //! compiled.
 
 use ::exports::Format;

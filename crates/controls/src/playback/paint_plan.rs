@@ -1,4 +1,4 @@
-//! Data for the worker that draws moving messages on a canvas, which is `web/chips.js`.
+//! Data for the worker that draws moving messages on a canvas, which is `web/js/page/chips.js`.
 //!
 //! The worker gets the look of each message once, and at each turn the movements of all messages. Looks and styles
 //! have numbers, in the order in which the worker got them.

@@ -1,4 +1,4 @@
-//! What the editor in `web/editor` is told about a text, as JSON. Browsers count in units of UTF-16, not in bytes.
+//! What the editor in `web/js/editor` is told about a text, as JSON. Browsers count in units of UTF-16, not in bytes.
 
 use serde_json::{Value as Json, json};
 use text_form::TokenKind;

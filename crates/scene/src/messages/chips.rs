@@ -239,7 +239,7 @@ impl Flight {
     }
 
     /// The `d` of the trail behind it when it has covered this much of its way, around its own middle. The class is
-    /// `trail`. `web/chips.js` draws the same.
+    /// `trail`. `web/js/page/chips.js` draws the same.
     pub fn trail(&self, share: f64) -> String {
         let tail = (share - self.trail_share()).max(0.0);
         if tail >= share {

@@ -10,7 +10,7 @@ use replication::trace::{Kind, MessageKind};
 use scene::SceneIndex;
 use scene::timeline::{Alignment, BarKind, Pacing, Strip, StripSource, hop_us, label_width};
 
-const CROWDED: &str = "web/e2e/bench/crowded.json";
+const CROWDED: &str = "web/bench/crowded.json";
 const SEMI_SYNC: &str = "\"semi_sync\"";
 const OPENING: &str = "scenarios/double-transfer.json";
 

@@ -1,5 +1,5 @@
 //! The speed of the core: natively, with the `bench` example of its crate, and in the shipped wasm, with
-//! `web/e2e/bench/core.mjs`. Both use the same documents and print one line of JSON.
+//! `web/bench/core.mjs`. Both use the same documents and print one line of JSON.
 
 use serde_json::Value;
 
@@ -24,7 +24,7 @@ pub fn rows(project: &Project) -> Result<Vec<Row>, String> {
         "bench",
     ]);
     let mut wasm = project.command("node");
-    wasm.arg("web/e2e/bench/core.mjs");
+    wasm.arg("web/bench/core.mjs");
     if let Some(browser) = tools::browser(project) {
         wasm.env("CHROMIUM", browser);
     }

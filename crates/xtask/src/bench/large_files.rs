@@ -4,7 +4,7 @@ use super::Row;
 use super::page::{report, rows_of};
 use crate::project::Project;
 
-/// The rows of `web/e2e/bench/large-files.mjs`.
+/// The rows of `web/bench/large-files.mjs`.
 ///
 /// # Errors
 /// If the script fails.
@@ -16,5 +16,5 @@ pub fn rows(project: &Project) -> Result<Vec<Row>, String> {
         ("longest task: save its records", "saved", "ms", "ms"),
         ("longest task: judge a history", "judged", "ms", "ms"),
     ];
-    rows_of(&report(project, "web/e2e/bench/large-files.mjs")?, &rows)
+    rows_of(&report(project, "web/bench/large-files.mjs")?, &rows)
 }

@@ -8,7 +8,7 @@ use crate::project::Project;
 use crate::{shell, tools};
 
 /// All rows about the page. The first one is the median time from navigation to the first painted stage, measured by
-/// `web/e2e/bench/first-stage.mjs`.
+/// `web/bench/first-stage.mjs`.
 ///
 /// # Errors
 /// If one of the scripts fails.
@@ -19,10 +19,10 @@ pub fn rows(project: &Project) -> Result<Vec<Row>, String> {
     Ok(rows)
 }
 
-/// What one worker of the page does in a second, measured by `web/e2e/bench/often.mjs`. The workloads are those of
+/// What one worker of the page does in a second, measured by `web/bench/often.mjs`. The workloads are those of
 /// the native benchmark.
 fn often(project: &Project) -> Result<Vec<Row>, String> {
-    let report = report(project, "web/e2e/bench/often.mjs")?;
+    let report = report(project, "web/bench/often.mjs")?;
     let row = |(field, what): (&str, &str)| {
         let per_s = report[field].as_f64();
         let per_s = per_s.ok_or_else(|| format!("no {field}: {report}"))?;
@@ -39,7 +39,7 @@ fn often(project: &Project) -> Result<Vec<Row>, String> {
 
 fn first_stage(project: &Project) -> Result<Row, String> {
     const FIRST_STAGE: &str = "first stage painted, median of 5";
-    let report = report(project, "web/e2e/bench/first-stage.mjs")?;
+    let report = report(project, "web/bench/first-stage.mjs")?;
     let times = report["first_stage_ms"].as_array();
     let times = times.ok_or_else(|| format!("no times: {report}"))?;
     let mut times_ms: Vec<u64> = times.iter().filter_map(Value::as_u64).collect();
@@ -51,7 +51,7 @@ fn first_stage(project: &Project) -> Result<Row, String> {
 }
 
 fn frames(project: &Project) -> Result<Vec<Row>, String> {
-    let report = report(project, "web/e2e/bench/frames.mjs")?;
+    let report = report(project, "web/bench/frames.mjs")?;
     let rows = [
         ("an empty page: a frame, p95", "bare", "frame_p95_ms", "ms"),
         (

@@ -4,7 +4,7 @@ use super::Row;
 use super::page::{report, rows_of};
 use crate::project::Project;
 
-/// The rows of `web/e2e/bench/sliders.mjs`.
+/// The rows of `web/bench/sliders.mjs`.
 ///
 /// # Errors
 /// If the script fails.
@@ -30,10 +30,10 @@ pub fn sliders(project: &Project) -> Result<Vec<Row>, String> {
         ("the map, 5 copies: first fields", "map", "first_ms", "ms"),
         ("the map, 5 copies: all fields", "map", "all_ms", "ms"),
     ];
-    rows_of(&report(project, "web/e2e/bench/sliders.mjs")?, &rows)
+    rows_of(&report(project, "web/bench/sliders.mjs")?, &rows)
 }
 
-/// The rows of `web/e2e/bench/hour.mjs`.
+/// The rows of `web/bench/hour.mjs`.
 ///
 /// # Errors
 /// If the script fails.
@@ -45,5 +45,5 @@ pub fn hour(project: &Project) -> Result<Vec<Row>, String> {
         ("the script heap grown", "hour", "heap_grown_mib", "MiB"),
         ("DOM nodes grown", "hour", "nodes_grown", ""),
     ];
-    rows_of(&report(project, "web/e2e/bench/hour.mjs")?, &rows)
+    rows_of(&report(project, "web/bench/hour.mjs")?, &rows)
 }

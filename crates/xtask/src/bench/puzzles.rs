@@ -4,7 +4,7 @@ use super::Row;
 use super::page::{report, rows_of};
 use crate::project::Project;
 
-/// The rows of `web/e2e/bench/puzzles.mjs`.
+/// The rows of `web/bench/puzzles.mjs`.
 ///
 /// # Errors
 /// If the script fails.
@@ -15,5 +15,5 @@ pub fn rows(project: &Project) -> Result<Vec<Row>, String> {
         ("hint as a level opens, slowest", "hint", "first_ms", "ms"),
         ("hint after a move, slowest", "hint", "later_ms", "ms"),
     ];
-    rows_of(&report(project, "web/e2e/bench/puzzles.mjs")?, &rows)
+    rows_of(&report(project, "web/bench/puzzles.mjs")?, &rows)
 }

@@ -4,7 +4,7 @@ use super::Row;
 use super::page::{report, rows_of};
 use crate::project::Project;
 
-/// The rows of `web/e2e/bench/typing.mjs`.
+/// The rows of `web/bench/typing.mjs`.
 ///
 /// # Errors
 /// If the script fails.
@@ -14,5 +14,5 @@ pub fn rows(project: &Project) -> Result<Vec<Row>, String> {
         ("key to picture, text form, p95", "text", "p95_ms", "ms"),
         ("key to picture, JSON, p95", "json", "p95_ms", "ms"),
     ];
-    rows_of(&report(project, "web/e2e/bench/typing.mjs")?, &rows)
+    rows_of(&report(project, "web/bench/typing.mjs")?, &rows)
 }

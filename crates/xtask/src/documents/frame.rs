@@ -54,7 +54,7 @@ pub struct Wording<'a> {
     pub head: String,
 }
 
-/// Where a page is in each language. `web/docs.js` goes there.
+/// Where a page is in each language. `web/js/manual/docs.js` goes there.
 pub fn alternatives(name: &str, languages: &[Language]) -> String {
     let link = |it: &Language| {
         let (tag, file) = (&it.tag, it.page(name));
@@ -161,7 +161,7 @@ pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation, wording: &
     )
 }
 
-/// The bar as `web/src/components/panels/topbar.rs` draws it, without what needs a run. `web/docs.js` works its buttons.
+/// The bar as `web/src/components/panels/topbar.rs` draws it, without what needs a run. `web/js/manual/docs.js` works its buttons.
 fn top_bar(language: &Language, here: Option<Link>) -> String {
     let link = |class: &str, it: Link| {
         let (label, address) = (

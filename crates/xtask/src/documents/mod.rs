@@ -26,12 +26,9 @@ use frame::{Navigation, Sheets, Wording};
 use language::Language;
 use page::ManualPage;
 
-/// Files of `web/` that only these pages need.
-const OWN: [&str; 4] = ["docs.css", "docs.js", "learn.css", "learn.js"];
-
 const GALLERY_TEXT: &str =
     "# Stories\n\n[Find a figure of your textbook](docs/reference/known-figures.md)";
-/// The page of the gallery. The scripts in `web/gallery` fill it.
+/// The page of the gallery. The scripts in `web/js/gallery` fill it.
 const GALLERY: &str = "stories.html";
 
 /// A text of a catalogue: its context, and its English words.
@@ -51,11 +48,12 @@ pub fn write(project: &Project) -> Result<ExitCode, String> {
             .and_then(|()| fs::copy(from.join(name), &to));
         copied.map_err(|error| format!("{name}: {error}"))
     };
-    for name in OWN {
-        copy(&project.root().join("web"), name)?;
+    let scripts = project.root().join("web/js");
+    for name in site::files_of(&scripts.join("manual"))? {
+        copy(&scripts.join("manual"), &name)?;
     }
-    for name in site::files_of(&project.root().join("web/gallery"))? {
-        copy(&project.root().join("web"), &format!("gallery/{name}"))?;
+    for name in site::files_of(&scripts.join("gallery"))? {
+        copy(&scripts, &format!("gallery/{name}"))?;
     }
     add_to_scenarios(project.root(), dist)?;
     site::editor::write(project, dist)?;

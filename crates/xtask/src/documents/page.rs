@@ -1,6 +1,6 @@
 //! A text of the repository as HTML.
 //!
-//! An example of a figure is live on the page: the figure is below its code. `web/docs.js` writes the site's own
+//! An example of a figure is live on the page: the figure is below its code. `web/js/manual/docs.js` writes the site's own
 //! address into the code, and adds a button that copies it.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,7 +12,7 @@ use super::language::Language;
 use super::lesson::blocks::{self, Block};
 use super::{GALLERY, lesson, name_in_site};
 
-/// The address that the examples use for the site. `web/docs.js` knows it, too.
+/// The address that the examples use for the site. `web/js/manual/docs.js` knows it, too.
 const SITE: &str = "https://example.org/replicascope/";
 
 /// A text of `docs/` as a page.
@@ -157,7 +157,7 @@ impl ManualPage {
         }
     }
 
-    /// Turns `<!-- picture: NAME -->` into the place for the key moment of that story. `web/gallery/pictures.js` fills it.
+    /// Turns `<!-- picture: NAME -->` into the place for the key moment of that story. `web/js/gallery/pictures.js` fills it.
     fn picture<'a>(&mut self, html: CowStr<'a>) -> CowStr<'a> {
         let story = html.strip_prefix("<!-- picture: ");
         let Some(story) = story.and_then(|rest| rest.strip_suffix(" -->")) else {

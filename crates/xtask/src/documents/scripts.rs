@@ -24,22 +24,22 @@ const CARDS: &str = "web/stories/cards";
 /// If a script can't be read.
 pub fn of_all(root: &Path) -> Result<Vec<PageText>, String> {
     let mut scripts = of_gallery(root)?;
-    scripts.extend(["learn.js", "one-file/gallery.js"].map(str::to_owned));
+    scripts.extend(["manual/learn.js", "one-file/gallery.js"].map(str::to_owned));
     literals(root, &scripts)
 }
 
 fn of_gallery(root: &Path) -> Result<Vec<String>, String> {
-    let files = site::files_of(&root.join("web/gallery"))?.into_iter();
+    let files = site::files_of(&root.join("web/js/gallery"))?.into_iter();
     let scripts = files.filter(|name| name.ends_with(".js"));
     let mut scripts = Vec::from_iter(scripts.map(|name| format!("gallery/{name}")));
-    scripts.push("docs.js".to_owned());
+    scripts.push("manual/docs.js".to_owned());
     Ok(scripts)
 }
 
 fn literals(root: &Path, scripts: &[impl AsRef<str>]) -> Result<Vec<PageText>, String> {
     let mut texts = Vec::new();
     for name in scripts.iter().map(AsRef::as_ref) {
-        let code = read(root, &format!("web/{name}"))?;
+        let code = read(root, &format!("web/js/{name}"))?;
         for (at, call) in code.match_indices("tr('") {
             let literal = code[at + call.len()..].split('\'').next();
             if !code[..at].ends_with(char::is_alphanumeric) {
@@ -125,7 +125,7 @@ pub fn of_page(
         let own = literals(root, &of_gallery(root)?)?;
         return Ok([own, of_cards(root)?, of_program(root)?, pictures].concat());
     }
-    let mut texts = literals(root, &["docs.js", "learn.js"])?;
+    let mut texts = literals(root, &["manual/docs.js", "manual/learn.js"])?;
     if name == "learn.html" {
         texts.extend(of_pictures(
             root,

@@ -44,6 +44,6 @@ pub fn build(project: &Project) -> Result<(), String> {
 pub fn pack(project: &Project) -> Result<(), String> {
     install::require(project, &[&tools::NODE, &tools::NPM])?;
     let mut node = project.command("node");
-    node.arg("web/e2e/downloads.mjs").arg(project.root());
+    node.arg("web/package/downloads.mjs").arg(project.root());
     run(node)
 }

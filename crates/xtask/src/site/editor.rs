@@ -1,4 +1,4 @@
-//! `editor.js`: the editor of "Write your own", from `web/editor` and its npm packages.
+//! `editor.js`: the editor of "Write your own", from `web/js/editor` and its npm packages.
 
 use std::fs;
 use std::path::Path;
@@ -16,7 +16,12 @@ pub fn write(project: &Project, dist: &Path) -> Result<(), String> {
     if !has_packages || project.find_program(&["node"]).is_none() {
         return fs::write(&file, "").map_err(|error| format!("{}: {error}", file.display()));
     }
-    let mut node = project.command("node");
-    node.arg("web/editor/bundle.mjs").arg(file);
-    run(node)
+    let mut command = project.command("esbuild");
+    command
+        .args(["--bundle", "--minify", "--log-level=error"])
+        // The `main` of jsonc-parser loads its other files in a way that no bundler can follow.
+        .arg("--main-fields=module,main")
+        .arg(format!("--outfile={}", file.display()))
+        .arg("web/js/editor/editor.js");
+    run(command)
 }

@@ -1,4 +1,4 @@
-//! `offline.js`: the site's version and files for `web/offline.js`, which keeps them for visits without a network.
+//! `offline.js`: the site's version and files for `web/js/page/offline.js`, which keeps them for visits without a network.
 
 use std::fs;
 use std::hash::{DefaultHasher, Hasher};
@@ -40,7 +40,7 @@ pub fn write(project: &Project, dist: &Path) -> Result<(), String> {
         .arg(format!("--banner:js=// Version {version}"))
         .arg(format!("--define:globalThis.SITE_FILES={}", json!(kept)))
         .arg(format!("--outfile={}", dist.join(NAME).display()))
-        .arg(project.root().join("web/offline.js"));
+        .arg(project.root().join("web/js/page/offline.js"));
     let finished = shell::run(command, |_| {});
     match finished.ok {
         true => Ok(()),

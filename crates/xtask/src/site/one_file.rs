@@ -1,7 +1,7 @@
 //! `replicascope.html`: the whole site in one file, for a disk, a mail or a learning platform.
 //!
 //! A page from a disk may load no other file. So its styles and scripts are in it, and so is, packed, whatever the site
-//! would load later: `web/one-file/files.js` unpacks it.
+//! would load later: `web/js/one-file/files.js` unpacks it.
 
 use std::fmt::Write;
 use std::fs;
@@ -108,7 +108,7 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
 
 /// The page's scripts as one, which finds its files in the page.
 fn bundled(project: &Project, dist: &Path, script: &str) -> Result<String, String> {
-    let web = project.root().join("web");
+    let web = project.root().join("web/js");
     let out = project.root().join("target/parts/one-file.js");
     let mut command = project.command("esbuild");
     command

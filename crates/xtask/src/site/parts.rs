@@ -16,7 +16,7 @@ use crate::shell;
 /// The name of the script that loads the parts, before it is in the site.
 const LOADER: &str = "__wasm_split.js";
 
-/// How that script starts a part. It works only if the server knows the type of `.wasm`, so `web/part.js` replaces it.
+/// How that script starts a part. It works only if the server knows the type of `.wasm`, so `web/js/page/part.js` replaces it.
 const STREAMING: &str = "WebAssembly.instantiateStreaming(";
 
 /// What wasm-opt does to a part. The first kilobyte of memory is the far end of the stack, which is not used.
@@ -46,8 +46,8 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
     let folder = dist.join(script.trim_end_matches(".js"));
     let parts = project.target().join("wasm-bindgen/release/parts");
     let mut start_part = project.command("esbuild");
-    start_part.args(["--minify", "--log-level=error", "web/part.js"]);
-    let start_part = shell::ask(&mut start_part).ok_or("esbuild could not read web/part.js")?;
+    start_part.args(["--minify", "--log-level=error", "web/js/page/part.js"]);
+    let start_part = shell::ask(&mut start_part).ok_or("esbuild could not read web/js/page/part.js")?;
     write(&folder, &parts, dist, &script, &start_part)?;
     shrink_all(project, wasm_in(&folder)?)?;
     // Trunk's own minifier fails on the page's script.

@@ -9,7 +9,7 @@ use super::dist;
 use crate::project::Project;
 use crate::{install, tools};
 
-/// Builds the site and takes pictures with `web/e2e/pictures.mjs`. They show each scenario, or only those that are
+/// Builds the site and takes pictures with `web/tools/pictures.mjs`. They show each scenario, or only those that are
 /// named, on a desktop and on a phone, by day and by night.
 ///
 /// # Errors
@@ -21,7 +21,7 @@ pub fn pictures(
 ) -> Result<ExitCode, String> {
     let out = out.map_or_else(|| project.root().join("pictures"), PathBuf::from);
     let out = std::path::absolute(&out).map_err(|error| error.to_string())?;
-    take(project, "web/e2e/pictures.mjs", &out, scenarios)
+    take(project, "web/tools/pictures.mjs", &out, scenarios)
 }
 
 /// Makes the pictures of the README and the manual. The command draws the stage and the diagram, and a browser takes those
@@ -66,7 +66,7 @@ pub fn animation(project: &Project) -> Result<ExitCode, String> {
         }
     }
     let out = project.root().join("docs/pictures");
-    take(project, "web/e2e/manual.mjs", &out, &[])
+    take(project, "web/tools/manual.mjs", &out, &[])
 }
 
 fn take(project: &Project, script: &str, out: &Path, more: &[String]) -> Result<ExitCode, String> {

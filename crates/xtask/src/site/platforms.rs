@@ -38,9 +38,9 @@ pub fn platforms(project: &Project, builds: bool, name: Option<&str>) -> Result<
 pub fn playwright(project: &Project) -> Command {
     let mut command = project.command("node");
     command
-        .arg("node_modules/@playwright/test/cli.js")
+        .arg("../node_modules/@playwright/test/cli.js")
         .args(["test", "--config", "platforms"])
-        .current_dir(project.npm());
+        .current_dir(project.browser_tests());
     if let Some(browser) = tools::browser(project) {
         command.env("CHROMIUM", browser);
     }

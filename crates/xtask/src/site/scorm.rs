@@ -30,7 +30,7 @@ pub fn write(project: &Project, dist: &Path) -> Result<(), String> {
     command
         .args(["--bundle", "--minify", "--log-level=error"])
         .arg(format!("--outdir={}", dist.join("scorm").display()))
-        .args(["save.js", "launch.js", "launch.css"].map(|name| format!("web/scorm/{name}")));
+        .args(["save.js", "launch.js", "launch.css"].map(|name| format!("web/js/scorm/{name}")));
     parts::run(command)?;
     let list = dist.join("scorm/site-files.json");
     fs::write(&list, json!(files).to_string())

@@ -156,9 +156,9 @@ pub fn lint_scripts(project: &Project, hear: Hear) -> CheckResult {
     let commands = ["biome lint --error-on-warnings", "tsc"].map(|line| {
         let mut command = project.command("npm");
         command
-            .args(words("exec --offline --prefix e2e --"))
+            .args(words("exec --offline --"))
             .args(words(line))
-            .current_dir(project.root().join("web"));
+            .current_dir(project.npm());
         command
     });
     all(commands, hear)
@@ -197,7 +197,7 @@ pub fn playwright(project: &Project, step: &str, projects: &[&str], hear: Hear) 
     command
         .args(words("exec --offline -- playwright test --project"))
         .args(projects)
-        .current_dir(project.npm());
+        .current_dir(project.browser_tests());
     with_report(project, step, command, hear)
 }
 
@@ -241,7 +241,7 @@ pub fn webkit(project: &Project, hear: Hear) -> CheckResult {
         .args(words(
             "--auto-servernum node --test --test-reporter=tap webkit/stories.test.mjs",
         ))
-        .current_dir(project.npm());
+        .current_dir(project.browser_tests());
     let finished = shell::run(command, hear);
     CheckResult {
         counts: counts::of_node_test(&finished.output).of_runner(finished.ok),

@@ -1,6 +1,6 @@
 // Scrollbars that take up space, as on Windows and most Linux desktops. In all other tests, Playwright hides them.
 import { test, expect } from '../../fixtures.mjs';
-import { ARGUMENTS, executablePath } from '../../chromium.mjs';
+import { ARGUMENTS, executablePath } from '../../../tools/chromium.mjs';
 import { open, openTools, unfoldAll } from '../../helpers.mjs';
 
 test.use({ launchOptions: { executablePath: executablePath(), args: ARGUMENTS, ignoreDefaultArgs: ['--hide-scrollbars'] } });

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test, expect } from '../../fixtures.mjs';
 import { fingerprints, open } from '../../helpers.mjs';
-import { NATIVE } from '../../programs.mjs';
+import { NATIVE } from '../../../tools/programs.mjs';
 
 const ROOT = new URL('../../../../', import.meta.url);
 const SEEDS = [0, 1, 2, 3, 4, 5, 77, 2 ** 53 - 1];

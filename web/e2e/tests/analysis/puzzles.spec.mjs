@@ -1,7 +1,7 @@
 // Puzzles: each level by its shortest solution, and what helps on the way.
 import { execFileSync } from 'node:child_process';
 import { test, expect } from '../../fixtures.mjs';
-import { NATIVE } from '../../programs.mjs';
+import { NATIVE } from '../../../tools/programs.mjs';
 
 /** @typedef {import('@playwright/test').Page} Page */
 

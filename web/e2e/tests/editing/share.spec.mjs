@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { test, expect } from '../../fixtures.mjs';
 import { choose, documentOf, fingerprints, load, open, scrub } from '../../helpers.mjs';
-import { NATIVE } from '../../programs.mjs';
+import { NATIVE } from '../../../tools/programs.mjs';
 
 /**
  * The file that `replicascope picture` writes.

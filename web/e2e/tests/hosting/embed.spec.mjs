@@ -3,14 +3,14 @@ import { test, expect, scratchFolder } from '../../fixtures.mjs';
 import { choose, drawFrames, now_us } from '../../helpers.mjs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { serve } from '../../server.mjs';
+import { serve } from '../../../tools/server.mjs';
 
 /**
  * Serves a page of another site that shows figures, and the files beside it.
  * @param {string} site
  * @param {string} body
  * @param {Record<string, string | Buffer>} [files]
- * @param {import('../../server.mjs').Habits} [habits]
+ * @param {import('../../../tools/server.mjs').Habits} [habits]
  */
 async function course(site, body, files = {}, habits = {}) {
   const folder = await scratchFolder();

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test as base, expect } from '../../fixtures.mjs';
 import { choose } from '../../helpers.mjs';
-import { serve, SITE } from '../../server.mjs';
+import { serve, SITE } from '../../../tools/server.mjs';
 
 /**
  * @typedef {import('@playwright/test').Page} Page
- * @typedef {import('../../server.mjs').Habits} Habits
+ * @typedef {import('../../../tools/server.mjs').Habits} Habits
  * @typedef {Awaited<ReturnType<typeof serve>>} Host
  */
 

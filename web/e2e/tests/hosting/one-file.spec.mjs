@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { test, expect, scratchFolder } from '../../fixtures.mjs';
 import { choose, openEditor, scrub, typed } from '../../helpers.mjs';
-import { SITE, serve } from '../../server.mjs';
+import { SITE, serve } from '../../../tools/server.mjs';
 
 const FILE = join(SITE, 'replicascope.html');
 

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 import { unzipSync } from 'fflate';
-import { packNpm, packZips } from '../../downloads.mjs';
+import { packNpm, packZips } from '../../../package/downloads.mjs';
 import { test as base, expect } from '../../fixtures.mjs';
-import { POLICY, serve, SITE } from '../../server.mjs';
+import { POLICY, serve, SITE } from '../../../tools/server.mjs';
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url));
-const MODULES = join(ROOT, 'web/e2e/node_modules');
+const MODULES = join(ROOT, 'web/node_modules');
 const HEAD = '<!doctype html><link rel="icon" href="data:,">';
 const TAG = '<replica-scope story="split-brain"></replica-scope>';
 

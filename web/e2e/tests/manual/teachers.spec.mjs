@@ -3,7 +3,7 @@ import { test, expect, scratchFolder } from '../../fixtures.mjs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { choose, open, tabTo } from '../../helpers.mjs';
-import { serve } from '../../server.mjs';
+import { serve } from '../../../tools/server.mjs';
 
 test('an example shows its figure, and its code works in a page of another site', async ({ page, complaints, axe }) => {
   complaints.expect(/another host/);

@@ -211,7 +211,7 @@ test('a worker goes on as it was told, and no further', () => {
     fill: () => drawn.push(turn),
     beginPath: nothing,
   };
-  runInNewContext(readFileSync(new URL('../../../chips.js', import.meta.url), 'utf8'), {
+  runInNewContext(readFileSync(new URL('../../../js/page/chips.js', import.meta.url), 'utf8'), {
     addEventListener: (_, listener) => (heard = listener),
     postMessage: (word) => said.push(word),
     performance: { timeOrigin: 1_000_000 },

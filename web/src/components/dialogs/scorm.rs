@@ -1,4 +1,4 @@
-//! The row of Share that saves a SCORM package. `web/scorm/save.js` makes it, and is loaded only then.
+//! The row of Share that saves a SCORM package. `web/js/scorm/save.js` makes it, and is loaded only then.
 
 use gloo_events::EventListener;
 use text::{msg, tr};

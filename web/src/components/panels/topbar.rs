@@ -54,7 +54,7 @@ pub fn Topbar(props: &Props) -> Html {
 pub fn Ways(props: &AppProps) -> Html {
     let app = &props.app;
     let is_open = use_menu();
-    // When the list of stories is read, `web/offline.js` keeps the stories that the host has added to it.
+    // When the list of stories is read, `web/js/page/offline.js` keeps the stories that the host has added to it.
     use_effect_with((), |()| {
         platform::read_file(&catalogue::address_of("index"), Callback::noop());
     });
@@ -130,7 +130,7 @@ fn place_of(app: &AppContext) -> Option<Link> {
     })
 }
 
-/// Whether this is the site in one file. It has no other pages, so `web/one-file/gallery.js` opens the gallery over this one.
+/// Whether this is the site in one file. It has no other pages, so `web/js/one-file/gallery.js` opens the gallery over this one.
 pub fn is_one_file() -> bool {
     let marked = platform::document().and_then(|page| page.query_selector(".alone").ok()?);
     marked.is_some()

@@ -1,4 +1,4 @@
-//! The field with the text: the editor of `web/editor`, or a plain text box if that is not there.
+//! The field with the text: the editor of `web/js/editor`, or a plain text box if that is not there.
 //!
 //! Both have a `value` and a `selectionStart`, and send the event `input`.
 

@@ -8,7 +8,7 @@ use serde_json::{Value as Json, json};
 use super::{scenario, text};
 
 /// The size of the stage. It is narrow enough for the layout of phones, which has the largest shapes.
-/// `web/gallery/gallery.css` gives a picture the same shape.
+/// `web/js/gallery/gallery.css` gives a picture the same shape.
 const STAGE: (f64, f64) = (440.0, 320.0);
 
 /// The story's mode and promise, and its text for the search.

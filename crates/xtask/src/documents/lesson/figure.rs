@@ -86,8 +86,8 @@ impl<'a> LiveFigure<'a> {
         })
     }
 
-    /// The figure waits in a template until the reader comes near, and a link stands in for it. Then `web/learn.js`
-    /// takes it out. `web/learn.css` keeps room for it, by its kind and the number of its knobs.
+    /// The figure waits in a template until the reader comes near, and a link stands in for it. Then `web/js/manual/learn.js`
+    /// takes it out. `web/js/manual/learn.css` keeps room for it, by its kind and the number of its knobs.
     pub fn html(&self, language: &Language) -> String {
         let title = match self.source {
             FigureSource::Written(_) => language.tr_in(STORY_TITLE, &self.title),

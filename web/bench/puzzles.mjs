@@ -1,7 +1,7 @@
 // How soon a puzzle answers a move, and a request for a hint. Each level is played by its hints.
 //
 // Prints one line of JSON.
-import { turnTo } from '../helpers.mjs';
+import { turnTo } from '../e2e/helpers.mjs';
 import { rank } from './figures.mjs';
 import { inPage } from './measure.mjs';
 

@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { inPage } from './measure.mjs';
 
-const ROOT = new URL('../../../', import.meta.url);
+const ROOT = new URL('../../', import.meta.url);
 const WORKLOADS = {
   smallest: 'crates/replication/examples/survey/smallest.json',
   story: 'scenarios/double-transfer.json',

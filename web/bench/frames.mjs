@@ -6,10 +6,10 @@
 // all that was, and figures of a machine that waits much are too high all the same: what others run spoils its caches.
 import { readFileSync } from 'node:fs';
 import { chromium } from '@playwright/test';
-import { ARGUMENTS, executablePath } from '../chromium.mjs';
-import { load, open } from '../helpers.mjs';
-import { withTools } from '../player.mjs';
-import { serve } from '../server.mjs';
+import { ARGUMENTS, executablePath } from '../tools/chromium.mjs';
+import { load, open } from '../e2e/helpers.mjs';
+import { withTools } from '../e2e/player.mjs';
+import { serve } from '../tools/server.mjs';
 import { trace } from './tasks.mjs';
 import { memoryOf, mib, rank, round, watchMemory } from './figures.mjs';
 
@@ -106,7 +106,7 @@ async function still() {
 
 /** A run of 100,000 records: scrubbing, and memory. */
 async function long() {
-  await fresh(readJson(new URL('../../../crates/replication/examples/bench/long-run.json', import.meta.url)));
+  await fresh(readJson(new URL('../../crates/replication/examples/bench/long-run.json', import.meta.url)));
   await seek(1);
   await page.waitForTimeout(500);
   // Scrubbing, a step each other frame: the handler, the rendering of what is watched, style, layout and paint. What is

@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { chromium } from '@playwright/test';
 import { ARGUMENTS, executablePath } from './chromium.mjs';
-import { settled } from './helpers.mjs';
+import { settled } from '../e2e/helpers.mjs';
 import { serve } from './server.mjs';
 
 const [folder] = process.argv.slice(2);

@@ -1,5 +1,5 @@
 // Saves a SCORM package. Share adds this script again for each package: see `web/src/components/dialogs/scorm.rs`.
-import { strFromU8, strToU8, Zip, ZipPassThrough } from '../e2e/node_modules/fflate/esm/browser.js';
+import { strFromU8, strToU8, Zip, ZipPassThrough } from 'fflate';
 import { trimmed } from './catalogue.js';
 import { LAUNCH, launchPage, manifest } from './manifest.js';
 

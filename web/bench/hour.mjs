@@ -2,8 +2,8 @@
 //
 // Prints one line of JSON.
 import { chromium } from '@playwright/test';
-import { ARGUMENTS, executablePath } from '../chromium.mjs';
-import { serve } from '../server.mjs';
+import { ARGUMENTS, executablePath } from '../tools/chromium.mjs';
+import { serve } from '../tools/server.mjs';
 import { memoryOf, mib, watchMemory } from './figures.mjs';
 
 /** By then the code is compiled, and every cache has been filled once. */

@@ -1,7 +1,7 @@
 // The longest task of the page's own thread while the largest files are opened, run, saved and judged.
 //
 // Prints one line of JSON.
-import { choose, leaveEditor, openEditor, openInPlayer, turnTo } from '../helpers.mjs';
+import { choose, leaveEditor, openEditor, openInPlayer, turnTo } from '../e2e/helpers.mjs';
 import { inPage } from './measure.mjs';
 import { trace } from './tasks.mjs';
 

@@ -1,4 +1,4 @@
 // Starts the page that is a single file. The program comes first, and `boot.js` does the rest.
 import './program.js';
-import '../boot.js';
+import '../page/boot.js';
 import './gallery.js';

@@ -1,7 +1,7 @@
 // Opens the built page, and measures something there.
 import { chromium } from '@playwright/test';
-import { ARGUMENTS, executablePath } from '../chromium.mjs';
-import { serve } from '../server.mjs';
+import { ARGUMENTS, executablePath } from '../tools/chromium.mjs';
+import { serve } from '../tools/server.mjs';
 
 /**
  * What `measure` gives, once the stage stands.

@@ -2,8 +2,8 @@
 //
 // Prints one line of JSON.
 import { chromium } from '@playwright/test';
-import { ARGUMENTS, executablePath } from '../chromium.mjs';
-import { serve } from '../server.mjs';
+import { ARGUMENTS, executablePath } from '../tools/chromium.mjs';
+import { serve } from '../tools/server.mjs';
 import { rank } from './figures.mjs';
 
 /** How many moves are timed for each slider. */

@@ -2,8 +2,8 @@
 //
 // Prints one line of JSON: `{ "first_stage_ms": [...] }`, empty where no stage comes within ten seconds.
 import { chromium } from '@playwright/test';
-import { ARGUMENTS, executablePath } from '../chromium.mjs';
-import { serve } from '../server.mjs';
+import { ARGUMENTS, executablePath } from '../tools/chromium.mjs';
+import { serve } from '../tools/server.mjs';
 
 const RUNS = 5;
 const PATIENCE_MS = 10_000;

@@ -24,7 +24,7 @@
   const key = (name) => `${name}:${location.pathname.replace(/[^/]*$/, '')}`;
   /** @type {Promise<unknown> | undefined} */
   let styling;
-  // For the program: see `web/src/platform/mod.rs` and `web/part.js`.
+  // For the program: see `web/src/platform/mod.rs` and `web/js/page/part.js`.
   globalThis.replicascopeSite = { read, key, renew, loadStyles };
   // The browser has taken the page from its cache, without asking the server.
   if (visit?.transferSize === 0) renew();

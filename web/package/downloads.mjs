@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { zipSync } from 'fflate';
-import { writeKit } from '../package/kit.mjs';
-import { SITE } from './server.mjs';
+import { writeKit } from './kit.mjs';
+import { SITE } from '../tools/server.mjs';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const LICENCES = ['LICENSE-APACHE', 'LICENSE-MIT'];

@@ -1,5 +1,5 @@
 // A package has room for one catalogue, and only for the texts that it can show.
-import { strFromU8, strToU8 } from '../e2e/node_modules/fflate/esm/browser.js';
+import { strFromU8, strToU8 } from 'fflate';
 
 /** The contexts of pages that a package does not have. */
 const OTHER_PAGES = ['lesson', 'gallery', 'site', 'term'];

@@ -1,7 +1,7 @@
 // The time from a key press in "Write your own" to the new picture.
 //
 // Prints one line of JSON.
-import { editor, turnTo } from '../helpers.mjs';
+import { editor, turnTo } from '../e2e/helpers.mjs';
 import { rank } from './figures.mjs';
 import { inPage } from './measure.mjs';
 

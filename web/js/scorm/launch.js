@@ -32,7 +32,7 @@ if (content === 'figure') {
 
 if (content === 'lessons') {
   const frame = document.querySelector('iframe');
-  // `web/learn.js` uses this instead of the browser's storage, which students may share.
+  // `web/js/manual/learn.js` uses this instead of the browser's storage, which students may share.
   const progressStorage = {
     getItem: () => session.saved() || '{}',
     setItem(_key, text) {

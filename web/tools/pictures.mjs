@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { chromium } from '@playwright/test';
 import { ARGUMENTS, executablePath } from './chromium.mjs';
-import { playFast, settled } from './helpers.mjs';
-import { setSpeed, withTools } from './player.mjs';
+import { playFast, settled } from '../e2e/helpers.mjs';
+import { setSpeed, withTools } from '../e2e/player.mjs';
 import { serve } from './server.mjs';
 
 const SCENARIOS = fileURLToPath(new URL('../../scenarios', import.meta.url));
