@@ -1,6 +1,6 @@
 //! The translations of one language, checked and ready to be found.
 
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 
 use text::language::template::{self, HOLES_MAX};
 use text::language::{STORY, STORY_TITLE, Translations};
@@ -17,7 +17,7 @@ const TEXT_MAX: usize = 4000;
 #[derive(Debug)]
 pub struct Catalogue {
     /// By context and template: the translation, or its plural forms.
-    texts: BTreeMap<String, BTreeMap<String, Vec<String>>>,
+    texts: HashMap<String, HashMap<String, Vec<String>>>,
     /// A catalogue of version 1 has none, and no contexts either.
     plural: Option<Plural>,
 }
@@ -41,7 +41,7 @@ impl Catalogue {
             plural.map_err(|why| format!("“plural” is “{}”, but {why}", cut(&file.plural, 80)))?;
         let forms = if file.version == 1 { 1 } else { plural.forms };
         let mut catalogue = Catalogue {
-            texts: BTreeMap::new(),
+            texts: HashMap::new(),
             plural: Some(plural).filter(|_| file.version > 1),
         };
         for entry in &file.entries {

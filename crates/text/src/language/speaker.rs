@@ -4,7 +4,7 @@
 //! its English. If a template or one of its arguments has no translation, the whole text is made from the English ones.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 use std::fmt::Display;
 use std::mem;
 
@@ -22,15 +22,15 @@ pub trait Translations {
 }
 
 /// Texts as they were made. `None` stands for one that has no translation, and so is English.
-type Made = BTreeMap<String, Option<String>>;
+type Made = HashMap<String, Option<String>>;
 
 thread_local! {
     static TRANSLATIONS: Cell<Option<&'static dyn Translations>> = const { Cell::new(None) };
     /// The last texts, and those before them.
-    static MADE: RefCell<[Made; 2]> = const { RefCell::new([Made::new(), Made::new()]) };
+    static MADE: RefCell<[Made; 2]> = RefCell::default();
     static IS_STORY_TRANSLATED: Cell<bool> = const { Cell::new(false) };
     /// The names and values of the open story, each with its translation.
-    static NAMES: RefCell<BTreeMap<String, Option<&'static str>>> = const { RefCell::new(BTreeMap::new()) };
+    static NAMES: RefCell<HashMap<String, Option<&'static str>>> = RefCell::default();
 }
 
 /// From now on, this thread makes its texts in this language.
