@@ -11,7 +11,8 @@ import { writeKit } from './kit.mjs';
 import { SITE } from '../tools/server.mjs';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-const LICENCES = ['LICENSE-APACHE', 'LICENSE-MIT'];
+const NOTICES = 'THIRD-PARTY-NOTICES.txt';
+const LICENCES = ['LICENSE-APACHE', 'LICENSE-MIT', NOTICES];
 
 /**
  * Packs the npm package into a folder, and returns the path of the file. It is put together elsewhere, because npm would take the
@@ -44,7 +45,8 @@ export async function packZips(folder) {
   const kit = await mkdtemp(join(tmpdir(), 'replicascope-'));
   try {
     await writeKit(SITE, kit);
-    await writeFile(join(folder, 'replicascope-kit.zip'), zipSync(await contents(kit, ['replica-scope.js', 'replicascope.html'])));
+    const files = { ...(await contents(kit, ['replica-scope.js', 'replicascope.html'])), ...(await contents(ROOT, [NOTICES])) };
+    await writeFile(join(folder, 'replicascope-kit.zip'), zipSync(files));
   } finally {
     await rm(kit, { recursive: true });
   }

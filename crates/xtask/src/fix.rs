@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use crate::project::Project;
 use crate::tools::{CLIPPY, RUSTFMT, WASM};
-use crate::{install, shell};
+use crate::{install, shell, version};
 
 /// The repairs, in this order. Formatting comes last, because the others write code.
 const REPAIRS: &[(&str, &str)] = &[
@@ -26,9 +26,10 @@ const REPAIRS: &[(&str, &str)] = &[
 /// Applies every repair, even if an earlier one failed.
 ///
 /// # Errors
-/// If a tool is missing and can't be installed.
+/// If a tool is missing and can't be installed, or the version can't be written.
 pub fn fix(project: &Project) -> Result<ExitCode, String> {
     install::require(project, &[&RUSTFMT, &CLIPPY, &WASM])?;
+    version::copy(project)?;
     let mut code = ExitCode::SUCCESS;
     for (what, arguments) in REPAIRS {
         println!("{what}");

@@ -18,6 +18,7 @@ mod site;
 mod suite;
 mod swarm;
 mod tools;
+mod version;
 
 use std::process::ExitCode;
 

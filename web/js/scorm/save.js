@@ -13,6 +13,9 @@ import { LAUNCH, launchPage, manifest } from './manifest.js';
 /** What Moodle takes by default, in bytes. It is PHP's limit for an upload. */
 const UPLOAD_MAX = 2 << 20;
 
+/** The licences of Replicascope and of what it contains. */
+const NOTICES = 'THIRD-PARTY-NOTICES.txt';
+
 /** How a zip says that a file is compressed in the usual way. */
 const DEFLATED = 8;
 
@@ -42,7 +45,7 @@ save(script.dataset).catch((error) => `The package can’t be made: ${error.mess
 async function save(task) {
   const [content, version] = task.package.split(' ');
   const { title, body, files } = await (content === 'lessons' ? lessons() : figure(task.element, content === 'exercise'));
-  for (const name of ['scorm/launch.js', 'scorm/launch.css']) files[name] = strToU8(await read(name));
+  for (const name of ['scorm/launch.js', 'scorm/launch.css', NOTICES]) files[name] = strToU8(await read(name));
   files[LAUNCH] = strToU8(launchPage({ version, content, title, body }));
   const id = title.toLowerCase().match(/[a-z0-9]+/g)?.join('-').slice(0, 60) ?? content;
   const described = strToU8(manifest({ version, id, title, files: Object.keys(files) }));
@@ -107,7 +110,7 @@ async function figure(html, isExercise) {
   }
   // Of the other stories, only their list stays.
   const catalogues = [tag, tag.split('-')[0]].map((name) => `${name}.json`);
-  const isSpare = (name) => NOT_FOR_FIGURES.test(name) || (/\.(json|svg)$/.test(name) && !['index.json', ...catalogues].includes(name));
+  const isSpare = (name) => NOT_FOR_FIGURES.test(name) || name === NOTICES || (/\.(json|svg)$/.test(name) && !['index.json', ...catalogues].includes(name));
   let page = (await read('replicascope.html')).replace(PACKED_FILE, (file, name) => (isSpare(name) ? '' : file));
   // A package has no Share, and so does not need this script.
   page = page.replace(/<script type="text\/plain" id="scorm\/save\.js">[\s\S]*?<\/script>/, '');

@@ -61,6 +61,7 @@ async function bundled(project, tags) {
 test('one import and one tag are enough, without a site', { tag: '@firefox' }, async ({ page, project, complaints }) => {
   // The look for a folder finds none. That must not be an error in the console.
   complaints.expect(/another host|^failed: .*\/replicascope\/ 404$/);
+  expect(await readFile(join(project, 'node_modules/replicascope/THIRD-PARTY-NOTICES.txt'), 'utf8')).toContain('fflate');
   const folder = await bundled(project, TAG);
   expect((await readFile(join(folder, 'app.js'))).length, 'pages without a figure load no simulation').toBeLessThan(20_000);
   const host = await serve({ folder, headers: {} });
@@ -113,7 +114,7 @@ test('the kit runs from a disk, and the zip of the site has all of it', { tag: '
   const site = unzipSync(await readFile(join(project, 'replicascope-site.zip')));
   for (const name of ['index.html', 'scenarios/split-brain.json']) expect(await readFile(join(SITE, name))).toEqual(Buffer.from(site[`replicascope/${name}`]));
   const kit = unzipSync(await readFile(join(project, 'replicascope-kit.zip')));
-  expect(Object.keys(kit)).toEqual(['replica-scope.js', 'replicascope.html']);
+  expect(Object.keys(kit)).toEqual(['replica-scope.js', 'replicascope.html', 'THIRD-PARTY-NOTICES.txt']);
   for (const [name, content] of Object.entries(kit)) await writeFile(join(project, name), content);
   await writeFile(join(project, 'index.html'), `${HEAD}<script src="replica-scope.js"></script>${TAG}`);
   await page.goto(pathToFileURL(join(project, 'index.html')).href);

@@ -89,7 +89,9 @@ async function save(page, name) {
   await expect(page.getByRole('dialog').getByRole('status')).toContainText('Saved.');
   const zip = await readFile(await (await saving).path());
   expect(zip.length, 'it fits Moodle’s default limit').toBeLessThanOrEqual(2 * 1024 * 1024);
-  return unzipSync(zip);
+  const files = unzipSync(zip);
+  expect(strFromU8(files['THIRD-PARTY-NOTICES.txt'])).toBe(await readFile(join(SITE, 'THIRD-PARTY-NOTICES.txt'), 'utf8'));
+  return files;
 }
 
 /**

@@ -1,5 +1,6 @@
 // The technical terms: explained where they are used, and listed in a glossary. The help explains the signs on the
 // stage.
+import { readFile } from 'node:fs/promises';
 import { test, expect } from '../../fixtures.mjs';
 import { choose, open, openTab, unfoldAll } from '../../helpers.mjs';
 
@@ -77,6 +78,10 @@ test('help is one screen, and has all other signs on request', { tag: ['@desk', 
   await open(page);
   await choose(page, 'Help');
   const help = page.getByRole('dialog', { name: 'Help' });
+  const { version } = JSON.parse(await readFile(new URL('../../../../package.json', import.meta.url), 'utf8'));
+  await expect(help).toContainText(`Replicascope ${version}`);
+  const notices = await help.getByRole('link', { name: 'Licences' }).evaluate(async (/** @type {HTMLAnchorElement} */ link) => (await fetch(link.href)).text());
+  expect(notices).toContain('fflate');
   await expect(help.getByRole('img')).toHaveCount(6);
   await expect(help.getByText('close the panel')).toBeVisible({ visible: !isMobile });
   expect(await help.evaluate((it) => it.scrollHeight - it.clientHeight)).toBe(0);

@@ -1,4 +1,4 @@
-//! Help on one screen: what visitors can do, the first signs on the stage, and the keys. The other signs and keys are folded.
+//! Help on one screen: what visitors can do, the first signs on the stage, the keys and the version. The other signs and keys are folded.
 
 use controls::texts::help::{KEYS, MORE_KEYS, THINGS_TO_DO};
 use text::tr;
@@ -28,6 +28,10 @@ pub fn Keys(props: &AppProps) -> Html {
                     <p>{ tr!("A field or a slider that has the focus keeps its own keys.") }</p>
                 </details>
             </div>
+            <p class="version">
+                <span translate="no">{ concat!("Replicascope ", env!("CARGO_PKG_VERSION")) }</span>
+                <a href="THIRD-PARTY-NOTICES.txt" target="_blank">{ tr!("Licences") }</a>
+            </p>
         </Modal>
     }
 }
