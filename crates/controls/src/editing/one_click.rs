@@ -49,16 +49,16 @@ fn with_written_names(run: &dyn Run, press: Press) -> Json {
     entry
 }
 
-/// The keys of a client's first write or first read. If it has none of that kind, the keys of its other deeds.
+/// The keys of a client's first write or first read. If it has none of that kind, the keys of its other operations.
 fn usual_keys(scenario: &Scenario, client: ClientId, writes: bool) -> Vec<KeyId> {
     let mut keys = match &scenario.clients[usize::from(client.0)].does {
         Does::Random { keys, .. } => keys.to_vec(),
         Does::Steps(steps) => {
-            let mut deeds = steps.iter().map(|step| step.act.deed);
-            let alike = deeds
+            let mut operations = steps.iter().map(|step| step.act.deed);
+            let alike = operations
                 .clone()
-                .find(|deed| matches!(deed, ClientOperation::Write(..)) == writes);
-            match alike.or(deeds.next()) {
+                .find(|it| matches!(it, ClientOperation::Write(..)) == writes);
+            match alike.or(operations.next()) {
                 Some(ClientOperation::Write(key, _)) => vec![key],
                 Some(ClientOperation::Read(keys)) => keys.iter().collect(),
                 None => Vec::new(),

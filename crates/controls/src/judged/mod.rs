@@ -144,7 +144,7 @@ pub fn judge_file(file: &[u8], has_one_primary: bool) -> Result<Judged, String> 
 /// # Errors
 /// If the text is not a history. The error names the wrong line and the reason.
 pub fn judge(text: &str, has_one_primary: bool) -> Result<Judged, String> {
-    let history = history::read(text.as_bytes()).map_err(|trouble| trouble.to_string())?;
+    let history = history::read(text.as_bytes()).map_err(|error| error.to_string())?;
     Ok(judged(&history, text, has_one_primary))
 }
 

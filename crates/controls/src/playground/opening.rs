@@ -68,7 +68,7 @@ pub fn opening() -> Scenario {
 
 /// Each step writes a number to the only key, or reads that key.
 fn step(step: &Json) -> Step {
-    let deed = match step["write"][KEY].as_i64() {
+    let operation = match step["write"][KEY].as_i64() {
         Some(number) => ClientOperation::Write(KeyId(0), Change::Set(Value::Number(number))),
         None => ClientOperation::Read(KeySet::from_iter([KeyId(0)])),
     };
@@ -76,7 +76,7 @@ fn step(step: &Json) -> Step {
         wait_us: step["wait_ms"].as_u64().unwrap_or(0) * 1000,
         when: When::default(),
         act: Act {
-            deed,
+            deed: operation,
             quorum: None,
             path: 0,
             idempotency_key: None,

@@ -15,6 +15,9 @@ use crate::check::{causal, sequential};
 use crate::proof::minimize::Shorter;
 use crate::{Action, History, Operation, Steps};
 
+/// The search for a session that went back in the store's own order gets the budget divided by this.
+const WENT_BACK_DIVISOR: u64 = 8;
+
 /// The session guarantees, in the order of a report.
 const GUARANTEES: [Guarantee; 4] = [
     Guarantee::ReadYourWrites,
@@ -245,8 +248,8 @@ impl<'a> Judge<'a> {
         self.by_causes.get_or_init(|| {
             let (history, convergent) = (self.history(), self.searches().convergent());
             let may_go_back = convergent.lines().is_none() && !history.has_appends();
-            let back = may_go_back
-                .then(|| sequential::went_back(history, &mut Steps::new(self.budget.steps / 8)));
+            let steps = self.budget.steps / WENT_BACK_DIVISOR;
+            let back = may_go_back.then(|| sequential::went_back(history, &mut Steps::new(steps)));
             back.flatten()
                 .map_or_else(|| convergent.clone(), Verdict::No)
         })

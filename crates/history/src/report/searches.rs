@@ -14,6 +14,23 @@ use crate::{Budget, History, Steps, Verdict};
 /// With more operations than this, the searches may run out of steps before a proof is short.
 const LONG: usize = 2_000;
 
+// Each search has steps of its own: the budget divided by one of these. Only linearizability gets the whole budget.
+
+/// The random walk to a sequential order. If it finds one, three promises need no search.
+const WALK_DIVISOR: u64 = 2;
+/// A quick look for a causal anomaly. If it finds one, some tries to find an order are skipped.
+const QUICK_LOOK_DIVISOR: u64 = 2_048;
+/// The short search for a sequential order, which is the last of the cheap tries.
+const SHORT_SEARCH_DIVISOR: u64 = 64;
+/// The full search for a sequential order. One of its steps takes longer than a step of the others.
+const SEQUENTIAL_DIVISOR: u64 = 8;
+/// The first try at causal convergence. It comes before that full search, which a `no` makes needless.
+const FIRST_CONVERGENCE_DIVISOR: u64 = 16;
+/// The second try, if the first did not decide and no sequential order was found.
+const SECOND_CONVERGENCE_DIVISOR: u64 = 8;
+/// The only try at causal memory.
+const MEMORY_DIVISOR: u64 = 4;
+
 /// The results so far. None depends on the order in which they are asked for.
 #[derive(Default)]
 pub(super) struct Results {
@@ -77,11 +94,16 @@ impl<'a> Searches<'a> {
                 let no = is_long.then(|| causal::is_plainly_no(history, suspects));
                 no.flatten().map(Decided::from)
             };
-            let walked = || yes(&|| sequential::walked_order(history, steps / 2));
+            let walked = || yes(&|| sequential::walked_order(history, steps / WALK_DIVISOR));
             let overwritten = || no(sequential::overwritten);
             // What is not causal has no order, and that often shows at once.
             let may_have_one = LazyCell::new(|| {
-                is_long || !causal::is_no(operations, initial, &mut Steps::new(steps / 2_048))
+                is_long
+                    || !causal::is_no(
+                        operations,
+                        initial,
+                        &mut Steps::new(steps / QUICK_LOOK_DIVISOR),
+                    )
             });
             yes(&|| sequential::guessed_order(operations, initial))
                 .or_else(|| no(sequential::never_written))
@@ -94,7 +116,11 @@ impl<'a> Searches<'a> {
                     },
                 )
                 .or_else(|| {
-                    yes(&|| may_have_one.then(|| sequential::short_order(history, steps / 64))?)
+                    yes(&|| {
+                        may_have_one.then(|| {
+                            sequential::short_order(history, steps / SHORT_SEARCH_DIVISOR)
+                        })?
+                    })
                 })
         });
         easy.as_ref()
@@ -104,8 +130,7 @@ impl<'a> Searches<'a> {
     pub(super) fn ordered(self) -> &'a Decided {
         self.easy().unwrap_or_else(|| {
             self.results.sequential.get_or_init(|| {
-                // A step of this search takes longer than one of the others.
-                let steps = self.budget.steps / 8;
+                let steps = self.budget.steps / SEQUENTIAL_DIVISOR;
                 if self.history.has_appends() {
                     return appends::judge(self.history, steps, in_any_time);
                 }
@@ -137,7 +162,7 @@ impl<'a> Searches<'a> {
             Verdict::Unknown if self.ordered().verdict != Verdict::Yes => self
                 .results
                 .convergent
-                .get_or_init(|| self.causally(Model::Convergence, 8)),
+                .get_or_init(|| self.causally(Model::Convergence, SECOND_CONVERGENCE_DIVISOR)),
             first => first,
         })
     }
@@ -146,7 +171,7 @@ impl<'a> Searches<'a> {
         self.weaker(|| {
             self.results
                 .memory
-                .get_or_init(|| self.causally(Model::Memory, 4))
+                .get_or_init(|| self.causally(Model::Memory, MEMORY_DIVISOR))
         })
     }
 
@@ -167,14 +192,14 @@ impl<'a> Searches<'a> {
     /// This may be easy to judge even if the other promises are hard.
     fn convergent_at_first(self) -> &'a Verdict {
         let first = &self.results.convergent_at_first;
-        first.get_or_init(|| self.causally(Model::Convergence, 16))
+        first.get_or_init(|| self.causally(Model::Convergence, FIRST_CONVERGENCE_DIVISOR))
     }
 
-    fn causally(self, model: Model, share: u64) -> Verdict {
+    fn causally(self, model: Model, divisor: u64) -> Verdict {
         causal::judge(
             self.history,
             model,
-            &mut Steps::new(self.budget.steps / share),
+            &mut Steps::new(self.budget.steps / divisor),
         )
     }
 }

@@ -8,7 +8,7 @@ fn file(name: &str) -> String {
 }
 
 fn report(bytes: impl AsRef<[u8]>) -> Report {
-    let history = read(bytes.as_ref()).unwrap_or_else(|trouble| panic!("{trouble}"));
+    let history = read(bytes.as_ref()).unwrap_or_else(|error| panic!("{error}"));
     judge(&history, Budget::default())
 }
 
@@ -241,13 +241,13 @@ fn a_log_is_read_in_all_its_forms() {
         "nyyyuuyu"
     );
     // Two values that are no text might be taken for one.
-    let trouble = read(b"0\t:invoke\t:write\t\"\xe9\"\n").expect_err("no text");
+    let error = read(b"0\t:invoke\t:write\t\"\xe9\"\n").expect_err("no text");
     assert!(
-        trouble.to_string().ends_with("Save the file as UTF-8"),
-        "{trouble}"
+        error.to_string().ends_with("Save the file as UTF-8"),
+        "{error}"
     );
-    let trouble = read(&log.as_bytes()[..100]).expect_err("no operations");
-    assert!(trouble.to_string().contains("history.edn"), "{trouble}");
+    let error = read(&log.as_bytes()[..100]).expect_err("no operations");
+    assert!(error.to_string().contains("history.edn"), "{error}");
 }
 
 #[test]
@@ -286,10 +286,10 @@ fn a_workload_that_is_not_judged_is_named() {
             "it has the operation :add",
         ),
     ] {
-        let trouble = read(text.as_bytes()).expect_err("refused").to_string();
+        let error = read(text.as_bytes()).expect_err("refused").to_string();
         assert!(
-            trouble.contains(&format!(": this workload is not supported: {what}. ")),
-            "{trouble}"
+            error.contains(&format!(": this workload is not supported: {what}. ")),
+            "{error}"
         );
     }
 }

@@ -130,9 +130,9 @@ fn sticky(client: ClientId) -> DrawAddress {
 pub fn seed_for(scenario: &Scenario, wishes: &[ForcedDraw]) -> u64 {
     let nodes = usize::from(scenario.structure.nodes);
     let grants = |seed: &u64| {
-        let mut chance = Rng::new(*seed);
+        let mut rng = Rng::new(*seed);
         let mut wishes = wishes.iter();
-        wishes.all(|wish| chance.draw(wish.address).pick(nodes) == usize::from(wish.pick))
+        wishes.all(|wish| rng.draw(wish.address).pick(nodes) == usize::from(wish.pick))
     };
     // There are a few choices between a few replicas, so about one seed in some thousand fits.
     (0..100_000_000).find(grants).unwrap_or(0)

@@ -174,6 +174,9 @@ struct Slots {
     used: usize,
 }
 
+/// The [`tag`] is the upper half of a slot.
+const TAG_SHIFT: u32 = 32;
+
 impl Slots {
     fn find(&self, hash: u64, is_it: impl Fn(u32) -> bool) -> Option<u32> {
         if self.slots.is_empty() {
@@ -187,7 +190,7 @@ impl Slots {
                 return None;
             }
             let number = slot as u32 - 1;
-            if slot >> 32 == tag(hash) && is_it(number) {
+            if slot >> TAG_SHIFT == tag(hash) && is_it(number) {
                 return Some(number);
             }
             at = (at + 1) & mask;
@@ -198,7 +201,7 @@ impl Slots {
         if (self.used + 1) * 4 > self.slots.len() * 3 {
             self.grow();
         }
-        self.put(tag(hash) << 32 | u64::from(number + 1), hash);
+        self.put(tag(hash) << TAG_SHIFT | u64::from(number + 1), hash);
         self.used += 1;
     }
 
@@ -215,7 +218,7 @@ impl Slots {
         let size = (self.slots.len() * 2).max(64);
         let old = std::mem::replace(&mut self.slots, vec![0; size]);
         for slot in old.into_iter().filter(|slot| *slot != 0) {
-            self.put(slot, slot >> 32);
+            self.put(slot, slot >> TAG_SHIFT);
         }
     }
 

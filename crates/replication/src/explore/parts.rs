@@ -27,7 +27,7 @@ use crate::trace::Kind;
 pub struct Around {
     pub scenario: Arc<Scenario>,
     pub options: Options,
-    chance: Rng,
+    rng: Rng,
     streams: Streams,
     bounds: Bounds,
     /// By client: how many steps the clients before it have. So the number of a write does not depend on the
@@ -56,7 +56,7 @@ impl Around {
             options: scenario.first_options(),
             handovers: scenario.handovers(),
             scenario: Arc::new(scenario),
-            chance: Rng::new(bounds.seed),
+            rng: Rng::new(bounds.seed),
             streams: Streams::default(),
             bounds,
             steps_before,
@@ -79,7 +79,7 @@ impl Around {
     }
 
     /// A source of draws that makes a client's step go to the chosen replica. `None` if there is no choice.
-    fn chance_for(&self, client: ClientId, step: u32, pick: u8) -> Option<Rng> {
+    fn rng_for(&self, client: ClientId, step: u32, pick: u8) -> Option<Rng> {
         if self.choices(client, step) == 1 {
             return None;
         }
@@ -257,7 +257,7 @@ impl<R: Replica> Machine<R> {
             },
             structure,
             settings,
-            chance: &mut around.chance,
+            chance: &mut around.rng,
             waits: Waits::new(SimTime(now.at_us.into()), &around.streams, &faults)
                 .with_options(&around.options),
             effects: &mut effects,
@@ -457,15 +457,15 @@ impl ClientState {
         let mut effects = Vec::new();
         // A step begins one microsecond after the event before it.
         let at = SimTime(u64::from(now.at_us) + u64::from(matches!(cue, Cue::Step(_))));
-        let mut chance = match cue {
-            Cue::Step(pick) => around.chance_for(id, active.taken, pick),
+        let mut rng = match cue {
+            Cue::Step(pick) => around.rng_for(id, active.taken, pick),
             _ => None,
         };
         let mut ctx = ClientCtx {
             now: at,
             scenario: &around.scenario,
             settings: &around.scenario.settings,
-            chance: chance.as_mut().unwrap_or(&mut around.chance),
+            chance: rng.as_mut().unwrap_or(&mut around.rng),
             writes: &mut writes,
             operations: &mut 0,
             effects: &mut effects,

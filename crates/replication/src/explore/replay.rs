@@ -420,9 +420,9 @@ impl<'a> Plan<'a> {
             document["network"] = json!({});
         }
         let network = &mut document["network"];
-        for chance in ["loss_percent", "duplicate_percent", "reorder_percent"] {
-            if network.get(chance).is_some() {
-                network[chance] = 0.into();
+        for field in ["loss_percent", "duplicate_percent", "reorder_percent"] {
+            if network.get(field).is_some() {
+                network[field] = 0.into();
             }
         }
         // Instead, each message has its own delivery time.

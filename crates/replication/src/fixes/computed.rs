@@ -167,11 +167,11 @@ pub(super) fn quorums(scenario: &Scenario, w: Option<u8>, r: Option<u8>) -> Chan
     for (name, number) in [("w", w), ("r", r)] {
         let Some(number) = number else { continue };
         changes.push((format!("/protocol/{name}"), json!(number)));
-        let (place, among) = match name {
+        let (place, scope) = match name {
             "w" => ("/protocol/write_quorum", scenario.settings.write_quorum),
             _ => ("/protocol/read_quorum", scenario.settings.read_quorum),
         };
-        if among != QuorumScope::All {
+        if scope != QuorumScope::All {
             changes.push((place.to_owned(), json!(name)));
         }
         let mut own = |place: String| {

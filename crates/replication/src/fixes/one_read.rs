@@ -84,8 +84,8 @@ fn reads(scenario: &Scenario) -> Vec<Read> {
     let mut reads = Vec::new();
     for (index, plan) in scenario.clients.iter().enumerate() {
         let client = ClientId(index as u8);
-        let mut add = |number: u32, deed: ClientOperation, place: String| {
-            if let ClientOperation::Read(keys) = deed {
+        let mut add = |number: u32, operation: ClientOperation, place: String| {
+            if let ClientOperation::Read(keys) = operation {
                 let op = OpId { client, number };
                 reads.push(Read { op, keys, place });
             }

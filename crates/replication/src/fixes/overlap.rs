@@ -118,10 +118,10 @@ fn counts_copies(scenario: &Scenario) -> bool {
 
 fn uses(scenario: &Scenario, client: usize, key: KeyId) -> Uses {
     let (settings, mut uses) = (&scenario.settings, Uses::default());
-    let mut does = |deed: ClientOperation, own: Option<u8>| {
+    let mut does = |operation: ClientOperation, own: Option<u8>| {
         let lowest =
             |so_far: Option<u8>, usual| Some(own.unwrap_or(usual).min(so_far.unwrap_or(u8::MAX)));
-        match deed {
+        match operation {
             ClientOperation::Write(written, _) if written == key => {
                 uses.w = lowest(uses.w, settings.w)
             }

@@ -734,6 +734,7 @@ impl FixSearch {
                 prices,
             };
             let is_lacking = finding <= Finding::Unproven && self.not_in(number).is_some();
+            // One number that sorts by the finding, then by `is_lacking`, then by the failures.
             let rank = (finding as u64) << 33 | u64::from(is_lacking) << 32 | failed;
             all.push(((rank, waited_us), tried));
         }

@@ -1,6 +1,6 @@
 //! Message delays: a few distributions, each drawn by inverting it at one uniform number.
 //!
-//! Inversion keeps the weather: a longer median or more jitter moves all delays in the same
+//! Inversion keeps the ranks: a longer median or more jitter moves all delays in the same
 //! direction, and never changes their order. All arithmetic uses `libm` and basic operations, roots
 //! included, so that native code and wasm agree bit for bit.
 
@@ -90,25 +90,25 @@ impl Delay {
         delays_us
     }
 
-    /// Whether the delay is the same in any weather. Only a log-normal one with jitter is not.
+    /// Whether the delay is the same at any slowness. Only a log-normal one with jitter is not.
     pub(super) fn is_steady(&self) -> bool {
         !matches!(self, Delay::LogNormal { median_ms, p99_over_p50 } if *median_ms > 0.0 && *p99_over_p50 > 1.0)
     }
 
-    /// The delay in this weather, in microseconds: see [`weather`](super::jitter). A steady
+    /// The delay at this [slowness](super::jitter), in microseconds. A steady
     /// log-normal delay is always at its median.
-    pub fn in_weather(&self, weather: f64) -> u64 {
-        self.in_weather_by(weather, &mut Sigmas::default())
+    pub fn in_weather(&self, slowness: f64) -> u64 {
+        self.at_slowness_by(slowness, &mut Sigmas::default())
     }
 
     /// The same, and quicker if it is called often.
-    pub(super) fn in_weather_by(&self, weather: f64, sigmas: &mut Sigmas) -> u64 {
+    pub(super) fn at_slowness_by(&self, slowness: f64, sigmas: &mut Sigmas) -> u64 {
         let ms = match self {
             Delay::LogNormal { median_ms, .. } if self.is_steady() => *median_ms,
             Delay::LogNormal {
                 median_ms,
                 p99_over_p50,
-            } => median_ms * libm::exp(sigmas.of(*p99_over_p50) * weather),
+            } => median_ms * libm::exp(sigmas.of(*p99_over_p50) * slowness),
             other => other.quantile_ms(0.5, sigmas),
         };
         whole_us(None, || ms)

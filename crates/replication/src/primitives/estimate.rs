@@ -10,8 +10,13 @@ pub(super) const IS_USED: bool = !cfg!(feature = "parts");
 /// No estimate is off by this share. Tests allow a tenth of it.
 const ERROR: f64 = 1e-9;
 
+/// The lowest bits of an `f64` are its fraction, and its exponent follows.
+const FRACTION_BITS: u32 = 52;
+/// An `f64` stores its exponent plus this.
+const EXPONENT_BIAS: u64 = 1023;
+
 /// Adding this to a small number leaves the nearest whole number in the lowest bits.
-const SHIFT: f64 = (3_u64 << 51) as f64;
+const SHIFT: f64 = (3_u64 << (FRACTION_BITS - 1)) as f64;
 
 /// The nearest whole number, unless an estimate is negative, or too close to the middle between two.
 #[inline]
@@ -33,7 +38,7 @@ pub(super) fn polynomial(c: &[f64; 8], x: f64) -> f64 {
 pub(super) fn exp(x: f64) -> Option<f64> {
     (IS_USED && x.abs() < 100.0).then(|| {
         let shifted = x * LOG2_E + SHIFT;
-        let power_of_two = f64::from_bits((shifted.to_bits() + 1023) << 52);
+        let power_of_two = f64::from_bits((shifted.to_bits() + EXPONENT_BIAS) << FRACTION_BITS);
         // Taylor's series for the rest, in pairs of terms that don't wait for each other.
         let r = x - (shifted - SHIFT) * LN_2;
         let r2 = r * r;
@@ -50,10 +55,10 @@ pub(super) fn exp(x: f64) -> Option<f64> {
 #[inline(always)]
 pub(super) fn exponential(draw: u64) -> f64 {
     const ONE: u64 = 1.0_f64.to_bits();
-    let above = 2.0 - f64::from_bits(ONE | draw >> 12);
-    let biased = (above.to_bits() + (ONE - FRAC_1_SQRT_2.to_bits())) >> 52;
-    let exponent = f64::from_bits(SHIFT.to_bits() + biased) - (SHIFT + 1023.0);
-    let near_one = f64::from_bits(above.to_bits() + ONE - (biased << 52));
+    let above = 2.0 - f64::from_bits(ONE | draw >> (u64::BITS - FRACTION_BITS));
+    let biased = (above.to_bits() + (ONE - FRAC_1_SQRT_2.to_bits())) >> FRACTION_BITS;
+    let exponent = f64::from_bits(SHIFT.to_bits() + biased) - (SHIFT + EXPONENT_BIAS as f64);
+    let near_one = f64::from_bits(above.to_bits() + ONE - (biased << FRACTION_BITS));
     // The series of 2 artanh(s).
     let s = (near_one - 1.0) / (near_one + 1.0);
     let s2 = s * s;

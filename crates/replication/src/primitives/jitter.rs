@@ -1,30 +1,30 @@
-//! The weather: how slow a link or a disk is at a moment.
+//! Jitter: the slowness of a link or a disk at a moment.
 //!
-//! The weather depends on the place and the time, never on a single message. So two messages that are sent
-//! together over one link take equally long, and a bad spell lasts. It changes smoothly: if the delays of a
+//! Slowness depends on the place and the time, never on a single message. So two messages that are sent
+//! together over one link take equally long, and a slow spell lasts. It changes smoothly: if the delays of a
 //! link are short compared to [`LINK_CHANGES_US`], no message overtakes another. How long a message takes
 //! does not depend on what else is sent.
 //!
-//! At each moment the weather is normally distributed with mean 0 and variance 1. A [`Delay`] turns it into
+//! At each moment, slowness is normally distributed with mean 0 and variance 1. A [`Delay`] turns it into
 //! microseconds, so each delay follows its own distribution exactly. A slower link or more jitter has its
-//! good and bad spells at the same times.
+//! fast and slow spells at the same times.
 
 use super::delay::{Delay, standard_normal, whole_us};
 use super::estimate;
 use super::rng::{DrawAddress, Rng};
 use super::time::SimTime;
 
-/// How long the weather on a link lasts, in microseconds, roughly.
+/// How long a link keeps its speed, in microseconds, roughly.
 pub const LINK_CHANGES_US: u64 = 5_000_000;
 /// How long a disk keeps its speed, in microseconds, roughly.
 pub const DISK_CHANGES_US: u64 = 100_000;
 
-/// The weather that was last asked for at a place. This is derived data, like the cache of [`Rng`].
+/// The spell that was last asked for at a place. This is derived data, like the cache of [`Rng`].
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Spell {
     seed: u64,
     address: DrawAddress,
-    /// The weather at the beginning and at the end of this spell.
+    /// The slowness at the beginning and at the end of this spell.
     ends: [f64; 2],
 }
 
@@ -41,7 +41,7 @@ pub struct Spells {
 const CACHED_SPELLS: usize = 128;
 
 impl Rng {
-    /// The weather at a place, where each spell lasts `changes_us`.
+    /// The slowness at a place, where each spell lasts `changes_us`.
     #[cfg_attr(not(feature = "parts"), inline(always))]
     pub fn weather(&mut self, place: DrawAddress, at: SimTime, changes_us: u64) -> f64 {
         let number = (at.0 / changes_us) as u32;
@@ -52,7 +52,7 @@ impl Rng {
         (from * one + to * other) / (one * one + other * other).sqrt()
     }
 
-    /// How long something with this delay takes in the weather at a place, in microseconds.
+    /// How long something with this delay takes at the slowness of a place, in microseconds.
     #[cfg_attr(not(feature = "parts"), inline(always))]
     pub fn delay_us(
         &mut self,
@@ -71,11 +71,11 @@ impl Rng {
 
     #[cfg_attr(not(feature = "parts"), inline(never))]
     fn exact_us(&mut self, delay: &Delay, place: DrawAddress, at: SimTime, changes_us: u64) -> u64 {
-        let weather = match delay.is_steady() {
+        let slowness = match delay.is_steady() {
             true => 0.0,
             false => self.weather(place, at, changes_us),
         };
-        delay.in_weather_by(weather, &mut self.sigmas)
+        delay.at_slowness_by(slowness, &mut self.sigmas)
     }
 
     /// The same delay, if an [`estimate`] can decide.
@@ -113,8 +113,9 @@ impl Rng {
         // One begins in each period, at any moment in it. So the last one may have begun in the period before.
         let now = at.0 + every_us;
         let period = now / every_us;
-        let left = |chance: &mut Self, period: u64| {
-            let draw = chance.draw(place.numbered(period as u32));
+        let left = |rng: &mut Self, period: u64| {
+            let draw = rng.draw(place.numbered(period as u32));
+            // The draw as a fraction of 2^64, times the length of the period.
             let after_us = (u128::from(draw.size) * u128::from(every_us)) >> 64;
             let begins = period * every_us + after_us as u64;
             match begins <= now {
@@ -166,7 +167,7 @@ mod tests {
         DrawAddress::link(from, to, PartitionId(0))
     }
 
-    fn weather(seed: u64, to: u8, at_us: u64) -> f64 {
+    fn slowness(seed: u64, to: u8, at_us: u64) -> f64 {
         Rng::new(seed).weather(link(to), SimTime(at_us), LINK_CHANGES_US)
     }
 
@@ -195,16 +196,16 @@ mod tests {
         for at_us in [9_000_000, 3, 4_999_999, 5_000_000, 70_000_000] {
             for to in 1..4 {
                 let now = asked_before.weather(link(to), SimTime(at_us), LINK_CHANGES_US);
-                assert_eq!(now, weather(7, to, at_us));
+                assert_eq!(now, slowness(7, to, at_us));
             }
         }
-        assert_ne!(weather(7, 1, 3), weather(7, 2, 3));
+        assert_ne!(slowness(7, 1, 3), slowness(7, 2, 3));
     }
 
     #[test]
     fn a_moment_later_it_is_much_the_same() {
         for at_us in (0..60_000_000).step_by(7_919) {
-            let change = weather(1, 1, at_us + 1_000) - weather(1, 1, at_us);
+            let change = slowness(1, 1, at_us + 1_000) - slowness(1, 1, at_us);
             assert!(change.abs() < 0.003, "{change} within a millisecond");
         }
     }
@@ -216,8 +217,8 @@ mod tests {
             every_us: 20_000_000,
         };
         let place = DrawAddress::spikes(NodeId(0), NodeId(1), PartitionId(0));
-        let mut chance = Rng::new(3);
-        let mut left = |at_ms: u64| chance.left_us(place, SimTime(at_ms * 1_000), spells) / 1_000;
+        let mut rng = Rng::new(3);
+        let mut left = |at_ms: u64| rng.left_us(place, SimTime(at_ms * 1_000), spells) / 1_000;
         let (mut begun, mut within, mut before) = (0, 0, left(0));
         for at_ms in (100..20_000_000).step_by(100) {
             let now = left(at_ms);
@@ -256,7 +257,7 @@ mod tests {
     fn at_each_moment_it_is_normal() {
         const SEEDS: u64 = 20_000;
         for at_us in [0, 1_300_000, 2_500_000, 4_999_999] {
-            let values: Vec<f64> = (0..SEEDS).map(|seed| weather(seed, 1, at_us)).collect();
+            let values: Vec<f64> = (0..SEEDS).map(|seed| slowness(seed, 1, at_us)).collect();
             let share = |below: f64| {
                 values.iter().filter(|value| **value < below).count() as f64 / SEEDS as f64
             };

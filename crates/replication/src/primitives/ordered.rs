@@ -1,4 +1,4 @@
-//! A map that is one list, sorted by key. Also the only sort function of the core and the page.
+//! A map that is one list, sorted by key. Also a sort function that all types of items share.
 //!
 //! Nearly all maps here are small, or get their keys in order, and then a list is faster. It also keeps the
 //! program small: the compiler makes a new copy of the standard map and sort for each type, at kilobytes

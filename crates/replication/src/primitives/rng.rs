@@ -1,8 +1,8 @@
 //! Random numbers with addresses: each draw depends only on the seed and on its purpose.
 //!
 //! It does not depend on how many draws came before. So if one setting changes, or one more message
-//! is sent, all other draws stay the same. This lets us compare two configurations under the same
-//! weather.
+//! is sent, all other draws stay the same. This lets us compare two configurations with the same
+//! random draws.
 
 use super::chacha;
 use super::delay::Sigmas;
@@ -17,6 +17,27 @@ pub struct DrawAddress {
     pub(super) stream: u64,
     pub(super) number: u32,
 }
+
+// The fields of a stream's number, from its highest byte down. If one of these constants changes, saved runs change.
+const PURPOSE_SHIFT: u32 = 56;
+const FROM_SHIFT: u32 = 48;
+const TO_SHIFT: u32 = 40;
+const ORIGIN_SHIFT: u32 = 32;
+const PARTITION_SHIFT: u32 = 24;
+const ATTEMPT_MASK: u32 = (1 << PARTITION_SHIFT) - 1;
+
+// The purposes. That of a message is its kind, which is below all of these.
+/// The first of the purposes of a [`ClientChoice`].
+const CHOICE: u64 = 0x80;
+const SCRIPTED: u64 = 0xfa;
+const SPIKES: u64 = 0xfb;
+const DISK: u64 = 0xfc;
+const LINK: u64 = 0xfd;
+const EVALUATION: u64 = 0xfe;
+const ELECTION: u64 = 0xff;
+
+/// In the byte of a place, this bit tells a client from a node.
+const IS_CLIENT: u64 = 0x80;
 
 impl DrawAddress {
     /// The same stream, at another number.
@@ -43,12 +64,12 @@ impl DrawAddress {
 
     /// A message's loss and delay.
     pub fn message(kind: MessageKind, from: Place, to: Place, topic: Topic) -> Self {
-        let stream = (kind as u64) << 56
-            | place_code(from) << 48
-            | place_code(to) << 40
-            | u64::from(topic.origin) << 32
-            | u64::from(topic.partition.0) << 24
-            | u64::from(topic.attempt & 0xff_ffff);
+        let stream = (kind as u64) << PURPOSE_SHIFT
+            | place_code(from) << FROM_SHIFT
+            | place_code(to) << TO_SHIFT
+            | u64::from(topic.origin) << ORIGIN_SHIFT
+            | u64::from(topic.partition.0) << PARTITION_SHIFT
+            | u64::from(topic.attempt & ATTEMPT_MASK);
         DrawAddress {
             stream,
             number: topic.number,
@@ -57,9 +78,9 @@ impl DrawAddress {
 
     /// What a client does or chooses at random.
     pub fn choice(choice: ClientChoice, op: OpId, partition: PartitionId) -> Self {
-        let stream = (0x80 | choice as u64) << 56
-            | u64::from(op.client.0) << 48
-            | u64::from(partition.0) << 24;
+        let stream = (CHOICE | choice as u64) << PURPOSE_SHIFT
+            | u64::from(op.client.0) << FROM_SHIFT
+            | u64::from(partition.0) << PARTITION_SHIFT;
         DrawAddress {
             stream,
             number: op.number,
@@ -68,49 +89,52 @@ impl DrawAddress {
 
     /// The result of a function that a replica evaluates for an operation.
     pub fn evaluation(node: NodeId, op: OpId) -> Self {
-        let stream = 0xfe << 56 | u64::from(node.0) << 48 | u64::from(op.client.0) << 40;
+        let stream = EVALUATION << PURPOSE_SHIFT
+            | u64::from(node.0) << FROM_SHIFT
+            | u64::from(op.client.0) << TO_SHIFT;
         DrawAddress {
             stream,
             number: op.number,
         }
     }
 
-    /// The weather on the link from one place to another. Each partition's stream has its own
-    /// weather.
+    /// The [slowness](super::jitter) of the link from one place to another. Each partition's stream has its own.
     pub fn link(from: Place, to: Place, partition: PartitionId) -> Self {
-        let stream = 0xfd << 56
-            | place_code(from) << 48
-            | place_code(to) << 40
-            | u64::from(partition.0) << 24;
+        let stream = LINK << PURPOSE_SHIFT
+            | place_code(from) << FROM_SHIFT
+            | place_code(to) << TO_SHIFT
+            | u64::from(partition.0) << PARTITION_SHIFT;
         DrawAddress { stream, number: 0 }
     }
 
     /// When the lag of a stream is longer than usual.
     pub fn spikes(from: NodeId, to: NodeId, partition: PartitionId) -> Self {
-        let stream = 0xfb << 56
-            | u64::from(from.0) << 48
-            | u64::from(to.0) << 40
-            | u64::from(partition.0) << 24;
+        let stream = SPIKES << PURPOSE_SHIFT
+            | u64::from(from.0) << FROM_SHIFT
+            | u64::from(to.0) << TO_SHIFT
+            | u64::from(partition.0) << PARTITION_SHIFT;
         DrawAddress { stream, number: 0 }
     }
 
     /// When an entry of the script takes place.
     pub fn scripted(entry: u16) -> Self {
         DrawAddress {
-            stream: 0xfa << 56,
+            stream: SCRIPTED << PURPOSE_SHIFT,
             number: entry.into(),
         }
     }
 
     /// How fast a node's disk is.
     pub fn disk(node: NodeId) -> Self {
-        let stream = 0xfc << 56 | u64::from(node.0) << 48;
+        let stream = DISK << PURPOSE_SHIFT | u64::from(node.0) << FROM_SHIFT;
         DrawAddress { stream, number: 0 }
     }
 
     /// How long a replica waits before it starts its election number `round`.
     pub fn election(node: NodeId, partition: PartitionId, round: u32) -> Self {
-        let stream = 0xff << 56 | u64::from(node.0) << 48 | u64::from(partition.0) << 24;
+        let stream = ELECTION << PURPOSE_SHIFT
+            | u64::from(node.0) << FROM_SHIFT
+            | u64::from(partition.0) << PARTITION_SHIFT;
         DrawAddress {
             stream,
             number: round,
@@ -121,7 +145,7 @@ impl DrawAddress {
 fn place_code(place: Place) -> u64 {
     match place {
         Place::Node(NodeId(node)) => u64::from(node),
-        Place::Client(ClientId(client)) => 0x80 | u64::from(client),
+        Place::Client(ClientId(client)) => IS_CLIENT | u64::from(client),
     }
 }
 
@@ -211,6 +235,7 @@ impl Draw {
 
     /// An index below `of`, which must be at least 1.
     pub fn pick(self, of: usize) -> usize {
+        // The draw as a fraction of 2^32, times `of`.
         ((u64::from(self.which) * of as u64) >> 32) as usize
     }
 
@@ -225,7 +250,7 @@ pub struct Rng {
     pub(super) seed: u64,
     /// Blocks already computed. This is derived data, not part of a world's state.
     cache: Vec<Block>,
-    /// The weather that was last asked for. This is derived data, too.
+    /// The spells that were last asked for. This is derived data, too.
     pub(super) spells: Vec<Option<Spell>>,
     /// And so is this.
     pub(crate) sigmas: Sigmas,
@@ -382,7 +407,7 @@ mod tests {
     }
 
     #[test]
-    fn another_seed_is_other_weather() {
+    fn another_seed_gives_other_draws() {
         let same = addresses()
             .filter(|address| Rng::new(1).draw(*address) == Rng::new(2).draw(*address))
             .count();

@@ -115,8 +115,8 @@ macro_rules! monitor_sets {
             }
 
             pub fn observe(&mut self, what: &[Record], lost: &mut Vec<LostWrite>) {
-                let heard = RecordFilter::of(&what[0].kind);
-                $(if monitors::$name::$Monitor::HEARS.meets(heard)
+                let kind = RecordFilter::of(&what[0].kind);
+                $(if monitors::$name::$Monitor::HEARS.meets(kind)
                     && let Some(counted) = &mut self.$name
                 {
                     counted.observe(what, lost);
@@ -147,11 +147,11 @@ macro_rules! monitor_sets {
             }
 
             fn observe(&mut self, what: &[Record], case: &Case<'_>, kept: &mut Kept<'_>) {
-                let heard = RecordFilter::of(&what[0].kind);
-                if heard == RecordFilter::NOTHING {
+                let kind = RecordFilter::of(&what[0].kind);
+                if kind == RecordFilter::NOTHING {
                     return;
                 }
-                $(if monitors::$name::$Monitor::HEARS.meets(heard)
+                $(if monitors::$name::$Monitor::HEARS.meets(kind)
                     && let Some(watched) = &mut self.$name
                 {
                     watched.observe(what, case, kept);

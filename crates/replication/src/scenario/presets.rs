@@ -400,8 +400,8 @@ mod tests {
             (structure, settings)
         };
         let local = applied("cassandra-local-quorum");
-        let among = [local.settings.write_quorum, local.settings.read_quorum];
-        assert_eq!(among, [QuorumScope::OwnRegion; 2]);
+        let scopes = [local.settings.write_quorum, local.settings.read_quorum];
+        assert_eq!(scopes, [QuorumScope::OwnRegion; 2]);
         assert_eq!((local.structure.nodes, local.structure.copies), (3, 3));
         for (id, quorums) in [
             ("cassandra", (1, 1)),

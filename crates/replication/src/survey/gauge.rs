@@ -4,7 +4,7 @@ use std::slice;
 use std::sync::Arc;
 
 use super::coordinated_omission::{Absents, Ask, Fate, Waited};
-use super::periods::{Value, Values};
+use super::periods::{Tally, Value, Values};
 use super::regions::{Took, with_clients};
 use super::waits::Waits;
 use super::{Asked, Outcomes, Period, Premises, Rate, Timed};
@@ -77,7 +77,7 @@ pub(super) struct Measured {
     /// How long operations took, for each region that has clients.
     pub took_us: Vec<Took>,
     /// If something has failed: how many writes had been acknowledged until then, and how many dropped in conflicts.
-    pub before_fault: Option<[u64; 2]>,
+    pub before_fault: Option<Tally>,
     /// The acknowledged writes until something failed, or until the end.
     pub usual_rate: Rate,
     /// Includes those that are away.
@@ -124,14 +124,14 @@ impl Gauge {
         let regions = with_clients(scenario);
         let by_client = scenario.structure.region_by_client.iter();
         let by_client = by_client.map(|region| regions.partition_point(|other| other < region));
-        let settling = Premises::of(scenario).settling;
+        let warm_up = Premises::of(scenario).settling;
         let promises = asked.watched();
         let mut gauge = Gauge {
             fresh: (!promises.is_empty()).then(|| Box::new(Counters::new(scenario, promises))),
             region: by_client.collect(),
             has_failed: false,
             first_done: None,
-            warm_up_us: settling.filter(|it| it.is_left_out).map_or(0, |it| it.us),
+            warm_up_us: warm_up.filter(|it| it.is_left_out).map_or(0, |it| it.us),
             scenario: Arc::clone(scenario),
             asked: asked.clone(),
             batch: Vec::new(),
@@ -340,7 +340,10 @@ impl Gauge {
             self.has_failed = true;
             self.note_rate(record.at);
             let dropped = self.count(Promise::NoSilentOverwrite).broken;
-            self.run.before_fault = Some([self.run.writes.ok, dropped.into()]);
+            self.run.before_fault = Some(Tally {
+                tests: self.run.writes.ok,
+                hits: dropped.into(),
+            });
         }
         if let Kind::Crashed { .. } = record.kind {
             self.crashes.push((record.seq, record.at));

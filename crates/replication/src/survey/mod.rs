@@ -68,8 +68,8 @@ pub use assumptions::Assumption;
 use gauge::Gauge;
 use histogram::bucket;
 pub use histogram::{Histogram, Latencies, PerRun, Worst};
-use periods::Sums;
 pub use periods::{Period, StaleReads};
+use periods::{StaleCounts, Tally};
 pub use premises::{Premises, Reach};
 pub use proportion::{Estimate, Examples, Proportion};
 pub use rate::Rate;
@@ -192,11 +192,11 @@ pub struct Survey {
     /// write.
     pub own_reads: Staleness,
     /// The same about reads until the first fault of their run. Empty if the scenario has no script.
-    #[serde(default, skip_serializing_if = "Sums::is_empty")]
-    before_fault: Sums,
+    #[serde(default, skip_serializing_if = "StaleCounts::is_empty")]
+    before_fault: StaleCounts,
     /// The same about reads after that.
-    #[serde(default, skip_serializing_if = "Sums::is_empty")]
-    after_fault: Sums,
+    #[serde(default, skip_serializing_if = "StaleCounts::is_empty")]
+    after_fault: StaleCounts,
     /// Among the acknowledged writes: those that were dropped for a conflicting one without a word. They are not among the lost
     /// writes.
     #[serde(default)]
@@ -349,8 +349,8 @@ impl Survey {
             stale: Proportion::default(),
             missed_own: Proportion::default(),
             old: Default::default(),
-            before_fault: Sums::default(),
-            after_fault: Sums::default(),
+            before_fault: StaleCounts::default(),
+            after_fault: StaleCounts::default(),
             any_reads: Staleness::default(),
             own_reads: Staleness::default(),
             lost_writes: PerRun::default(),
@@ -507,10 +507,13 @@ impl Survey {
         for stats in &mut self.promises {
             let count = gauge.count(stats.promise);
             if stats.promise == Promise::NoSilentOverwrite {
-                let whole = [run.writes.ok, count.broken.into()];
+                let whole = Tally {
+                    tests: run.writes.ok,
+                    hits: count.broken.into(),
+                };
                 let usual = run.before_fault.unwrap_or(whole);
-                self.dropped.add_run(seed, whole[0], whole[1]);
-                self.usually_dropped.add_run(seed, usual[0], usual[1]);
+                self.dropped.add_run(seed, whole.tests, whole.hits);
+                self.usually_dropped.add_run(seed, usual.tests, usual.hits);
             }
             let (was_tested, was_broken) = (count.tested > 0, count.broken > 0);
             stats

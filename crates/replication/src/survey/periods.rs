@@ -34,10 +34,10 @@ pub struct StaleReads<'a> {
     pub own_reads: &'a Staleness,
 }
 
-/// The sums behind a [`StaleReads`].
+/// The counts behind a [`StaleReads`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Sums {
+pub(super) struct StaleCounts {
     stale: Proportion,
     missed_own: Proportion,
     old: [Proportion; BUDGETS_US.len()],
@@ -45,11 +45,20 @@ pub(super) struct Sums {
     own_reads: Staleness,
 }
 
-/// Sums that grow. Those of whole runs are fields of the survey itself, as in its first JSON.
-struct Growing<'a> {
-    shares: [&'a mut Proportion; 2],
+/// The counts of a period, to add to them. Those of whole runs are fields of the survey itself, as in its first JSON.
+struct StaleCountsMut<'a> {
+    stale: &'a mut Proportion,
+    missed_own: &'a mut Proportion,
     old: &'a mut [Proportion; BUDGETS_US.len()],
-    curves: [&'a mut Staleness; 2],
+    any_reads: &'a mut Staleness,
+    own_reads: &'a mut Staleness,
+}
+
+/// What one run adds to a [`Proportion`].
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Tally {
+    pub tests: u64,
+    pub hits: u64,
 }
 
 /// One value that was read.
@@ -66,12 +75,12 @@ pub(super) struct Value {
     pub in_outage: bool,
 }
 
-/// The values that were read in a period of one run. Each pair has the tests and the hits.
+/// The values that were read in a period of one run.
 #[derive(Debug, Default)]
 pub(super) struct Values {
-    stale: [u64; 2],
-    missed_own: [u64; 2],
-    old: [[u64; 2]; BUDGETS_US.len()],
+    stale: Tally,
+    missed_own: Tally,
+    old: [Tally; BUDGETS_US.len()],
     any: RunReads,
     own: RunReads,
 }
@@ -80,8 +89,8 @@ impl Survey {
     /// How stale the reads of a period were.
     pub fn seen(&self, period: Period) -> StaleReads<'_> {
         match period {
-            Period::AfterFault => self.after_fault.seen(),
-            Period::Usual if self.reads_after_faults() => self.before_fault.seen(),
+            Period::AfterFault => self.after_fault.stale_reads(),
+            Period::Usual if self.reads_after_faults() => self.before_fault.stale_reads(),
             _ => StaleReads {
                 stale: &self.stale,
                 missed_own: &self.missed_own,
@@ -107,19 +116,18 @@ impl Survey {
 
     /// Adds the values of a run, in the order of [`Period`].
     pub(super) fn add_values(&mut self, seed: u64, run: &[Values; 3]) {
-        let periods = self.growing().into_iter().zip(run);
-        for (sums, run) in periods.filter(|(_, run)| run.stale[0] > 0) {
-            let add = |(share, [tests, hits]): (&mut Proportion, [u64; 2])| {
-                share.add_run(seed, tests, hits)
+        let periods = self.counts_mut().into_iter().zip(run);
+        for (counts, run) in periods.filter(|(_, run)| run.stale.tests > 0) {
+            let add = |(share, tally): (&mut Proportion, Tally)| {
+                share.add_run(seed, tally.tests, tally.hits)
             };
-            sums.shares
+            [counts.stale, counts.missed_own]
                 .into_iter()
                 .zip([run.stale, run.missed_own])
                 .for_each(add);
-            sums.old.iter_mut().zip(run.old).for_each(add);
-            let [any, own] = sums.curves;
-            any.add_run(seed, &run.any);
-            own.add_run(seed, &run.own);
+            counts.old.iter_mut().zip(run.old).for_each(add);
+            counts.any_reads.add_run(seed, &run.any);
+            counts.own_reads.add_run(seed, &run.own);
         }
     }
 
@@ -127,16 +135,18 @@ impl Survey {
     pub(super) fn merge_values(&mut self, other: &Survey) {
         let others = [
             other.seen(Period::Whole),
-            other.before_fault.seen(),
-            other.after_fault.seen(),
+            other.before_fault.stale_reads(),
+            other.after_fault.stale_reads(),
         ];
-        for (sums, other) in self.growing().into_iter().zip(others) {
+        for (counts, other) in self.counts_mut().into_iter().zip(others) {
             let shares = [other.stale, other.missed_own].into_iter().chain(other.old);
-            for (share, other) in sums.shares.into_iter().chain(sums.old).zip(shares) {
+            let own = [counts.stale, counts.missed_own]
+                .into_iter()
+                .chain(counts.old);
+            for (share, other) in own.zip(shares) {
                 share.merge(other);
             }
-            for (curve, other) in sums
-                .curves
+            for (curve, other) in [counts.any_reads, counts.own_reads]
                 .into_iter()
                 .zip([other.any_reads, other.own_reads])
             {
@@ -145,27 +155,29 @@ impl Survey {
         }
     }
 
-    fn growing(&mut self) -> [Growing<'_>; 3] {
-        let whole = Growing {
-            shares: [&mut self.stale, &mut self.missed_own],
+    fn counts_mut(&mut self) -> [StaleCountsMut<'_>; 3] {
+        let whole = StaleCountsMut {
+            stale: &mut self.stale,
+            missed_own: &mut self.missed_own,
             old: &mut self.old,
-            curves: [&mut self.any_reads, &mut self.own_reads],
+            any_reads: &mut self.any_reads,
+            own_reads: &mut self.own_reads,
         };
         [
             whole,
-            self.before_fault.growing(),
-            self.after_fault.growing(),
+            self.before_fault.counts_mut(),
+            self.after_fault.counts_mut(),
         ]
     }
 }
 
-impl Sums {
+impl StaleCounts {
     /// Whether no value was read.
     pub fn is_empty(&self) -> bool {
         self.stale.tests == 0
     }
 
-    fn seen(&self) -> StaleReads<'_> {
+    fn stale_reads(&self) -> StaleReads<'_> {
         StaleReads {
             stale: &self.stale,
             missed_own: &self.missed_own,
@@ -175,11 +187,13 @@ impl Sums {
         }
     }
 
-    fn growing(&mut self) -> Growing<'_> {
-        Growing {
-            shares: [&mut self.stale, &mut self.missed_own],
+    fn counts_mut(&mut self) -> StaleCountsMut<'_> {
+        StaleCountsMut {
+            stale: &mut self.stale,
+            missed_own: &mut self.missed_own,
             old: &mut self.old,
-            curves: [&mut self.any_reads, &mut self.own_reads],
+            any_reads: &mut self.any_reads,
+            own_reads: &mut self.own_reads,
         }
     }
 }
@@ -187,9 +201,9 @@ impl Sums {
 impl Values {
     /// Adds a value.
     pub fn add(&mut self, value: Value) {
-        let count = |[tests, hits]: &mut [u64; 2], is_hit: bool| {
-            *tests += 1;
-            *hits += u64::from(is_hit);
+        let count = |tally: &mut Tally, is_hit: bool| {
+            tally.tests += 1;
+            tally.hits += u64::from(is_hit);
         };
         count(&mut self.stale, value.any.is_some_and(|(_, missed)| missed));
         if let Some((after_us, missed)) = value.any {

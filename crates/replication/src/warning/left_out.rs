@@ -160,8 +160,12 @@ mod tests {
 
     #[test]
     fn a_limit_is_named_only_if_the_scenario_meets_it() {
-        let of = |deed: &str, nodes: &[&str]| {
-            Json::from_iter(nodes.iter().map(|node| json!({ "at_ms": 500, deed: node })))
+        let of = |action: &str, nodes: &[&str]| {
+            Json::from_iter(
+                nodes
+                    .iter()
+                    .map(|node| json!({ "at_ms": 500, action: node })),
+            )
         };
         let (none, crash, cut) = (json!([]), of("crash", &["L"]), of("cut", &["L"]));
         let (promote, two) = (of("promote", &["F1"]), of("crash", &["L", "F1"]));

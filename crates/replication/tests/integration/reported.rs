@@ -318,7 +318,7 @@ fn a_replaced_primary_of_sql_server_answers_no_read() {
 
 #[test]
 fn kafka_loses_a_write_in_an_unclean_election_and_only_there() {
-    let at = |at_ms: u64, deed: &str, node: &str| json!({ "at_ms": at_ms, deed: node });
+    let at = |at_ms: u64, action: &str, node: &str| json!({ "at_ms": at_ms, action: node });
     let scenario = read(json!({
         "version": 1, "title": "T", "preset": "kafka",
         "clients": [{ "name": "Producer", "does": [{ "wait_ms": 15_000, "write": { "m": 1 } }] }],

@@ -145,7 +145,7 @@ fn a_fork_equals_the_run_of_its_document() {
 }
 
 #[test]
-fn one_knob_leaves_the_rest_of_the_weather_alone() {
+fn one_knob_leaves_the_other_draws_alone() {
     use replication::trace::{Kind, MessageKind};
     let (_, scenario) = shipped()
         .into_iter()

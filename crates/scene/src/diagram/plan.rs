@@ -210,6 +210,7 @@ pub(super) fn all_places(now: &Moment<'_>) -> Vec<Place> {
     let hand_over = !scenario.handovers().is_empty() && region(now, places[0]).is_none();
     let stay_together = scenario.shows_clocks() || has_proxy || hand_over;
     let above = (scenario.clients.len() / 2).max(1);
+    // By side, then by region, then by number, which fits in the lowest byte.
     sort_by_key(&mut places, |place| match *place {
         Place::Client(client) => {
             let is_above = match has_one_home {

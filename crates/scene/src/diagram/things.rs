@@ -54,6 +54,7 @@ impl Diagram {
         let mut things: Vec<PointerTarget> = lines.chain(others).collect();
         sort_by_key(&mut things, |thing| {
             let (kind, number) = thing.what.order();
+            // By time, then by kind, which has the highest byte, then by number.
             (thing.at_us, u64::from(kind) << 56 | number as u64)
         });
         // One cut marks several lanes, but it is one thing.

@@ -61,8 +61,8 @@ pub fn quorum_words(settings: &Settings, structure: &Structure) -> String {
 }
 
 /// Leaderless: whose answers a request waits for.
-pub(crate) fn among_words(among: QuorumScope, count: u8) -> String {
-    match among {
+pub(crate) fn quorum_scope_words(scope: QuorumScope, count: u8) -> String {
+    match scope {
         QuorumScope::All => trn!(count, "any copy", "any {count} copies"),
         QuorumScope::OwnRegion => {
             tr!("a majority of the copies in the coordinator’s own region").to_owned()
@@ -73,8 +73,8 @@ pub(crate) fn among_words(among: QuorumScope, count: u8) -> String {
 
 /// Leaderless: what it means that requests wait for regions.
 fn regions_words(settings: &Settings, structure: &Structure) -> String {
-    let write_copies = among_words(settings.write_quorum, settings.w);
-    let read_copies = among_words(settings.read_quorum, settings.r);
+    let write_copies = quorum_scope_words(settings.write_quorum, settings.w);
+    let read_copies = quorum_scope_words(settings.read_quorum, settings.r);
     let sentence = match settings.overlap(structure) {
         true => tr!("So every read asks at least one copy that has the last acknowledged write."),
         false => {
@@ -384,14 +384,14 @@ fn across_fields(before: &Settings, after: &Settings) -> Vec<String> {
         before.write_quorum != after.write_quorum,
         tr!(
             "a write waits for {whom}",
-            whom = among_words(after.write_quorum, after.w)
+            whom = quorum_scope_words(after.write_quorum, after.w)
         ),
     );
     note(
         before.read_quorum != after.read_quorum,
         tr!(
             "a read waits for {whom}",
-            whom = among_words(after.read_quorum, after.r)
+            whom = quorum_scope_words(after.read_quorum, after.r)
         ),
     );
     let (one, other) = (&before.network, &after.network);

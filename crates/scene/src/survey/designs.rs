@@ -8,7 +8,7 @@ use text::{msg, tr, trn};
 
 use super::cells::with_commas;
 use super::{Cell, RowGroup, SurveyRow};
-use crate::phrases::settings::{ack_name, among_words, reads_name};
+use crate::phrases::settings::{ack_name, quorum_scope_words, reads_name};
 use crate::quantity::{decimal, duration};
 
 /// The title of these rows. They are known before any run is made.
@@ -75,7 +75,7 @@ fn done(
         ProtocolKind::SingleLeader => ack_name(settings.ack),
         ProtocolKind::MultiLeader if structure.has_one_log() => tr!("a majority").to_owned(),
         ProtocolKind::MultiLeader => tr!("one leader").to_owned(),
-        ProtocolKind::Leaderless => among_words(settings.write_quorum, settings.w),
+        ProtocolKind::Leaderless => quorum_scope_words(settings.write_quorum, settings.w),
     }]
 }
 
@@ -90,7 +90,7 @@ fn reads(
     let copies = reads_name(settings.reads);
     let budget_us = settings.paths.first().and_then(|path| path.max_us);
     vec![match (structure.kind, settings.reads, budget_us) {
-        (ProtocolKind::Leaderless, ..) => among_words(settings.read_quorum, settings.r),
+        (ProtocolKind::Leaderless, ..) => quorum_scope_words(settings.read_quorum, settings.r),
         (_, ReadPolicy::Any, _) if structure.regions > 1 => {
             tr!("{copies} in any region, leaders too")
         }

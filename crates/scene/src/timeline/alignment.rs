@@ -129,6 +129,7 @@ fn landmarks(run: &dyn Run, other: &dyn Run) -> Vec<Landmark> {
         }
         let step = |op: OpId, phase: u64, weight: u64| {
             let person = usize::from(op.client.0);
+            // A key has only two numbers: the person with the step, and the phase with a bit for a read.
             let step = (person as u64) << 32 | u64::from(op.number);
             let key = (step, phase << 1 | u64::from(is_reading[person]));
             is_shared[person].then_some((key, weight))

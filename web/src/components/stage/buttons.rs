@@ -1,4 +1,4 @@
-//! The buttons on the stage. Each does its deed with one click, and lets time run.
+//! The buttons on the stage. Each acts with one click, and lets time run.
 //!
 //! Scissors and power buttons are hidden until the visitor points, tabs or taps. A finger can't point, so its first tap
 //! only shows them.

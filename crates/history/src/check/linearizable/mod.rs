@@ -133,6 +133,15 @@ enum Found {
 /// How many sessions are tried as the only one whose order counts at a moment: see [`Turns::Only`].
 const TURNS_MAX: usize = 16;
 
+// A try that may not decide gets the steps that are left divided by one of these, so that later searches have some.
+
+/// A timeline that has one of several orders in which sessions take turns. It can only prove a `yes`.
+const ALL_TURNS_DIVISOR: u64 = 4;
+/// A timeline in which the turns of only one session count. It can only prove a `no`.
+const ONE_TURN_DIVISOR: u64 = 8;
+/// The [`descent`]. It can only prove a `yes`.
+const DESCENT_DIVISOR: u64 = 8;
+
 /// Judges the operations on a key.
 fn find(operations: &[Operation], initial: ValueId, steps: &mut Steps) -> Found {
     let timeline = Timeline::of(operations, Turns::All);
@@ -140,7 +149,7 @@ fn find(operations: &[Operation], initial: ValueId, steps: &mut Steps) -> Found 
     let given = if is_exact {
         steps.left()
     } else {
-        steps.left() / 4
+        steps.left() / ALL_TURNS_DIVISOR
     };
     match within(given, steps, |steps| {
         judge_key(operations, &timeline, initial, steps)
@@ -152,7 +161,7 @@ fn find(operations: &[Operation], initial: ValueId, steps: &mut Steps) -> Found 
     }
     for turn in 0..timeline.turns.min(TURNS_MAX) {
         let timeline = Timeline::of(operations, Turns::Only(turn));
-        let given = steps.left() / 8;
+        let given = steps.left() / ONE_TURN_DIVISOR;
         if let Judged::No(place) = within(given, steps, |steps| {
             judge_key(operations, &timeline, initial, steps)
         }) {
@@ -192,7 +201,7 @@ fn together(history: &History, orders: Vec<Vec<usize>>, steps: &mut Steps) -> De
     let keys = by_key(&in_turn, history.keys.len());
     let orders = keys.iter().zip(&history.initial).map(|(of_key, initial)| {
         let timeline = Timeline::of(of_key, Turns::All);
-        let given = steps.left() / 4;
+        let given = steps.left() / ALL_TURNS_DIVISOR;
         match within(given, steps, |steps| {
             judge_key(of_key, &timeline, *initial, steps)
         }) {
@@ -251,7 +260,7 @@ fn judge_key(
 ) -> Judged {
     let is_simple = is_simple(operations, initial);
     let descend = |steps: &mut Steps| descent::order(operations, timeline, initial, steps);
-    if !is_simple && let Some(order) = within(steps.left() / 8, steps, descend) {
+    if !is_simple && let Some(order) = within(steps.left() / DESCENT_DIVISOR, steps, descend) {
         return Judged::Yes(order);
     }
     match from_nowhere(operations, timeline, initial) {

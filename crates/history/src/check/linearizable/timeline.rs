@@ -57,6 +57,7 @@ impl Timeline {
             events.extend((operation.ends).map(|ends| u64::from(ends) << 32 | RETURNS | place));
         }
         events.sort_unstable();
+        // Whether an invocation and a return have the same moment: from `RETURNS` up, they differ only in that bit.
         if events.windows(2).any(|two| (two[0] ^ two[1]) >> 31 == 1) {
             return Self::with_ties(operations, turns);
         }

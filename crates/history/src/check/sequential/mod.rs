@@ -34,6 +34,10 @@ mod walk;
 
 /// How many steps a short search has for each operation.
 const SHORT_STEPS: u64 = 200;
+/// The walk after a short search gives up if the steps that are left, divided by this, bring no progress.
+const PATIENCE_DIVISOR: u64 = 2;
+/// The [`forced`] orders get the steps of a search divided by this. The replay needs the others.
+const FORCED_DIVISOR: u64 = 4;
 
 /// Judges the operations of a part, with the initial values of its keys.
 type OfPart<'a, T> = dyn Fn(&[Operation], &[ValueId], &mut Steps) -> T + 'a;
@@ -77,7 +81,9 @@ pub(crate) fn short_order(history: &History, steps: u64) -> Option<Vec<u32>> {
         match find(operations, initial, &mut Steps::new(short(operations))) {
             Found::Yes(order) => Some(order),
             Found::No(_) => None,
-            Found::Unknown => walk::order(operations, initial, steps.left() / 2, steps),
+            Found::Unknown => {
+                walk::order(operations, initial, steps.left() / PATIENCE_DIVISOR, steps)
+            }
         }
     })
 }
@@ -252,7 +258,7 @@ fn search(
     if surplus(operations, initial).is_some() {
         return Found::No(operations.to_vec());
     }
-    let share = steps.left() / 4;
+    let share = steps.left() / FORCED_DIVISOR;
     let mut of_forced = Steps::new(share);
     let forced = forced::follow(operations, initial, &mut of_forced);
     steps.take(share - of_forced.left());

@@ -214,6 +214,7 @@ impl<'a> Walk<'a> {
 
     fn choose_in_window(&mut self) -> Option<usize> {
         self.draws += 1;
+        // Each of the choices below shifts this draw by another amount, instead of making its own.
         let dice = mixed(self.draws);
         let seed = Some(self.detour.1).filter(|_| self.done.len() < self.detour.0);
         let calm = seed.map_or(CALM, |seed| [2, CALM, 4 * CALM][(seed % 3) as usize]);

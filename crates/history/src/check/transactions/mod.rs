@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use crate::check::touching::overlapping;
-use crate::check::{Decided, sequential};
+use crate::check::{Decided, mixed, sequential};
 use crate::proof::evidence;
 use crate::{Action, History, KeyId, Operation, Steps, ValueId, Verdict};
 
@@ -333,12 +333,6 @@ fn expected(operation: &Operation) -> Option<ValueId> {
 
 /// Two outputs of `SplitMix64`. With 128 bits, no two states of a search get the same hash in practice.
 fn hash(high: u32, low: u32) -> u128 {
-    let mixed = |mut bits: u64| {
-        bits = bits.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        bits = (bits ^ bits >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        bits = (bits ^ bits >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
-        bits ^ bits >> 31
-    };
     let first = mixed(u64::from(high) << 32 | u64::from(low));
     u128::from(first) << 64 | u128::from(mixed(first))
 }

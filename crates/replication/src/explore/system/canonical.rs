@@ -4,7 +4,7 @@ use std::iter::successors;
 
 use smallvec::SmallVec;
 
-use super::{DistinctPlaces, Event, NumberKind, Outcome, StateSlot, System, kind_of};
+use super::{DistinctPlaces, Event, NumberKind, Outcome, PLACE_MASK, StateSlot, System, kind_of};
 use crate::primitives::ids::{ClientId, NodeId, Place};
 use crate::protocol::Replica;
 
@@ -84,11 +84,15 @@ impl<R: Replica> System<R> {
     }
 
     /// The same question about a twin: what a part does with an event.
-    pub(super) fn renamed(&self, [part, event, at_us, rest]: [u32; 4], swap: usize) -> [u32; 4] {
+    pub(super) fn renamed(
+        &self,
+        [part, event, at_us, ticks_and_place]: [u32; 4],
+        swap: usize,
+    ) -> [u32; 4] {
         if swap == 0 {
-            return [part, event, at_us, rest];
+            return [part, event, at_us, ticks_and_place];
         }
-        let at = (rest & 0xff) as usize;
+        let at = (ticks_and_place & PLACE_MASK) as usize;
         let permuted = |place| self.place(self.symmetry.to(swap, self.index(place)));
         let node = |node| match permuted(Place::Node(node)) {
             Place::Node(node) => node,
@@ -120,8 +124,8 @@ impl<R: Replica> System<R> {
             }
         };
         let part = self.symmetry.get(self.of(at), swap, part);
-        let rest = rest & !0xff | self.symmetry.to(swap, at) as u32;
-        [part, event.code(), at_us, rest]
+        let ticks_and_place = ticks_and_place & !PLACE_MASK | self.symmetry.to(swap, at) as u32;
+        [part, event.code(), at_us, ticks_and_place]
     }
 
     /// Between how many replicas a client can choose now. 0 if it can't begin a step.

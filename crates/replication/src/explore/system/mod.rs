@@ -47,21 +47,28 @@ pub enum Event {
 
 /// In the code of an event, the bits from this one on are its kind.
 const KIND_SHIFT: u32 = 28;
+/// In that code, the lowest byte is a node or a client, and a partition or a pick begins at this bit.
+const DETAIL_SHIFT: u32 = 8;
+/// If the place of an event can be either, this bit tells a client from a node.
+const IS_CLIENT: u32 = 1 << DETAIL_SHIFT;
 
 impl Event {
     /// The event as a number.
     pub fn code(self) -> u32 {
         let place = |place| match place {
             Place::Node(NodeId(node)) => u32::from(node),
-            Place::Client(ClientId(client)) => 0x100 | u32::from(client),
+            Place::Client(ClientId(client)) => IS_CLIENT | u32::from(client),
         };
         let (kind, of) = match self {
             Event::Stands(node) => (6, place(Place::Node(node))),
-            Event::Applies(node, partition) => (8, u32::from(partition.0) << 8 | u32::from(node.0)),
+            Event::Applies(node, partition) => (
+                8,
+                u32::from(partition.0) << DETAIL_SHIFT | u32::from(node.0),
+            ),
             Event::Start(at) => (7, place(at)),
             Event::Arrives(message) => (0, message),
             Event::Lost(message) => (1, message),
-            Event::Step(client, pick) => (2, u32::from(pick) << 8 | u32::from(client.0)),
+            Event::Step(client, pick) => (2, u32::from(pick) << DETAIL_SHIFT | u32::from(client.0)),
             Event::Timer(at) => (3, place(at)),
             Event::Crash(node) => (4, place(Place::Node(node))),
             Event::Restart(node) => (5, place(Place::Node(node))),
@@ -73,19 +80,19 @@ impl Event {
     pub fn of(code: u32) -> Self {
         let of = code & ((1 << KIND_SHIFT) - 1);
         let (node, client) = (NodeId(of as u8), ClientId(of as u8));
-        let place = match of >= 0x100 {
+        let place = match of >= IS_CLIENT {
             true => Place::Client(client),
             false => Place::Node(node),
         };
         match code >> KIND_SHIFT {
             0 => Event::Arrives(of),
             1 => Event::Lost(of),
-            2 => Event::Step(client, (of >> 8) as u8),
+            2 => Event::Step(client, (of >> DETAIL_SHIFT) as u8),
             3 => Event::Timer(place),
             4 => Event::Crash(node),
             5 => Event::Restart(node),
             6 => Event::Stands(node),
-            8 => Event::Applies(node, PartitionId((of >> 8) as u8)),
+            8 => Event::Applies(node, PartitionId((of >> DETAIL_SHIFT) as u8)),
             _ => Event::Start(place),
         }
     }
@@ -181,10 +188,16 @@ const TICKS: u32 = 0;
 const CRASHES: u32 = 8;
 const LOSSES: u32 = 16;
 const ELECTIONS: u32 = 24;
+/// Each counter has a byte.
+const COUNTER_MASK: u32 = 0xff;
 
 fn used(word: u32, what: u32) -> u32 {
-    word >> what & 0xff
+    word >> what & COUNTER_MASK
 }
+
+/// The last word in the key of an outcome has the index of the place in its lowest bits, and the ticks above them.
+const PLACE_BITS: u32 = 8;
+const PLACE_MASK: u32 = (1 << PLACE_BITS) - 1;
 
 impl<R: Replica> System<R> {
     /// A system, and its state at the start. For [twins](Symmetry), it needs the places that are apart.
@@ -461,7 +474,7 @@ impl<R: Replica> System<R> {
                 let now = state[time] + used(state[used_up], TICKS);
                 if due > state[time] {
                     state[time] = due.max(now);
-                    state[used_up] &= !(0xff << TICKS);
+                    state[used_up] &= !(COUNTER_MASK << TICKS);
                 }
             }
             Event::Crash(_) => state[used_up] += 1 << CRASHES,
@@ -494,7 +507,12 @@ impl<R: Replica> System<R> {
         let (wire, time) = (self.at(StateSlot::Wire), state[self.at(StateSlot::Time)]);
         let ticks = used(state[self.at(StateSlot::Used)], TICKS);
         let at = self.index(place);
-        let key = [state[at], event.code(), time, (ticks << 8) + at as u32];
+        let key = [
+            state[at],
+            event.code(),
+            time,
+            (ticks << PLACE_BITS) + at as u32,
+        ];
         let known = self.known.find(&key);
         let known = known.unwrap_or_else(|| self.outcome_with_symmetry(key));
         let outcome = self.outcomes[known as usize];
@@ -586,7 +604,8 @@ impl<R: Replica> System<R> {
         let keys = (0..self.symmetry.len()).map(|swap| self.renamed(key, swap));
         let keys: Vec<[u32; 4]> = keys.collect();
         let did: Vec<u32> = keys.into_iter().map(|key| self.outcome(key)).collect();
-        self.compare_outcomes((key[3] & 0xff) as usize, &did);
+        let [.., ticks_and_place] = key;
+        self.compare_outcomes((ticks_and_place & PLACE_MASK) as usize, &did);
         did[0]
     }
 
@@ -638,11 +657,14 @@ impl<R: Replica> System<R> {
     }
 
     /// Computes what a part does with an event.
-    fn compute(&mut self, [part, event, at_us, rest]: [u32; 4]) -> Outcome {
-        let (event, place) = (Event::of(event), self.place((rest & 0xff) as usize));
+    fn compute(&mut self, [part, event, at_us, ticks_and_place]: [u32; 4]) -> Outcome {
+        let (event, place) = (
+            Event::of(event),
+            self.place((ticks_and_place & PLACE_MASK) as usize),
+        );
         let now = EventTime {
             at_us,
-            ticks: rest >> 8,
+            ticks: ticks_and_place >> PLACE_BITS,
         };
         let packet = match event {
             Event::Arrives(message) => {

@@ -12,14 +12,14 @@ const HURRIED: [u64; 5] = [690, 1405, 1445, 2611, 2926];
 
 /// Draws the parts of a small question.
 struct Dice {
-    chance: Rng,
+    rng: Rng,
     drawn: u16,
 }
 
 impl Dice {
     fn one_of<T: Clone>(&mut self, choices: &[T]) -> T {
         self.drawn += 1;
-        let draw = self.chance.draw(DrawAddress::scripted(self.drawn));
+        let draw = self.rng.draw(DrawAddress::scripted(self.drawn));
         choices[draw.pick(choices.len())].clone()
     }
 }
@@ -51,7 +51,7 @@ fn protocol(dice: &mut Dice) -> Json {
 /// A scenario with one to three regions, and a search in it with timers.
 fn question(number: u64) -> (Scenario, Sought, Bounds) {
     let mut dice = Dice {
-        chance: Rng::new(number),
+        rng: Rng::new(number),
         drawn: 0,
     };
     let protocol = protocol(&mut dice);

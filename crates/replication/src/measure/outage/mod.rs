@@ -385,8 +385,8 @@ impl Outages {
         };
         let there = structure.replicas().filter(is_there);
         let there = there.fold(0, |all, node| all | node.bit());
-        let (among, w) = (settings.write_quorum, settings.w);
-        Quorum::new(among, w, key, coordinator, structure).is_met(there)
+        let (scope, w) = (settings.write_quorum, settings.w);
+        Quorum::new(scope, w, key, coordinator, structure).is_met(there)
     }
 
     fn runs(&self, node: NodeId) -> bool {

@@ -173,7 +173,7 @@ impl Monitor<AnyViolation> for Sequential {
             let own = needed
                 .iter()
                 .filter(|record| record.kind.client().is_some_and(|it| it.0 == client));
-            let mut deeds = Vec::new();
+            let mut actions = Vec::new();
             for record in own {
                 if let Kind::Invoked { op, .. } = record.kind
                     && let Some(giver) = self.handovers.giver_of(op)
@@ -182,9 +182,9 @@ impl Monitor<AnyViolation> for Sequential {
                         .any(|it| matches!(it.kind, Kind::Ended { op, .. } if op == giver))
                 {
                     let other_client = names.client(giver.client);
-                    deeds.push(tr!(context: "what a client did", "heard from {other_client}"));
+                    actions.push(tr!(context: "what a client did", "heard from {other_client}"));
                 }
-                deeds.extend(match record.kind {
+                actions.extend(match record.kind {
                     Kind::Invoked {
                         action: Action::Write { write, key, change },
                         ..
@@ -199,12 +199,12 @@ impl Monitor<AnyViolation> for Sequential {
                     _ => None,
                 });
             }
-            if !deeds.is_empty() {
-                let deeds = joined(
-                    &deeds,
+            if !actions.is_empty() {
+                let actions = joined(
+                    &actions,
                     &|did, did_next| tr!(context: "what a client did", "{did}, then {did_next}"),
                 );
-                said.push(words::full_stop(&words::continued(name(who), &deeds)));
+                said.push(words::full_stop(&words::continued(name(who), &actions)));
             }
         }
         said.push(tr!("In any order that keeps each client’s own, one of these answers would be different.").to_owned());

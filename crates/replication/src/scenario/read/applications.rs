@@ -211,9 +211,9 @@ pub(super) fn finish(scenario: &mut Scenario) -> Read<()> {
     }
     let (mut handovers, mut has_refill) = (Vec::new(), false);
     for op in scenario.step_ops() {
-        let deed = scenario.steps_of(op.client)[op.number as usize].act.deed;
+        let operation = scenario.steps_of(op.client)[op.number as usize].act.deed;
         if let Some(at) = step_field(scenario, op, "read_policy") {
-            policy_of_read(scenario, deed, &at)?;
+            policy_of_read(scenario, operation, &at)?;
         }
         if let Some(at) = step_field(scenario, op, "after") {
             handovers.push(handover(scenario, op, &at)?);
@@ -260,8 +260,12 @@ fn policy(scenario: &Scenario, at: &At<'_>) -> Read<ReadPolicy> {
     policy.ok_or_else(|| at.refuse(reads::WITHOUT_ONE_LOG))
 }
 
-fn policy_of_read(scenario: &Scenario, deed: ClientOperation, at: &At<'_>) -> Read<ReadPolicy> {
-    match deed {
+fn policy_of_read(
+    scenario: &Scenario,
+    operation: ClientOperation,
+    at: &At<'_>,
+) -> Read<ReadPolicy> {
+    match operation {
         ClientOperation::Read(_) => policy(scenario, at),
         ClientOperation::Write(..) => Err(at.refuse("only reads have a read_policy")),
     }

@@ -169,9 +169,9 @@ impl Mentioned {
     }
 
     /// Reads an idempotency key. It stands for one write, so it must have the same write everywhere.
-    fn idempotency_key(&mut self, at: &At<'_>, deed: ClientOperation) -> Read<IdempotencyKey> {
+    fn idempotency_key(&mut self, at: &At<'_>, operation: ClientOperation) -> Read<IdempotencyKey> {
         let name = at.name(limits::NAME_CHARS)?;
-        if matches!(deed, ClientOperation::Read(_)) {
+        if matches!(operation, ClientOperation::Read(_)) {
             return Err(at.refuse("only writes have an idempotency key"));
         }
         if self.kind != ProtocolKind::SingleLeader {
@@ -187,13 +187,13 @@ impl Mentioned {
             ))
         })?;
         match self.writes.get(usize::from(number)) {
-            Some(known) if *known != deed => {
+            Some(known) if *known != operation => {
                 return Err(at.refuse(
                     "another write has this key elsewhere; one key for one write, however often it is sent",
                 ));
             }
             Some(_) => {}
-            None => self.writes.push(deed),
+            None => self.writes.push(operation),
         }
         Ok(IdempotencyKey(number))
     }
@@ -371,8 +371,8 @@ fn when(at: &At<'_>, mentioned: &mut Mentioned) -> Read<When> {
 
 /// Reads the one operation that an object has, and its terms.
 pub(crate) fn act(object: &Object<'_>, mentioned: &mut Mentioned) -> Read<Act> {
-    let deed = deed(object, mentioned)?;
-    let (own, other) = match deed {
+    let operation = operation(object, mentioned)?;
+    let (own, other) = match operation {
         ClientOperation::Write(..) => ("w", "r"),
         ClientOperation::Read(_) => ("r", "w"),
     };
@@ -398,17 +398,17 @@ pub(crate) fn act(object: &Object<'_>, mentioned: &mut Mentioned) -> Read<Act> {
         })
     })?;
     let idempotency_key = object.or("idempotency_key", None, |at| {
-        mentioned.idempotency_key(&at, deed).map(Some)
+        mentioned.idempotency_key(&at, operation).map(Some)
     })?;
     Ok(Act {
-        deed,
+        deed: operation,
         quorum,
         path,
         idempotency_key,
     })
 }
 
-fn deed(object: &Object<'_>, mentioned: &mut Mentioned) -> Read<ClientOperation> {
+fn operation(object: &Object<'_>, mentioned: &mut Mentioned) -> Read<ClientOperation> {
     let (name, at) = object.exactly_one(&ACTS)?;
     if name == "read" {
         return keys(&at, mentioned).map(ClientOperation::Read);

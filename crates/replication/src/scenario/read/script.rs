@@ -18,7 +18,7 @@ use crate::scenario::{
 };
 
 /// What an entry can do. Each entry does exactly one of these.
-const DEEDS: [&str; 14] = [
+const ACTIONS: [&str; 14] = [
     "crash", "restart", "pause", "resume", "skew", "cut", "heal", "slow", "drop", "delay",
     "restore", "promote", "set", "client",
 ];
@@ -58,13 +58,15 @@ pub(crate) fn read(
         let entry = at.object(objects::SCRIPT_ENTRY)?;
         let time = time(&entry)?;
         entry.or("by_hand", false, |at| at.boolean())?;
-        let has_deed = DEEDS.iter().any(|deed| entry.optional(deed).is_some());
-        let (deed, what) = match entry.optional("say") {
-            Some(say) if !has_deed => ("say", say),
-            _ => entry.exactly_one(&DEEDS)?,
+        let has_action = ACTIONS
+            .iter()
+            .any(|action| entry.optional(action).is_some());
+        let (action, what) = match entry.optional("say") {
+            Some(say) if !has_action => ("say", say),
+            _ => entry.exactly_one(&ACTIONS)?,
         };
-        refuse_strays(&entry, deed)?;
-        let does = match deed {
+        refuse_strays(&entry, action)?;
+        let does = match action {
             "set" => {
                 // Its settings depend on everything that was set earlier in time: see below.
                 sets.push((time, number, what));
@@ -75,7 +77,7 @@ pub(crate) fn read(
                 client: client(&what, names)?,
                 act: clients::act(&entry, mentioned)?,
             },
-            _ => fault(deed, &what, &entry, time, structure, names)?,
+            _ => fault(action, &what, &entry, time, structure, names)?,
         };
         entries.push(Scripted {
             at: time,
@@ -105,17 +107,17 @@ fn time(entry: &Object<'_>) -> Read<SimTime> {
 }
 
 /// Refuses fields that belong to entries of another kind.
-fn refuse_strays(entry: &Object<'_>, deed: &str) -> Read<()> {
+fn refuse_strays(entry: &Object<'_>, action: &str) -> Read<()> {
     let client: &[&str] = &["client"];
     let of_clients = ACTS.iter().chain(&TERMS).map(|name| (*name, client));
-    for (stray, deeds) in BESIDE.into_iter().chain(of_clients) {
-        if !deeds.contains(&deed) && entry.optional(stray).is_some() {
-            let needs = match deeds {
+    for (stray, actions) in BESIDE.into_iter().chain(of_clients) {
+        if !actions.contains(&action) && entry.optional(stray).is_some() {
+            let needs = match actions {
                 ["client"] => "a client".to_owned(),
-                _ => deeds.join(" or "),
+                _ => actions.join(" or "),
             };
             let message =
-                format!("{deed} and {stray} together are not allowed: {stray} needs {needs}");
+                format!("{action} and {stray} together are not allowed: {stray} needs {needs}");
             return Err(ScenarioError::new(entry.pointer.clone(), message));
         }
     }
@@ -124,7 +126,7 @@ fn refuse_strays(entry: &Object<'_>, deed: &str) -> Read<()> {
 
 /// Reads what is done to replicas and links.
 fn fault(
-    deed: &str,
+    action: &str,
     what: &At<'_>,
     entry: &Object<'_>,
     time: SimTime,
@@ -136,7 +138,7 @@ fn fault(
     let places = |at: &At<'_>| targets(at, structure, names);
     let others = || entry.optional("from").map(|at| places(&at)).transpose();
     let is_all = what.as_str() == Some("all");
-    Ok(match deed {
+    Ok(match action {
         "crash" => Intervention::Crash {
             node: node()?,
             lose_disk: entry.or("lose_disk", false, |at| at.boolean())?,

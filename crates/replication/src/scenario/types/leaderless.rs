@@ -59,14 +59,14 @@ impl Quorum {
 
     /// The answers that a request for a key waits for. `need` only counts if they may come from any copies.
     pub fn new(
-        among: QuorumScope,
+        scope: QuorumScope,
         need: u8,
         key: KeyId,
         at: NodeId,
         structure: &Structure,
     ) -> Self {
         let own = structure.region_of(Place::Node(at)).0;
-        let regions = match among {
+        let regions = match scope {
             QuorumScope::All => return Quorum::any(need),
             QuorumScope::OwnRegion => own..own + 1,
             QuorumScope::EachRegion => 0..structure.regions,
@@ -80,7 +80,7 @@ impl Quorum {
         };
         // A region without a copy has nobody to ask. If it is the only one, nothing is ever enough.
         let groups = regions.map(majority);
-        let groups = groups.filter(|(copies, _)| *copies != 0 || among == QuorumScope::OwnRegion);
+        let groups = groups.filter(|(copies, _)| *copies != 0 || scope == QuorumScope::OwnRegion);
         Quorum {
             groups: groups.collect(),
         }
@@ -115,12 +115,12 @@ impl Quorum {
 impl Settings {
     /// Leaderless: whether each read asks a copy that has the last acknowledged write.
     pub fn overlap(&self, structure: &Structure) -> bool {
-        let least = |among, need| {
+        let least = |scope, need| {
             let keys = (0..structure.keys.max(1)).map(KeyId);
             let at = |key| structure.replicas().map(move |node| (key, node));
             let needs = keys.flat_map(at);
             let needs =
-                needs.map(|(key, node)| Quorum::new(among, need, key, node, structure).need());
+                needs.map(|(key, node)| Quorum::new(scope, need, key, node, structure).need());
             needs.min().unwrap_or(need)
         };
         let (written, read) = (self.write_quorum, self.read_quorum);

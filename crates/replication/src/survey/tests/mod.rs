@@ -48,11 +48,11 @@ fn it_counts_what_ordinary_runs_give() {
             let mut run = run::open(Arc::clone(&scenario), seed);
             run.seek(SimTime(u64::MAX));
             let about = format!("{}, seed {seed}", scenario.title);
-            for fared in &survey.promises {
-                let verdict = run.verdict(fared.promise);
-                let counted = (fared.tested, fared.violations);
+            for stats in &survey.promises {
+                let verdict = run.verdict(stats.promise);
+                let counted = (stats.tested, stats.violations);
                 let watched = (verdict.checked.into(), verdict.violations.into());
-                assert_eq!(counted, watched, "{about}: {}", fared.promise.name());
+                assert_eq!(counted, watched, "{about}: {}", stats.promise.name());
             }
             let metrics = measure_run(run.as_ref());
             let read = (survey.stale.hits, survey.stale.tests);
@@ -190,14 +190,14 @@ fn runs_that_stop_early_are_named_and_left_out() {
     assert_eq!((survey.ended.whole, survey.ended.records), (0, 6));
     assert_eq!(survey.ended.stopped_seeds.seeds(), [3, 4, 5]);
     assert_eq!(survey.stale, Proportion::default());
-    assert!(survey.promises.iter().all(|fared| fared.tested == 0));
+    assert!(survey.promises.iter().all(|stats| stats.tested == 0));
 }
 
 /// The number of surveys in each simulation below.
 const SURVEYS: u64 = 2_000;
 
 /// The random numbers of one of these surveys.
-fn chance_of(survey: u64) -> Random {
+fn random_of(survey: u64) -> Random {
     // All surveys use the same sequence, so they must start far apart.
     Random::of(survey * 1_000_003)
 }
@@ -208,7 +208,7 @@ fn covered_percent(runs: u64, most_tests: u32, one_in: u32, [bad, good]: [u32; 2
     let truth = f64::from(bad + good * (one_in - 1)) / f64::from(one_in) / 100.0;
     let mut covered = [0; 2];
     for survey in 0..SURVEYS {
-        let random = &mut chance_of(survey);
+        let random = &mut random_of(survey);
         let mut share = Proportion::default();
         for seed in 0..runs {
             let percent = if random.below(one_in) == 0 { bad } else { good };
@@ -250,13 +250,13 @@ fn the_interval_of_a_percentile_covers_the_truth() {
         u64::from(if slow { us * 2 } else { us })
     };
     let truth = {
-        let (mut random, mut all) = (chance_of(SURVEYS), Histogram::default());
+        let (mut random, mut all) = (random_of(SURVEYS), Histogram::default());
         (0..1_000_000).for_each(|number| all.add(draw(&mut random, number % 4 == 0)));
         [0.5, 0.99].map(|share| all.quantile(share).unwrap() as f64)
     };
     let mut covered = [0; 2];
     for survey in 0..SURVEYS {
-        let random = &mut chance_of(survey);
+        let random = &mut random_of(survey);
         let mut latencies = Latencies::default();
         for seed in 0..200 {
             let slow = random.below(4) == 0;

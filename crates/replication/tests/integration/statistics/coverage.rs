@@ -54,8 +54,8 @@ fn estimates(survey: &Survey) -> BTreeMap<String, Estimate> {
     ] {
         add(format!("share {name}"), share.estimate());
     }
-    for fared in &survey.promises {
-        add(format!("share {:?}", fared.promise), fared.runs.estimate());
+    for stats in &survey.promises {
+        add(format!("share {:?}", stats.promise), stats.runs.estimate());
     }
     all
 }

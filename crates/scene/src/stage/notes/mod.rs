@@ -188,10 +188,9 @@ impl Note {
             0 | 1 if is_in_focus => gravity,
             _ => gravity.max(2),
         };
-        (
-            class,
-            (u64::MAX >> 2).saturating_sub(self.since_us) << 2 | gravity,
-        )
+        const GRAVITY_BITS: u32 = 2;
+        let newest_first = (u64::MAX >> GRAVITY_BITS).saturating_sub(self.since_us);
+        (class, newest_first << GRAVITY_BITS | gravity)
     }
 
     fn verdict(self) -> Note {

@@ -55,7 +55,8 @@ pub(super) fn judge_from(
     if operations.iter().any(|one| one.ends.is_none()) {
         let mut reusing = sweep(width * MERGED, Surplus::Merge);
         reusing.reuses = true;
-        if let Swept::Died(place) = within(steps.left() / 8, steps, |steps| reusing.run(steps)) {
+        let given = steps.left() / REUSING_DIVISOR;
+        if let Swept::Died(place) = within(given, steps, |steps| reusing.run(steps)) {
             return Judged::No(place);
         }
     }
@@ -112,6 +113,8 @@ const STRIDE_SIZE: usize = 256;
 const STATES_SIZE: usize = 16 << 20;
 /// How many steps each approximation takes in the first turn.
 const FIRST_SHARE: u64 = 1_000_000;
+/// The sweep that reuses operations of unknown outcome can only prove a `no`. It gets the steps divided by this.
+const REUSING_DIVISOR: u64 = 8;
 
 /// What to do if there are too many configurations.
 #[derive(Clone, Copy, PartialEq, Eq)]

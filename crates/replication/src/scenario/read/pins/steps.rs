@@ -105,15 +105,17 @@ pub(crate) fn yield_to_policy(document: &mut Json, policy: &Json) {
 
 pub(super) fn check(scenario: &Scenario) -> Read<()> {
     for op in scenario.step_ops() {
-        let deed = scenario.steps_of(op.client)[op.number as usize].act.deed;
-        check_one(scenario, Some(deed), &|name| step_field(scenario, op, name))?;
+        let operation = scenario.steps_of(op.client)[op.number as usize].act.deed;
+        check_one(scenario, Some(operation), &|name| {
+            step_field(scenario, op, name)
+        })?;
     }
     for entry in &scenario.script {
-        let deed = match entry.does {
+        let operation = match entry.does {
             Intervention::Do { act, .. } => Some(act.deed),
             _ => None,
         };
-        check_one(scenario, deed, &|name| {
+        check_one(scenario, operation, &|name| {
             entry_field(scenario, entry.entry, name)
         })?;
     }
@@ -122,13 +124,15 @@ pub(super) fn check(scenario: &Scenario) -> Read<()> {
 
 fn check_one<'a>(
     scenario: &Scenario,
-    deed: Option<ClientOperation>,
+    operation: Option<ClientOperation>,
     field: &dyn Fn(&str) -> Option<At<'a>>,
 ) -> Read<()> {
     if let Some(at) = field("say").filter(|at| at.json() != Some(&Json::Null)) {
         at.name(limits::SAY_CHARS)?;
     }
-    let Some(deed) = deed else { return Ok(()) };
+    let Some(operation) = operation else {
+        return Ok(());
+    };
     let (ask, via) = (field("ask"), field("via"));
     let route = route(scenario, ask.as_ref(), via.as_ref())?;
     let structure = &scenario.structure;
@@ -141,14 +145,14 @@ fn check_one<'a>(
             );
         }
         if structure.kind == ProtocolKind::MultiLeader
-            && matches!(deed, ClientOperation::Write(..))
+            && matches!(operation, ClientOperation::Write(..))
             && node != leader
         {
             return Err(at.refuse(format_args!("a leader, such as {}", name(leader))));
         }
     }
     let Some(at) = ask else { return Ok(()) };
-    let ClientOperation::Read(keys) = deed else {
+    let ClientOperation::Read(keys) = operation else {
         return Err(at.refuse("only reads ask; a write can have via"));
     };
     if structure.kind != ProtocolKind::Leaderless && via.is_some() {

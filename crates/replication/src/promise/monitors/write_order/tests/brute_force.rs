@@ -441,7 +441,7 @@ enum Doing {
 }
 
 fn random_history(random: &mut Random, versions: Versions, scenario: &Scenario) -> Vec<Record> {
-    let mut history = Growing {
+    let mut history = HistoryBuilder {
         versions,
         nodes: u32::from(scenario.structure.nodes),
         scenario,
@@ -466,7 +466,7 @@ fn random_history(random: &mut Random, versions: Versions, scenario: &Scenario) 
 }
 
 /// A random history that is being built.
-struct Growing<'a> {
+struct HistoryBuilder<'a> {
     versions: Versions,
     nodes: u32,
     scenario: &'a Scenario,
@@ -478,7 +478,7 @@ struct Growing<'a> {
     disks: Vec<Disk>,
 }
 
-impl Growing<'_> {
+impl HistoryBuilder<'_> {
     fn push(&mut self, kind: Kind) {
         let seq = Seq(self.trace.len() as u32);
         self.trace.push(Record {
