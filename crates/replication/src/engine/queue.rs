@@ -43,7 +43,11 @@ const DEPTH: usize = 32;
 /// The bits of the slot. A run ends long before 2^24 events are under way, or 2^40 were queued in all.
 const SLOT_BITS: u32 = 24;
 
+/// The memory that the queue needs for each event, beside the event itself.
+pub(crate) const KEY_BYTES: usize = size_of::<Key<()>>();
+
 impl<E> Key<E> {
+    /// The time is in the high 64 bits, so it decides first. The order comes next, and the slot last.
     fn new(at: SimTime, order: u64, slot: u32) -> Self {
         let place = order << SLOT_BITS | u64::from(slot);
         Key(u128::from(at.0) << 64 | u128::from(place), PhantomData)
@@ -139,6 +143,7 @@ impl<E> Queue<E> {
             self.events.push(None);
             self.events.len() as u32 - 1
         });
+        debug_assert!(self.events[slot as usize].is_none(), "a free slot is empty");
         if let Some(key) = self.newest.replace(Key::new(at, order, slot)) {
             self.sort_in(key);
         }
@@ -194,6 +199,12 @@ impl<E> Queue<E> {
             self.soon.pop();
             self.move_up();
         }
+        debug_assert!(
+            self.soon.last().is_none_or(|next| key < *next)
+                && self.later.peek().is_none_or(|Reverse(next)| key < *next),
+            "the earliest event comes first"
+        );
+        debug_assert!(self.events[key.slot()].is_some(), "each key has its event");
         self.free.push(key.slot() as u32);
         Some((key.at(), &mut self.events[key.slot()]))
     }

@@ -238,6 +238,9 @@ fn settle_with_us(
 /// The shortest settling time.
 const BREATH_US: u64 = 1_000_000;
 
+/// The most tries that are waited for. If every message is lost, no number would be enough.
+const TRIES_MAX: u64 = 100;
+
 /// How many tries a request needs so that all of them fail only once in a million times. A try fails if the message
 /// or its answer is lost.
 fn tries(loss_ppm: u32) -> u64 {
@@ -245,7 +248,7 @@ fn tries(loss_ppm: u32) -> u64 {
     let lost = u64::from(loss_ppm).min(ALL);
     let fails = 2 * lost - lost * lost / ALL;
     let (mut tries, mut fail) = (1, fails);
-    while fail > 1 && tries < 100 {
+    while fail > 1 && tries < TRIES_MAX {
         fail = fail * fails / ALL;
         tries += 1;
     }

@@ -14,7 +14,7 @@ use crate::primitives::in_place;
 use crate::primitives::rng::{Draw, DrawAddress, Rng, Topic};
 use crate::primitives::time::LocalTime;
 use crate::protocol::streams::{StreamId, Waits};
-use crate::scenario::{Options, Settings, Structure};
+use crate::scenario::{Options, Settings, Structure, limits};
 use crate::trace::{Action, Carries, DetailKind, Kind, MessageKind};
 use crate::view::{NodeView, TimerKind};
 
@@ -25,6 +25,14 @@ pub mod multi_leader;
 pub mod routing;
 pub mod single_leader;
 pub mod streams;
+
+/// The most replicas that a system has. A list with room for so many never needs the heap.
+const NODES_MAX: usize = *limits::NODES.end() as usize;
+
+/// A random part of a time span, in microseconds. The draw's size is read as a fraction of 2^64.
+pub(crate) fn drawn_part_us(draw: Draw, span_us: u64) -> u64 {
+    ((u128::from(draw.size) * u128::from(span_us)) >> u64::BITS) as u64
+}
 
 /// One replica: a state machine.
 pub trait Replica: Clone + Debug + PartialEq + Sized {
@@ -135,6 +143,10 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
     fn take_details(&mut self) -> Vec<DetailKind> {
         Vec::new()
     }
+
+    /// Asserts what is true of its state between events, under any settings and faults. A driver calls it after each
+    /// event, but only in builds with debug assertions.
+    fn assert_invariants(&self) {}
 
     /// The replica's state, for display. The caller sets `up`.
     fn view(&self, settings: &Settings) -> NodeView;

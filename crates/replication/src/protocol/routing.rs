@@ -36,10 +36,10 @@ pub fn target(
     knows: Knows<'_>,
     structure: &Structure,
     settings: &Settings,
-    chance: &mut Rng,
+    rng: &mut Rng,
 ) -> (NodeId, bool) {
     let routed = (act, settings.reads);
-    target_under(op, routed, part, knows, structure, settings, chance)
+    target_under(op, routed, part, knows, structure, settings, rng)
 }
 
 /// As [`target`], for a read that may have a policy of its own.
@@ -50,7 +50,7 @@ pub(crate) fn target_under(
     knows: Knows<'_>,
     structure: &Structure,
     settings: &Settings,
-    chance: &mut Rng,
+    rng: &mut Rng,
 ) -> (NodeId, bool) {
     if let Some(proxy) = structure.proxy() {
         return (proxy, false);
@@ -70,11 +70,12 @@ pub(crate) fn target_under(
         _ => {}
     }
     debug_assert!(
-        structure.kind != ProtocolKind::Leaderless || structure.coordinator == Coordinator::Node
+        structure.kind != ProtocolKind::Leaderless || structure.coordinator == Coordinator::Node,
+        "without a proxy, a node coordinates"
     );
     // The draw does not depend on which replicas are silent. So one crash does not reroute all other reads.
     let address = DrawAddress::choice(ClientChoice::Target, op, partition);
-    let mut any = || drawn(chance.draw(address), structure);
+    let mut any = || drawn(rng.draw(address), structure);
     let one_leader = structure.kind == ProtocolKind::SingleLeader;
     let to_leader = (knows.leader, true);
     match reads {
@@ -104,7 +105,7 @@ pub(crate) fn target_under(
         ReadPolicy::Sticky if defect::is(structure, Defect::StickyWanders) => (any(), false),
         ReadPolicy::Sticky => (knows.sticky, false),
         ReadPolicy::Nearest => (
-            nearest(chance.draw(address), knows, structure, settings),
+            nearest(rng.draw(address), knows, structure, settings),
             false,
         ),
         _ => (next_answering(any(), knows.silent, structure), false),
@@ -212,5 +213,6 @@ pub fn next_answering(from: NodeId, silent: u16, structure: &Structure) -> NodeI
 /// All replicas, from `from` on, around the circle.
 fn around(from: NodeId, structure: &Structure) -> impl Iterator<Item = NodeId> {
     let nodes = structure.nodes;
+    debug_assert!(from.0 < nodes, "only replicas are on the circle");
     (0..nodes).map(move |i| NodeId((from.0 + i) % nodes))
 }

@@ -63,6 +63,7 @@ impl Streams {
     }
 
     fn stream(&mut self, id: StreamId) -> &mut Stream {
+        debug_assert!(id.0 != id.1, "no replica streams to itself");
         self.by_id.or_insert(packed(id), Stream::default())
     }
 
@@ -109,9 +110,9 @@ impl<'a> Waits<'a> {
         id: StreamId,
         structure: &Structure,
         settings: &Settings,
-        chance: &mut Rng,
+        rng: &mut Rng,
     ) -> u64 {
-        let wait_us = unsent_us(id, self.now, structure, settings, chance);
+        let wait_us = unsent_us(id, self.now, structure, settings, rng);
         wait_us.max(self.streams.known(id).free.since_us(self.now))
     }
 
@@ -121,15 +122,15 @@ impl<'a> Waits<'a> {
         id: StreamId,
         structure: &Structure,
         settings: &Settings,
-        chance: &mut Rng,
+        rng: &mut Rng,
     ) -> u64 {
         let (from, to) = (Place::Node(id.0), Place::Node(id.1));
         let network = &settings.network;
         let link = DrawAddress::link(from, to, PartitionId(0));
-        let way_us = chance.delay_us(&network.lag.on_the_wire, link, self.now, LINK_CHANGES_US);
+        let way_us = rng.delay_us(&network.lag.on_the_wire, link, self.now, LINK_CHANGES_US);
         let (here, there) = (structure.region_of(from), structure.region_of(to));
         let far_us = network.distance_us(here, there, structure.regions);
-        let late_us = late_on_the_wire_us(id, self.now, &network.lag, chance);
+        let late_us = late_on_the_wire_us(id, self.now, &network.lag, rng);
         let alone_us = way_us + late_us + far_us + self.faults.slow_us(from, to);
         // It does not overtake earlier messages.
         alone_us.max(self.streams.known(id).arrives.since_us(self.now))
@@ -141,9 +142,9 @@ impl<'a> Waits<'a> {
         id: StreamId,
         structure: &Structure,
         settings: &Settings,
-        chance: &mut Rng,
+        rng: &mut Rng,
     ) -> u64 {
-        held_us(End::Receiver, id, self.now, structure, settings, chance)
+        held_us(End::Receiver, id, self.now, structure, settings, rng)
     }
 }
 
@@ -153,14 +154,14 @@ pub fn unsent_us(
     now: SimTime,
     structure: &Structure,
     settings: &Settings,
-    chance: &mut Rng,
+    rng: &mut Rng,
 ) -> u64 {
-    held_us(End::Sender, id, now, structure, settings, chance)
+    held_us(End::Sender, id, now, structure, settings, rng)
 }
 
 /// How much longer than usual a message that leaves now is on the wire, in microseconds.
-pub fn late_on_the_wire_us(id: StreamId, now: SimTime, lag: &LagPlaces, chance: &mut Rng) -> u64 {
-    in_spike_us(id, now, lag, chance, |spikes| spikes.on_the_wire_us)
+pub fn late_on_the_wire_us(id: StreamId, now: SimTime, lag: &LagPlaces, rng: &mut Rng) -> u64 {
+    in_spike_us(id, now, lag, rng, |spikes| spikes.on_the_wire_us)
 }
 
 /// How long a message waits now at one end of its stream.
@@ -170,20 +171,20 @@ fn held_us(
     now: SimTime,
     structure: &Structure,
     settings: &Settings,
-    chance: &mut Rng,
+    rng: &mut Rng,
 ) -> u64 {
     let lag = &settings.network.lag;
     let [usual, spike] = rest_of(id, structure, settings).map(|rest| rest.parts_at(end));
     let link = DrawAddress::link(Place::Node(id.0), Place::Node(id.1), id.2);
     let mut usual_us = |waits: bool, place: &Delay| match waits {
-        true => chance.delay_us(place, link, now, LINK_CHANGES_US),
+        true => rng.delay_us(place, link, now, LINK_CHANGES_US),
         false => 0,
     };
     let usual_us = usual_us(usual[0], &lag.unsent) + usual_us(usual[1], &lag.unapplied);
     let most_us = |spikes: LagSpikes| {
         u64::from(spike[0]) * spikes.unsent_us + u64::from(spike[1]) * spikes.unapplied_us
     };
-    usual_us + in_spike_us(id, now, lag, chance, most_us)
+    usual_us + in_spike_us(id, now, lag, rng, most_us)
 }
 
 /// How much longer than usual a message waits now. `most_us` is how much that can be in a spike.
@@ -193,7 +194,7 @@ fn in_spike_us(
     (from, to, partition): StreamId,
     now: SimTime,
     lag: &LagPlaces,
-    chance: &mut Rng,
+    rng: &mut Rng,
     most_us: impl FnOnce(LagSpikes) -> u64,
 ) -> u64 {
     let Some(spikes) = lag.spikes else { return 0 };
@@ -201,7 +202,7 @@ fn in_spike_us(
         true => DrawAddress::spikes(from, from, PartitionId(0)),
         false => DrawAddress::spikes(from, to, partition),
     };
-    let left_us = chance.left_us(place, now, spikes.spells);
+    let left_us = rng.left_us(place, now, spikes.spells);
     most_us(spikes).min(left_us)
 }
 

@@ -109,6 +109,9 @@ struct Busy {
 /// The part of an operation that concerns one partition, the replica that gets it, and whether only a leader may answer.
 type Part = (PartitionId, NodeId, bool);
 
+/// In the address of a draw for a whole session. No partition has this number, so no operation shares the draw.
+const WHOLE_SESSION: PartitionId = PartitionId(u8::MAX);
+
 /// What a client has at hand while it handles something.
 pub struct ClientCtx<'a> {
     /// True time. Clients' own clocks are not simulated.
@@ -306,6 +309,10 @@ impl Client {
                 let Some(busy) = self.busy.as_ref().filter(|busy| busy.op == op) else {
                     return;
                 };
+                debug_assert!(
+                    matches!(busy.action, Action::Write { .. }),
+                    "only a write is done"
+                );
                 if let Action::Write { key, change, .. } = busy.action {
                     let again = busy.act.idempotency_key;
                     if again.is_none_or(|again| !self.told_done.contains(&again)) {
@@ -602,14 +609,14 @@ impl Client {
                     op,
                     PartitionId(0),
                 ));
-                let deed = if writes.uniform() * total < rates.writes_per_s {
+                let operation = if writes.uniform() * total < rates.writes_per_s {
                     let key = keys[writes.pick(keys.len())];
                     ClientOperation::Write(key, self.random_change(op, *changes, ctx))
                 } else {
                     ClientOperation::Read(keys.iter().copied().collect())
                 };
                 let act = Act {
-                    deed,
+                    deed: operation,
                     quorum: None,
                     path: 0,
                     idempotency_key: None,
@@ -675,6 +682,7 @@ impl Client {
     }
 
     fn begin(&mut self, act: Act, number: u32, planned: bool, ctx: &mut ClientCtx<'_>) {
+        debug_assert!(self.busy.is_none(), "a client has one operation at a time");
         let (structure, op) = (
             &ctx.scenario.structure,
             OpId {
@@ -785,6 +793,7 @@ impl Client {
     fn send_out(&mut self, ctx: &mut ClientCtx<'_>) {
         let targets = self.targets(ctx);
         let Some(busy) = &mut self.busy else { return };
+        debug_assert!(busy.parts.is_empty(), "an operation is sent out once");
         busy.held_until = None;
         let (op, act) = (busy.op, busy.act);
         for &(partition, node, by_leader) in &targets {
@@ -869,16 +878,16 @@ impl Client {
     }
 
     /// The replica that it always uses, drawn once.
-    fn sticky(&mut self, structure: &Structure, chance: &mut Rng) -> NodeId {
+    fn sticky(&mut self, structure: &Structure, rng: &mut Rng) -> NodeId {
         let session = OpId {
             client: self.id,
             number: 0,
         };
         *self.sticky.get_or_insert_with(|| {
-            let draw = chance.draw(DrawAddress::choice(
+            let draw = rng.draw(DrawAddress::choice(
                 ClientChoice::Target,
                 session,
-                PartitionId(0xff),
+                WHOLE_SESSION,
             ));
             NodeId(draw.pick(usize::from(structure.nodes)) as u8)
         })

@@ -29,12 +29,15 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             now: LocalTime(world.now.0 as i64 + skew_us),
             structure: &world.scenario.structure,
             settings: &world.settings,
-            chance: &mut world.chance,
+            chance: &mut world.rng,
             waits: Waits::new(world.now, &world.streams, &world.faults)
                 .with_options(&world.options),
             effects: &mut world.scratch.effects,
         };
         handle(replica, &mut ctx);
+        if cfg!(debug_assertions) {
+            replica.assert_invariants();
+        }
         let details = replica.take_details();
         // In the page, each caller would pay for the shortcut in size.
         if cfg!(feature = "parts") || details.capacity() > 0 {
@@ -59,6 +62,12 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let mut effects = take(&mut self.world.scratch.effects);
         let mut left = effects.drain(..);
         while let Some(effect) = left.as_slice().first() {
+            // New settings reach a paused replica too, which may set a timer for them.
+            debug_assert!(
+                !self.world.nodes[index(node)].paused
+                    || matches!(effect, Effect::SetTimer(..) | Effect::CancelTimer(_)),
+                "a paused replica takes no step"
+            );
             match *effect {
                 Effect::Send(to, ref message) => {
                     let (from, era) = (node, self.world.era);
@@ -128,7 +137,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             now: world.now,
             scenario: &world.scenario,
             settings: &world.settings,
-            chance: &mut world.chance,
+            chance: &mut world.rng,
             writes: &mut world.writes,
             operations: &mut world.operations,
             effects: &mut world.scratch.client_effects,

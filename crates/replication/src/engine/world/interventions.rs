@@ -8,7 +8,7 @@ use crate::faults;
 use crate::primitives::ids::{ClientId, NodeId, Place, Places};
 use crate::primitives::rng::DrawAddress;
 use crate::primitives::time::SimTime;
-use crate::protocol::{Disk, Replica};
+use crate::protocol::{Disk, Replica, drawn_part_us};
 use crate::scenario::{Intervention, Target, Targets};
 use crate::trace::{Kind, Sink};
 use crate::view::Role;
@@ -26,9 +26,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 lose_disk,
                 within_us,
             } => {
-                let draw = self.world.chance.draw(DrawAddress::scripted(entry));
-                let after_us = (u128::from(draw.size) * u128::from(*within_us)) >> 64;
-                let at = self.world.now.after_us(after_us as u64);
+                let draw = self.world.rng.draw(DrawAddress::scripted(entry));
+                let at = self.world.now.after_us(drawn_part_us(draw, *within_us));
                 let (node, lose_disk) = (*node, *lose_disk);
                 let what = EventKind::Crash { node, lose_disk };
                 self.world.queue.push(at, Event { cause: None, what });
@@ -236,6 +235,10 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let (structure, settings) = (&self.world.scenario.structure, &self.world.settings);
         let machine = &mut self.world.nodes[index(node)];
         if machine.replica.is_none() {
+            debug_assert!(
+                machine.timers.is_empty() && machine.waiting.is_empty() && !machine.paused,
+                "only the disk survives a crash"
+            );
             machine.replica = Some(R::recover(node, structure, settings, &machine.disk));
             let restarted = self.record(Kind::Restarted { node });
             self.cause = Some(restarted);

@@ -8,6 +8,9 @@ use crate::primitives::time::SimTime;
 use crate::protocol::{Disk, Replica};
 use crate::trace::{Kind, Seq, Sink};
 
+/// The time between two flushes is cut into this many turns, so that each replica's disk has its own.
+const FLUSH_TURNS: u64 = 16;
+
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// Whether the replica that would handle this event is paused.
     pub(super) fn is_paused_for(&self, what: &EventKind<R>) -> bool {
@@ -59,8 +62,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     pub(super) fn persist(&mut self, node: NodeId, change: <R::Disk as Disk>::Change) {
         let now = self.world.now;
         let disk = DrawAddress::disk(node);
-        let (delay, chance) = (&self.world.settings.disk, &mut self.world.chance);
-        let disk_us = chance.delay_us(delay, disk, now, DISK_CHANGES_US);
+        let (delay, rng) = (&self.world.settings.disk, &mut self.world.rng);
+        let disk_us = rng.delay_us(delay, disk, now, DISK_CHANGES_US);
         let machine = &mut self.world.nodes[index(node)];
         // Writes finish in order, even if the disk has become faster in between.
         machine.disk_free = machine.disk_free.max(now.after_us(disk_us));
@@ -116,6 +119,10 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         else {
             return;
         };
+        debug_assert!(
+            machine.replica.is_some() && !machine.paused,
+            "only the timers of a running replica go off"
+        );
         match armed.at {
             Some(at) if at > now => {
                 armed.queued = at;
@@ -177,7 +184,7 @@ impl<R: Replica> Node<R> {
             self.flushed = None;
             return;
         };
-        let turn_us = every_us / 16 * u64::from(node.0);
+        let turn_us = every_us / FLUSH_TURNS * u64::from(node.0);
         let last = (now.0 + turn_us) / every_us * every_us;
         let last = SimTime(last.saturating_sub(turn_us));
         if self.flushed.as_ref().is_none_or(|(at, _)| *at < last) {

@@ -26,7 +26,7 @@ use timeouts::Timeouts;
 
 use crate::engine::backups::BackupStore;
 use crate::engine::client::{Client, ClientEffect, application};
-use crate::engine::queue::Queue;
+use crate::engine::queue::{KEY_BYTES, Queue};
 use crate::engine::quiescence::Rest;
 use crate::faults::Faults;
 use crate::primitives::ids::{ClientId, Held, KeyId, NodeId, OpId, PartitionId, Place};
@@ -46,7 +46,7 @@ pub struct World<R: Replica> {
     scenario: Arc<Scenario>,
     settings: Arc<Settings>,
     options: Options,
-    chance: Rng,
+    rng: Rng,
     now: SimTime,
     queue: Queue<Event<R>>,
     nodes: Vec<Node<R>>,
@@ -305,7 +305,7 @@ impl<R: Replica> World<R> {
         World {
             settings,
             options,
-            chance: Rng::new(seed),
+            rng: Rng::new(seed),
             now: SimTime::ZERO,
             queue: Queue::new(),
             nodes,
@@ -339,7 +339,7 @@ impl<R: Replica> World<R> {
             scenario,
             settings: in_force,
             options,
-            chance,
+            rng,
             now,
             queue,
             nodes,
@@ -367,7 +367,7 @@ impl<R: Replica> World<R> {
             in_force.clone_from(&fresh.settings);
         }
         options.clone_from(&fresh.options);
-        chance.reseed(seed);
+        rng.reseed(seed);
         *now = SimTime::ZERO;
         queue.clear();
         for (number, node) in nodes.iter_mut().enumerate() {
@@ -467,6 +467,7 @@ impl<R: Replica> World<R> {
                 && rests_at.is_none_or(|rests_at| at <= rests_at)
         };
         if let Some((at, slot)) = self.queue.pop_if(comes_first) {
+            debug_assert!(at >= self.now, "time never goes back");
             self.now = at;
             if let Some(Event { cause, what }) = slot.take() {
                 Step {
@@ -479,6 +480,10 @@ impl<R: Replica> World<R> {
         } else if !self.step_between_events(sink) {
             return false;
         }
+        debug_assert!(
+            self.in_flight as usize <= self.queue.len() + self.held_back(),
+            "each message in flight has its event"
+        );
         let limits = self.scenario.limits;
         if self.records >= limits.records {
             self.ended = Some(End::Records);
@@ -488,6 +493,11 @@ impl<R: Replica> World<R> {
             self.ended = Some(End::InFlight);
         }
         true
+    }
+
+    /// How many events wait for paused replicas.
+    fn held_back(&self) -> usize {
+        self.nodes.iter().map(|node| node.waiting.len()).sum()
     }
 
     /// Takes a step that is not in the queue: the system comes to rest, or the script intervenes. Returns `false` if the
@@ -567,7 +577,7 @@ impl<R: Replica> World<R> {
     /// The estimated size in bytes.
     pub fn bytes(&self) -> usize {
         let disks: usize = self.nodes.iter().map(|node| 2 * node.disk.bytes()).sum();
-        disks + self.queue.len() * (size_of::<Event<R>>() + 16) + size_of::<Self>()
+        disks + self.queue.len() * (size_of::<Event<R>>() + KEY_BYTES) + size_of::<Self>()
     }
 }
 
@@ -656,6 +666,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     #[cfg_attr(not(feature = "parts"), inline(always))]
     fn record(&mut self, kind: Kind) -> Seq {
         let seq = Seq(self.world.records);
+        debug_assert!(self.cause < Some(seq), "a cause comes before its effect");
         self.world.records += 1;
         self.world.rest.hear(self.world.now, &kind);
         self.sink.record(&Record {

@@ -11,6 +11,14 @@ use crate::protocol::{Message, Replica, streams};
 use crate::scenario::Delivery;
 use crate::trace::{Carries, Kind, MessageKind, Seq, Sink};
 
+/// Set in the attempt number of a duplicate, so that it has other draws than its original. It is the highest of the 24
+/// bits of that number that are part of a draw's address.
+const DUPLICATE: u32 = 1 << 23;
+
+/// One number decides whether a message is reordered, and whether it is duplicated. Its high bits decide the first. This
+/// shift lets its low half decide the second, so that the two are all but independent.
+const DUPLICATE_SHIFT: u32 = u32::BITS / 2;
+
 /// What becomes of a message that is on the wire.
 #[derive(Clone, Copy)]
 struct Flight {
@@ -75,7 +83,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let world = &mut *self.world;
         let (now, stream) = (world.now, (from, to, partition));
         let (structure, settings) = (&world.scenario.structure, &world.settings);
-        let wait_us = streams::unsent_us(stream, now, structure, settings, &mut world.chance);
+        let wait_us = streams::unsent_us(stream, now, structure, settings, &mut world.rng);
         let takes_us = settings.network.lag.writes_per_s.map_or(0, |per_s| {
             (f64::from(message.carries().entries) * 1e6 / per_s) as u64
         });
@@ -98,6 +106,10 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         era: u32,
         message: &R::Message,
     ) -> Option<Arrival<'_, R>> {
+        debug_assert!(
+            self.world.nodes[index(from)].replica.is_some(),
+            "a replica that is down sends nothing"
+        );
         let (kind, topic, carries) = (message.kind(), message.topic(), message.carries());
         let mut ends = (Place::Node(from), Place::Node(to));
         if let Some((proxy, op)) = self.world.proxy_of_clients().zip(carries.op) {
@@ -143,9 +155,12 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let oddity = self.luck(kind, ends.0, ends.1, topic).oddity;
         if between_replicas(ends.0, ends.1)
             && !is_ordered(kind)
-            && is_hit(oddity << 16, self.world.settings.network.duplicate_ppm)
+            && is_hit(
+                oddity << DUPLICATE_SHIFT,
+                self.world.settings.network.duplicate_ppm,
+            )
         {
-            topic.attempt |= 0x80_0000;
+            topic.attempt |= DUPLICATE;
             let (carries, message) = (message.carries(), message.clone());
             let packet = Packet::Peer { from, era, message };
             if let Some(arrival) = self.put_on_the_wire(ends, kind, topic, carries) {
@@ -220,7 +235,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let way = Way::new(from, to, message, topic);
         if let Some(stream) = way.ordered() {
             let (now, lag) = (world.now, &network.lag);
-            flight_us += streams::late_on_the_wire_us(stream, now, lag, &mut world.chance);
+            flight_us += streams::late_on_the_wire_us(stream, now, lag, &mut world.rng);
         }
         let mut arrives = world.now.after_us(flight_us);
         if !world.scenario.deliveries.is_empty()
@@ -249,8 +264,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         }
         let address = DrawAddress::message(message, from, to, topic);
         match is_leg(message) {
-            true => self.world.chance.draw_once(address),
-            false => self.world.chance.draw(address),
+            true => self.world.rng.draw_once(address),
+            false => self.world.rng.draw(address),
         }
     }
 
@@ -267,11 +282,11 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let delay = delay(network, message);
         if is_leg(message) {
             // As in the usual models of leaderless quorums, each message draws its own delay.
-            return delay.at_by(draw.size, &mut self.world.chance.sigmas);
+            return delay.at_by(draw.size, &mut self.world.rng.sigmas);
         }
         let link = DrawAddress::link(from, to, PartitionId(0));
-        let (now, chance) = (self.world.now, &mut self.world.chance);
-        chance.delay_us(delay, link, now, LINK_CHANGES_US).max(1)
+        let (now, rng) = (self.world.now, &mut self.world.rng);
+        rng.delay_us(delay, link, now, LINK_CHANGES_US).max(1)
     }
 
     /// What distance and slow links add to a message's delay, in microseconds.
@@ -294,10 +309,9 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             && let Some(op) = op
             && let Some(copy) = copy_of_leg(from, to, message)
         {
-            let near =
-                world
-                    .chance
-                    .draw(DrawAddress::choice(ClientChoice::Near, op, PartitionId(0)));
+            let near = world
+                .rng
+                .draw(DrawAddress::choice(ClientChoice::Near, op, PartitionId(0)));
             if near.pick(usize::from(structure.nodes)) != index(copy) {
                 far_us += network.wan_us;
             }

@@ -48,14 +48,18 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         if world.scripted > 0 || is_ordered(message) {
             return None;
         }
+        debug_assert!(
+            is_sure(&world.settings.network) && !world.faults.is_cut(from, to),
+            "the shortcut is only for messages that arrive"
+        );
         if !is_leg(message) {
             return Some(self.way_us(from, to, message, Draw::default()));
         }
         let address = DrawAddress::message(message, from, to, topic);
         let delay = || delay(&world.settings.network, message);
         Some(match world.records < OPENING_RECORDS {
-            true => lookahead.across_seeds_us(&mut world.chance, address, delay),
-            false => lookahead.along_stream_us(&mut world.chance, address, delay()),
+            true => lookahead.across_seeds_us(&mut world.rng, address, delay),
+            false => lookahead.along_stream_us(&mut world.rng, address, delay()),
         })
     }
 }

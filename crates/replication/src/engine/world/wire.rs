@@ -58,12 +58,13 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         self.put_back(last, event);
         let Some(stream) = stream else { return };
         for later in self.stream_after(stream, sending) {
-            let Some((ends, event)) = self.take_off(Some(later)) else {
+            let Some((arrives, event)) = self.take_off(Some(later)) else {
                 continue;
             };
+            debug_assert!(arrives > ends, "no message in a stream overtakes another");
             // A stream arrives in order. If this message need not wait, no later one has to.
-            if ends > last {
-                self.world.queue.push(ends, event);
+            if arrives > last {
+                self.world.queue.push(arrives, event);
                 break;
             }
             last = last.after_us(1);

@@ -98,6 +98,10 @@ impl Manager {
             partition: PARTITION,
             members: members.fold(0, |bits, member| bits | member.node.bit()),
         });
+        debug_assert!(
+            config.number > self.announced.number,
+            "each chain has a higher number than the last"
+        );
         self.announced = config;
         if self.announced != self.config {
             return;
@@ -149,6 +153,11 @@ impl Manager {
     }
 
     fn change(&mut self, members: Vec<Member>, before: &Config, ctx: ChainCtx<'_, '_>) {
+        let nodes = members.iter().map(|member| member.node.bit());
+        debug_assert!(
+            nodes.fold(0, |all, bit| all | bit).count_ones() as usize == members.len(),
+            "a replica has one place in a chain"
+        );
         self.config = Arc::new(Config {
             number: before.number + 1,
             epoch: before.epoch + u32::from(members[0] != before.members[0]),

@@ -159,6 +159,26 @@ impl Member {
         }
     }
 
+    pub fn assert_invariants(&self) {
+        debug_assert!(
+            self.applied <= self.persisted && self.persisted <= self.length(),
+            "it shows only what is on its disk"
+        );
+        debug_assert!(
+            self.committed <= self.length(),
+            "its log begins with the tail's"
+        );
+        debug_assert!(
+            self.link
+                .is_none_or(|link| link.matched <= link.sent && link.sent <= self.applied),
+            "it passes on only what it shows"
+        );
+        debug_assert!(
+            self.parked.is_empty() || self.is_tail() && !self.is_ready(),
+            "reads wait only at a tail that catches up"
+        );
+    }
+
     pub fn view(&self) -> LogView {
         let first = self.log.len().saturating_sub(LogView::TAIL);
         let view = |entry: &Entry| EntryView {
@@ -368,6 +388,12 @@ impl Member {
     }
 
     fn extend(&mut self, entries: Vec<Entry>, ctx: ChainCtx<'_, '_>) {
+        debug_assert!(
+            entries
+                .first()
+                .is_some_and(|first| first.position.index == self.length() + 1),
+            "a log has no gaps"
+        );
         for entry in &entries {
             ctx.note(Kind::Appended {
                 node: self.id,

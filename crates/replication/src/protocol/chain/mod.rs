@@ -156,6 +156,12 @@ impl Replica for Chain {
         }
     }
 
+    fn assert_invariants(&self) {
+        if let Part::Member(member) = &self.part {
+            member.assert_invariants();
+        }
+    }
+
     fn view(&self, _: &Settings) -> NodeView {
         let (logs, held) = match &self.part {
             Part::Member(member) => (vec![member.view()], member.shown.clone()),

@@ -3,10 +3,10 @@
 use smallvec::SmallVec;
 
 use crate::primitives::ids::{KeyId, NodeId};
-use crate::protocol::Ctx;
 use crate::protocol::leaderless::store::{Siblings, Waiter, has, has_all};
 use crate::protocol::leaderless::wire::Leg;
 use crate::protocol::leaderless::{Envelope, Leaderless, Timer};
+use crate::protocol::{Ctx, NODES_MAX};
 use crate::scenario::Structure;
 
 impl Leaderless {
@@ -36,7 +36,7 @@ impl Leaderless {
         let others = ctx.structure.replicas().filter(|node| {
             *node != self.id && shared(self.id, *node, ctx.structure).next().is_some()
         });
-        let others: SmallVec<[NodeId; 12]> = others.collect();
+        let others: SmallVec<[NodeId; NODES_MAX]> = others.collect();
         if others.is_empty() {
             return;
         }

@@ -16,6 +16,9 @@ use crate::scenario::{Quorum, Settings, Structure, Versions};
 use crate::trace::{DetailKind, Kind};
 use crate::view::Waiting;
 
+/// A defect for tests gives all writes within a tenth of a second the same timestamp.
+const TIED_WITHIN_US: i64 = 100_000;
+
 /// A write that waits for answers, or is done and only counts late ones.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct WriteUnderWay {
@@ -97,7 +100,7 @@ impl Leaderless {
         }
         let version = match ctx.structure.versions {
             Versions::Timestamps if defect::is(ctx.structure, Defect::StampsTied) => {
-                let tenth = LocalTime(ctx.now.0 / 100_000);
+                let tenth = LocalTime(ctx.now.0 / TIED_WITHIN_US);
                 Stamps::default().next(NodeId(0), tenth)
             }
             Versions::Timestamps if ctx.options().last_to_arrive => {
@@ -140,9 +143,14 @@ impl Leaderless {
             let made = &mut self.made[usize::from(key.0)];
             made.settle(&self.disk.held[usize::from(key.0)]);
             take_in(&mut made.versions, held);
+            debug_assert!(
+                dot.counter > made.counter || dot.counter == u16::MAX,
+                "no dot is used twice, until the counter is full"
+            );
             made.counter = dot.counter;
             under_way.versions = made.versions.clone();
         }
+        debug_assert!(!self.writes.contains(op), "a request arrives at most once");
         self.writes.insert(op, under_way);
         ctx.set_timer(Timer::Forget(op), ctx.settings.client_timeout_us);
         match ctx.structure.versions {
@@ -172,6 +180,11 @@ impl Leaderless {
             used |= at.bit();
             places.push((home, at));
         }
+        let asked = || places.iter().fold(0, |bits, (_, at)| bits | at.bit());
+        debug_assert!(
+            asked().count_ones() as usize == places.len(),
+            "a write quorum counts distinct nodes"
+        );
         if let Some(under_way) = self.writes.get_mut(op) {
             under_way.places = SmallVec::from_slice(&places);
         }

@@ -99,8 +99,10 @@ impl Leaderless {
     }
 }
 
+/// The shortest time between pings. They should not be most of the traffic, however short the setting is.
+pub(super) const PING_MIN_US: u64 = 50_000;
+
 /// How long after a ping the next one goes out.
 pub(super) fn ping_after_us(settings: &Settings) -> u64 {
-    // Pings should not be most of the traffic, however short the setting is.
-    settings.doubt_after_us.max(50_000)
+    settings.doubt_after_us.max(PING_MIN_US)
 }

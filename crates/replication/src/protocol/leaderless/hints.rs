@@ -25,6 +25,10 @@ impl Leaderless {
             about: About { op, key, write },
             versions,
         } = sent;
+        debug_assert!(
+            ctx.structure.copies_of(key).any(|copy| copy == home),
+            "a hint is for a copy of its key"
+        );
         if let Some(write) = write {
             let hint = Hint {
                 home,
@@ -116,7 +120,8 @@ impl Leaderless {
             let versions = hint.versions.clone();
             // A hint is sent until it is acknowledged. The time since it was kept makes each attempt a different
             // message.
-            let attempt = (ctx.now.0.wrapping_sub(hint.since.0) / 50_000) as u32;
+            let kept_us = ctx.now.0.wrapping_sub(hint.since.0);
+            let attempt = (kept_us / failure_detector::PING_MIN_US as i64) as u32;
             ctx.send(
                 home,
                 Envelope(Leg::Handoff(Sent { about, versions }, attempt)),

@@ -426,6 +426,10 @@ impl Leaderless {
                 }
             }
         }
+        debug_assert!(
+            store::are_siblings(held),
+            "a copy holds only concurrent versions"
+        );
         self.plan_forgetting(ctx);
         self.tell(whose, key, ctx);
     }
@@ -484,6 +488,12 @@ impl Leaderless {
     }
 }
 
+/// How many dots a replica skips at least and at most. A counter has 16 bits, so it has room for three of the longest skips.
+const SKIP_MIN: i64 = 1_000;
+const SKIP_MAX: i64 = 20_000;
+/// It skips one dot more for each such span on its clock, or 61 a second. So a later restore skips more than an earlier one.
+const US_PER_SKIPPED_DOT: i64 = 16_384;
+
 /// Dots.
 impl Leaderless {
     /// Starts to count dots. If the disk was lost or restored, the replica may have used dots that the disk does not
@@ -493,8 +503,9 @@ impl Leaderless {
     fn skip_dots(&mut self, ctx: &mut Ctx<'_, Self>) {
         let skip = match self.begins {
             Begins::New => 0,
-            // It skips a thousand, plus 61 for each second since the start of the run: more with each restore.
-            Begins::Astray => (1_000 + (ctx.now.0 >> 14)).clamp(1_000, 20_000) as u16,
+            Begins::Astray => {
+                (SKIP_MIN + ctx.now.0 / US_PER_SKIPPED_DOT).clamp(SKIP_MIN, SKIP_MAX) as u16
+            }
             Begins::Again => return,
         };
         for made in &mut self.made {

@@ -7,10 +7,10 @@ use crate::primitives::ordered::sort_by_key;
 use crate::primitives::rng::{ClientChoice, DrawAddress};
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::leaderless::coordinator::copies_of;
-use crate::protocol::leaderless::store::{Siblings, Waiter, has_all, rank, take_in};
+use crate::protocol::leaderless::store::{Siblings, Waiter, are_siblings, has_all, rank, take_in};
 use crate::protocol::leaderless::wire::{About, Leg, Sent};
 use crate::protocol::leaderless::{Envelope, Leaderless, PARTITION, Timer};
-use crate::protocol::{Ctx, Items, Reply, Terms};
+use crate::protocol::{Ctx, Items, NODES_MAX, Reply, Terms};
 use crate::scenario::{Quorum, ReadsSentTo, Repair, Settings};
 use crate::view::Waiting;
 
@@ -250,7 +250,7 @@ impl Leaderless {
         r: u8,
         key: KeyId,
         ctx: &Ctx<'_, Self>,
-    ) -> SmallVec<[NodeId; 12]> {
+    ) -> SmallVec<[NodeId; NODES_MAX]> {
         let mut copies: Vec<NodeId> = ctx.structure.copies_of(key).collect();
         sort_by_key(&mut copies, |copy| match named & copy.bit() {
             0 => (
@@ -264,8 +264,13 @@ impl Leaderless {
     }
 
     /// The nodes that a read asks, unless it names them.
-    fn asked(&self, op: OpId, key: KeyId, ctx: &mut Ctx<'_, Self>) -> SmallVec<[NodeId; 12]> {
-        let mut copies: SmallVec<[NodeId; 12]> = ctx.structure.copies_of(key).collect();
+    fn asked(
+        &self,
+        op: OpId,
+        key: KeyId,
+        ctx: &mut Ctx<'_, Self>,
+    ) -> SmallVec<[NodeId; NODES_MAX]> {
+        let mut copies: SmallVec<[NodeId; NODES_MAX]> = ctx.structure.copies_of(key).collect();
         let some = ctx.settings.reads_sent_to == ReadsSentTo::R;
         if some {
             // It asks itself first, if it is a copy. The order of the others is drawn for this read.
@@ -291,7 +296,8 @@ impl Leaderless {
         let is_gone = |copy: &NodeId| self.detector.is_doubted(*copy);
         if copies.iter().any(is_gone) && (some || ctx.settings.sloppy.is_some()) {
             let mut used = copies_of(key, ctx.structure);
-            let mut gone: SmallVec<[NodeId; 12]> = copies.iter().copied().filter(is_gone).collect();
+            let mut gone: SmallVec<[NodeId; NODES_MAX]> =
+                copies.iter().copied().filter(is_gone).collect();
             if ctx.settings.sloppy.is_some() {
                 for copy in &mut gone {
                     *copy = self.stand_in(key, used, ctx.structure).unwrap_or(*copy);
@@ -329,6 +335,10 @@ impl Leaderless {
         let Some(of) = read.of(key).filter(|of| !of.has_answer_of(from)) else {
             return;
         };
+        debug_assert!(
+            of.asked & from.bit() != 0,
+            "only a node that was asked responds"
+        );
         let counts = phase == Phase::Asks && !of.has_enough();
         if !counts && matches!(repair, Repair::Off | Repair::Contacted) {
             return;
@@ -523,6 +533,14 @@ impl Leaderless {
         let mut items = Items::new();
         for of in &read.keys {
             let key = of.key;
+            debug_assert!(
+                of.has_enough() && of.answered().count_ones() as usize == of.responses.len(),
+                "a read answers after a quorum of distinct nodes"
+            );
+            debug_assert!(
+                are_siblings(&of.found()),
+                "a read returns only concurrent versions"
+            );
             for &(from, held) in &of.newest {
                 items.push((key, from, held));
             }

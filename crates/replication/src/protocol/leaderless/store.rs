@@ -349,6 +349,15 @@ pub(super) fn has_all(held: &[Held], wanted: &[Held]) -> bool {
     wanted.iter().all(|one| has(held, one))
 }
 
+/// Whether the versions are in the order of their dots, and each is concurrent with the next. Timestamps never are.
+pub(super) fn are_siblings(held: &[Held]) -> bool {
+    held.is_sorted_by(|one, next| {
+        rank(one) < rank(next)
+            && !covers(one.version, next.version)
+            && !covers(next.version, one.version)
+    })
+}
+
 /// The place of a version in the order of its siblings.
 pub(super) fn rank(held: &Held) -> (u8, u16) {
     match held.version {

@@ -61,6 +61,11 @@ fn stamp(update: &Update) -> Vector {
     stamp
 }
 
+/// Where a set of writes keeps this one: the index of a word, and a bit in it.
+fn bit_of(WriteId(write): WriteId) -> (usize, u64) {
+    ((write / u64::BITS) as usize, 1 << (write % u64::BITS))
+}
+
 impl CausalDelivery {
     /// The state of a replica that starts with this log.
     pub fn of(log: &[Arc<Update>]) -> Self {
@@ -77,6 +82,10 @@ impl CausalDelivery {
 
     /// An update is on the disk of `node`.
     pub fn keep(&mut self, node: NodeId, update: &Update) -> DetailKind {
+        debug_assert!(
+            self.on_disk.covers_all(&update.seen),
+            "causes are on the disk before their effects"
+        );
         self.count_on_disk(update);
         DetailKind::Clocked {
             node,
@@ -99,13 +108,13 @@ impl CausalDelivery {
 
     fn count_on_disk(&mut self, update: &Update) {
         self.on_disk.join(&stamp(update));
-        let WriteId(write) = update.write;
-        *grown(&mut self.writes, write as usize / 64) |= 1 << (write % 64);
+        let (word, bit) = bit_of(update.write);
+        *grown(&mut self.writes, word) |= bit;
     }
 
-    fn has(&self, WriteId(write): WriteId) -> bool {
-        let bits = self.writes.get(write as usize / 64);
-        bits.is_some_and(|bits| bits & 1 << (write % 64) != 0)
+    fn has(&self, write: WriteId) -> bool {
+        let (word, bit) = bit_of(write);
+        self.writes.get(word).is_some_and(|bits| bits & bit != 0)
     }
 }
 

@@ -331,7 +331,11 @@ impl Replica for MultiLeader {
             DiskChange::Updates { updates, then } => (updates, then),
         };
         for update in &updates {
-            self.persisting.pop_front();
+            let oldest = self.persisting.pop_front();
+            debug_assert!(
+                oldest.is_some_and(|oldest| oldest.write == update.write),
+                "updates reach the disk in the order in which it took them"
+            );
             self.keep(update, ctx);
         }
         match (then, updates.last()) {
@@ -356,6 +360,20 @@ impl Replica for MultiLeader {
 
     fn take_details(&mut self) -> Vec<DetailKind> {
         std::mem::take(&mut self.details)
+    }
+
+    fn assert_invariants(&self) {
+        if let Some(certified) = &self.certified {
+            return certified.assert_invariants();
+        }
+        let length = self.store.log.len() as u32;
+        debug_assert!(
+            self.shown_upto <= length,
+            "it shows only what is on its disk"
+        );
+        self.peers
+            .iter()
+            .for_each(|peer| peer.assert_invariants(length));
     }
 
     fn view(&self, _: &Settings) -> NodeView {
@@ -460,6 +478,10 @@ impl MultiLeader {
         terms: &Terms,
         ctx: &mut Ctx<'_, Self>,
     ) {
+        debug_assert!(
+            self.leads() && !self.rejoining,
+            "only a leader that has rejoined takes writes"
+        );
         let conflicts = ctx.structure.conflicts;
         // Updates on their way to the disk count too. Otherwise one of two quick additions would be lost.
         let mut before = self.store.keys[usize::from(key.0)].clone();
@@ -648,6 +670,11 @@ impl MultiLeader {
         let (node, key, write) = (self.id, update.key, update.write);
         let shown = |store: &Store| store.keys[usize::from(key.0)].winner().cloned();
         let before = shown(&self.store);
+        debug_assert!(
+            update.number == self.store.counts.get(update.stream) + 1
+                || defect::is(ctx.structure, Defect::GapPassed),
+            "a disk has each leader's updates once, and without gaps"
+        );
         let taken = self.store.take(update);
         if let Some(causal) = &mut self.causal {
             self.details.push(causal.keep(node, update));

@@ -185,6 +185,14 @@ impl Peer {
         self.in_flight < before
     }
 
+    /// `length` is that of this replica's log.
+    pub(super) fn assert_invariants(&self, length: u32) {
+        debug_assert!(
+            self.base + self.in_flight <= self.next && self.next <= length,
+            "what is on its way was sent from the log, and is not acknowledged yet"
+        );
+    }
+
     /// Makes sure that everything on its way is sent again.
     pub fn start_over(&mut self) {
         (self.next, self.in_flight) = (self.base, 0);

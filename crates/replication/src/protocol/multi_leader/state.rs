@@ -75,6 +75,10 @@ pub struct UpdateEffect {
 impl KeyState {
     /// Takes an update. Each update must be taken only once.
     pub fn take(&mut self, update: &Arc<Update>, conflicts: Conflicts) -> UpdateEffect {
+        debug_assert!(
+            !self.heads.iter().any(|head| Arc::ptr_eq(head, update)),
+            "an update is taken once"
+        );
         self.taken.cover(update.dot);
         self.seen.join(update.context());
         if update.version.revision_hash().is_some() {
@@ -156,6 +160,13 @@ impl KeyState {
             conflicts: SmallVec::new(),
         };
         if taken.newest {
+            debug_assert!(
+                !self
+                    .heads
+                    .iter()
+                    .any(|head| head.context().covers(update.dot)),
+                "siblings are concurrent"
+            );
             taken
                 .conflicts
                 .extend(self.heads.iter().map(|head| (head.write, kept)));

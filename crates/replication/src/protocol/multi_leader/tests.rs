@@ -30,7 +30,7 @@ const REGISTER: KeyId = KeyId(2);
 /// Replicas, the messages between them, and a random choice of what happens next.
 struct Yard {
     scenario: Scenario,
-    chance: Rng,
+    rng: Rng,
     numbers: u64,
     now: i64,
     skews: Vec<i64>,
@@ -73,7 +73,7 @@ impl Yard {
             backups: vec![Store::empty(structure); count],
             persisting: vec![VecDeque::new(); count],
             skews: vec![0; count],
-            chance: Rng::new(seed),
+            rng: Rng::new(seed),
             numbers: seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1,
             now: 1_000_000,
             timers: BTreeSet::new(),
@@ -110,7 +110,7 @@ impl Yard {
             now: LocalTime(self.now + self.skews[i]),
             structure: &self.scenario.structure,
             settings: &self.scenario.settings,
-            chance: &mut self.chance,
+            chance: &mut self.rng,
             waits: Waits::new(SimTime::ZERO, &streams, &faults),
             effects: &mut effects,
         };

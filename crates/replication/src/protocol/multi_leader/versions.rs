@@ -5,6 +5,12 @@
 use crate::primitives::ids::{Held, NodeId, Value, Version};
 use crate::primitives::time::LocalTime;
 
+/// 2^64 divided by the golden ratio. A product with it has well-mixed high bits (Fibonacci hashing).
+const GOLDEN_RATIO: u64 = 0x9e37_79b9_7f4a_7c15;
+
+/// Keeps one bit less of that product than a hash has. So there is room to add 1, which leaves 0 for deletions.
+const HASH_SHIFT: u32 = u64::BITS - (Version::HASH_BITS - 1);
+
 /// A revision with a hash: one edit more than the value that it replaces. A deletion has the lowest hash.
 pub(super) fn hashed_revision(edited: Held, value: Value, node: NodeId) -> Version {
     let edits = edited.version.and_then(Version::edits).unwrap_or(0);
@@ -15,7 +21,7 @@ pub(super) fn hashed_revision(edited: Held, value: Value, node: NodeId) -> Versi
         Value::Set(items) => Some(items.iter().fold(0, |bits, item| bits ^ 1 << (item.0 % 64))),
     };
     let hash = content.map_or(0, |content| {
-        1 + (content.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 49) as u32
+        1 + (content.wrapping_mul(GOLDEN_RATIO) >> HASH_SHIFT) as u32
     });
     Version::Revision {
         count: (edits + 1) << Version::HASH_BITS | hash,

@@ -66,6 +66,10 @@ impl Group {
             self.candidate.refused = Some(candidate);
             return;
         }
+        debug_assert!(
+            epoch == self.epoch && self.role == Role::Follower && self.leader.is_none(),
+            "it has one vote in an epoch, and none once it stands or has a leader"
+        );
         self.candidate.has_vote_left = false;
         ctx.persist(self.change(WhatChanged::Promise {
             epoch,
@@ -91,6 +95,10 @@ impl Group {
         if epoch != self.epoch {
             return;
         }
+        debug_assert!(
+            self.epoch_on_disk == epoch,
+            "a vote is on disk before it counts"
+        );
         // The disk works in order: every entry of this log is on it too.
         let (last, in_sync) = (self.last(), self.in_sync);
         if candidate == self.id {
@@ -111,6 +119,7 @@ impl Group {
         if !counts || self.chosen(ctx).is_some() {
             return;
         }
+        debug_assert!(voter.0 < ctx.structure.nodes, "only replicas vote");
         self.candidate.votes.insert(voter, last);
         self.candidate.in_sync = self.candidate.in_sync.max(in_sync);
         let in_sync = self.candidate.in_sync;
@@ -162,6 +171,10 @@ impl Group {
     }
 
     pub(super) fn lead(&mut self, in_sync: InSync, ctx: GroupCtx<'_, '_>) {
+        debug_assert!(
+            self.role != Role::Leader && self.epoch > self.epoch_at_restart,
+            "it is not promoted in an epoch that it leads, or may have led before a restart"
+        );
         let backlog = self.take_stock(ctx);
         self.candidate.missing = 0;
         // It has to evaluate its whole log before it takes new writes.

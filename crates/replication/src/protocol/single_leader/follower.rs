@@ -239,6 +239,10 @@ impl Group {
 
     /// Removes entries that the leader does not have.
     pub(super) fn truncate(&mut self, keep: u32, ctx: GroupCtx<'_, '_>) {
+        debug_assert!(
+            self.role != Role::Leader,
+            "a leader never discards its entries"
+        );
         let (node, partition) = (self.id, self.partition);
         for entry in self.log.range(keep as usize..self.log.len()) {
             ctx.note(Kind::Discarded {

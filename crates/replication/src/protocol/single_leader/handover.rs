@@ -27,6 +27,10 @@ impl Group {
         let nobody_waits = self.leading.pending.is_empty() && self.leading.reads.is_empty();
         let has_all = self.leading.progress[usize::from(to.0)].matched == self.length();
         if nobody_waits && has_all {
+            debug_assert!(
+                self.leading.blocked.is_empty(),
+                "a hand-over leaves no write without an answer"
+            );
             self.send(
                 ctx.structure.manager().unwrap_or(to),
                 Body::HandOver(to),

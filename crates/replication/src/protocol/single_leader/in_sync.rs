@@ -13,6 +13,7 @@ use crate::primitives::ids::{NodeId, Position};
 use crate::primitives::time::LocalTime;
 use crate::scenario::{Ack, Settings, Structure};
 use crate::trace::Kind;
+use crate::view::Role;
 
 /// An in-sync set. A later one is greater.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -182,6 +183,10 @@ impl Group {
     }
 
     fn ask_to_keep(&mut self, after: u32, members: u16, ctx: GroupCtx<'_, '_>) {
+        debug_assert!(
+            self.role == Role::Leader && members != 0,
+            "only a leader makes a set, and never an empty one"
+        );
         let asked = InSync {
             epoch: self.epoch,
             number: after + 1,

@@ -7,7 +7,7 @@ use super::wire::{Pulse, Reached};
 use super::{Body, Group, GroupCtx, Pending, Progress, Timer, WhatChanged};
 use crate::primitives::ids::{KeyId, NodeId, OpId, Position, Version, WriteId};
 use crate::protocol::defect::{self, Defect};
-use crate::protocol::{KnownLeader, Reply};
+use crate::protocol::{KnownLeader, NODES_MAX, Reply};
 use crate::scenario::{Ack, AckWhen, Conflicts, LeaderReads, NodeList, Settings};
 use crate::trace::Kind;
 use crate::view::Role;
@@ -116,6 +116,7 @@ impl Group {
 
     /// Appends to its own log, and streams the entry.
     pub(super) fn append(&mut self, row: Option<Row>, ctx: GroupCtx<'_, '_>) -> u32 {
+        debug_assert!(self.role == Role::Leader, "only a leader makes entries");
         let position = Position {
             epoch: self.epoch,
             index: self.length() + 1,
@@ -377,7 +378,7 @@ impl Group {
     /// The highest value that a majority of the replicas has reached. The leader's own value is `own`.
     pub(super) fn reached_by_majority(&self, of: impl Fn(&Progress) -> i64, own: i64) -> i64 {
         let progress = self.leading.progress.iter().enumerate();
-        let mut reached: SmallVec<[i64; 12]> = progress
+        let mut reached: SmallVec<[i64; NODES_MAX]> = progress
             .map(|(node, progress)| {
                 if node == usize::from(self.id.0) {
                     own

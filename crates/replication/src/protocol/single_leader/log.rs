@@ -12,6 +12,9 @@ use crate::scenario::{AckWhen, Settings, Stream, Visible};
 use crate::trace::Kind;
 use crate::view::Role;
 
+/// A call of `rand` returns a number below this.
+const RAND_VALUES: usize = 1_000_000;
+
 /// One entry of a log.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Entry {
@@ -67,6 +70,12 @@ impl Entry {
 /// In memory and on disk.
 impl Group {
     pub(super) fn take(&mut self, entries: SmallVec<[Entry; 1]>, ctx: GroupCtx<'_, '_>) {
+        debug_assert!(
+            entries
+                .first()
+                .is_some_and(|first| first.position.index == self.length() + 1),
+            "a log has no gaps"
+        );
         self.note_appended(&entries, ctx);
         self.log.extend(&entries);
         ctx.persist(self.change(WhatChanged::Append(entries)));
@@ -191,6 +200,10 @@ impl Group {
     }
 
     pub(super) fn show(&mut self, upto: u32) {
+        debug_assert!(
+            upto >= self.applied,
+            "reads go back only if the log is shown anew"
+        );
         for entry in self.log.range(self.applied as usize..upto as usize) {
             if let Some(row) = entry.row {
                 let version = Some(Version::Log(entry.position));
@@ -280,7 +293,7 @@ impl Group {
             Function::Now => ctx.now.0.div_euclid(1000),
             Function::Rand => {
                 let draw = ctx.draw(DrawAddress::evaluation(self.id, op));
-                draw.pick(1_000_000) as i64
+                draw.pick(RAND_VALUES) as i64
             }
             Function::Uuid => {
                 let draw = ctx.draw(DrawAddress::evaluation(self.id, op));

@@ -174,6 +174,7 @@ impl Watch {
     }
 
     fn hear_of_leader(&mut self, leader: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) {
+        debug_assert!(epoch >= self.epoch, "a replaced leader is not taken back");
         self.hear_of_epoch(epoch);
         self.leader = Some(leader);
         self.asking_since = None;

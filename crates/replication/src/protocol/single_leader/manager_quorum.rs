@@ -13,6 +13,7 @@ use super::{Body, GroupCtx, LogChange, Timer, WhatChanged};
 use crate::primitives::ids::{NodeId, Position};
 use crate::primitives::rng::DrawAddress;
 use crate::primitives::time::LocalTime;
+use crate::protocol::drawn_part_us;
 use crate::scenario::Structure;
 
 /// What a manager has promised to others, and they to it.
@@ -79,14 +80,15 @@ impl Watch {
         let patience_us = ctx.settings.failure_timeout_us;
         let number = u64::from(self.id.0 - ctx.structure.nodes);
         let step_us = self.round_trip_us(ctx.structure, ctx.settings);
+        // Three managers at most: the last turn and the random part below each take up to a third of its patience.
         let turn_us = number * step_us.min(patience_us / 6);
         if self.asking_since == Some(self.round) {
             return turn_us;
         }
-        // The managers have split the votes before. Chance decides who asks first now, or they might split them for
-        // ever.
+        // The managers have split the votes before. A random draw decides who asks first now, or they might split
+        // them for ever.
         let draw = ctx.draw(DrawAddress::election(self.id, self.partition, self.round));
-        turn_us + ((u128::from(draw.size) * u128::from(patience_us / 3)) >> 64) as u64
+        turn_us + drawn_part_us(draw, patience_us / 3)
     }
 
     /// Another manager wants to appoint a leader.
@@ -105,6 +107,11 @@ impl Watch {
     }
 
     fn promise(&mut self, epoch: u32, to: NodeId, ctx: GroupCtx<'_, '_>) {
+        debug_assert!(
+            epoch > self.ballot.promised
+                || (epoch, Some(to)) == (self.ballot.promised, self.ballot.to),
+            "a manager promises an epoch to only one manager"
+        );
         (self.ballot.promised, self.ballot.to) = (epoch, Some(to));
         let (partition, what) = (self.partition, WhatChanged::Promise { epoch, to });
         ctx.persist(LogChange { partition, what });
@@ -122,6 +129,10 @@ impl Watch {
 
     pub(super) fn count_promise(&mut self, by: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) {
         if self.ballot.asked == Some(epoch) {
+            debug_assert!(
+                epoch == self.ballot.promised,
+                "it stops asking once it has promised a higher epoch"
+            );
             self.ballot.by |= by.bit();
             if self.has_majority(ctx.structure) {
                 self.choose(ctx);

@@ -39,6 +39,7 @@ mod election;
 mod follower;
 mod handover;
 mod in_sync;
+mod invariants;
 mod later;
 mod leader;
 mod lease;
@@ -463,6 +464,10 @@ impl Replica for SingleLeader {
         }
     }
 
+    fn assert_invariants(&self) {
+        self.groups().iter().for_each(Group::assert_invariants);
+    }
+
     fn tidy(&mut self, horizon: &Horizon<'_>) {
         self.tidy_up(horizon);
     }
@@ -765,6 +770,10 @@ impl Group {
 
     /// A message comes from a leader whose epoch is not lower than this replica's. Returns whether to accept it.
     fn follow(&mut self, leader: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) -> bool {
+        debug_assert!(
+            epoch >= self.epoch,
+            "it follows no leader of an older epoch"
+        );
         if epoch == self.epoch && self.role == Role::Leader {
             // Two replicas can lead one epoch only if a disk was lost or restored. The one with the lower number
             // stays leader.

@@ -148,6 +148,10 @@ impl Group {
     }
 
     fn answer(&mut self, read: Read, ctx: GroupCtx<'_, '_>) {
+        debug_assert!(
+            !read.by_leader || self.role == Role::Leader,
+            "only a leader answers a read for the leader"
+        );
         if !self.has(read.read_index, self.applied) {
             // A client waits for one read at a time, so it has given up on earlier ones.
             self.parked

@@ -8,6 +8,7 @@ use super::{Body, Group, GroupCtx, Timer};
 use crate::primitives::ids::{NodeId, Position};
 use crate::primitives::rng::DrawAddress;
 use crate::primitives::time::LocalTime;
+use crate::protocol::drawn_part_us;
 use crate::scenario::{Backlog, Promotion, RestartedLeader, Settings, Structure};
 use crate::trace::Kind;
 use crate::view::Role;
@@ -31,7 +32,7 @@ impl Group {
         self.candidate.missing = 0;
         let round = self.candidate.round;
         let draw = ctx.draw(DrawAddress::election(self.id, self.partition, round));
-        let more_us = ((u128::from(draw.size) * u128::from(spread_us)) >> 64) as u64;
+        let more_us = drawn_part_us(draw, spread_us);
         ctx.set_timer(Timer::Election(self.partition), least_us + more_us);
     }
 

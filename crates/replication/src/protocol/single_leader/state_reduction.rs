@@ -10,6 +10,11 @@ use crate::protocol::Horizon;
 use crate::scenario::{Ack, AckWhen, LeaderReads, ReadPolicy, Visible};
 use crate::view::Role;
 
+/// A stage has three fields. The lowest bits hold the role and the leader, the next ones a sum of how far the logs have
+/// come, and the highest ones the epoch.
+const REACHED_SHIFT: u32 = 8;
+const EPOCH_SHIFT: u32 = REACHED_SHIFT + u32::BITS;
+
 /// Whether replicas do anything differently if their clocks stand still.
 pub(super) fn minds_clock(horizon: &Horizon<'_>) -> bool {
     let settings = horizon.settings;
@@ -47,7 +52,7 @@ impl SingleLeader {
                 2 * reached + u64::from(of.probing)
             });
             let reached = reached.sum::<u64>() + u64::from(group.committed);
-            u64::from(group.epoch) << 40 | reached << 8 | state
+            u64::from(group.epoch) << EPOCH_SHIFT | reached << REACHED_SHIFT | state
         };
         self.groups().iter().map(stage).sum()
     }

@@ -182,6 +182,11 @@ impl OneOrder {
         &self.log.shown
     }
 
+    /// Asserts the invariants of its log.
+    pub(crate) fn assert_invariants(&self) {
+        self.log.assert_invariants();
+    }
+
     /// Its log.
     pub fn view(&self) -> LogView {
         self.log.view()

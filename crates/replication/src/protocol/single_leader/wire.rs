@@ -135,6 +135,18 @@ pub(super) struct Pulse {
 /// Set in the attempt number of a heartbeat that was sent for a read. (The highest of the 24 bits marks a duplicate.)
 const FOR_READ: u32 = 1 << 22;
 
+/// The attempt number of a pre-vote. It keeps a round of pre-votes apart from the votes of the epoch with that number.
+const PRE_VOTE: u32 = 1;
+
+/// How many low bits of an answer's attempt number count its repeats. The epoch is in the bits above them.
+const REPEAT_BITS: u32 = 12;
+
+/// The attempt number of a follower's answer. A message's loss is drawn from its topic. So an answer that names the same
+/// index again, or in another epoch, needs another number, or it would be lost each time if it was lost once.
+fn repeated(epoch: u32, repeats: u32) -> u32 {
+    (epoch << REPEAT_BITS) | (repeats % (1 << REPEAT_BITS))
+}
+
 impl Message for Envelope {
     fn kind(&self) -> MessageKind {
         match self.body {
@@ -178,11 +190,11 @@ impl Message for Envelope {
                 entries, attempt, ..
             } => counted(entries.len() as u32, *attempt),
             Body::Ack { upto, repeats } => {
-                counted(upto.persisted.index, self.epoch << 12 | repeats & 0xfff)
+                counted(upto.persisted.index, repeated(self.epoch, *repeats))
             }
             Body::Reject {
                 try_after, repeats, ..
-            } => counted(*try_after, self.epoch << 12 | repeats & 0xfff),
+            } => counted(*try_after, repeated(self.epoch, *repeats)),
             Body::Heartbeat { pulse, .. } | Body::Alive(pulse, _) => {
                 let kind = if pulse.for_read { FOR_READ } else { 0 };
                 counted(pulse.number, self.epoch | kind)
@@ -192,7 +204,9 @@ impl Message for Envelope {
                 counted(self.epoch, 0)
             }
             Body::Inspect { round } | Body::Inspected { round, .. } => counted(*round, 0),
-            Body::PreVoteRequest { round, .. } | Body::PreVote { round } => counted(*round, 1),
+            Body::PreVoteRequest { round, .. } | Body::PreVote { round } => {
+                counted(*round, PRE_VOTE)
+            }
             Body::AskReadIndex(op) | Body::ReadIndex(op, _) => Topic {
                 partition: self.partition,
                 ..Topic::of(*op)

@@ -157,6 +157,10 @@ impl Certified {
         self.go_on(ctx);
     }
 
+    pub(super) fn assert_invariants(&self) {
+        self.order.assert_invariants();
+    }
+
     pub(super) fn view(&self, leads: bool) -> NodeView {
         let log = self.order.view();
         NodeView {
@@ -189,6 +193,10 @@ impl Certified {
                 .placed
                 .is_none_or(|before| before.at.epoch <= placed.at.epoch)
         {
+            debug_assert!(
+                open.attempts > 0,
+                "an operation gets a place only after it has asked for one"
+            );
             open.placed = Some(placed);
         }
     }
@@ -199,6 +207,7 @@ impl Certified {
         if let Some((_, epoch)) = self.order.keeper()
             && epoch != self.epoch
         {
+            debug_assert!(epoch > self.epoch, "the epoch of the order never decreases");
             self.epoch = epoch;
             self.open.iter_mut().for_each(|open| open.is_asked = false);
         }
