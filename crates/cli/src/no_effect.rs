@@ -3,14 +3,12 @@
 //! There is no list of such changes. A change has no effect if the runs are the same without it, so this makes the runs
 //! and compares them. Most changes show in the first few events, and then that costs almost nothing.
 
-mod needs;
-
 use std::ops::Range;
 use std::sync::Arc;
 
 use replication::promise::PromiseId;
 use replication::run::{self, Run};
-use replication::scenario::Scenario;
+use replication::scenario::{Scenario, fields};
 use serde_json::Value as Json;
 
 use crate::arguments::SeedChoice;
@@ -119,7 +117,7 @@ fn find<'a>(
             option,
             change,
             same: same(&with, &without, seeds)?,
-            need: needs::unmet(&change.0, &with.document),
+            need: unmet_need(&change.0, &with),
         })
     };
     let tried = |changes: &'a [Change]| {
@@ -150,6 +148,16 @@ fn find<'a>(
         )
     });
     of_set.chain(of_also).collect()
+}
+
+/// What the setting at this pointer needs, or a setting around it, if the scenario lacks that.
+fn unmet_need(pointer: &str, scenario: &Scenario) -> Option<String> {
+    fields::settings().find_map(|field| {
+        let rest = pointer.strip_prefix(field.pointer);
+        rest.filter(|rest| rest.is_empty() || rest.starts_with('/'))?;
+        let need = field.unmet_need(scenario)?.replace('`', "");
+        Some(format!("{} needs {need}", field.name()))
+    })
 }
 
 fn is_of_the_run(pointer: &str) -> bool {

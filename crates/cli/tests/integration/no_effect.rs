@@ -69,6 +69,26 @@ fn a_change_without_effect_is_named_with_or_without_a_known_reason() {
             "/writes/homes/x=eu",
             "homes needs home at /writes/policy",
         ),
+        (
+            one,
+            "/protocol/ack/each_write=true",
+            "each_write needs semi_sync at /protocol/ack/mode",
+        ),
+        (
+            one,
+            "/protocol/crash_timeout_ms=9",
+            "needs /protocol/notice_crashes",
+        ),
+        (
+            none,
+            "/protocol/blind_writes=true",
+            "needs dotted at /protocol/versions",
+        ),
+        (
+            many,
+            "/protocol/heartbeat_ms=9",
+            "needs single_leader at /protocol/kind, or refuse at /protocol/conflicts",
+        ),
         (one, "/protocol/managers=3", "needs reachable"),
         (one, "/protocol/snapshot_ms=9", "needs /protocol/log_keeps"),
         (

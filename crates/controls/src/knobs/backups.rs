@@ -1,6 +1,6 @@
 //! Knobs for backups. (Backups are not replicas.)
 
-use replication::scenario::{ProtocolKind, fields};
+use replication::scenario::fields;
 use text::msg;
 
 use super::parts::{Board, Knob};
@@ -10,13 +10,11 @@ pub fn knobs(board: &Board) -> Knob {
     let every_ms = backups.map_or(0, |backups| backups.every_us / 1000);
     let mut knobs = vec![board.knob_at(&fields::BACKUP_EVERY_MS, every_ms)];
     if backups.is_some() {
-        knobs.extend([
-            board.knob(&fields::BACKUP_KEEP),
-            board.knob(&fields::BACKUP_FAILING),
-        ]);
-        if board.is(ProtocolKind::SingleLeader) {
-            knobs.push(board.knob(&fields::BACKUP_POINT_IN_TIME));
-        }
+        knobs.extend(board.knobs(&[
+            &fields::BACKUP_KEEP,
+            &fields::BACKUP_FAILING,
+            &fields::BACKUP_POINT_IN_TIME,
+        ]));
     }
     Knob::Group(msg!(context: "group of settings", "Backups"), knobs)
 }

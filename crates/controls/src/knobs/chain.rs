@@ -23,14 +23,10 @@ pub fn switch(board: &Board) -> Knob {
 
 /// The groups that only a chain has in this form.
 pub fn groups(board: &Board) -> Vec<Knob> {
-    let mut repair = Vec::from(failover::timers(board));
-    repair.push(board.knob(&fields::NOTICE_CRASHES));
+    let mut repair = failover::timers(board);
+    repair.extend(board.knobs(&[&fields::NOTICE_CRASHES]));
     repair.extend(failover::manager(board));
-    let disks = vec![
-        board.knob(&fields::DISK_MS),
-        board.knob(&fields::FLUSH_MS),
-        board.knob(&fields::APPLY_MS),
-    ];
+    let disks = board.knobs(&[&fields::DISK_MS, &fields::FLUSH_MS, &fields::APPLY_MS]);
     vec![
         Knob::Group(msg!(context: "group of settings", "Failover"), repair),
         Knob::Group(msg!(context: "group of settings", "Disks"), disks),

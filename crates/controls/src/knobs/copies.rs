@@ -1,15 +1,15 @@
 //! How many copies there are, and how many of them a request waits for.
 
-use replication::scenario::ProtocolKind;
 use replication::scenario::fields::{self, Field};
+use replication::scenario::{ProtocolKind, limits};
 use serde_json::{Value as Json, json};
 use text::{msg, tr};
 
 use super::parts::{Board, Knob, KnobChange, NoteKind, Slider, Switch, Words, counted};
 use crate::editing::reshape::Reshape;
 
-/// The most copies that the slider offers. A scenario's own text may ask for more.
-const COPIES_MAX: u32 = 12;
+/// The most replicas that a scenario can have.
+const COPIES_MAX: u32 = *limits::NODES.end() as u32;
 
 pub fn knobs(board: &Board) -> Knob {
     match board.kind() {
@@ -35,7 +35,7 @@ fn of_none(board: &Board) -> Knob {
     let (structure, settings) = (board.structure(), &board.settings);
     let n = structure.copies;
     let spare = u32::from(structure.nodes - n);
-    let last = u32::from(12 - n).min(6).max(spare);
+    let last = (COPIES_MAX - u32::from(n)).min(6).max(spare);
     let of_spare = |spare: u32| KnobChange::Reshape(Reshape::Spare(spare.into()));
     let overlap = settings.overlap(structure) && settings.sloppy.is_none();
     Knob::Group(msg!(context: "group of settings", "Copies"),
@@ -59,12 +59,17 @@ fn of_none(board: &Board) -> Knob {
 /// The number of copies: at least `first`, at least one in each region, and currently `n`.
 fn copies(board: &Board, first: u32, n: u8) -> Slider {
     let change = |n: u32| KnobChange::Reshape(Reshape::Copies(n.into()));
-    let last = COPIES_MAX.max(n.into());
     let first = first.max(board.structure().regions.into()).min(n.into());
     Slider {
         starts_new_run: true,
         is_told: board.told(&[fields::NODES.pointer, fields::COPIES.pointer]),
-        ..counted("copies", tr!("Copies N"), (first, last), n.into(), change)
+        ..counted(
+            "copies",
+            tr!("Copies N"),
+            (first, COPIES_MAX),
+            n.into(),
+            change,
+        )
     }
 }
 
@@ -88,13 +93,16 @@ fn of_many(board: &Board) -> Knob {
     let each = u64::from(structure.nodes).div_ceil(regions);
     let of_regions = |regions: u32| {
         let regions = u64::from(regions);
-        KnobChange::Reshape(Reshape::Regions(regions, (regions * each).min(12)))
+        KnobChange::Reshape(Reshape::Regions(
+            regions,
+            (regions * each).min(COPIES_MAX.into()),
+        ))
     };
     let of_each = |each: u32| {
         let nodes = regions * u64::from(each);
         KnobChange::Reshape(Reshape::Regions(regions, nodes))
     };
-    let last = (12 / regions).max(each) as u32;
+    let last = (u64::from(COPIES_MAX) / regions).max(each) as u32;
     Knob::Group(
         msg!(context: "group of settings", "Copies"),
         vec![
@@ -146,7 +154,7 @@ fn partitions(board: &Board) -> Vec<Knob> {
             change,
         )
     });
-    if structure.partitions < 2 {
+    if !board.counts(&fields::TOGETHER) {
         return vec![slider];
     }
     let is_on = matches!(board.at(&fields::TOGETHER), Json::Array(groups) if !groups.is_empty());

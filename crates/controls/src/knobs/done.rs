@@ -157,7 +157,6 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
                     is_told: board.is_told(&fields::ACK_TIMEOUT_MS),
                     ..scaled(id, name, TIMEOUTS_MS, timeout_us / 1000, ms, change)
                 }),
-                board.knob(&fields::ACK_EACH_WRITE),
             ]
         }
         Ack::Standbys {
@@ -241,12 +240,15 @@ fn more(board: &Board, rule: Ack, written: &Map<String, Json>) -> Vec<Knob> {
                     is_told: board.is_told(&fields::ACK_UNCLEAN),
                     ..Choice::default()
                 }),
-                board.knob(&fields::ACK_HIGH_WATERMARK),
-                board.knob(&fields::ACK_LEADER_ALONE),
             ]
         }
         _ => Vec::new(),
     };
+    knobs.extend(board.knobs(&[
+        &fields::ACK_EACH_WRITE,
+        &fields::ACK_HIGH_WATERMARK,
+        &fields::ACK_LEADER_ALONE,
+    ]));
     if rule != Ack::Async {
         let options = match rule {
             Ack::Quorum => &WHEN[1..],

@@ -8,36 +8,33 @@ use super::parts::{Board, Knob, KnobChange, Slider, Switch, counted};
 use super::regions::region_list;
 
 pub fn knobs(board: &Board) -> Knob {
-    let mut knobs = vec![board.knob(&fields::PROMOTION)];
-    if board.structure().manager().is_some() {
-        knobs.push(managers(board));
-        knobs.extend(manager(board));
-        knobs.push(board.knob(&fields::REPLACED_LEADER));
-        knobs.push(board.knob(&fields::RESTARTED_LEADER));
-    } else {
-        knobs.push(board.knob(&fields::PRE_VOTE));
-    }
-    knobs.push(board.knob(&fields::BACKLOG));
-    knobs.push(board.knob(&fields::STEPS_DOWN));
+    let mut knobs = board.knobs(&[&fields::PROMOTION]);
+    knobs.extend(board.counts(&fields::MANAGERS).then(|| managers(board)));
+    knobs.extend(manager(board));
+    knobs.extend(board.knobs(&[
+        &fields::REPLACED_LEADER,
+        &fields::RESTARTED_LEADER,
+        &fields::PRE_VOTE,
+        &fields::BACKLOG,
+        &fields::STEPS_DOWN,
+    ]));
     knobs.push(fencing(board));
     if let Some(leases) = board.settings.fencing {
         knobs.push(board.knob_at(&fields::LEASE_MS, leases.lease_us / 1000));
-        knobs.push(board.knob(&fields::CLOCK_ERROR_MS));
+        knobs.extend(board.knobs(&[&fields::CLOCK_ERROR_MS]));
     }
     knobs.extend(timers(board));
-    knobs.push(board.knob(&fields::NOTICE_CRASHES));
-    if board.at(&fields::NOTICE_CRASHES) == true {
-        knobs.push(board.knob(&fields::CRASH_TIMEOUT_MS));
-    }
+    knobs.extend(board.knobs(&[&fields::NOTICE_CRASHES, &fields::CRASH_TIMEOUT_MS]));
     Knob::Group(msg!(context: "group of settings", "Failover"), knobs)
 }
 
 /// The failure timeout, and the time between two heartbeats.
-pub(super) fn timers(board: &Board) -> [Knob; 2] {
-    [
-        board.knob(&fields::FAILURE_TIMEOUT_MS),
-        board.knob_at(&fields::HEARTBEAT_MS, board.settings.heartbeat_us / 1000),
-    ]
+pub(super) fn timers(board: &Board) -> Vec<Knob> {
+    let mut knobs = board.knobs(&[&fields::FAILURE_TIMEOUT_MS]);
+    if board.counts(&fields::HEARTBEAT_MS) {
+        knobs.push(board.knob_at(&fields::HEARTBEAT_MS, board.settings.heartbeat_us / 1000));
+    }
+    knobs
 }
 
 /// The leases that a visitor gets by turning fencing on.
@@ -88,7 +85,8 @@ fn managers(board: &Board) -> Knob {
 pub(super) fn manager(board: &Board) -> Option<Knob> {
     let pointer = fields::MANAGER_REGION.pointer;
     let regions = &board.scenario.names.regions;
-    let first = regions.first().filter(|_| regions.len() > 1)?;
+    let has_choice = regions.len() > 1 && board.counts(&fields::MANAGER_REGION);
+    let first = regions.first().filter(|_| has_choice)?;
     let written = fields::MANAGER_REGION.written(&board.document);
     let chosen = written.and_then(Json::as_str).unwrap_or(first);
     let list = region_list(

@@ -1,6 +1,6 @@
 //! Leaderless: who coordinates, which copies a read asks, what it repairs, and who stands in for whom.
 
-use replication::scenario::{ReadsSentTo, Versions, fields};
+use replication::scenario::{Versions, fields};
 use text::{msg, tr};
 
 use super::parts::{Board, Knob, KnobChange};
@@ -10,16 +10,16 @@ use crate::editing::reshape::Reshape;
 pub fn writes(board: &Board) -> Vec<Knob> {
     let mut knobs = vec![coordinator(board)];
     if board.structure().regions > 1 {
-        knobs.push(board.knob(&fields::WRITE_QUORUM));
+        knobs.extend(board.knobs(&[&fields::WRITE_QUORUM]));
     }
     knobs
 }
 
 /// The knobs about reads.
 pub fn reads(board: &Board) -> Vec<Knob> {
-    let mut knobs = vec![board.knob(&fields::REPAIR)];
+    let mut knobs = board.knobs(&[&fields::REPAIR]);
     if board.structure().regions > 1 {
-        knobs.push(board.knob(&fields::READ_QUORUM));
+        knobs.extend(board.knobs(&[&fields::READ_QUORUM]));
     }
     knobs
 }
@@ -27,14 +27,8 @@ pub fn reads(board: &Board) -> Vec<Knob> {
 /// The groups that are only there without a leader.
 pub fn groups(board: &Board) -> Vec<Knob> {
     let mut stand_ins = vec![quorum(board)];
-    if board.settings.sloppy.is_some() {
-        stand_ins.push(board.knob(&fields::HINT_EXPIRES_MS));
-    }
-    stand_ins.push(board.knob(&fields::DOUBT_AFTER_MS));
-    let mut others = vec![board.knob(&fields::READS_SENT_TO)];
-    if board.settings.reads_sent_to == ReadsSentTo::R {
-        others.push(board.knob(&fields::SPECULATIVE_RETRY_MS));
-    }
+    stand_ins.extend(board.knobs(&[&fields::HINT_EXPIRES_MS, &fields::DOUBT_AFTER_MS]));
+    let mut others = board.knobs(&[&fields::READS_SENT_TO, &fields::SPECULATIVE_RETRY_MS]);
     let versions = board.structure().versions;
     let named = fields::VERSIONS.name_of(versions).unwrap_or_default();
     let mut choice = board.choice(&fields::VERSIONS, named);
@@ -45,19 +39,18 @@ pub fn groups(board: &Board) -> Vec<Knob> {
     if board.at(&fields::LAST_TO_ARRIVE) != true {
         others.push(Knob::Choice(choice));
     }
-    others.push(board.knob(&fields::ANTI_ENTROPY_MS));
-    // Version vectors have no time stamps, so tombstones can't expire.
-    if versions == Versions::Timestamps {
-        others.push(board.knob(&fields::TOMBSTONE_EXPIRES_MS));
-        others.push(board.knob(&fields::LAST_TO_ARRIVE));
-    }
+    others.extend(board.knobs(&[
+        &fields::ANTI_ENTROPY_MS,
+        &fields::TOMBSTONE_EXPIRES_MS,
+        &fields::LAST_TO_ARRIVE,
+    ]));
     // Measured legs include the disk.
     let is_included = board.at(&fields::LEGS).is_string() && board.at(&fields::DISK_MS).is_null();
-    others.push(match is_included {
-        true => board.knob_at(&fields::DISK_MS, 0),
-        false => board.knob(&fields::DISK_MS),
+    others.extend(match is_included {
+        true => vec![board.knob_at(&fields::DISK_MS, 0)],
+        false => board.knobs(&[&fields::DISK_MS]),
     });
-    others.push(board.knob(&fields::FLUSH_MS));
+    others.extend(board.knobs(&[&fields::FLUSH_MS]));
     others.extend(board.options(false));
     vec![
         Knob::Group(

@@ -7,32 +7,27 @@ use super::parts::{Board, Knob};
 
 /// The knobs about writes.
 pub fn knobs(board: &Board) -> Vec<Knob> {
-    let mut knobs = vec![board.knob(&fields::CONFLICTS)];
-    // With one order of all writes, every leader takes part, so the topology does not matter.
-    if !board.structure().has_one_log() {
-        knobs.push(board.knob(&fields::TOPOLOGY));
-        knobs.push(board.knob(&fields::CAUSAL_DELIVERY));
-    }
-    knobs.push(board.knob(&fields::WRITE_TO_HOME));
-    knobs
+    board.knobs(&[
+        &fields::CONFLICTS,
+        &fields::TOPOLOGY,
+        &fields::CAUSAL_DELIVERY,
+        &fields::WRITE_TO_HOME,
+    ])
 }
 
 /// The groups that only many leaders have in this form.
 pub fn groups(board: &Board) -> Vec<Knob> {
-    let mut disks = vec![
-        board.knob(&fields::DISK_MS),
-        board.knob(&fields::FLUSH_MS),
-        board.knob(&fields::APPLY_MS),
-    ];
+    let mut disks = board.knobs(&[&fields::DISK_MS, &fields::FLUSH_MS, &fields::APPLY_MS]);
     disks.extend(board.options(false));
     let mut groups = vec![Knob::Group(
         msg!(context: "group of settings", "Disks"),
         disks,
     )];
-    if board.structure().has_one_log() {
+    let timers = super::failover::timers(board);
+    if !timers.is_empty() {
         groups.push(Knob::Group(
             msg!(context: "group of settings", "Failover"),
-            super::failover::timers(board).into(),
+            timers,
         ));
     }
     groups

@@ -1,6 +1,6 @@
 //! The knobs: what decides how the replicas, the network and the clients behave.
 //!
-//! One file for each group. A knob is there only if it has a meaning under the chosen protocol.
+//! One file for each group. Whether a setting counts, and so gets its knob, follows from its declaration.
 
 mod backups;
 mod chain;

@@ -115,12 +115,14 @@ pub fn knobs(board: &Board) -> Knob {
             ..scaled("lag", name, LAGS_MS, lag_ms, ms, change)
         })
     }));
-    if !leaderless {
-        knobs.push(board.knob(&fields::SPIKES_TO_MS));
+    if board.counts(&fields::LAG_SPIKES) {
+        knobs.extend(board.knobs(&[&fields::SPIKES_TO_MS]));
         if let Some(spikes) = network.lag.spikes {
             knobs.push(board.knob_at(&fields::SPIKES_EVERY_MS, spikes.spells.every_us / 1000));
-            knobs.push(board.knob(&fields::SPIKES_TOGETHER));
+            knobs.extend(board.knobs(&[&fields::SPIKES_TOGETHER]));
         }
+    }
+    if board.counts(&fields::LAG_SPLIT) {
         knobs.extend(places(board));
     }
     if board.is(ProtocolKind::SingleLeader) {
@@ -146,7 +148,7 @@ pub fn knobs(board: &Board) -> Knob {
             )
         })
     }));
-    knobs.push(board.knob(&fields::LOSS_PERCENT));
+    knobs.extend(board.knobs(&[&fields::LOSS_PERCENT]));
     knobs.extend(rare(board));
     Knob::Group(msg!(context: "group of settings", "Network"), knobs)
 }
@@ -264,17 +266,14 @@ fn measured_legs(board: &Board, legs: &Json) -> [Knob; 2] {
 
 /// The knobs that few visitors need.
 fn rare(board: &Board) -> Vec<Knob> {
-    let mut knobs = Vec::new();
-    if fields::STREAM_WRITES_PER_S.is_for(board.kind()) {
-        knobs.push(board.knob(&fields::STREAM_WRITES_PER_S));
-    }
-    knobs.extend([
-        board.knob(&fields::CLIENT_TIMEOUT_MS),
-        board.knob(&fields::DUPLICATE_PERCENT),
-        board.knob(&fields::REORDER_PERCENT),
-        board.knob(&fields::REORDER_MS),
-        board.knob(&fields::CLIENT_MS),
-        board.knob(&fields::PEER_MS),
+    let mut knobs = board.knobs(&[
+        &fields::STREAM_WRITES_PER_S,
+        &fields::CLIENT_TIMEOUT_MS,
+        &fields::DUPLICATE_PERCENT,
+        &fields::REORDER_PERCENT,
+        &fields::REORDER_MS,
+        &fields::CLIENT_MS,
+        &fields::PEER_MS,
     ]);
     knobs.extend(board.options(true));
     let is_on = board.scenario.shows_clocks();

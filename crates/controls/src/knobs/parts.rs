@@ -1,7 +1,7 @@
 //! The parts that knobs are made of.
 //!
 //! A knob is plain data: what it shows, and a [`KnobChange`] for each thing that a visitor can do with it. Most knobs set
-//! one place in the scenario. These follow from the declaration of that setting: see `Board::knob`.
+//! one place in the scenario. These follow from the declaration of that setting: see `Board::knobs`.
 
 use replication::primitives::time::SimTime;
 use replication::run::Run;
@@ -355,12 +355,19 @@ impl<'a> Board<'a> {
         self.told(&[field.pointer])
     }
 
-    /// The knob that a setting declares.
-    pub(super) fn knob(&self, field: &Field) -> Knob {
-        self.knob_at(field, field.steps(&self.document).unwrap_or(0))
+    /// Whether a setting can have an effect now.
+    pub(super) fn counts(&self, field: &Field) -> bool {
+        field.counts(self.scenario, &self.document)
     }
 
-    /// The same if the value does not come from the document. It is in [steps](Field::steps).
+    /// The knobs that these settings declare, without those that don't count now.
+    pub(super) fn knobs(&self, fields: &[&Field]) -> Vec<Knob> {
+        let knob = |field: &&Field| self.knob_at(field, field.steps(&self.document).unwrap_or(0));
+        let counting = fields.iter().filter(|field| self.counts(field));
+        counting.map(knob).collect()
+    }
+
+    /// The knob of a setting that counts, at a value in [steps](Field::steps).
     pub(super) fn knob_at(&self, field: &Field, value: u64) -> Knob {
         let spec = spec_of(field);
         match spec.control {
@@ -421,19 +428,16 @@ impl<'a> Board<'a> {
         }
     }
 
-    /// The plain knobs of the [`Options`](replication::scenario::Options) under this kind: either those of the
-    /// network, or all others.
-    pub(super) fn options(&self, of_network: bool) -> impl Iterator<Item = Knob> {
-        let is_shown = move |field: &&Field| {
-            field.is_for(self.kind())
-                // Each of these has a place of its own.
-                && !field.is_fixed
+    /// The plain knobs of the [`Options`](replication::scenario::Options): either those of the network, or all others.
+    pub(super) fn options(&self, of_network: bool) -> Vec<Knob> {
+        let is_shown = |field: &&Field| {
+            // A fixed one has a place of its own.
+            !field.is_fixed
                 && field.pointer.starts_with("/network/") == of_network
                 && (self.kind() != ProtocolKind::SingleLeader || !is_placed(field))
                 && !matches!(spec_of(field).control, Control::Custom | Control::Absent)
         };
-        let shown = fields::options().filter(is_shown);
-        shown.map(|field| self.knob(field))
+        self.knobs(&Vec::from_iter(fields::options().filter(is_shown)))
     }
 }
 

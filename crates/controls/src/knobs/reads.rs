@@ -84,7 +84,7 @@ const PATHS_EXAMPLE: &str = "\"paths\": [{ \"name\": \"feed\", \"max_ms\": 1000 
 
 /// `None` if every request goes to a proxy, or each client asks the copies itself.
 pub fn knobs(board: &Board) -> Option<Knob> {
-    if board.structure().proxy().is_some() {
+    if !board.counts(&fields::READ_POLICY) {
         return None;
     }
     let policy = board.settings.reads;
@@ -109,7 +109,7 @@ pub fn knobs(board: &Board) -> Option<Knob> {
         _ => tr!("Reads go to"),
     };
     let mut more = Vec::new();
-    if board.structure().has_one_log() && !is_chain {
+    if board.counts(&fields::LEADER_READS) && !is_chain {
         more = of_policy(board, policy);
         more.push(leader_reads(board));
     }
@@ -131,10 +131,8 @@ pub fn knobs(board: &Board) -> Option<Knob> {
 /// The other settings of the chosen policy.
 fn of_policy(board: &Board, policy: ReadPolicy) -> Vec<Knob> {
     match policy {
-        ReadPolicy::LeaderAfterWrite { .. } => vec![board.knob(&fields::WINDOW_MS)],
-        ReadPolicy::SessionToken { .. } => {
-            vec![board.knob(&fields::WAIT_MS), board.knob(&fields::TOKEN)]
-        }
+        ReadPolicy::LeaderAfterWrite { .. } => board.knobs(&[&fields::WINDOW_MS]),
+        ReadPolicy::SessionToken { .. } => board.knobs(&[&fields::WAIT_MS, &fields::TOKEN]),
         ReadPolicy::LagBudget {
             evict_us,
             return_us,
@@ -144,7 +142,7 @@ fn of_policy(board: &Board, policy: ReadPolicy) -> Vec<Knob> {
             let mut knobs: Vec<Knob> = paths.flat_map(|path| read_path(board, path)).collect();
             knobs.push(why(tr!("Each kind of read can have its own budget. To add one, open “Write” and list them all under “reads”: {PATHS_EXAMPLE}.")));
             knobs.extend(bounds(board, evict_us / 1000, return_us / 1000));
-            knobs.push(board.knob(&fields::REPORT_MS));
+            knobs.extend(board.knobs(&[&fields::REPORT_MS]));
             knobs
         }
         _ => Vec::new(),
@@ -193,10 +191,7 @@ fn leader_reads(board: &Board) -> Knob {
         chosen: chosen.to_owned(),
         means: Some(means.to_owned()),
         is_told: board.is_told(&fields::LEADER_READS),
-        more: match reads == LeaderReads::Confirmed && board.is(ProtocolKind::SingleLeader) {
-            true => vec![board.knob(&fields::FOLLOWERS_CONFIRM)],
-            false => Vec::new(),
-        },
+        more: board.knobs(&[&fields::FOLLOWERS_CONFIRM]),
         ..Choice::default()
     })
 }

@@ -24,6 +24,8 @@ pub fn knobs(board: &Board) -> Knob {
     }
     if structure.regions > 1 {
         knobs.extend((0..board.scenario.clients.len()).map(|client| home(board, client)));
+    }
+    if board.counts(&fields::DISTANCES) {
         knobs.extend(distances(board));
     }
     Knob::Group(msg!(context: "group of settings", "Regions"), knobs)

@@ -1,29 +1,29 @@
 //! One leader: what the stream carries, when a write becomes visible, and how far back a log reaches.
 
 use replication::primitives::ids::NodeId;
-use replication::scenario::{Stream, fields};
+use replication::scenario::fields;
 use serde_json::Value as Json;
 use text::{msg, tr};
 
 use super::parts::{Board, Knob, KnobChange, Switch};
 
 pub fn knobs(board: &Board) -> Knob {
-    let mut knobs = vec![board.knob(&fields::STREAM)];
-    if board.settings.stream == Stream::WriteAheadLog {
+    let mut knobs = board.knobs(&[&fields::STREAM]);
+    if board.counts(&fields::UPGRADED) {
         let replicas = board.structure().replicas();
         knobs.extend(replicas.map(|node| upgraded(board, node)));
     }
     let visible = fields::VISIBLE.name_of(board.settings.visible);
-    knobs.extend([
-        Knob::Choice(board.choice(&fields::VISIBLE, visible.unwrap_or_default())),
-        board.knob(&fields::DISK_MS),
-        board.knob(&fields::FLUSH_MS),
-        board.knob(&fields::APPLY_MS),
-        board.knob(&fields::LOG_KEEPS),
-    ]);
-    if board.settings.log_keeps.is_some() {
-        knobs.push(board.knob(&fields::SNAPSHOT_MS));
-    }
+    knobs.push(Knob::Choice(
+        board.choice(&fields::VISIBLE, visible.unwrap_or_default()),
+    ));
+    knobs.extend(board.knobs(&[
+        &fields::DISK_MS,
+        &fields::FLUSH_MS,
+        &fields::APPLY_MS,
+        &fields::LOG_KEEPS,
+        &fields::SNAPSHOT_MS,
+    ]));
     knobs.extend(board.options(false));
     Knob::Group(msg!(context: "group of settings", "Log and disks"), knobs)
 }

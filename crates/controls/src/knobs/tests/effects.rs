@@ -548,3 +548,54 @@ fn a_knob_without_a_meaning_is_not_there() {
         assert!(has(&none, id) && !has(&many, id) && !has(&one, id), "{id}");
     }
 }
+
+#[test]
+fn a_knob_is_there_only_while_its_setting_counts() {
+    let has = |scenario: &Scenario, id: &str| {
+        let knobs = knobs_of(&Arc::new(scenario.clone()));
+        knobs.iter().any(|knob| knob.id() == Some(id))
+    };
+    let [one, many, none] = [one_leader(), many_leaders(), no_leader()]
+        .map(|document| Scenario::from_document(document).unwrap());
+    for (scenario, id, pointer, [without, with]) in [
+        (
+            &one,
+            "held-back",
+            "/network/reorder_percent",
+            [json!(0), json!(5)],
+        ),
+        (
+            &one,
+            "crash-keeps-cache",
+            "/protocol/flush_ms",
+            [Json::Null, json!(100)],
+        ),
+        (
+            &one,
+            "raft-election",
+            "/protocol/promotion",
+            [json!("reachable"), json!("majority")],
+        ),
+        (
+            &one,
+            "each-write",
+            "/protocol/ack/mode",
+            [json!("sync"), json!("semi-sync")],
+        ),
+        (
+            &many,
+            "heartbeat",
+            "/protocol/conflicts",
+            [json!("merge"), json!("refuse")],
+        ),
+        (
+            &none,
+            "blind-writes",
+            "/protocol/versions",
+            [json!("timestamps"), json!("version_vectors")],
+        ),
+    ] {
+        assert!(!has(&scenario.with(pointer, without).unwrap(), id), "{id}");
+        assert!(has(&scenario.with(pointer, with).unwrap(), id), "{id}");
+    }
+}

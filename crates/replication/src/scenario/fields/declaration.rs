@@ -4,6 +4,7 @@ use std::ops::RangeInclusive;
 
 pub(super) use text::msg;
 
+pub(super) use super::condition::{Condition, is, is_not, on, several};
 pub(super) use super::field::{Field, FieldForm, Setting, Unit};
 pub(super) use super::uses::*;
 pub(super) use crate::scenario::limits;

@@ -21,11 +21,15 @@ settings! {
 
     /// Acknowledgements that a write waits for. At most `copies`.
     W: u32 = "/protocol/w", whole(limits::NODES).only(NONE).own_reader(),
-        default: "a majority of `copies`", knob: CUSTOM;
+        default: "a majority of `copies`",
+        needs: Condition::AnyOf(&[is(WRITE_QUORUM, &["w"]), is(SLOPPY, &["sloppy"])]),
+        knob: CUSTOM;
 
     /// Responses that a read waits for. At most `copies`.
     R: u32 = "/protocol/r", whole(limits::NODES).only(NONE).own_reader(),
-        default: "a majority of `copies`", knob: CUSTOM;
+        default: "a majority of `copies`",
+        needs: Condition::AnyOf(&[is(READ_QUORUM, &["r"]), Condition::Ask]),
+        knob: CUSTOM;
 
     /// Whose acknowledgements a write waits for: `w`, any W copies; `own_region`, a majority of the copies in the
     /// coordinator's region; `each_region`, a majority of the copies in each region.
@@ -80,9 +84,10 @@ settings! {
         ]),
         swarm: EACH;
 
-    /// If `reads_sent_to` is `r`: when a read asks one more copy, because too few have responded.
+    /// When a read asks one more copy, because too few have responded.
     SPECULATIVE_RETRY_MS: Option<u64> = "/protocol/speculative_retry_ms", ms(limits::TIMEOUT_MS).or_none().only(NONE),
         default: "never",
+        needs: is(READS_SENT_TO, &["r"]),
         knob: slider("one-more", msg!("Ask one more copy after"), &[0, 5, 10, 20, 50, 100, 200, 500, 1000])
             .off(msg!(context: "value of a setting", "never"))
             .note(msg!("If too few copies have answered by then, one of them may be slow or down.")),
@@ -154,6 +159,7 @@ settings! {
 
     /// When a hint is dropped.
     HINT_EXPIRES_MS: u64 = "/protocol/hint_expires_ms", ms(limits::TIMEOUT_MS).or(60_000).only(NONE),
+        needs: is(SLOPPY, &["sloppy"]),
         knob: slider("hint-expires", msg!("A hint is dropped after"),
             &[200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000, 600_000])
             .note(msg!("After that, the copy gets the write only by a repair.")),
@@ -176,9 +182,10 @@ settings! {
         change: [msg!("replicas compare what they have every {}"), msg!("replicas no longer compare what they have")],
         swarm: between(100, 400).in_percent(60);
 
-    /// How long after a deletion each replica drops its [tombstone](#tombstones). Only with `timestamps`.
+    /// How long after a deletion each replica drops its [tombstone](#tombstones).
     TOMBSTONE_EXPIRES_MS: Option<u64> = "/protocol/tombstone_expires_ms", ms(limits::TIMEOUT_MS).or_none().only(NONE),
         default: "never",
+        needs: is(VERSIONS, &["timestamps"]),
         knob: slider("tombstone-expires", msg!("A tombstone is dropped after"),
             &[0, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000, 600_000])
             .off(msg!(context: "value of a setting", "never"))

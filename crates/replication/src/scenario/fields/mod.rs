@@ -10,6 +10,10 @@
 //!     swarm: between(1, 20).in_percent(30);                        the draw in the swarm
 //! ```
 //!
+//! A setting that counts only beside another one says so before its knob, as in `needs: on(LOG_KEEPS)`. The reference
+//! then has a sentence about that, the page leaves out a plain knob that does not count, and the command can say why a
+//! change has no effect.
+//!
 //! The words of a knob and of a change are marked with `msg!`, and the page translates them. The label of an option has
 //! the context "option of a setting", and the words for "off" have "value of a setting".
 //!
@@ -25,6 +29,7 @@ macro_rules! settings {
         $(#[doc = $meaning:literal])+
         $name:ident: $type:ty = $pointer:literal, $reader:expr
         $(, default: $default:literal)?
+        $(, needs: $need:expr)?
         $(, knob: $knob:expr)?
         $(, change: $change:expr)?
         $(, swarm: $draw:expr)?;
@@ -38,6 +43,7 @@ macro_rules! settings {
             };
         )*
         pub(super) const FIELDS: &[&Field] = &[$($name.field),*];
+        pub(super) const NEEDS: &[(&Field, Condition)] = &[$($(($name.field, $need),)?)*];
         pub(super) const KNOBS: &[(&Field, KnobSpec)] = &[$($(($name.field, $knob),)?)*];
         pub(super) const CHANGES: &[(&Field, &[&str])] = &[$($(($name.field, &$change),)?)*];
         pub(super) const DRAWS: &[(&Field, SwarmDraw)] = &[$($(($name.field, $draw),)?)*];
@@ -55,6 +61,7 @@ macro_rules! options {
         $(#[doc = $meaning:literal])+
         $field:ident, $name:ident: $type:ty = $pointer:literal, $reader:expr
         $(, default: $default:literal)?
+        $(, needs: $need:expr)?
         $(, knob: $knob:expr)?
         $(, change: $change:expr)?
         $(, swarm: $draw:expr)?;
@@ -62,12 +69,12 @@ macro_rules! options {
         settings! {$(
             $(#[doc = $meaning])+
             $name: $type = $pointer, $reader
-            $(, default: $default)? $(, knob: $knob)? $(, change: $change)? $(, swarm: $draw)?;
+            $(, default: $default)? $(, needs: $need)? $(, knob: $knob)? $(, change: $change)? $(, swarm: $draw)?;
         )*}
 
         /// More settings. Programs may build [`Settings`](crate::scenario::Settings) field by field, so it can't get
         /// another field. This type can. [`Scenario::options`](crate::scenario::Scenario::options) gives those in
-        /// force at a moment.
+        /// force at a moment. Some count only beside another setting: see [`Field::need`].
         #[derive(Clone, Debug, PartialEq)]
         #[non_exhaustive]
         pub struct Options {
@@ -124,6 +131,7 @@ macro_rules! one_of {
     };
 }
 
+mod condition;
 mod declaration;
 mod field;
 mod leaderless;
@@ -168,6 +176,12 @@ pub fn settings() -> impl Iterator<Item = &'static Field> {
 /// The settings that [`Options`] holds.
 pub fn options() -> impl Iterator<Item = &'static Field> {
     options::FIELDS.iter().copied()
+}
+
+/// The conditions of the settings that don't always count.
+fn needs() -> impl Iterator<Item = &'static (&'static Field, condition::Condition)> {
+    type Row = (&'static Field, condition::Condition);
+    table!(NEEDS)
 }
 
 /// The knobs of settings.

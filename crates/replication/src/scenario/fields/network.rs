@@ -109,17 +109,20 @@ settings! {
 
     /// How long those are held back.
     REORDER_MS: u64 = "/network/reorder_ms", fractional_ms(limits::LAG_MS).or(100),
+        needs: on(REORDER_PERCENT),
         knob: slider("held-back", msg!("Held back for"), &[1, 5, 10, 20, 50, 100, 200, 500, 1000, 2000]),
         swarm: between(20, 200);
 
     /// One way between any two regions, added to every delay.
     DISTANCE_MS: Option<u64> = "/network/distance_ms", fractional_ms(limits::LAG_MS).or_none(),
-        default: "as below", knob: CUSTOM;
+        default: "as below",
+        needs: Condition::Regions, knob: CUSTOM;
 
     /// The same for some pairs. Each pair once.
     DISTANCES: () = "/network/distances",
         list(0..=*limits::REGIONS.end() * (*limits::REGIONS.end() - 1) / 2, &FieldForm::Object),
-        default: "none", knob: CUSTOM;
+        default: "none",
+        needs: Condition::Regions, knob: CUSTOM;
 
     /// How long a client waits; after that the outcome is unknown.
     CLIENT_TIMEOUT_MS: u64 = "/network/client_timeout_ms", ms(limits::TIMEOUT_MS).or(2000),

@@ -4,6 +4,8 @@
 //! shows up by itself, in a fold of the panel. A protocol reads the option with `ctx.options()`.
 
 use super::declaration::*;
+use super::protocol::ONE_LOG;
+use super::{ACK_MODE, CONFLICTS, FLUSH_MS, LEADER_READS, PROMOTION, VERSIONS};
 use crate::primitives::ids::{Held, KeyId, Value};
 use crate::scenario::{Backlog, RestartedLeader};
 
@@ -24,16 +26,16 @@ impl Options {
 }
 
 options! {
-    /// Version vectors: whether "done" carries the [siblings](#siblings) that the writer must know before it can
-    /// replace its own write.
+    /// Whether "done" carries the [siblings](#siblings) that the writer must know before it can replace its own write.
     return_siblings, RETURN_SIBLINGS: bool = "/protocol/return_siblings", flag(true).only(MANY | NONE),
-        knob: no_knob("No story is about it, and it only matters if siblings are kept."),
+        needs: Condition::AnyOf(&[is(CONFLICTS, &["siblings"]), is(VERSIONS, &["dotted"])]),
+        knob: no_knob("No story is about it."),
         change: [msg!("“done” carries no siblings"), msg!("“done” carries the siblings")],
         swarm: EACH.in_percent(30);
 
-    /// Version vectors: whether clients write without their context. Such a write replaces nothing, so
-    /// [siblings](#siblings) pile up.
+    /// Whether clients write without their context. Such a write replaces nothing, so [siblings](#siblings) pile up.
     blind_writes, BLIND_WRITES: bool = "/protocol/blind_writes", flag(false).only(NONE),
+        needs: is(VERSIONS, &["dotted"]),
         knob: switch("blind-writes", msg!("Writes carry no context"))
             .note(msg!("With version vectors, a write replaces only the values that its context names. Without a \
                 context, siblings pile up.")),
@@ -50,9 +52,9 @@ options! {
         swarm: EACH.in_percent(50);
 
     /// Whether a follower that gets a read first asks the leader how much is committed, and answers once it shows that
-    /// much. It only matters with `"leader": "confirmed"` in `reads`. Then reads at any replica are linearizable, as in
-    /// etcd.
+    /// much. Then reads at any replica are linearizable, as in etcd.
     followers_confirm, FOLLOWERS_CONFIRM: bool = "/protocol/followers_confirm", flag(false).only(ONE),
+        needs: is(LEADER_READS, &["confirmed"]),
         knob: switch("followers-confirm", msg!("Followers confirm a read with the leader")),
         change: [msg!("followers answer reads without asking"), msg!("followers confirm each read with the leader")],
         swarm: EACH.in_percent(70);
@@ -66,16 +68,18 @@ options! {
         ],
         swarm: EACH.in_percent(40);
 
-    /// `semi_sync`: whether each write waits for `timeout_ms` anew, as with Redis's `WAIT`. Otherwise the leader stops
-    /// waiting until followers have caught up.
+    /// Whether each write waits for `timeout_ms` anew, as with Redis's `WAIT`. Otherwise the leader stops waiting until
+    /// followers have caught up.
     ack_each_write, ACK_EACH_WRITE: bool = "/protocol/ack/each_write", flag(false).only(ONE),
+        needs: is(ACK_MODE, &["semi_sync"]),
         knob: switch("each-write", msg!("Each write waits anew")),
         change: [msg!("after a timeout, no write waits for followers"), msg!("each write has a timeout of its own")],
         swarm: EACH.in_percent(50);
 
-    /// `in_sync`: whether an entry is committed once all members have it, and not once a majority has it. With
+    /// Whether an entry is committed once all members of the in-sync set have it, and not once a majority has it. With
     /// `"visible": "on_commit"`, readers then see only what the whole set has, as in Kafka.
     ack_high_watermark, ACK_HIGH_WATERMARK: bool = "/protocol/ack/high_watermark", flag(false).only(ONE),
+        needs: is(ACK_MODE, &["in_sync"]),
         knob: switch("high-watermark", msg!("Committed means: the whole set has it")),
         change: [
             msg!("a write is committed once a majority has it"),
@@ -83,9 +87,9 @@ options! {
         ],
         swarm: EACH.in_percent(50);
 
-    /// `in_sync`: whether "done" waits for the leader alone, as with Kafka's `acks=1`. The set still decides who may
-    /// lead.
+    /// Whether "done" waits for the leader alone, as with Kafka's `acks=1`. The in-sync set still decides who may lead.
     ack_leader_alone, ACK_LEADER_ALONE: bool = "/protocol/ack/leader_alone", flag(false).only(ONE),
+        needs: is(ACK_MODE, &["in_sync"]),
         knob: switch("leader-alone", msg!("“Done” does not wait for the set")),
         change: [msg!("“done” waits for the in-sync set"), msg!("“done” does not wait for the in-sync set")],
         swarm: EACH.in_percent(30);
@@ -99,31 +103,34 @@ options! {
         change: [msg!("a crash is noticed after the timeout"), msg!("a crash is noticed at once")],
         swarm: EACH.in_percent(50);
 
-    /// With `flush_ms`: whether a crash stops only the process. The operating system then keeps its cache, and the replica
-    /// loses nothing that is in it. Otherwise a crash is a power cut.
+    /// Whether a crash stops only the process. The operating system then keeps its cache, and the replica loses nothing
+    /// that is in it. Otherwise a crash is a power cut.
     crash_keeps_cache, CRASH_KEEPS_CACHE: bool = "/protocol/crash_keeps_cache", flag(false),
+        needs: on(FLUSH_MS),
         knob: switch("crash-keeps-cache", msg!("A crash stops only the process"))
             .note(msg!("The operating system keeps its cache, and flushes it later. If this is off, a crash is a power \
                 cut.")),
         change: [msg!("a crash is a power cut"), msg!("a crash stops only the process")],
         swarm: EACH.in_percent(30);
 
-    /// With `notice_crashes`: how long a crashed leader may take to come back, before a failover begins. It is never
-    /// longer than `failure_timeout_ms`.
+    /// How long a crashed leader may take to come back, before a failover begins. It is never longer than
+    /// `failure_timeout_ms`.
     crash_timeout_us, CRASH_TIMEOUT_MS: u64 = "/protocol/crash_timeout_ms", ms(limits::WAIT_MS).or(0).only(ONE),
+        needs: on(NOTICE_CRASHES),
         knob: slider("crash-timeout", msg!("A crashed leader is replaced after"),
             &[0, 100, 500, 1000, 2000, 5000, 10_000]),
         change: [msg!("a crashed leader is replaced after {}")],
         swarm: between(0, 100).in_percent(50);
 
-    /// `reachable`: what becomes of a leader that restarts before it was replaced: `waits`, it follows whoever is
-    /// promoted after the timeout; `resumes`, it leads again at once, unless a follower has more; `overwrites`, it
-    /// leads again even if it has lost its data, and its followers copy that, as in Redis.
+    /// What becomes of a leader that restarts before it was replaced: `waits`, it follows whoever is promoted after the
+    /// timeout; `resumes`, it leads again at once, unless a follower has more; `overwrites`, it leads again even if it
+    /// has lost its data, and its followers copy that, as in Redis.
     restarted_leader, RESTARTED_LEADER: RestartedLeader = "/protocol/restarted_leader",
         one_of![
             "waits" => RestartedLeader::Waits, "resumes" => RestartedLeader::Resumes,
             "overwrites" => RestartedLeader::Overwrites; or "waits"
         ].only(ONE),
+        needs: is(PROMOTION, &["reachable"]),
         knob: pick("restarted-leader", msg!("A leader that restarts in time"), &[
             ("waits", msg!(context: "option of a setting", "Waits"),
                 msg!("It no longer leads. The failover comes after the timeout.")),
@@ -187,17 +194,19 @@ options! {
         knob: no_knob("It changes only how soon a reader hears that its read has failed."),
         swarm: EACH.in_percent(50);
 
-    /// `majority`: whether a follower starts an election only after a majority has said that it misses the leader too.
-    /// So a replica that was cut off does not unseat a working leader when it returns.
+    /// Whether a follower starts an election only after a majority has said that it misses the leader too. So a replica
+    /// that was cut off does not unseat a working leader when it returns.
     pre_vote, PRE_VOTE: bool = "/protocol/pre_vote", flag(false).only(ONE),
+        needs: is(PROMOTION, &["majority"]),
         knob: switch("pre-vote", msg!("Ask before an election (pre-vote)"))
             .note(msg!("So a replica that was cut off does not unseat a working leader.")),
         change: [msg!("an election starts without a pre-vote"), msg!("an election starts only after a pre-vote")],
         swarm: EACH.in_percent(50);
 
-    /// `majority`: whether replicas vote as in Raft. A replica refuses a candidate whose log is older than its own, and
-    /// the winner leads. Otherwise it votes for the first candidate, and the winner appoints the voter with the best log.
+    /// Whether replicas vote as in Raft. A replica refuses a candidate whose log is older than its own, and the winner
+    /// leads. Otherwise it votes for the first candidate, and the winner appoints the voter with the best log.
     raft_election, RAFT_ELECTION: bool = "/protocol/raft_election", flag(false).only(ONE),
+        needs: is(PROMOTION, &["majority"]),
         knob: switch("raft-election", msg!("No vote for an older log, as in Raft"))
             .note(msg!("If this is off, any candidate gets votes. The winner then appoints the voter with the best \
                 log.")),
@@ -211,6 +220,7 @@ options! {
     /// rest without waiting for a timeout. And if `failure_timeout_ms` is lowered to `heartbeat_ms` or below, a heartbeat
     /// comes four times in a timeout.
     long_timeouts, LONG_TIMEOUTS: bool = "/protocol/long_timeouts", flag(false).only(ONE | MANY),
+        needs: ONE_LOG,
         knob: no_knob("Presets turn it on. It changes nothing that a replica decides."),
         swarm: EACH.in_percent(50);
 
@@ -219,15 +229,17 @@ options! {
 
     /// Whether a write waits at a replica until all that it depends on is there: see [causal delivery](#causal-delivery).
     causal_delivery, CAUSAL_DELIVERY: bool = "/protocol/causal_delivery", flag(false).only(MANY).fixed(),
+        needs: is_not(CONFLICTS, "refuse"),
         knob: switch("causal-delivery", msg!("A write waits for its causes (causal delivery)"))
             .note(msg!("Each write has a vector clock. A copy shows the write only when it has all that came before \
                 it.")),
         change: [msg!("a write shows as soon as it arrives"), msg!("a write waits for what it depends on")],
         swarm: EACH.in_percent(80);
 
-    /// With timestamps: whether each copy keeps the write that reaches it last. Copies can then differ for ever. Reads
-    /// and repairs still prefer the later timestamp.
+    /// Whether each copy keeps the write that reaches it last. Copies can then differ for ever. Reads and repairs still
+    /// prefer the later timestamp.
     last_to_arrive, LAST_TO_ARRIVE: bool = "/protocol/last_to_arrive", flag(false).only(NONE).fixed(),
+        needs: is(VERSIONS, &["timestamps"]),
         knob: switch("last-to-arrive", msg!("The last to arrive wins"))
             .note(msg!("Each copy keeps the write that reached it last, whatever its timestamp is.")),
         change: [msg!("each copy keeps the later timestamp"), msg!("each copy keeps the write that arrives last")];

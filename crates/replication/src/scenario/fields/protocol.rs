@@ -3,6 +3,10 @@
 use super::declaration::*;
 use crate::scenario::{Conflicts, ProtocolKind, Topology, Winner};
 
+/// All replicas have one log, with one leader at a time.
+pub(super) const ONE_LOG: Condition =
+    Condition::AnyOf(&[is(KIND, &["single_leader"]), is(CONFLICTS, &["refuse"])]);
+
 settings! {
     /// Kind of replication.
     KIND: ProtocolKind = "/protocol/kind",
@@ -62,6 +66,7 @@ settings! {
         one_of![
             "all_to_all" => Topology::AllToAll, "ring" => Topology::Ring, "star" => Topology::Star; or "all_to_all"
         ].only(MANY).fixed(),
+        needs: is_not(CONFLICTS, "refuse"),
         knob: pick("topology", msg!("Who sends to whom"), &[
             ("all_to_all", msg!(context: "option of a setting", "All to all"),
                 msg!("Each leader sends its writes to every other one.")),

@@ -1,6 +1,8 @@
 //! The fields of `reads`, `writes` and `backups`.
 
 use super::declaration::*;
+use super::protocol::ONE_LOG;
+use super::{COORDINATOR, KIND};
 use crate::scenario::{LeaderReads, Token};
 
 settings! {
@@ -10,26 +12,31 @@ settings! {
             "leader" => "leader", "any" => "any", "sticky" => "sticky", "nearest" => "nearest",
             "leader_after_write" => "leader_after_write", "session_token" => "session_token",
             "lag_budget" => "lag_budget"; or "leader"
-        ], knob: CUSTOM;
+        ],
+        needs: Condition::AnyOf(&[is(KIND, &["single_leader", "multi_leader"]), is(COORDINATOR, &["node"])]),
+        knob: CUSTOM;
 
-    /// `leader_after_write`: how long after a write.
+    /// How long after its write a client reads at the leader.
     WINDOW_MS: u64 = "/reads/window_ms", ms(limits::TIMEOUT_MS).or(1000).only(ONE),
+        needs: Condition::Policy("leader_after_write"),
         knob: slider("window", msg!("This long after a write"), &[50, 100, 200, 300, 500, 1000, 2000, 5000, 10_000]),
         swarm: among(&[300]);
 
-    /// `session_token`: how long a replica waits before the leader is asked.
+    /// How long a replica waits before the leader is asked.
     WAIT_MS: u64 = "/reads/wait_ms", ms(limits::WAIT_MS).or(200).only(ONE),
+        needs: Condition::Policy("session_token"),
         knob: slider("wait", msg!("A replica waits at most"), &[0, 50, 100, 200, 300, 500, 1000, 2000])
             .note(msg!("Then the leader is asked.")),
         swarm: among(&[100]);
 
-    /// `session_token`: what it names. `entry`, the last entry that the session wrote or saw: if a failover lost it,
-    /// the reader is told so once. The session then forgets it, so its later reads return the old data without a word.
+    /// What a session token names: `entry`, the last entry that the session wrote or saw: if a failover lost it, the
+    /// reader is told so once. The session then forgets it, so its later reads return the old data without a word.
     /// `position`, only how far the log reached, as PostgreSQL's LSN: after a failover other entries can take that
     /// position, and then the reader gets old data without a word. If "done" waits for a follower, reads can also go
     /// back in time without a failover: that follower shows a write before the leader does.
     TOKEN: Token = "/reads/token",
         one_of!["entry" => Token::Entry, "position" => Token::Position; or "entry"].only(ONE),
+        needs: Condition::Policy("session_token"),
         knob: pick("token", msg!("The token points to"), &[
             ("entry", msg!(context: "option of a setting", "An entry"),
                 msg!("If a failover lost that entry, the reader is told so once. After that, nobody tells the reader \
@@ -44,19 +51,22 @@ settings! {
         ],
         swarm: EACH.in_percent(67);
 
-    /// `lag_budget`: how often clients ask for lags.
+    /// How often clients ask for lags.
     REPORT_MS: u64 = "/reads/report_ms", ms(limits::TIMEOUT_MS).or(100).only(ONE),
+        needs: Condition::Policy("lag_budget"),
         knob: slider("report", msg!("Lag is reported every"), &[20, 50, 100, 200, 500, 1000, 2000])
             .note(msg!("A reader knows only what it was last told.")),
         swarm: among(&[60]);
 
-    /// `lag_budget`: nobody reads from a replica with more lag than this.
-    EVICT_MS: u64 = "/reads/evict_ms", ms(limits::TIMEOUT_MS).or(2000).only(ONE), knob: CUSTOM,
+    /// Nobody reads from a replica with more lag than this.
+    EVICT_MS: u64 = "/reads/evict_ms", ms(limits::TIMEOUT_MS).or(2000).only(ONE),
+        needs: Condition::Policy("lag_budget"), knob: CUSTOM,
         swarm: among(&[400]);
 
-    /// `lag_budget`: the replica is read again once its lag is this or less; at most `evict_ms`.
+    /// The replica is read again once its lag is this or less; at most `evict_ms`.
     RETURN_MS: u64 = "/reads/return_ms", ms(limits::TIMEOUT_MS).or(1000).only(ONE),
-        default: "1000, or `evict_ms` if that is less", knob: CUSTOM,
+        default: "1000, or `evict_ms` if that is less",
+        needs: Condition::Policy("lag_budget"), knob: CUSTOM,
         swarm: among(&[100]);
 
     /// Budgets of reads: for `lag_budget`, and for the promise `bounded_staleness`. A read that names none has the
@@ -64,14 +74,15 @@ settings! {
     PATHS: () = "/reads/paths", list(limits::PATHS, &FieldForm::Object),
         default: "one, `reads`, of 500 ms, which is promised only under `lag_budget`", knob: CUSTOM;
 
-    /// `single_leader`: what a leader does before it answers: `local`, nothing; `lease`, it must hold a lease (needs
-    /// `fencing`); `confirmed`, a majority confirms that it leads. For `multi_leader`, see [refused
+    /// What a single leader does before it answers: `local`, nothing; `lease`, it must hold a lease (needs `fencing`);
+    /// `confirmed`, a majority confirms that it leads. For `multi_leader`, see [refused
     /// conflicts](#conflicts-that-are-refused).
     LEADER_READS: LeaderReads = "/reads/leader",
         one_of![
             "local" => LeaderReads::Local, "lease" => LeaderReads::Lease, "confirmed" => LeaderReads::Confirmed;
             or "local"
-        ].only(ONE | MANY), knob: CUSTOM,
+        ].only(ONE | MANY),
+        needs: ONE_LOG, knob: CUSTOM,
         change: [
             msg!("the leader answers reads without asking"),
             msg!("the leader answers reads while it holds a lease"),
@@ -95,9 +106,10 @@ settings! {
         ],
         swarm: EACH.in_percent(60);
 
-    /// `home`: for keys of the clients, the names of their regions.
+    /// For keys of the clients, the names of their regions.
     HOMES: () = "/writes/homes", form(FieldForm::Map(&NAME)).only(MANY),
         default: "in turn, by order of first mention",
+        needs: is(WRITE_TO_HOME, &["home"]),
         knob: no_knob("It is a table with a row for each key.");
 
     /// How often.

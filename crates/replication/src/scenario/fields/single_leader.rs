@@ -1,6 +1,8 @@
 //! The fields of `protocol` with one leader.
 
+use super::CHAIN;
 use super::declaration::*;
+use super::protocol::ONE_LOG;
 use crate::scenario::{AckWhen, Promotion, ReplacedLeader, Stream, Visible};
 
 const REPLICAS: usize = *limits::NODES.end() as usize;
@@ -51,24 +53,28 @@ settings! {
 
     /// How often the leader says that it is alive. It is less than `failure_timeout_ms`.
     HEARTBEAT_MS: u64 = "/protocol/heartbeat_ms", ms(limits::TIMEOUT_MS).or(100).only(ONE | MANY),
+        needs: ONE_LOG,
         knob: slider("heartbeat", msg!("A heartbeat every"), &[20, 50, 100, 150, 200, 300, 500, 1000, 2000, 10_000]),
         swarm: among(&[40]);
 
-    /// Silence before a failover, or before a leader considers a follower down. With many leaders, this and
-    /// `heartbeat_ms` matter only if they [refuse conflicts](#conflicts-that-are-refused).
+    /// Silence before a failover, or before a leader considers a follower down.
     FAILURE_TIMEOUT_MS: u64 = "/protocol/failure_timeout_ms", ms(limits::TIMEOUT_MS).or(400).only(ONE | MANY),
+        needs: ONE_LOG,
         knob: slider("failure-timeout", msg!("Leader considered down after"),
             &[150, 200, 300, 400, 600, 800, 1000, 1500, 2000, 3000, 5000, 10_000, 15_000, 20_000, 30_000, 60_000])
             .note(msg!("A slow or paused leader looks the same as one that is down.")),
         swarm: between(120, 300);
 
-    /// `reachable`: how many failover managers there are. If there are several, more than half of them must agree that
-    /// the leader can't be reached, before one of them promotes a follower.
-    MANAGERS: u32 = "/protocol/managers", whole(limits::MANAGERS).or(1).nullable().only(ONE).fixed(), knob: CUSTOM;
+    /// How many failover managers there are. If there are several, more than half of them must agree that the leader
+    /// can't be reached, before one of them promotes a follower.
+    MANAGERS: u32 = "/protocol/managers", whole(limits::MANAGERS).or(1).nullable().only(ONE).fixed(),
+        needs: is(PROMOTION, &["reachable"]), knob: CUSTOM;
 
     /// The region of the failover manager. If there are several, each of the others is in the next region.
     MANAGER_REGION: () = "/protocol/manager_region", form(NAME).only(ONE).fixed(),
-        default: "the first", knob: CUSTOM;
+        default: "the first",
+        needs: Condition::AnyOf(&[is(PROMOTION, &["reachable"]), on(CHAIN)]),
+        knob: CUSTOM;
 
     /// What a leader does after a failover manager has replaced it: `follows`, it discards what its successor does not
     /// have, and follows, as tools like Patroni make it do; `goes_on`, it takes writes until it loses its disk, as when
@@ -77,6 +83,7 @@ settings! {
         one_of![
             "follows" => ReplacedLeader::Follows, "goes_on" => ReplacedLeader::GoesOn; or "follows"
         ].only(ONE),
+        needs: is(PROMOTION, &["reachable"]),
         knob: pick("replaced-leader", msg!("A replaced leader that comes back"), &[
             ("follows", msg!(context: "option of a setting", "Follows"),
                 msg!("It discards what the new leader does not have, and follows it. Tools like Patroni make it do \
@@ -116,6 +123,7 @@ settings! {
 
     /// How much longer a snapshot takes than an entry.
     SNAPSHOT_MS: u64 = "/protocol/snapshot_ms", ms(limits::WAIT_MS).or(200).only(ONE),
+        needs: on(LOG_KEEPS),
         knob: slider("snapshot", msg!("A snapshot takes longer by"), &[0, 50, 100, 200, 500, 1000, 2000, 5000]),
         swarm: among(&[50]);
 
@@ -146,12 +154,14 @@ settings! {
 
     /// Replicas of another storage version, by their names: `L`, `F1` and so on.
     UPGRADED: () = "/protocol/upgraded", list(0..=REPLICAS, &NAME).only(ONE),
-        default: "none", knob: CUSTOM;
+        default: "none",
+        needs: is(STREAM, &["write_ahead_log"]), knob: CUSTOM;
 
     /// Groups of keys that share the partition of their first. Each key is in one group at most.
     TOGETHER: () = "/protocol/together",
         list(0..=limits::KEYS, &FieldForm::List(2, limits::KEYS, &NAME)).only(ONE).fixed(),
-        default: "none", knob: CUSTOM;
+        default: "none",
+        needs: several(PARTITIONS), knob: CUSTOM;
 
     /// Which replicas have a write when its client hears "done": `async`, the leader; `semi_sync` (or `semi-sync`), the
     /// leader and `k` followers, but after `timeout_ms` the leader alone; `sync`, every follower; `quorum`, a majority,
@@ -163,30 +173,39 @@ settings! {
             "quorum" => "quorum", "standbys" => "standbys", "in_sync" => "in_sync"
         ].required(), knob: CUSTOM;
 
-    /// `semi_sync`: how many followers. At most as many as there are.
-    ACK_K: u32 = "/protocol/ack/k", whole(1..=FOLLOWERS).or(1).own_reader(), knob: CUSTOM;
+    /// How many followers a write waits for. At most as many as there are.
+    ACK_K: u32 = "/protocol/ack/k", whole(1..=FOLLOWERS).or(1).own_reader(),
+        needs: is(ACK_MODE, &["semi_sync"]), knob: CUSTOM;
 
-    /// `semi_sync`: when to fall back; `in_sync`: how long a member may miss a write.
-    ACK_TIMEOUT_MS: u64 = "/protocol/ack/timeout_ms", ms(limits::TIMEOUT_MS).or(10_000), knob: CUSTOM;
+    /// When the leader falls back to "done" without followers, or how long a member of the in-sync set may miss a
+    /// write.
+    ACK_TIMEOUT_MS: u64 = "/protocol/ack/timeout_ms", ms(limits::TIMEOUT_MS).or(10_000),
+        needs: is(ACK_MODE, &["semi_sync", "in_sync"]), knob: CUSTOM;
 
-    /// `standbys`: how many. The first connected ones on the list count. For a new leader, a standby is connected once
-    /// it has answered. At most as many as the list has, and as there are followers.
-    ACK_FIRST: u32 = "/protocol/ack/first", whole(1..=FOLLOWERS).or(1).nullable().own_reader(), knob: CUSTOM;
+    /// How many standbys a write waits for. The first connected ones on the list count. For a new leader, a standby is
+    /// connected once it has answered. At most as many as the list has, and as there are followers.
+    ACK_FIRST: u32 = "/protocol/ack/first", whole(1..=FOLLOWERS).or(1).nullable().own_reader(),
+        needs: is(ACK_MODE, &["standbys"]), knob: CUSTOM;
 
-    /// `standbys`: how many. Any on the list count. Not together with `first`. Its limits are those of `first`.
+    /// How many standbys a write waits for. Any on the list count. Not together with `first`. Its limits are those of
+    /// `first`.
     ACK_ANY: u32 = "/protocol/ack/any", whole(1..=FOLLOWERS).nullable().own_reader(),
-        default: "none", knob: CUSTOM;
+        default: "none",
+        needs: is(ACK_MODE, &["standbys"]), knob: CUSTOM;
 
-    /// `standbys`: the list, with `L`, `F1`, …, each once.
+    /// The list of standbys, with `L`, `F1`, …, each once.
     ACK_OF: () = "/protocol/ack/of", list(1..=REPLICAS, &NAME).nullable(),
         default: "all replicas",
+        needs: is(ACK_MODE, &["standbys"]),
         knob: no_knob("It is a list of names in an order. The page shows it.");
 
-    /// `in_sync`: with fewer members, the leader refuses writes. At most as many as there are replicas.
-    ACK_MIN: u32 = "/protocol/ack/min", whole(limits::NODES).or(1).own_reader(), knob: CUSTOM;
+    /// With fewer members in the in-sync set, the leader refuses writes. At most as many as there are replicas.
+    ACK_MIN: u32 = "/protocol/ack/min", whole(limits::NODES).or(1).own_reader(),
+        needs: is(ACK_MODE, &["in_sync"]), knob: CUSTOM;
 
-    /// `in_sync`: whether another replica may lead if no member can be reached.
-    ACK_UNCLEAN: bool = "/protocol/ack/unclean", flag(false), knob: CUSTOM;
+    /// Whether another replica may lead if no member of the in-sync set can be reached.
+    ACK_UNCLEAN: bool = "/protocol/ack/unclean", flag(false),
+        needs: is(ACK_MODE, &["in_sync"]), knob: CUSTOM;
 
     /// What a follower's acknowledgement means: `received`, in memory; `persisted`, on disk; `applied`, reads there
     /// show it. With `quorum`, `received` is refused.

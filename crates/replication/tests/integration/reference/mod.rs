@@ -2,6 +2,7 @@
 //!
 //! `UPDATE_EXPECT=1` writes both files.
 
+mod needs;
 mod page;
 mod schema;
 mod validator;
@@ -24,7 +25,11 @@ const KINDS: [ProtocolKind; 3] = [
 ];
 
 fn meaning_of(row: &FieldDoc) -> String {
-    row.meaning.trim().to_owned()
+    let meaning = row.meaning.trim();
+    match row.field.need() {
+        Some(need) => format!("{meaning} Counts only with {need}."),
+        None => meaning.to_owned(),
+    }
 }
 
 /// The default of a field, as a file would have it.
