@@ -3,6 +3,8 @@
 //! The comments on them are for users: `--help`, the man page and `docs/reference/commands.md` are made from them.
 
 mod errors;
+pub mod formats;
+mod output;
 pub mod picture;
 pub mod questions;
 #[cfg(test)]
@@ -17,7 +19,6 @@ use clap::ValueHint::{DirPath, FilePath};
 use clap::builder::ArgPredicate;
 use clap::{Args, CommandFactory, FromArgMatches, Parser};
 use clap_complete::Shell;
-use exports::Format;
 use replication::explore::{Bounds, SearchTarget};
 use replication::promise::PromiseId;
 use replication::scenario::limits::INTEGER_MAX;
@@ -25,9 +26,10 @@ use replication::scenario::pg_stat_replication::round_trip_us;
 use replication::survey::Asked;
 use serde_json::Value as Json;
 
-use crate::catalogue::CatalogueFormat;
 use crate::survey::precision::Precision;
-pub use values::{ALL_PROMISES, Shard, SurveyFormat, TWO_LEADERS};
+use formats::{AnswerFormat, CatalogueFormat, ReportFormat, RunFormat, SurveyFormat, TextOnly};
+use output::{Output, TEXT};
+pub use values::{ALL_PROMISES, Shard, TWO_LEADERS};
 use values::{ExpectedNames, change, expected, seed_range, up_to};
 
 /// How many seeds `run` takes at most.
@@ -45,11 +47,18 @@ const FILES: &str = "Scenarios in JSON or the text form, names of stories, or - 
 const SEED: &str = "Use this seed instead of the scenario's own";
 const SET: &str = "Change the scenario first, as in `/reads/policy=leader`. POINTER is a JSON pointer, and VALUE is JSON \
     or text. `/preset=NAME` gives the scenario the settings of a real system. You can give this option several times";
+const FOUND_RUN: &str = "Write the shortest run that was found to this file, as a scenario in JSON that opens on the page. \
+    It needs `--promise` or `--pick`. The answer is still printed, and if no run is found, no file is written. With -, the \
+    run goes to the standard output and the answer to the standard error";
 
 /// Run a replication scenario and judge its promises
 ///
 /// A scenario is a file in JSON or in the text form. The stories of the page are built in: `replicascope stories` lists them, and
 /// `replicascope run double-transfer` runs one. If a file has the name of a story, the file is used.
+///
+/// `--format FORMAT` chooses the format of a result, and `-o FILE` writes the result to a file instead of printing it. Without
+/// `--format`, the file's ending decides. The file can't be one that the command reads. The result of `explore` is the run
+/// that it finds, so its answer is still printed.
 ///
 /// On a terminal, the output fits its width and has colours, and long jobs show their progress. Set `NO_COLOR=1` to turn
 /// the colours off. In a pipe or a file, lines are not wrapped and have no colours. Warnings and errors go to the
@@ -68,7 +77,8 @@ pub enum CliCommand {
     /// Run a scenario, and say which promises it keeps
     ///
     /// The same scenario and the same seed always give the same run. The exit code is 1 if the verdicts are not what the
-    /// scenario's `expect` says. That is not checked with `--seed`, `--seeds`, `--set`, `--log` or `--as`.
+    /// scenario's `expect` says. That is only checked in the formats `text` and `json`, and not with `--seed`, `--seeds`,
+    /// `--set` or `--log`.
     Run(RunArguments),
     /// Compare the verdicts of scenarios with what they expect
     ///
@@ -77,6 +87,8 @@ pub enum CliCommand {
     Check {
         #[arg(value_name = "FILE", required = true, help = FILES, value_hint = FilePath)]
         files: Vec<OsString>,
+        #[command(flatten)]
+        output: Output<TextOnly>,
     },
     /// Print the JSON scenario that a figure in the text form stands for
     ///
@@ -84,6 +96,8 @@ pub enum CliCommand {
     Translate {
         #[arg(value_name = "FILE", help = FILE, value_hint = FilePath)]
         file: OsString,
+        #[command(flatten)]
+        output: Output<()>,
     },
     /// Say how often reads are stale and writes are lost, over many seeds
     ///
@@ -142,23 +156,24 @@ pub enum CliCommand {
     },
     /// List what a language's catalogue is missing, or convert it to PO and back
     ///
-    /// `replicascope catalogue en --format po > de.po` starts a translation, and
-    /// `replicascope catalogue de.po --format json > de.json` makes the file for the site.
+    /// `replicascope catalogue en -o de.po` starts a translation, and
+    /// `replicascope catalogue de.po -o de.json` makes the file for the site.
     Catalogue {
         /// A file in JSON or PO, one of `en`, `es` and `zh`, or - for standard input
         #[arg(value_name = "CATALOGUE", value_hint = FilePath)]
         file: OsString,
-        /// Print the catalogue in this format
-        #[arg(long, value_name = "FORMAT")]
-        format: Option<CatalogueFormat>,
+        #[command(flatten)]
+        output: Output<CatalogueFormat>,
     },
     /// List the built-in stories, puzzles, known figures and histories, or print one as a start for your own
     ///
-    /// `replicascope stories double-transfer > mine.json` gives you a file to edit. If your changes give other verdicts,
+    /// `replicascope stories double-transfer -o mine.json` gives you a file to edit. If your changes give other verdicts,
     /// change its `expect` too.
     Stories {
         /// The story to print
         name: Option<String>,
+        #[command(flatten)]
+        output: Output<()>,
     },
     /// List the settings of real systems, or print those of one
     ///
@@ -166,6 +181,8 @@ pub enum CliCommand {
     Presets {
         /// The system whose settings to print, as fields of a scenario. `NAME@2` and `NAME@3` are those of earlier releases
         name: Option<String>,
+        #[command(flatten)]
+        output: Output<()>,
     },
     /// Print a script that completes commands and options in your shell
     ///
@@ -173,38 +190,44 @@ pub enum CliCommand {
     Completions {
         /// Your shell
         shell: Shell,
+        #[command(flatten)]
+        output: Output<()>,
     },
     /// Print the man page
     ///
-    /// To read it, run `replicascope man > replicascope.1` and then `man ./replicascope.1`.
-    Man,
+    /// To read it, run `replicascope man -o replicascope.1` and then `man ./replicascope.1`.
+    Man {
+        #[command(flatten)]
+        output: Output<()>,
+    },
+    /// Print the licence of Replicascope, and those of what it contains
+    ///
+    /// You can also spell it `licenses`.
+    #[command(alias = "licenses")]
+    Licences {
+        #[command(flatten)]
+        output: Output<()>,
+    },
 }
 
 #[derive(Debug, PartialEq, Args)]
+#[command(mut_arg("format", |format| format.default_value_if("log", "true", TEXT)))]
 pub struct RunArguments {
     #[arg(help = FILE, value_hint = FilePath)]
     pub file: OsString,
     #[arg(long, value_name = "S", help = SEED, value_parser = up_to(INTEGER_MAX))]
     seed: Option<u64>,
-    /// Run under each seed from A up to B - 1, and count the verdicts. At most 1,000,000 seeds
+    /// Run under each seed from A up to B - 1, and count the verdicts. At most 1,000,000 seeds. Only as text or JSON
     #[arg(long, value_name = "A..B", value_parser = seed_range(SEEDS_MAX), conflicts_with = "seed")]
     seeds: Option<Range<u64>>,
     #[arg(long = "set", value_name = "POINTER=VALUE", help = SET, value_parser = change)]
     pub changes: Vec<(String, Json)>,
-    /// Print one JSON object
-    #[arg(long, overrides_with = "json")]
-    pub json: bool,
-    /// Print a line for each event: who asked whom, what was answered, who led, what broke. Not with `--seeds` or
-    /// another format
-    #[arg(long, overrides_with = "log", conflicts_with_all = ["json", "seeds"])]
+    /// Print a line for each event: who asked whom, what was answered, who led, what broke. Only as text, and not with
+    /// `--seeds`
+    #[arg(long, overrides_with = "log", conflicts_with = "seeds")]
     pub log: bool,
-    /// Print the run for other programs. Not with `--seeds` or another format
-    #[arg(long = "as", value_name = "FORMAT", value_parser = values::format())]
-    #[arg(conflicts_with_all = ["json", "seeds", "log"])]
-    format: Option<Format>,
-    /// The same as `--as history`
-    #[arg(long, conflicts_with_all = ["json", "seeds", "log", "format"])]
-    history: bool,
+    #[command(flatten)]
+    pub output: Output<RunFormat>,
 }
 
 /// Under which seeds a scenario runs.
@@ -225,9 +248,18 @@ impl RunArguments {
             .unwrap_or(SeedChoice::Own)
     }
 
-    /// The format to print the run in, instead of a report.
-    pub fn export(&self) -> Option<Format> {
-        self.format.or(self.history.then_some(Format::History))
+    fn check(&self) -> Result<(), String> {
+        let (option, format, allowed) = match self.output.format {
+            RunFormat::Json if self.log => ("--log", "json", "text"),
+            RunFormat::Export(format) if self.log => ("--log", format.name(), "text"),
+            RunFormat::Export(format) if self.seeds.is_some() => {
+                ("--seeds", format.name(), "text, json")
+            }
+            _ => return Ok(()),
+        };
+        Err(format!(
+            "{option} can't be used with the format {format}; allowed: {allowed}"
+        ))
     }
 }
 
@@ -260,7 +292,7 @@ pub struct SurveyArguments {
     #[arg(long, value_name = "POINTER=VALUE", value_parser = change)]
     pub also: Vec<(String, Json)>,
     #[command(flatten)]
-    pub shape: SurveyFormat,
+    pub output: Output<SurveyFormat>,
 }
 
 impl SurveyArguments {
@@ -272,14 +304,16 @@ impl SurveyArguments {
 
 #[derive(Debug, PartialEq, Args)]
 pub struct MergeArguments {
-    /// What `survey --json` has printed, or - for standard input
+    /// What `survey --format json` has printed, or - for standard input
     #[arg(value_name = "FILE", required = true, value_hint = FilePath)]
     pub files: Vec<OsString>,
     #[command(flatten)]
-    pub shape: SurveyFormat,
+    pub output: Output<SurveyFormat>,
 }
 
 #[derive(Debug, PartialEq, Args)]
+#[command(mut_arg("format", |format| format.help("The format of the answer. Without this option, it is `text`")))]
+#[command(mut_arg("output", |output| output.alias("write").help(FOUND_RUN)))]
 pub struct ExploreArguments {
     #[arg(help = FILE, value_hint = FilePath)]
     pub file: OsString,
@@ -290,7 +324,7 @@ pub struct ExploreArguments {
     /// Instead, list all that the reads can return together, and all final values
     #[arg(long, overrides_with = "results")]
     pub results: bool,
-    /// With `--results`: the number of the result whose run `--write` keeps
+    /// With `--results`: the number of the result whose run `--output` keeps
     #[arg(long, value_name = "NUMBER", value_parser = up_to(2_000_u16), overrides_with = "pick")]
     pub pick: Option<u16>,
     /// How many crashes there can be. The replica can start again at any later time, with its disk
@@ -317,28 +351,30 @@ pub struct ExploreArguments {
     max_mb: Option<usize>,
     #[arg(long = "set", value_name = "POINTER=VALUE", help = SET, value_parser = change)]
     pub changes: Vec<(String, Json)>,
-    /// Print JSON: a list with an object for each promise, or one object with `--results`
-    #[arg(long, overrides_with = "json")]
-    pub json: bool,
-    /// Keep the shortest run that was found as a scenario, which opens on the page. It needs `--promise` or `--pick`. FILE
-    /// can't be the input. With -, the run goes to the standard output and the answer to the standard error
-    #[arg(long, value_name = "FILE", value_hint = FilePath)]
-    pub write: Option<OsString>,
+    #[command(flatten)]
+    pub output: Output<AnswerFormat>,
 }
 
 impl ExploreArguments {
+    /// Whether the run that is found goes to the standard output.
+    pub fn prints_the_run(&self) -> bool {
+        self.output.path.is_some() && self.output.file().is_none()
+    }
+
     fn check(&self) -> Result<(), String> {
-        let (writes, picks) = (self.write.is_some(), self.pick.is_some());
+        let (writes, picks) = (self.output.path.is_some(), self.pick.is_some());
         Err(match self.results {
             true if self.sought.is_some() => {
                 "--results lists what can happen under any promise: leave out --promise"
             }
             _ if picks && !(self.results && writes) => {
-                "--pick chooses a run to keep: it needs --results and --write"
+                "--pick chooses a run to keep: it needs --results and --output"
             }
             _ if self.pick == Some(0) => "--pick: 0 is not allowed: the number of a result, from 1",
-            true if writes && !picks => "--write keeps one run: it needs --pick",
-            false if writes && self.sought.is_none() => "--write keeps one run: it needs --promise",
+            true if writes && !picks => "--output keeps one run: it needs --pick",
+            false if writes && self.sought.is_none() => {
+                "--output keeps one run: it needs --promise"
+            }
             _ => return Ok(()),
         }
         .to_owned())
@@ -372,9 +408,8 @@ pub struct FixesArguments {
     pub seed: Option<u64>,
     #[arg(long = "set", value_name = "POINTER=VALUE", help = SET, value_parser = change)]
     pub changes: Vec<(String, Json)>,
-    /// Print one JSON object
-    #[arg(long, overrides_with = "json")]
-    pub json: bool,
+    #[command(flatten)]
+    pub output: Output<ReportFormat>,
 }
 
 #[derive(Debug, PartialEq, Args)]
@@ -397,9 +432,8 @@ pub struct HistoryArguments {
     /// Allow N times the usual work before a search is given up, at most 1,000
     #[arg(long, value_name = "N", default_value = "1", value_parser = clap::value_parser!(u64).range(1..=1_000), overrides_with = "effort")]
     pub effort: u64,
-    /// Print one JSON object
-    #[arg(long, overrides_with = "json")]
-    pub json: bool,
+    #[command(flatten)]
+    pub output: Output<ReportFormat>,
 }
 
 #[derive(Debug, PartialEq, Args)]
@@ -410,9 +444,8 @@ pub struct LagArguments {
     /// The round trip time to the standby, as `ping` shows it. Without it, `write_lag` counts as the round trip, up to 300 ms
     #[arg(long, value_name = "MS", value_parser = round_trip_us, overrides_with = "rtt")]
     pub rtt: Option<u64>,
-    /// Print one JSON object
-    #[arg(long, overrides_with = "json")]
-    pub json: bool,
+    #[command(flatten)]
+    pub output: Output<ReportFormat>,
 }
 
 /// Why there is no command to carry out.
@@ -462,7 +495,7 @@ fn respell(words: &mut [OsString]) {
             list = ["--expect", "--promise"]
                 .into_iter()
                 .find(|it| name == Some(it));
-            if list == Some(&text) || text == "--effort" {
+            if list == Some(&text) || ["--effort", "--format", "--output", "-o"].contains(&&*text) {
                 rest.next();
             }
         } else if let Some(list) = list.filter(|_| has_file || expected(&text).is_ok()) {
@@ -476,6 +509,7 @@ fn respell(words: &mut [OsString]) {
 /// The rules across options that need a sentence of their own.
 fn check(command: &CliCommand) -> Result<(), String> {
     match command {
+        CliCommand::Run(run) => run.check(),
         CliCommand::Explore(explore) => explore.check(),
         CliCommand::Picture(picture) => picture.check(),
         CliCommand::Questions(questions) => questions.check(),

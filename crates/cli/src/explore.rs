@@ -11,6 +11,7 @@ use replication::scenario::{ClientOperation, Does, Promotion, ProtocolKind, Scen
 use serde::Serialize;
 use serde_json::Value as Json;
 
+use crate::arguments::formats::AnswerFormat;
 use crate::arguments::{ExploreArguments, TWO_LEADERS};
 use crate::output::{self, Audience, BAD, GOOD, Text, UNSURE};
 use crate::survey::{progress::spinner, stop_with_ctrl_c};
@@ -24,7 +25,7 @@ const SLICE: u32 = 16_384;
 /// About how much memory a slice and the answer need, in bytes.
 const SPARE_BYTES: usize = 64 << 20;
 
-/// What a search has found out, for `--json`.
+/// What a search has found out, for `--format json`.
 #[derive(Debug, Serialize)]
 struct Entry {
     sought: &'static str,
@@ -135,7 +136,7 @@ fn search(
     let notes = notes(&entries, arguments);
     match audience {
         Audience::People => outcome.print = text(&entries, &notes),
-        Audience::Programs if arguments.json => outcome.print = json(&entries).into(),
+        Audience::Programs if !arguments.prints_the_run() => outcome.print = json(&entries).into(),
         // The standard output has only the run.
         Audience::Programs => {
             let answers = entries
@@ -150,7 +151,8 @@ fn search(
 
 /// What is searched for without `--promise`. Only a read of several keys can test a consistent prefix.
 fn usual(scenario: &Scenario) -> Vec<SearchTarget> {
-    let is_view = |deed| matches!(deed, ClientOperation::Read(keys) if keys.iter().count() > 1);
+    let is_view =
+        |operation| matches!(operation, ClientOperation::Read(keys) if keys.iter().count() > 1);
     let has_view = scenario.clients.iter().any(|client| {
         matches!(&client.does, Does::Steps(steps) if steps.iter().any(|step| is_view(step.act.deed)))
     });
@@ -181,30 +183,30 @@ fn finish<S>(
     }
 }
 
-/// Keeps a run where `--write` says.
+/// Keeps a run where `--output` says.
 fn save(found: &Found, arguments: &ExploreArguments, outcome: &mut Outcome) -> Result<(), String> {
     let run = || found.scenario.to_text() + "\n";
-    match &arguments.write {
-        Some(path) if path == "-" => outcome.print = run().into(),
+    match arguments.output.file() {
         Some(path) => files::write(&[(path.into(), run().into_bytes())])?,
+        None if arguments.prints_the_run() => outcome.print = run().into(),
         None => {}
     }
     Ok(())
 }
 
-/// Refuses a `--write` that would destroy the input, or mix two documents.
+/// Refuses an `--output` that would destroy the input, or mix two documents.
 fn check_target(arguments: &ExploreArguments) -> Result<(), String> {
-    let allowed = match &arguments.write {
-        Some(target) if target == "-" && arguments.json => {
-            "--json prints there too, and has the run as “scenario”; leave out one of the two"
+    let allowed = match arguments.output.file() {
+        None if arguments.prints_the_run() && arguments.output.format == AnswerFormat::Json => {
+            "--format json prints there too, and has the run as “scenario”; leave out one of the two"
         }
-        Some(target) if target != "-" && files::is_same_file(&arguments.file, target) => {
+        Some(target) if files::is_same_file(&arguments.file, target.as_os_str()) => {
             "it is the file that is read; another file, or - for standard output"
         }
         _ => return Ok(()),
     };
-    let target = arguments.write.as_deref().unwrap_or_default();
-    Err(format!("--write: {target:?} is not allowed: {allowed}"))
+    let target = arguments.output.path.clone().unwrap_or_default();
+    Err(format!("--output: {target:?} is not allowed: {allowed}"))
 }
 
 /// Whether the system would give this much more memory. If it refuses memory that the search needs, the command aborts.
@@ -293,8 +295,8 @@ fn text(entries: &[Entry], notes: &[&str]) -> Text {
 /// What holds for all answers.
 fn notes(entries: &[Entry], arguments: &ExploreArguments) -> Vec<&'static str> {
     let mut notes = Vec::from_iter(entries.iter().find_map(|entry| entry.untried));
-    if arguments.write.is_none() && entries.iter().any(|entry| entry.scenario.is_some()) {
-        notes.push("To watch a run, add --promise NAME --write FILE, and open FILE on the page.");
+    if arguments.output.path.is_none() && entries.iter().any(|entry| entry.scenario.is_some()) {
+        notes.push("To watch a run, add --promise NAME -o FILE, and open FILE on the page.");
     }
     if arguments.sought.is_none() {
         notes.push("To list what the reads can return, and the final values, add --results.");

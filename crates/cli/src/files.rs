@@ -16,11 +16,14 @@ use crate::shown;
 /// How many symbolic links may lead to a file, as in Linux.
 const LINKS_MAX: usize = 40;
 
-/// Refuses an `--output` that can't take a file, or at which one would destroy the input.
-pub fn check_output(path: &Path, input: &OsStr) -> Result<(), String> {
+/// Refuses an `--output` that can't take a file, or at which one would destroy an input.
+pub fn check_output(path: &Path, inputs: &[impl AsRef<OsStr>]) -> Result<(), String> {
+    let mut inputs = inputs.iter().map(AsRef::<OsStr>::as_ref);
     let why = match obstacle(path) {
         Some(why) => why,
-        None if is_same_file(input, path.as_os_str()) => "it is the file that is read",
+        None if inputs.any(|input| is_same_file(input, path.as_os_str())) => {
+            "it is the file that is read"
+        }
         None => return Ok(()),
     };
     Err(format!("--output: {path:?} is not allowed: {why}"))

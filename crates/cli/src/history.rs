@@ -7,6 +7,7 @@ use flate2::bufread::MultiGzDecoder;
 use history::{Assessment, Budget, Consistency, FILE_BYTES_MAX, History, Judge, Report, Verdict};
 use text::file_kind::GZIP;
 
+use crate::arguments::formats::ReportFormat;
 use crate::arguments::{ALL_PROMISES, HistoryArguments};
 use crate::output::{self, Audience, BAD, FAINT, GOOD, Text};
 use crate::stories::{self, EntryKind};
@@ -42,14 +43,18 @@ pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
         drop(thread::Builder::new().spawn(|| judge.work_ahead()));
     }
     let progress = spinner("");
-    let mut reports = Vec::new();
+    let (mut reports, mut print) = (Vec::new(), Text::default());
     for promise in judge.asked() {
         let (number, count) = (reports.len() + 1, judge.asked().len());
         progress.set_message(format!("Judging {} ({number} of {count})", promise.name()));
         let report = judge.report_on(&[*promise]);
-        if !arguments.json {
+        if arguments.output.format == ReportFormat::Text {
             let text = said(history, report.on(*promise), arguments.effort);
-            progress.suspend(|| output::print(&text, Audience::People))?;
+            // A verdict can take long, so each is printed at once. A file gets them all together.
+            match arguments.output.file() {
+                None => progress.suspend(|| output::print(&text, Audience::People))?,
+                Some(_) => print.append(text),
+            }
         }
         reports.push(report);
     }
@@ -60,15 +65,15 @@ pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
     let unmet = unmet(&report, &arguments.expect.concat());
     let exit = if unmet.is_empty() { 0 } else { UNMET };
     complaints.extend(unmet);
-    let print = match arguments.json {
-        true => report.to_json() + "\n",
-        false if history.operations.is_empty() && history.unused.failed() == 0 => String::new(),
-        false => history.summary() + "\n",
-    };
+    match arguments.output.format {
+        ReportFormat::Json => writeln!(print, "{}", report.to_json()),
+        ReportFormat::Text if history.operations.is_empty() && history.unused.failed() == 0 => {}
+        ReportFormat::Text => writeln!(print, "{}", history.summary()),
+    }
     Ok(Outcome {
+        print,
         complaints,
         exit,
-        ..Outcome::fine(Text::from(print))
     })
 }
 
@@ -154,7 +159,7 @@ fn named(history: &History, some: &[u32], count: usize) -> String {
     };
     match count - some.len() {
         0 => format!("{noun}{names}"),
-        more => format!("{noun}{names}, and {more} more, which --json names"),
+        more => format!("{noun}{names}, and {more} more, which --format json names"),
     }
 }
 

@@ -6,10 +6,11 @@ use text::file::{self, Unreadable};
 use text::time::duration;
 
 use crate::arguments::LagArguments;
+use crate::arguments::formats::ReportFormat;
 use crate::output::{self, FAINT, TITLE, Text};
 use crate::{Outcome, bytes_of, shown};
 
-/// The version of what `--json` prints.
+/// The version of what `--format json` prints.
 const VERSION: u32 = 1;
 
 pub fn lag(arguments: &LagArguments) -> Result<Outcome, String> {
@@ -24,7 +25,7 @@ pub fn lag(arguments: &LagArguments) -> Result<Outcome, String> {
         ));
     }
     let lags = standbys.iter().map(|it| (it, it.lag(arguments.rtt)));
-    if arguments.json {
+    if arguments.output.format == ReportFormat::Json {
         let standbys: Vec<Json> = lags.map(|(it, lag)| in_json(it, lag)).collect();
         let all = json!({ "version": VERSION, "standbys": standbys });
         return Ok(Outcome::fine(crate::json(&all)));

@@ -6,6 +6,7 @@
 
 mod arguments;
 mod catalogue;
+mod destination;
 mod excerpt;
 mod explore;
 mod files;
@@ -41,7 +42,9 @@ use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use serde_json::Value as Json;
 
+use crate::arguments::formats::{ReportFormat, RunFormat};
 use crate::arguments::{CliCommand, FixesArguments, NoCommand, RunArguments, SeedChoice};
+use crate::destination::Destination;
 use crate::fixes::Fixes;
 use crate::output::{Audience, BAD, GOOD, Text, complain};
 use crate::report::{RunReport, unmet};
@@ -72,6 +75,9 @@ const BAD_INPUT: u8 = 2;
 /// Exit code after Ctrl-C.
 const INTERRUPTED: u8 = 130;
 
+/// Our licence, and those of all that the command contains.
+const NOTICES: &str = include_str!("../../../THIRD-PARTY-NOTICES.txt");
+
 fn main() -> ExitCode {
     let exit = match arguments::read(std::env::args_os().skip(1).collect()) {
         Ok(command) => carry_out_and_print(command),
@@ -88,9 +94,9 @@ fn main() -> ExitCode {
 
 /// Returns the exit code.
 fn carry_out_and_print(command: CliCommand) -> Result<u8, Vec<String>> {
-    let audience = Audience::of(&command);
-    let outcome = carry_out(command, audience)?;
-    let printed = output::print(&outcome.print, audience);
+    let destination = Destination::of(&command).map_err(|error| vec![error])?;
+    let outcome = carry_out(command, destination.audience)?;
+    let printed = destination.deliver(&outcome.print);
     outcome.complaints.iter().for_each(|it| complain(it));
     printed.map(|()| outcome.exit).map_err(|error| vec![error])
 }
@@ -104,8 +110,8 @@ fn warn_of(file: &str, doubts: impl IntoIterator<Item = String>) {
 fn carry_out(command: CliCommand, audience: Audience) -> Result<Outcome, Vec<String>> {
     let outcome = match command {
         CliCommand::Run(arguments) => run_one(&arguments, audience),
-        CliCommand::Check { files } => return check(&files),
-        CliCommand::Translate { file } => {
+        CliCommand::Check { files, .. } => return check(&files),
+        CliCommand::Translate { file, .. } => {
             load(&file).map(|it| Outcome::fine(it.scenario.to_text() + "\n"))
         }
         CliCommand::Survey(arguments) => return survey::survey(&arguments),
@@ -117,15 +123,18 @@ fn carry_out(command: CliCommand, audience: Audience) -> Result<Outcome, Vec<Str
         CliCommand::Picture(arguments) => picture::picture(&arguments),
         CliCommand::Questions(arguments) => questions::questions(&arguments),
         CliCommand::Gallery { site, files } => gallery::gallery(&site, &files),
-        CliCommand::Catalogue { file, format } => catalogue::catalogue(&file, format),
-        CliCommand::Stories { name: None } => Ok(Outcome::fine(stories::list())),
-        CliCommand::Stories { name: Some(name) } => {
-            stories::text(&name).map(|text| Outcome::fine(text.to_owned()))
-        }
-        CliCommand::Presets { name: None } => Ok(Outcome::fine(presets::list())),
-        CliCommand::Presets { name: Some(name) } => presets::fields(&name).map(Outcome::fine),
-        CliCommand::Completions { shell } => Ok(Outcome::fine(manual::completions(shell))),
-        CliCommand::Man => Ok(Outcome::fine(manual::man())),
+        CliCommand::Catalogue { file, output } => catalogue::catalogue(&file, output.format),
+        CliCommand::Stories { name: None, .. } => Ok(Outcome::fine(stories::list())),
+        CliCommand::Stories {
+            name: Some(name), ..
+        } => stories::text(&name).map(|text| Outcome::fine(text.to_owned())),
+        CliCommand::Presets { name: None, .. } => Ok(Outcome::fine(presets::list())),
+        CliCommand::Presets {
+            name: Some(name), ..
+        } => presets::fields(&name).map(Outcome::fine),
+        CliCommand::Completions { shell, .. } => Ok(Outcome::fine(manual::completions(shell))),
+        CliCommand::Man { .. } => Ok(Outcome::fine(manual::man())),
+        CliCommand::Licences { .. } => Ok(Outcome::fine(NOTICES.to_owned())),
     };
     outcome.map_err(|error| vec![error])
 }
@@ -170,24 +179,26 @@ fn run_one(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
                 replication::promise::single_runs_only(&scenario),
             );
             let survey = ManySeeds::of(&scenario, seeds.clone());
-            return Ok(Outcome::fine(if arguments.json {
-                json(&survey)
-            } else {
-                survey.to_string()
-            }));
+            return Ok(Outcome::fine(
+                if arguments.output.format == RunFormat::Json {
+                    json(&survey)
+                } else {
+                    survey.to_string()
+                },
+            ));
         }
         SeedChoice::One(seed) => *seed,
         SeedChoice::Own => scenario.seed,
     };
     let run = run_to_the_end(&scenario, seed);
-    if let Some(format) = arguments.export() {
+    if let RunFormat::Export(format) = arguments.output.format {
         return Ok(exported(run.as_ref(), format));
     }
     if arguments.log {
         return Ok(logged(run.as_ref()));
     }
     let report = RunReport::of(run.as_ref());
-    let mut outcome = Outcome::fine(if arguments.json {
+    let mut outcome = Outcome::fine(if arguments.output.format == RunFormat::Json {
         json(&report).into()
     } else {
         report.text()
@@ -215,10 +226,9 @@ fn fix(arguments: &FixesArguments, audience: Audience) -> Result<Outcome, String
     let scenario = audience.scenario(scenario)?;
     let system = fixes::real_system(&scenario, text, &arguments.changes);
     let fixes = Fixes::of(&scenario, &system, seed, arguments.promise);
-    Ok(Outcome::fine(if arguments.json {
-        json(&fixes).into()
-    } else {
-        fixes.text()
+    Ok(Outcome::fine(match arguments.output.format {
+        ReportFormat::Text => fixes.text(),
+        ReportFormat::Json => json(&fixes).into(),
     }))
 }
 

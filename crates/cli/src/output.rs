@@ -19,8 +19,6 @@ use replication::survey::Survey;
 use serde_json::Value as Json;
 use terminal_size::terminal_size_of;
 
-use crate::arguments::{CliCommand, SurveyFormat};
-
 /// Stands for a line break in a user's text. Unicode reserves this character for use inside programs. It is a single one,
 /// so a name stays within its limit, and the run stays the same.
 const MARK: &str = "\u{fdd0}";
@@ -50,8 +48,18 @@ impl Text {
         write!(self, "{:1$}", "", width.saturating_sub(word.len()));
     }
 
+    pub fn append(&mut self, more: Text) {
+        self.0.extend(more.0);
+    }
+
     pub fn write_fmt(&mut self, text: fmt::Arguments) {
         self.0.push((Style::new(), text.to_string()));
+    }
+
+    /// The escaped text without colours, as a file gets it.
+    pub fn plain(&self, audience: Audience) -> String {
+        let pieces = self.0.iter();
+        pieces.map(|(_, piece)| audience.escaped(piece)).collect()
     }
 
     /// A list under headings. Each row has its heading, a name and a description.
@@ -75,7 +83,7 @@ impl From<String> for Text {
     }
 }
 
-/// Who reads the standard output.
+/// Who reads a result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Audience {
     /// People, who read lines of text.
@@ -85,27 +93,10 @@ pub enum Audience {
 }
 
 impl Audience {
-    /// Who reads what this command prints. It is people, unless an option says otherwise.
-    pub fn of(command: &CliCommand) -> Self {
-        let is_data = match command {
-            CliCommand::Run(run) => run.json || run.export().is_some(),
-            CliCommand::Survey(survey) => survey.shape != SurveyFormat::Text,
-            CliCommand::Merge(merge) => merge.shape != SurveyFormat::Text,
-            CliCommand::Explore(explore) => {
-                explore.json || explore.write.as_ref().is_some_and(|file| file == "-")
-            }
-            CliCommand::Fixes(fixes) => fixes.json,
-            CliCommand::History(history) => history.json,
-            CliCommand::Lag(lag) => lag.json,
-            CliCommand::Questions(questions) => questions.json,
-            CliCommand::Catalogue { format, .. } => format.is_some(),
-            CliCommand::Stories { name } | CliCommand::Presets { name } => name.is_some(),
-            CliCommand::Completions { .. } | CliCommand::Man | CliCommand::Translate { .. } => true,
-            CliCommand::Check { .. } | CliCommand::Gallery { .. } | CliCommand::Picture(_) => false,
-        };
-        match is_data {
-            true => Audience::Programs,
-            false => Audience::People,
+    fn escaped(self, piece: &str) -> String {
+        match self {
+            Audience::People => text::escape::lines(piece).replace(MARK, &line(MARK)),
+            Audience::Programs => text::escape::json(piece).into_owned(),
         }
     }
 
@@ -164,17 +155,14 @@ pub fn line(text: &str) -> String {
 }
 
 /// Prints everything at once.
-pub fn print(Text(pieces): &Text, audience: Audience) -> Result<(), String> {
+pub fn print(text: &Text, audience: Audience) -> Result<(), String> {
     let mut stdout = io::stdout().lock();
     let printed = match audience {
-        Audience::Programs => pieces
-            .iter()
-            .try_for_each(|(_, piece)| stdout.write_all(text::escape::json(piece).as_bytes())),
+        Audience::Programs => stdout.write_all(text.plain(audience).as_bytes()),
         Audience::People => {
             let mut all = String::new();
-            for (style, piece) in pieces {
-                let piece = text::escape::lines(piece).replace(MARK, &line(MARK));
-                all += &format!("{style}{piece}{style:#}");
+            for (style, piece) in &text.0 {
+                all += &format!("{style}{}{style:#}", audience.escaped(piece));
             }
             if let Some((width, _)) = terminal_size_of(&stdout) {
                 all = layout::fit(&all, width.0.into());

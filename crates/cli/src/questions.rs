@@ -7,14 +7,16 @@ use ::questions::{NAMES_BYTES_MAX, Roster, numbered};
 use text::escape::quoted;
 use text::number::count;
 
-use crate::arguments::questions::{QuestionFormat, QuestionsArguments};
+use crate::arguments::formats::QuestionFormat;
+use crate::arguments::questions::QuestionsArguments;
 use crate::{Outcome, bytes_of, files, shown, warn_of};
 
-/// Writes the files, and prints whom they are for and their names.
+/// Prints the questions. Or it writes the files, and prints whom they are for and their names.
 pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
-    let input = arguments.names.as_deref().unwrap_or_default();
-    for (path, _) in &arguments.output {
-        files::check_output(path, input)?;
+    let outputs = arguments.outputs.0.iter();
+    let outputs = Vec::from_iter(outputs.filter_map(|it| Some((it.file()?, it.format))));
+    for (path, _) in &outputs {
+        files::check_output(path, arguments.names.as_slice())?;
     }
     let students = match &arguments.names {
         Some(file) => students_in(file)?,
@@ -23,22 +25,27 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
     let plan = arguments.plan();
     plan.check(students.len())?;
     let variants = plan.variants(&students);
-    if arguments.json {
-        return Ok(Outcome::fine(json(&plan, &variants)));
-    }
     let key = if arguments.no_key {
         Key::LeftOut
     } else {
         Key::AtTheEnd
     };
-    let made = arguments.output.iter().map(|(path, format)| {
-        let text = match format {
-            QuestionFormat::Sheet => sheet(&plan, &variants, key),
-            QuestionFormat::Moodle => moodle(&plan, &variants),
-            QuestionFormat::Json => json(&plan, &variants),
-        };
-        (path.clone(), text.into_bytes())
-    });
+    let text = |format| match format {
+        QuestionFormat::Sheet => sheet(&plan, &variants, key),
+        QuestionFormat::Moodle => moodle(&plan, &variants),
+        QuestionFormat::Json => json(&plan, &variants),
+    };
+    if let Some(format) = arguments.printed() {
+        // Scripts that read the JSON get no warning about the seed.
+        let doubt = plan.doubt().filter(|_| format != QuestionFormat::Json);
+        return Ok(Outcome {
+            complaints: doubt.into_iter().collect(),
+            ..Outcome::fine(text(format))
+        });
+    }
+    let made = outputs
+        .iter()
+        .map(|(path, format)| (path.to_path_buf(), text(*format).into_bytes()));
     files::write(&Vec::from_iter(made))?;
     // The first and the last name show whether the list was read as it was meant.
     let mut outcome = Outcome::fine(format!(
@@ -52,7 +59,7 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
         quoted(&students[0]),
         quoted(&students[students.len() - 1])
     ));
-    for (path, _) in &arguments.output {
+    for (path, _) in &outputs {
         writeln!(outcome.print, "{}", shown(path.as_os_str()));
     }
     outcome.complaints.extend(plan.doubt());

@@ -32,7 +32,7 @@ pub struct ManySeeds {
     /// The verdicts on each promise.
     pub promises: ByPromise<Tally>,
     /// What was measured, added up.
-    pub metrics: Sums,
+    pub metrics: MetricTotals,
 }
 
 /// Which seeds. The first is included, `to` is not.
@@ -87,9 +87,9 @@ pub struct Tally {
 
 /// The measurements of all runs, added up.
 #[derive(Debug, PartialEq, Serialize)]
-pub struct Sums {
+pub struct MetricTotals {
     /// How operations ended.
-    pub operations: OperationSums,
+    pub operations: OperationTotals,
     /// Acknowledged writes that were lost.
     pub acked_writes_lost: u64,
     /// Values that reads returned.
@@ -112,7 +112,7 @@ pub struct Sums {
 
 /// How operations ended.
 #[derive(Debug, PartialEq, Serialize)]
-pub struct OperationSums {
+pub struct OperationTotals {
     /// Acknowledged writes and answered reads.
     pub ok: u64,
     /// Operations that certainly did not happen.
@@ -181,8 +181,8 @@ impl ManySeeds {
                 first_stopped_seed: limit(end).map(|_| seed),
             },
             promises: ByPromise(Promise::ALL.map(tally).into()),
-            metrics: Sums {
-                operations: OperationSums {
+            metrics: MetricTotals {
+                operations: OperationTotals {
                     ok: metrics.operations.ok.into(),
                     refused: metrics.operations.refused.into(),
                     unknown: metrics.operations.unknown.into(),
@@ -224,22 +224,22 @@ impl ManySeeds {
             tally.checked_min = tally.checked_min.min(more.checked_min);
             tally.first_broken_seed = first(tally.first_broken_seed, more.first_broken_seed);
         }
-        let (sums, more) = (&mut self.metrics, other.metrics);
-        sums.operations.ok += more.operations.ok;
-        sums.operations.refused += more.operations.refused;
-        sums.operations.unknown += more.operations.unknown;
-        sums.operations.pending += more.operations.pending;
-        sums.acked_writes_lost += more.acked_writes_lost;
-        sums.acked_writes_stranded += more.acked_writes_stranded;
-        sums.reads += more.reads;
-        sums.stale_reads += more.stale_reads;
-        sums.seeds_with_stale_reads += more.seeds_with_stale_reads;
-        sums.reads_during_writes_min = sums
+        let (totals, more) = (&mut self.metrics, other.metrics);
+        totals.operations.ok += more.operations.ok;
+        totals.operations.refused += more.operations.refused;
+        totals.operations.unknown += more.operations.unknown;
+        totals.operations.pending += more.operations.pending;
+        totals.acked_writes_lost += more.acked_writes_lost;
+        totals.acked_writes_stranded += more.acked_writes_stranded;
+        totals.reads += more.reads;
+        totals.stale_reads += more.stale_reads;
+        totals.seeds_with_stale_reads += more.seeds_with_stale_reads;
+        totals.reads_during_writes_min = totals
             .reads_during_writes_min
             .min(more.reads_during_writes_min);
-        sums.rto_ms_max = sums.rto_ms_max.max(more.rto_ms_max);
-        sums.rpo_ms_max = sums.rpo_ms_max.max(more.rpo_ms_max);
-        sums.rpo_with_stranded_ms_max = sums
+        totals.rto_ms_max = totals.rto_ms_max.max(more.rto_ms_max);
+        totals.rpo_ms_max = totals.rpo_ms_max.max(more.rpo_ms_max);
+        totals.rpo_with_stranded_ms_max = totals
             .rpo_with_stranded_ms_max
             .max(more.rpo_with_stranded_ms_max);
         self
@@ -320,21 +320,25 @@ impl fmt::Display for ManySeeds {
                 None => writeln!(f)?,
             }
         }
-        let sums = &self.metrics;
-        let OperationSums {
+        let totals = &self.metrics;
+        let OperationTotals {
             ok,
             refused,
             unknown,
             pending,
-        } = sums.operations;
-        let lost = sums.acked_writes_lost + sums.acked_writes_stranded;
-        let stranded = match sums.acked_writes_stranded {
+        } = totals.operations;
+        let lost = totals.acked_writes_lost + totals.acked_writes_stranded;
+        let stranded = match totals.acked_writes_stranded {
             0 => String::new(),
             stranded => format!(", of which {stranded} never left a region that failed"),
         };
-        let (rpo_ms, rto_ms) = (sums.rpo_with_stranded_ms_max, sums.rto_ms_max);
-        let (stale, reads, seeds) = (sums.stale_reads, sums.reads, sums.seeds_with_stale_reads);
-        let during = sums.reads_during_writes_min;
+        let (rpo_ms, rto_ms) = (totals.rpo_with_stranded_ms_max, totals.rto_ms_max);
+        let (stale, reads, seeds) = (
+            totals.stale_reads,
+            totals.reads,
+            totals.seeds_with_stale_reads,
+        );
+        let during = totals.reads_during_writes_min;
         writeln!(
             f,
             "\noperations           {ok} ok, {refused} refused, {unknown} unknown, {pending} pending\n\
@@ -381,16 +385,16 @@ mod tests {
             });
             let lost = surveys.iter().map(|it| it.lost_writes.worst.unwrap().value);
             let lost_us = surveys.iter().map(|it| it.lost_us.worst.unwrap().value);
-            let sums = ManySeeds::of(&scenario, 0..3).metrics;
+            let totals = ManySeeds::of(&scenario, 0..3).metrics;
             assert_eq!(
-                sums.acked_writes_lost + sums.acked_writes_stranded,
+                totals.acked_writes_lost + totals.acked_writes_stranded,
                 lost.sum::<u64>()
             );
             assert_eq!(
-                sums.rpo_with_stranded_ms_max,
+                totals.rpo_with_stranded_ms_max,
                 lost_us.max().unwrap().div_ceil(1000)
             );
-            assert_eq!(sums.acked_writes_stranded > 0, kind == "multi_leader");
+            assert_eq!(totals.acked_writes_stranded > 0, kind == "multi_leader");
         }
     }
 

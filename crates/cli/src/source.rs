@@ -89,10 +89,27 @@ pub fn load(file: &OsStr) -> Result<ScenarioFile, String> {
     })
 }
 
-/// A text that begins with a mistake does not show its form. Then the ending of its file does.
+/// A text that begins with a mistake does not show its form. Then the ending of its file does, or a line that names replicas.
 fn is_in_text_form(file: &OsStr, text: &str) -> bool {
     let ending = Path::new(file).extension().unwrap_or_default();
-    let may_be_json = |line: &str| line.trim_start().starts_with('{') || line.contains("*/");
-    text_form::is_text_form(text)
-        || (ending.eq_ignore_ascii_case(text_form::EXTENSION) && !text.lines().any(may_be_json))
+    let names_replicas = |line: &str| {
+        let first = line.split_whitespace().next();
+        matches!(first, Some("leader" | "leaders" | "leaderless" | "chain"))
+    };
+    let has_sign =
+        || ending.eq_ignore_ascii_case(text_form::EXTENSION) || text.lines().any(names_replicas);
+    text_form::is_text_form(text) || (!begins_as_json(text) && has_sign())
+}
+
+/// Whether a brace comes first, after any comments.
+fn begins_as_json(mut text: &str) -> bool {
+    loop {
+        text = text.trim_start();
+        let end = match text.get(..2) {
+            Some("//") => "\n",
+            Some("/*") => "*/",
+            _ => return text.starts_with('{'),
+        };
+        text = text[2..].split_once(end).unwrap_or_default().1;
+    }
 }

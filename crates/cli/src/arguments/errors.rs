@@ -10,6 +10,23 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use super::NoCommand;
 use text::suggestion::did_you_mean;
 
+/// An error with a sentence of our own, for the places where clap wants one of its errors.
+pub fn refusal(sentence: String) -> clap::Error {
+    let mut error = clap::Error::new(ErrorKind::ValueValidation);
+    error.insert(ContextKind::Custom, ContextValue::String(sentence));
+    error
+}
+
+/// The error that a command needs these options.
+pub fn missing(options: &str) -> clap::Error {
+    let mut error = clap::Error::new(ErrorKind::MissingRequiredArgument);
+    error.insert(
+        ContextKind::InvalidArg,
+        ContextValue::String(options.to_owned()),
+    );
+    error
+}
+
 /// `first` is the first word on the command line.
 pub fn explain(error: clap::Error, root: &clap::Command, first: Option<&OsString>) -> NoCommand {
     let texts = |kind| match error.get(kind) {
@@ -30,7 +47,10 @@ pub fn explain(error: clap::Error, root: &clap::Command, first: Option<&OsString
         name(ContextKind::InvalidArg),
         text(ContextKind::InvalidValue),
     );
+    let example = example(place).map(|words| format!(", as in `replicascope {place} {words}`"));
+    let example = example.unwrap_or_default();
     NoCommand::Refused(match error.kind() {
+        _ if error.get(ContextKind::Custom).is_some() => text(ContextKind::Custom),
         ErrorKind::DisplayHelp
         | ErrorKind::DisplayVersion
         | ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand => return NoCommand::Help(error),
@@ -43,6 +63,7 @@ pub fn explain(error: clap::Error, root: &clap::Command, first: Option<&OsString
         ErrorKind::UnknownArgument => match text(ContextKind::InvalidArg) {
             given if given.starts_with('-') && given != "-" => {
                 let options = command.unwrap_or(root).get_arguments();
+                let options = options.filter(|arg| !arg.is_hide_set());
                 let options = options.filter_map(|arg| Some(format!("--{}", arg.get_long()?)));
                 let allowed = one_of(&given, &options.collect::<Vec<_>>());
                 format!("{given:?} is not an option of {place}; allowed: {allowed}")
@@ -64,12 +85,34 @@ pub fn explain(error: clap::Error, root: &clap::Command, first: Option<&OsString
         ErrorKind::TooManyValues => {
             format!("{option}: {value:?} is not allowed: it takes no value")
         }
-        ErrorKind::MissingRequiredArgument => format!("{place} needs a {option}"),
+        ErrorKind::MissingRequiredArgument => match text(ContextKind::InvalidArg) {
+            usage if usage.starts_with('-') => {
+                format!("{place} needs {}{example}", usage.replace(['<', '>'], ""))
+            }
+            _ => format!("{place} needs a {option}{example}"),
+        },
         ErrorKind::ArgumentConflict => match name(ContextKind::PriorArg) {
             other if other == option => format!("{option} is given twice"),
             other => format!("{option} can't be used with {other}: leave out one of the two"),
         },
         other => format!("{place}: {other}"),
+    })
+}
+
+/// The arguments of a small example, for a command that needs some.
+fn example(command: &str) -> Option<&'static str> {
+    Some(match command {
+        "run" | "check" | "survey" | "explore" | "fixes" => "double-transfer",
+        "translate" => "mine.replicascope",
+        "merge" => "part-1.json part-2.json",
+        "history" => "history.jsonl",
+        "lag" => "rows.csv",
+        "picture" => "double-transfer -o figure.png",
+        "questions" => "--count 30 --seed v2-7 -o quiz.html",
+        "gallery" => "dist mine.json",
+        "catalogue" => "es",
+        "completions" => "bash",
+        _ => return None,
     })
 }
 

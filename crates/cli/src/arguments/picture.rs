@@ -2,14 +2,15 @@
 
 use std::ffi::OsString;
 use std::ops::RangeInclusive;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
-use clap::builder::{PathBufValueParser, TypedValueParser};
 use clap::{Args, ValueEnum, ValueHint::FilePath};
 use replication::primitives::time::SimTime;
 use replication::scenario::limits::INTEGER_MAX;
 use serde_json::Value as Json;
 
+use super::formats::PictureFormat;
+use super::output::Output;
 use super::values::{change, up_to};
 use super::{FILE, SEED, SET};
 
@@ -18,13 +19,12 @@ const HEIGHTS: RangeInclusive<u32> = 200..=2160;
 const SCALES: RangeInclusive<f32> = 0.25..=4.0;
 
 #[derive(Debug, PartialEq, Args)]
+#[command(mut_arg("output", |output| output.required(true).help("The file to write")))]
 pub struct PictureArguments {
     #[arg(value_name = "STORY", help = FILE, value_hint = FilePath)]
     pub file: OsString,
-    /// The file to write. Its ending says what it is: `.svg`, `.png`, `.pdf` or `.gif`
-    #[arg(short, long, value_name = "FILE", value_hint = FilePath)]
-    #[arg(value_parser = PathBufValueParser::new().try_map(target))]
-    pub output: OutputFile,
+    #[command(flatten)]
+    pub output: Output<PictureFormat>,
     /// Draw this moment: milliseconds since the start, `broken` for where the story's promise breaks, or `end`
     #[arg(long, value_name = "MOMENT", value_parser = moment, conflicts_with_all = ["from", "to", "steps"])]
     pub at: Option<MomentChoice>,
@@ -42,7 +42,7 @@ pub struct PictureArguments {
     #[arg(long, overrides_with = "diagram")]
     pub diagram: bool,
     /// In the diagram, space events by their time and not by their order
-    #[arg(long, overrides_with = "true_time", requires = "diagram")]
+    #[arg(long, overrides_with = "true_time")]
     pub true_time: bool,
     /// For an exam: don't mark what went wrong, and leave out the title and the caption
     #[arg(long, overrides_with = "exam")]
@@ -68,21 +68,6 @@ pub struct PictureArguments {
     pub changes: Vec<(String, Json)>,
 }
 
-/// The file to write.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct OutputFile {
-    pub path: PathBuf,
-    pub kind: PictureFormat,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PictureFormat {
-    Svg,
-    Png,
-    Pdf,
-    Gif,
-}
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Theme {
     Light,
@@ -98,9 +83,14 @@ pub enum MomentChoice {
 }
 
 impl PictureArguments {
+    /// The file to write.
+    pub fn path(&self) -> &Path {
+        self.output.file().expect("the arguments were checked")
+    }
+
     /// How many pixels a PNG or a GIF has for each pixel of its size.
     pub fn scale(&self) -> f32 {
-        let is_sharp = self.output.kind == PictureFormat::Png && self.size.is_none();
+        let is_sharp = self.output.format == PictureFormat::Png && self.size.is_none();
         self.scale.unwrap_or(if is_sharp { 2.0 } else { 1.0 })
     }
 
@@ -110,7 +100,17 @@ impl PictureArguments {
     }
 
     pub(super) fn check(&self) -> Result<(), String> {
-        let kind = self.output.kind;
+        let kind = self.output.format;
+        let is_file = |path: &Path| !path.to_string_lossy().ends_with(std::path::is_separator);
+        if !self.output.file().is_some_and(is_file) {
+            let path = self.output.path.clone().unwrap_or_default();
+            return Err(format!(
+                "--output: {path:?} is not allowed: the name of a file, such as figure.png"
+            ));
+        }
+        if self.true_time && !self.diagram {
+            return Err("--true-time needs --diagram: the stage has no axis of time".to_owned());
+        }
         if self.has_span() && kind != PictureFormat::Gif && !self.steps && !self.diagram {
             let option = if self.from.is_some() {
                 "--from"
@@ -128,19 +128,6 @@ impl PictureArguments {
             false => Ok(()),
         }
     }
-}
-
-fn target(path: PathBuf) -> Result<OutputFile, &'static str> {
-    let is_folder = path.to_string_lossy().ends_with(std::path::is_separator);
-    let ending = path.extension().filter(|_| !is_folder).unwrap_or_default();
-    let kind = match ending.to_ascii_lowercase().to_str() {
-        Some("svg") => PictureFormat::Svg,
-        Some("png") => PictureFormat::Png,
-        Some("pdf") => PictureFormat::Pdf,
-        Some("gif") => PictureFormat::Gif,
-        _ => return Err("a file that ends in .svg, .png, .pdf or .gif"),
-    };
-    Ok(OutputFile { path, kind })
 }
 
 fn moment(text: &str) -> Result<MomentChoice, &'static str> {

@@ -1,13 +1,18 @@
 //! The options of `questions`.
 
 use std::ffi::OsString;
-use std::path::PathBuf;
 
-use clap::builder::{PathBufValueParser, PossibleValuesParser, TypedValueParser};
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueHint::FilePath};
 use questions::{ClassPlan, ClassSeed, EACH_MAX, QuestionKind, STUDENTS_MAX};
 
+use super::formats::QuestionFormat;
+use super::output::Outputs;
+
+const OUTPUT: &str = "Write the questions to this file instead of the standard output. You can give this option several times";
+
 #[derive(Debug, PartialEq, Args)]
+#[command(mut_arg("output", |output| output.help(OUTPUT)))]
 pub struct QuestionsArguments {
     /// The students: a name on each line, a CSV table with a header, or - for standard input
     #[arg(long, value_name = "FILE", value_hint = FilePath, conflicts_with = "count")]
@@ -15,11 +20,8 @@ pub struct QuestionsArguments {
     /// Make this many variants without names, at most 1,000
     #[arg(long, value_name = "N", default_value = "1", value_parser = one_to(STUDENTS_MAX))]
     pub count: usize,
-    /// The file to write. Its ending says what it is: `.html` to print, `.xml` for Moodle, or `.json`. You can give this
-    /// option several times
-    #[arg(short, long, value_name = "FILE", value_hint = FilePath)]
-    #[arg(value_parser = PathBufValueParser::new().try_map(target))]
-    pub output: Vec<(PathBuf, QuestionFormat)>,
+    #[command(flatten)]
+    pub outputs: Outputs<QuestionFormat>,
     /// Ask these kinds of questions. Without this option, they are the first four
     #[arg(long = "kind", value_name = "NAME,...", value_delimiter = ',', value_parser = kind())]
     kinds: Vec<QuestionKind>,
@@ -36,16 +38,6 @@ pub struct QuestionsArguments {
     /// Leave the answer key out of the `.html` file, so that students may get the file
     #[arg(long, overrides_with = "no_key")]
     pub no_key: bool,
-    /// Print one JSON object, and write no file
-    #[arg(long, overrides_with = "json", conflicts_with = "output")]
-    pub json: bool,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum QuestionFormat {
-    Sheet,
-    Moodle,
-    Json,
 }
 
 impl QuestionsArguments {
@@ -63,16 +55,19 @@ impl QuestionsArguments {
         }
     }
 
+    /// The format to print the questions in, if they don't go to files.
+    pub fn printed(&self) -> Option<QuestionFormat> {
+        let printed = self.outputs.0.iter().find(|it| it.file().is_none());
+        printed.map(|it| it.format)
+    }
+
     /// The rules across options.
     pub fn check(&self) -> Result<(), String> {
-        let has_answers = self.json
-            || self
-                .output
-                .iter()
-                .any(|(_, it)| *it != QuestionFormat::Sheet);
-        if self.output.is_empty() && !self.json {
+        let outputs = &self.outputs.0;
+        let has_answers = outputs.iter().any(|it| it.format != QuestionFormat::Sheet);
+        if outputs.len() > 1 && self.printed().is_some() {
             Err(
-                "questions needs --output or --json, as in `questions --count 30 --seed v2-7 -o quiz.html`"
+                "--output: \"-\" is not allowed beside another --output: the name of a file"
                     .to_owned(),
             )
         } else if self.no_key && has_answers {
@@ -99,14 +94,4 @@ fn one_to(max: usize) -> impl Fn(&str) -> Result<usize, String> + Clone {
 fn kind() -> impl TypedValueParser<Value = QuestionKind> {
     PossibleValuesParser::new(QuestionKind::ALL.map(QuestionKind::name))
         .map(|name| QuestionKind::named(&name).expect("it is listed"))
-}
-
-fn target(path: PathBuf) -> Result<(PathBuf, QuestionFormat), &'static str> {
-    let ending = path.extension().unwrap_or_default().to_ascii_lowercase();
-    match ending.to_str() {
-        Some("html" | "htm") => Ok((path, QuestionFormat::Sheet)),
-        Some("xml") => Ok((path, QuestionFormat::Moodle)),
-        Some("json") => Ok((path, QuestionFormat::Json)),
-        _ => Err("a name that ends in .html, .xml or .json"),
-    }
 }

@@ -1,5 +1,8 @@
+use std::collections::BTreeMap;
+
 use clap::builder::StyledStr;
 use expect_test::expect_file;
+use exports::Format;
 use serde_json::json;
 
 use super::*;
@@ -37,10 +40,79 @@ fn a_change_splits_at_the_first_equals_sign_and_is_json_or_else_text() {
 }
 
 #[test]
-fn a_run_is_printed_in_the_format_that_is_named() {
-    assert_eq!(run("run f").export(), None);
-    assert_eq!(run("run f --as csv --seed 3").export(), Some(Format::Csv));
-    assert_eq!(run("run f --history").export(), Some(Format::History));
+fn an_option_names_the_format_or_else_the_ending_of_the_file_does() {
+    for (options, format) in [
+        ("", RunFormat::Text),
+        ("--as csv --seed 3", RunFormat::Export(Format::Csv)),
+        ("--history", RunFormat::Export(Format::History)),
+        ("--format json", RunFormat::Json),
+        ("-o a.JSON", RunFormat::Json),
+        ("-o a.edn", RunFormat::Export(Format::Edn)),
+        (
+            "-o a.jsonl --format trace",
+            RunFormat::Export(Format::Trace),
+        ),
+        ("-o a.data --format json", RunFormat::Json),
+        ("-o a.json --json", RunFormat::Json),
+        ("-o a.log --log", RunFormat::Text),
+        ("-o report", RunFormat::Text),
+        ("-o -", RunFormat::Text),
+    ] {
+        assert_eq!(
+            run(&format!("run f {options}")).output.format,
+            format,
+            "{options}"
+        );
+    }
+}
+
+#[test]
+fn each_command_is_regular() {
+    let mut root = definition().disable_help_subcommand(true);
+    root.build();
+    for command in root.get_subcommands() {
+        let name = command.get_name();
+        let option = |long| {
+            command
+                .get_arguments()
+                .find(|arg| arg.get_long() == Some(long))
+        };
+        // The result of `gallery` is the site that it is given.
+        assert_eq!(option("output").is_some(), name != "gallery", "{name}");
+        if let Some(output) = option("output") {
+            assert_eq!(output.get_short(), Some('o'), "{name}");
+            assert!(output.to_string().starts_with("--output <FILE>"), "{name}");
+        }
+        let formats = option("format").map(clap::Arg::get_possible_values);
+        let formats = Vec::from_iter(formats.iter().flatten().map(|it| it.get_name()));
+        if let Some(format) = option("format") {
+            assert_eq!(format.to_string(), "--format <FORMAT>", "{name}");
+            assert!(formats.len() > 1, "{name}");
+            assert_eq!(
+                formats[0] != TEXT,
+                ["picture", "questions"].contains(&name),
+                "{name}"
+            );
+        }
+        for arg in command.get_arguments() {
+            let long = arg.get_long().unwrap_or_default();
+            let is_earlier = ["json", "csv", "as", "history", "write"].contains(&long);
+            assert_eq!(arg.is_hide_set(), is_earlier, "{name} {arg}");
+            assert!(
+                !is_earlier || long == "as" || formats.contains(&long),
+                "{name} {arg}"
+            );
+        }
+        // If it needs arguments, the error has an example that is right.
+        if let Err(refused) = parsed(name) {
+            let NoCommand::Refused(error) = refused else {
+                panic!("{name} gave {refused:?}")
+            };
+            let (_, example) = error.split_once(", as in `replicascope ").expect(&error);
+            assert!(example.starts_with(name), "{error}");
+            parsed(example.trim_end_matches('`')).expect(&error);
+        }
+    }
 }
 
 #[test]
@@ -62,6 +134,16 @@ fn all_spellings_mean_the_same() {
         ("run --seed=3 --json -", "run - --json --seed 3"),
         ("run f --json --json", "run f --json"),
         ("run f --log --log", "run f --log"),
+        ("licenses", "licences"),
+        ("survey a -o b.csv", "survey a --output b.csv --format csv"),
+        (
+            "explore f --promise causal -o a.json",
+            "explore f --promise causal -o a.json --format text",
+        ),
+        (
+            "history -o a --format json --expect causal f",
+            "history f --expect=causal --format=json --output=a",
+        ),
         ("-- run -f", "run -- -f"),
         ("survey a --csv b", "survey a b --seeds 0..1000 --csv"),
         (
@@ -132,10 +214,28 @@ fn what_makes_no_sense_is_refused() {
         "run f --as csv --history",
         "run f --history --json",
         "run f --log --json",
+        "run f --as csv --log",
+        "run f --history --history",
+        "run f --format",
+        "run f --format jsno",
+        "run f --format json --format csv",
+        "run f --format json --json",
+        "run f --format json --log",
+        "run f --format csv --log",
+        "run f --format csv --seeds 0..2",
+        "run f -o a.csv --seeds 0..2",
+        "run f -o a.json --log",
+        "run f -o a.csv --format json",
+        "run f -o a.jsonl",
+        "run f -o a.xlsx",
+        "run f -o a -o b",
+        "check f -o a.json",
         "check",
         "check f --json",
         "survey",
         "survey f --json --csv",
+        "survey f --json --json",
+        "survey f --format edn",
         "survey f --shard 0/3",
         "survey f --shard 1/2 --shard 2/2",
         "survey f --seeds 0..1000000001",
@@ -153,6 +253,10 @@ fn what_makes_no_sense_is_refused() {
         "history f g",
         "history f --expect causal linear",
         "picture f",
+        "picture f -o a",
+        "picture f -o - --format svg",
+        "picture f -o a.png --format svg",
+        "picture f -o a.png --true-time",
         "picture f -o a.jpg",
         "picture f -o a.png/",
         "picture f -o a.png --at -1",
@@ -162,6 +266,10 @@ fn what_makes_no_sense_is_refused() {
         "picture f -o a.png --scale NaN",
         "picture f -o a.svg --scale 2",
         "picture f -o a.png --theme blue",
+        "questions",
+        "questions --json -o a.json",
+        "questions --format xml -o a.xml -o a.html",
+        "questions --format xml -o a.xml -o -",
         "presets a b",
         "completions sh",
     ];
@@ -206,17 +314,48 @@ fn the_reference_describes_the_commands_as_they_are() {
             command.get_name(),
             about(command)
         );
-        let arguments = command.get_arguments().filter(|arg| arg.get_id() != "help");
+        let arguments = command
+            .get_arguments()
+            .filter(|arg| arg.get_id() != "help" && !arg.is_hide_set());
         let rows: String = arguments.map(row).collect();
         if !rows.is_empty() {
             page += &format!("\n| Argument | Meaning |\n|---|---|\n{rows}");
         }
     }
+    page += &earlier_spellings(&root);
     let file = concat!(
         env!("CARGO_MANIFEST_DIR"),
         "/../../docs/reference/commands.md"
     );
     expect_file![file].assert_eq(&page);
+}
+
+/// A table of the hidden options and aliases.
+fn earlier_spellings(root: &clap::Command) -> String {
+    let mut rows = BTreeMap::<_, Vec<_>>::new();
+    for command in root.get_subcommands() {
+        for arg in command.get_arguments() {
+            let usage = arg.to_string().replace(['<', '>'], "");
+            let aliases = arg.get_all_aliases().into_iter().flatten().map(|alias| {
+                let long = arg.get_long().expect("only an option has an alias");
+                (usage.replace(long, alias), usage.clone())
+            });
+            let hidden = arg
+                .is_hide_set()
+                .then(|| (usage.clone(), plain(arg.get_help())));
+            for spellings in aliases.chain(hidden) {
+                rows.entry(spellings)
+                    .or_default()
+                    .push(format!("`{}`", command.get_name()));
+            }
+        }
+    }
+    let mut table = "\n## Earlier spellings\n\nThese options still work, but the help no longer shows them.\n\n\
+        | Earlier | Today | Commands |\n|---|---|---|\n".to_owned();
+    for ((earlier, today), commands) in rows {
+        table += &format!("| `{earlier}` | `{today}` | {} |\n", commands.join(", "));
+    }
+    table
 }
 
 fn plain(text: Option<&StyledStr>) -> String {
@@ -230,7 +369,8 @@ fn about(command: &clap::Command) -> String {
 }
 
 fn row(arg: &clap::Arg) -> String {
-    let name = arg.to_string().replace(['<', '>'], "");
+    let short = arg.get_short().map(|short| format!("-{short}, "));
+    let name = short.unwrap_or_default() + &arg.to_string().replace(['<', '>'], "");
     let mut meaning = plain(arg.get_help()) + ".";
     if arg.get_action().takes_values() {
         let values = arg.get_possible_values().into_iter().map(|value| {

@@ -5,8 +5,6 @@ use std::ops::Range;
 use std::str::FromStr;
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
-use clap::{ArgMatches, Args, FromArgMatches, arg};
-use exports::Format;
 use replication::explore::{SearchTarget, Sought};
 use replication::promise::{Promise, PromiseId};
 use replication::scenario::limits::INTEGER_MAX;
@@ -25,41 +23,6 @@ const SHARDS_MAX: u64 = 100_000;
 
 /// The names in one `--expect`.
 pub type ExpectedNames = Vec<&'static str>;
-
-/// How a survey is printed.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum SurveyFormat {
-    #[default]
-    Text,
-    Json,
-    Csv,
-}
-
-impl Args for SurveyFormat {
-    fn augment_args(command: clap::Command) -> clap::Command {
-        let json = arg!(--json "Print one JSON object, which `merge` can read");
-        let csv = arg!(--csv "Print a table with a row for each figure");
-        command.args([json, csv.conflicts_with("json")])
-    }
-
-    fn augment_args_for_update(command: clap::Command) -> clap::Command {
-        Self::augment_args(command)
-    }
-}
-
-impl FromArgMatches for SurveyFormat {
-    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
-        Ok(match (matches.get_flag("json"), matches.get_flag("csv")) {
-            (true, _) => SurveyFormat::Json,
-            (_, true) => SurveyFormat::Csv,
-            _ => SurveyFormat::Text,
-        })
-    }
-
-    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
-        Self::from_arg_matches(matches).map(|shape| *self = shape)
-    }
-}
 
 /// One of several equal parts of the seeds, counted from 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -139,19 +102,6 @@ pub fn expected(text: &str) -> Result<ExpectedNames, String> {
         known.ok_or_else(|| allowed.join(", ") + &did_you_mean(&name, &allowed))
     });
     names.collect()
-}
-
-pub fn format() -> impl TypedValueParser<Value = Format> {
-    let described = Format::ALL.map(|format| {
-        PossibleValue::new(format.name()).help(match format {
-            Format::Trace => "All records, one JSON object on each line",
-            Format::Csv => "All records, as a table for a spreadsheet",
-            Format::History => "What clients did and saw, as `history` reads it",
-            Format::Edn => "What clients did and saw, as Jepsen writes it",
-            Format::Shiviz => "What each replica and client did, with vector clocks, for ShiViz",
-        })
-    });
-    PossibleValuesParser::new(described).map(|name| Format::named(&name).expect("it is listed"))
 }
 
 pub fn promise() -> impl TypedValueParser<Value = PromiseId> {

@@ -5,10 +5,10 @@ mod po;
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
 
-use clap::ValueEnum;
 use scene::language::{BYTES_MAX, Catalogue, CatalogueEntry, CatalogueFile, VERSION, key};
 use text::number::count;
 
+use crate::arguments::formats::CatalogueFormat;
 use crate::output::Text;
 use crate::{Outcome, bytes_of, shown};
 
@@ -19,15 +19,6 @@ pub const SHIPPED: [(&str, &str); 3] = [
     ("zh", include_str!("../../../../web/languages/zh.json")),
 ];
 
-/// What a catalogue can be printed as.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum CatalogueFormat {
-    /// For translators' tools. It has all of today's texts
-    Po,
-    /// For the site
-    Json,
-}
-
 /// Today's texts, each with what a catalogue has for it.
 struct Compared {
     file: CatalogueFile,
@@ -37,7 +28,7 @@ struct Compared {
     unused: Vec<CatalogueEntry>,
 }
 
-pub fn catalogue(name: &OsStr, format: Option<CatalogueFormat>) -> Result<Outcome, String> {
+pub fn catalogue(name: &OsStr, format: CatalogueFormat) -> Result<Outcome, String> {
     let bytes = match SHIPPED.iter().find(|(tag, _)| name == *tag) {
         Some((_, text)) => text.as_bytes().to_vec(),
         None => bytes_of(name, BYTES_MAX)?,
@@ -47,7 +38,7 @@ pub fn catalogue(name: &OsStr, format: Option<CatalogueFormat>) -> Result<Outcom
         true => po::read(&bytes).map_err(in_file)?,
         false => (CatalogueFile::read(&bytes).map_err(in_file)?, 0),
     };
-    if name == "en" && format == Some(CatalogueFormat::Po) {
+    if name == "en" && format == CatalogueFormat::Po {
         file.entries.clear();
         file.note.clear();
     }
@@ -57,7 +48,10 @@ pub fn catalogue(name: &OsStr, format: Option<CatalogueFormat>) -> Result<Outcom
         let fuzzy = count(fuzzy, "translation is", "translations are");
         complaints.push(format!("{fuzzy} marked as fuzzy, and so left out"));
     }
-    if compared.file.version < VERSION && format.is_some() && !compared.unused.is_empty() {
+    if compared.file.version < VERSION
+        && format != CatalogueFormat::Text
+        && !compared.unused.is_empty()
+    {
         complaints.push(
             "version 1 has no contexts. If unused texts belong to a story of yours, move its title into the context \
              “story title”, and its other words into “story”"
@@ -65,9 +59,9 @@ pub fn catalogue(name: &OsStr, format: Option<CatalogueFormat>) -> Result<Outcom
         );
     }
     let print = match format {
-        None => compared.out_of_date(&shown(name)),
-        Some(CatalogueFormat::Po) => po::written(&compared).into(),
-        Some(CatalogueFormat::Json) => compared.json().into(),
+        CatalogueFormat::Text => compared.out_of_date(&shown(name)),
+        CatalogueFormat::Po => po::written(&compared).into(),
+        CatalogueFormat::Json => compared.json().into(),
     };
     Ok(Outcome {
         complaints: complaints.into_iter().map(in_file).collect(),

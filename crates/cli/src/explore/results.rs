@@ -52,16 +52,15 @@ pub fn list(
     }
     let notes = [
         untried(scenario, &bounds).filter(|_| outcomes.is_complete()),
-        (arguments.write.is_none() && !runs.is_empty()).then_some(
-            "To watch a run, add --pick NUMBER --write FILE, and open FILE on the page.",
-        ),
+        (arguments.output.path.is_none() && !runs.is_empty())
+            .then_some("To watch a run, add --pick NUMBER -o FILE, and open FILE on the page."),
     ];
     match audience {
         Audience::People => {
             outcome.print = text(&outcomes, &scenario.names);
             (notes.iter().flatten()).for_each(|note| writeln!(outcome.print, "{note}"));
         }
-        Audience::Programs if arguments.json => {
+        Audience::Programs if !arguments.prints_the_run() => {
             outcome.print = json(&document(&outcomes, scenario, &bounds)).into();
         }
         // The standard output has only the run.

@@ -15,7 +15,8 @@ use scene::export::still::Still;
 use serde_json::json;
 
 use crate::arguments::SeedChoice;
-use crate::arguments::picture::{PictureArguments, PictureFormat, Theme};
+use crate::arguments::formats::PictureFormat;
+use crate::arguments::picture::{PictureArguments, Theme};
 use crate::{Outcome, changed, files, load, no_effect, shown, stories, warn_of};
 use moments::Moments;
 
@@ -27,7 +28,9 @@ const MISSING_MAX: usize = 8;
 
 /// Writes the pictures, and prints their names.
 pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
-    files::check_output(&arguments.output.path, &arguments.file)?;
+    let catalogue = arguments.lang.as_deref().unwrap_or(Path::new(""));
+    let inputs = [&*arguments.file, catalogue.as_os_str()];
+    files::check_output(arguments.path(), &inputs)?;
     let source = load(&arguments.file)?;
     let story = &source.scenario;
     let seed = arguments.seed.map(|seed| ("/seed".to_owned(), json!(seed)));
@@ -71,7 +74,7 @@ pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
     let mut painter = Renderer::new(theme, arguments.scale());
     let painted = paint(&mut painter, &mut frames, &plan.shots, arguments)?;
     for (path, _) in &painted {
-        files::check_output(path, &arguments.file)?;
+        files::check_output(path, &inputs)?;
     }
     files::write(&painted)?;
     let names = painted
@@ -119,7 +122,7 @@ fn check_size(arguments: &PictureArguments, (width, height): (u32, u32)) -> Resu
              Make it higher or wider, or add --no-words"
         ));
     }
-    let (kind, most) = match arguments.output.kind {
+    let (kind, most) = match arguments.output.format {
         PictureFormat::Png => ("PNG", PNG_PIXELS_MAX),
         PictureFormat::Gif => ("GIF", GIF_PIXELS_MAX),
         PictureFormat::Svg | PictureFormat::Pdf => return Ok(()),
@@ -141,8 +144,8 @@ fn paint(
     shots: &[Shot],
     arguments: &PictureArguments,
 ) -> Result<Vec<(PathBuf, Vec<u8>)>, String> {
-    let path = &arguments.output.path;
-    let one = match arguments.output.kind {
+    let path = arguments.path();
+    let one = match arguments.output.format {
         PictureFormat::Svg => Renderer::svg,
         PictureFormat::Png => Renderer::png,
         PictureFormat::Pdf => Renderer::pdf,
@@ -153,13 +156,13 @@ fn paint(
             });
             let timings: Vec<FrameTiming> = timings.collect();
             let gif = painter.gif(&timings, &mut |number| frames.svg(shots[number].at))?;
-            return Ok(vec![(path.clone(), gif)]);
+            return Ok(vec![(path.to_owned(), gif)]);
         }
     };
     let each = shots.iter().zip(1..).map(|(shot, number)| {
         let path = match arguments.steps {
             true => numbered(path, number),
-            false => path.clone(),
+            false => path.to_owned(),
         };
         Ok((path, one(painter, &frames.svg(shot.at))?))
     });
@@ -169,17 +172,20 @@ fn paint(
 /// `a.png` as `a-01.png`.
 fn numbered(path: &Path, number: usize) -> PathBuf {
     let mut name = path.file_stem().unwrap_or_default().to_owned();
-    name.push(format!("-{number:02}."));
-    name.push(path.extension().unwrap_or_default());
+    name.push(format!("-{number:02}"));
+    if let Some(ending) = path.extension() {
+        name.push(".");
+        name.push(ending);
+    }
     path.with_file_name(name)
 }
 
 /// A complaint if older files look like further steps. They are not deleted, because they may be the user's own.
 fn left_over(arguments: &PictureArguments, steps: usize) -> Option<String> {
-    if !arguments.steps || arguments.output.kind == PictureFormat::Gif {
+    if !arguments.steps || arguments.output.format == PictureFormat::Gif {
         return None;
     }
-    let later = (steps + 1..=STEPS_MAX).map(|number| numbered(&arguments.output.path, number));
+    let later = (steps + 1..=STEPS_MAX).map(|number| numbered(arguments.path(), number));
     let later = later.filter(|path| path.exists());
     let names = Vec::from_iter(later.map(|path| shown(path.as_os_str())));
     (!names.is_empty()).then(|| {

@@ -7,7 +7,8 @@ use scene::export::shots::{STEPS_MAX, Shot, longest_span, motion, rest, steps};
 use scene::export::still::Still;
 use text::number::decimal;
 
-use crate::arguments::picture::{MomentChoice, PictureArguments, PictureFormat};
+use crate::arguments::formats::PictureFormat;
+use crate::arguments::picture::{MomentChoice, PictureArguments};
 
 /// The moments of a run that have names.
 pub struct Moments {
@@ -56,7 +57,7 @@ impl Moments {
         let has_words = !arguments.no_words && !arguments.exam;
         let mut span = Window::new(first.0, last.0);
         let mut complaint = None;
-        let is_moving = arguments.output.kind == PictureFormat::Gif && at.is_none();
+        let is_moving = arguments.output.format == PictureFormat::Gif && at.is_none();
         let shots = if arguments.steps {
             let steps = steps(still, span);
             if steps.len() > STEPS_MAX {

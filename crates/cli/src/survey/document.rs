@@ -60,10 +60,10 @@ impl Document {
             return Err(format!("too large: at most {BYTES} bytes are allowed"));
         }
         let text = text::file::text(bytes)
-            .map_err(|why| why.said("a part is what `survey --json` prints"))?;
+            .map_err(|why| why.said("a part is what `survey --format json` prints"))?;
         lengths::check(text.as_bytes())?;
         let document: Document = serde_json::from_str(&text)
-            .map_err(|error| format!("not what `survey --json` prints ({error})"))?;
+            .map_err(|error| format!("not what `survey --format json` prints ({error})"))?;
         if document.format != FORMAT {
             let format = document.format;
             return Err(format!("format: {format:?} is not allowed: {FORMAT:?}"));

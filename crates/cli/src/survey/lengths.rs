@@ -39,7 +39,9 @@ const A_SURVEY: &str = "a survey";
 pub fn check(bytes: &[u8]) -> Result<(), String> {
     let mut deserializer = serde_json::Deserializer::from_slice(bytes);
     match Field(THE_FILE).deserialize(&mut deserializer) {
-        Err(error) if error.is_data() => Err(format!("not what `survey --json` prints ({error})")),
+        Err(error) if error.is_data() => {
+            Err(format!("not what `survey --format json` prints ({error})"))
+        }
         _ => Ok(()),
     }
 }

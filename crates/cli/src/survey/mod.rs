@@ -17,7 +17,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use replication::scenario::Scenario;
 use replication::survey::{Asked, Survey, Surveyor};
 
-use crate::arguments::{MergeArguments, SeedChoice, SurveyArguments, SurveyFormat};
+use crate::arguments::formats::SurveyFormat;
+use crate::arguments::{MergeArguments, SeedChoice, SurveyArguments};
 use crate::runner::Runner;
 use crate::{
     INTERRUPTED, Outcome, bytes_of, changed, load, name, no_effect, output, shown, warn_of,
@@ -114,7 +115,7 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
     progress.clear();
     let mut outcome = Outcome {
         complaints,
-        ..Outcome::fine(print(surveys, arguments.shape))
+        ..Outcome::fine(print(surveys, arguments.output.format))
     };
     if runner.is_stopped.load(Ordering::Relaxed) {
         outcome.exit = INTERRUPTED;
@@ -136,7 +137,7 @@ pub fn merge(arguments: &MergeArguments) -> Result<Outcome, String> {
         }
     }
     let surveys = merged.map_or_else(Vec::new, Document::into_surveys);
-    Ok(Outcome::fine(print(surveys, arguments.shape)))
+    Ok(Outcome::fine(print(surveys, arguments.output.format)))
 }
 
 fn read(file: &OsString) -> Result<Document, String> {
@@ -145,8 +146,8 @@ fn read(file: &OsString) -> Result<Document, String> {
     document.map_err(|error| format!("{}: {error}", shown(file)))
 }
 
-fn print(surveys: Vec<OfFile>, shape: SurveyFormat) -> String {
-    match shape {
+fn print(surveys: Vec<OfFile>, format: SurveyFormat) -> String {
+    match format {
         SurveyFormat::Text => {
             let marked = |it: OfFile| OfFile {
                 file: output::line(&it.file),

@@ -137,7 +137,7 @@ fn what_it_can_t_answer_is_refused() {
         ),
         (
             &["--write", "f"],
-            "--write keeps one run: it needs --promise",
+            "--output keeps one run: it needs --promise",
         ),
         (
             &["--results", "--promise", "linearizable"],
@@ -146,7 +146,7 @@ fn what_it_can_t_answer_is_refused() {
         (&["--results", "--write", "f"], "it needs --pick"),
         (
             &["--pick", "1", "--write", "f"],
-            "it needs --results and --write",
+            "it needs --results and --output",
         ),
         (
             &["--results", "--pick", "0", "--write", "f"],

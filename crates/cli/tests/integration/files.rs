@@ -83,11 +83,22 @@ fn psql_may_remark_in_any_encoding_and_a_garbled_name_is_said() {
 #[test]
 fn an_error_about_the_text_form_does_not_speak_of_json() {
     let folder = Folder::new("text-form");
-    for text in [&b""[..], b"# Later\n", b"= 1\n", b"%PDF", b"title Zo\xeb\n"] {
+    for text in [
+        &b""[..],
+        b"# Later\n",
+        b"= 1\n",
+        b"%PDF",
+        b"title Zo\xeb\n",
+        b"= 1\n{a}\n",
+        b"/* Mine */\ntitle T\n",
+    ] {
         let given = replicascope(&["run", &folder.with("a.replicascope", text)], b"");
         assert_refused(&given, "a.replicascope: ");
         assert!(!given.stderr.contains("JSON"), "{given:?}");
     }
+    let given = replicascope(&["run", "-"], format!("= 1\n{FIGURE}").as_bytes());
+    assert_refused(&given, "standard input: line 1");
+    assert!(!given.stderr.contains("JSON"), "{given:?}");
     let story = replicascope(&["stories", "double-transfer"], b"").stdout;
     let json = folder.with("a.replicascope", format!("/* Mine */ {story}"));
     assert_eq!(replicascope(&["run", &json], b"").exit, Some(0));
@@ -185,7 +196,8 @@ mod written {
     const EXPLORE: &str = "explore double-transfer --promise read_your_writes --write";
 
     /// Each command that writes a file, up to the file's name, and such a name.
-    const WRITERS: [(&str, &str); 3] = [
+    const WRITERS: [(&str, &str); 4] = [
+        ("run double-transfer -o", "a.csv"),
         (EXPLORE, "a.json"),
         ("picture double-transfer -o", "a.svg"),
         ("questions -o", "a.html"),

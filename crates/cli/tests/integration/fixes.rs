@@ -157,7 +157,10 @@ fn another_seed_is_another_run() {
 #[test]
 fn bad_input_is_one_sentence_and_nothing_else() {
     for (arguments, error) in [
-        (vec![], "replicascope: fixes needs a FILE\n"),
+        (
+            vec![],
+            "replicascope: fixes needs a FILE, as in `replicascope fixes double-transfer`\n",
+        ),
         (
             vec!["nowhere.json"],
             "replicascope: nowhere.json: No such file or directory (os error 2)\n",

@@ -190,7 +190,7 @@ fn a_long_order_is_cut_short_for_people() {
     assert!(
         given
             .stdout
-            .contains("P: Rx1, and 88 more, which --json names.\n"),
+            .contains("P: Rx1, and 88 more, which --format json names.\n"),
         "{given:?}"
     );
 }

@@ -13,6 +13,7 @@ mod judged_history;
 mod lag;
 mod merge_limits;
 mod no_effect;
+mod output;
 mod picture;
 mod questions;
 mod results;

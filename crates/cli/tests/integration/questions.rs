@@ -95,7 +95,7 @@ fn a_mistake_gets_one_error_and_changes_no_file() {
     let folder = folder("mistakes");
     fs::write(folder.join("old.html"), "Ann").unwrap();
     for (words, cause) in [
-        ("--count 3", "needs --output or --json"),
+        ("--count 3", "needs --output or --format"),
         ("--count 0 -o old.html", "from 1 to 1000"),
         (
             "--count 1000 --each 2 -o old.html",
@@ -114,7 +114,7 @@ fn a_mistake_gets_one_error_and_changes_no_file() {
             "--names old.html -o old.html",
             "it is the file that is read",
         ),
-        ("-o old.html -o new.pdf", ".html, .xml or .json"),
+        ("-o old.html -o new.pdf", ".html, .htm, .xml or .json"),
         (
             "-o old.html -o missing/new.xml",
             "its folder does not exist",

@@ -278,7 +278,7 @@ fn what_is_no_survey_is_refused() {
         document.to_string()
     };
     for (text, error) in [
-        ("{}".to_owned(), "not what `survey --json` prints"),
+        ("{}".to_owned(), "not what `survey --format json` prints"),
         (
             with("/format", json!("x")),
             "format: \"x\" is not allowed: \"replicascope survey\"",

@@ -164,8 +164,10 @@ fn each_command_is_tried_here() {
     let names = help
         .lines()
         .filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
-    let commands =
-        names.filter(|name| replicascope(&["help", name], b"").stdout.contains("<FILE>"));
+    let commands = names.filter(|name| {
+        let help = replicascope(&["help", name], b"").stdout;
+        help.replace("--output <FILE>", "").contains("<FILE>") || help.contains("<STORY>")
+    });
     let mut tried = FOR_PEOPLE.map(|command| command.split(' ').next()).to_vec();
     tried.dedup();
     assert_eq!(Vec::from_iter(commands.map(Some)), tried);

@@ -1,0 +1,220 @@
+//! The formats of each command, and their earlier spellings.
+
+use clap::{Arg, ArgAction};
+use exports::Format;
+
+use super::output::{Formats, NamedFormat, TEXT};
+
+fn named<F>(
+    format: F,
+    name: &'static str,
+    endings: &[&'static str],
+    help: &'static str,
+) -> NamedFormat<F> {
+    NamedFormat {
+        format,
+        name,
+        endings: endings.to_vec(),
+        help,
+    }
+}
+
+fn text<F>(format: F) -> NamedFormat<F> {
+    named(format, TEXT, &["txt", "log"], "For people")
+}
+
+fn json<F>(format: F) -> NamedFormat<F> {
+    named(format, "json", &["json"], "One JSON object")
+}
+
+/// An earlier spelling of `--format NAME`. Its help is today's spelling, which the reference shows.
+fn flag(name: &'static str) -> Arg {
+    let flag = Arg::new(name).long(name).action(ArgAction::SetTrue);
+    flag.help(format!("--format {name}"))
+}
+
+/// `--json` where it may be given twice.
+fn json_flag() -> Arg {
+    flag("json").overrides_with("json")
+}
+
+/// A command that has nothing to choose, and whose file may have any name.
+impl Formats for () {
+    fn all() -> Vec<NamedFormat<Self>> {
+        vec![named((), TEXT, &[], "")]
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct TextOnly;
+
+impl Formats for TextOnly {
+    fn all() -> Vec<NamedFormat<Self>> {
+        vec![text(TextOnly)]
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ReportFormat {
+    Text,
+    Json,
+}
+
+impl Formats for ReportFormat {
+    fn all() -> Vec<NamedFormat<Self>> {
+        vec![text(Self::Text), json(Self::Json)]
+    }
+
+    fn earlier() -> Vec<Arg> {
+        vec![json_flag()]
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RunFormat {
+    Text,
+    Json,
+    Export(Format),
+}
+
+impl Formats for RunFormat {
+    fn all() -> Vec<NamedFormat<Self>> {
+        let exports = Format::ALL.map(|format| {
+            let help = match format {
+                Format::Trace => "All records, one JSON object on each line",
+                Format::Csv => "All records, as a table for a spreadsheet",
+                Format::History => "What clients did and saw, as `history` reads it",
+                Format::Edn => "What clients did and saw, as Jepsen writes it",
+                Format::Shiviz => {
+                    "What each replica and client did, with vector clocks, for ShiViz"
+                }
+            };
+            named(
+                Self::Export(format),
+                format.name(),
+                &[format.ending()],
+                help,
+            )
+        });
+        let reports = [text(Self::Text), json(Self::Json)];
+        reports.into_iter().chain(exports).collect()
+    }
+
+    fn earlier() -> Vec<Arg> {
+        let export = Arg::new("as").long("as").value_name("FORMAT");
+        let export = export.action(ArgAction::Set).help("--format FORMAT");
+        let export = export.value_parser(Format::ALL.map(Format::name));
+        vec![
+            json_flag().conflicts_with("log"),
+            export.conflicts_with_all(["json", "seeds", "log"]),
+            flag("history").conflicts_with_all(["json", "seeds", "log", "as"]),
+        ]
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SurveyFormat {
+    Text,
+    Json,
+    Csv,
+}
+
+impl Formats for SurveyFormat {
+    fn all() -> Vec<NamedFormat<Self>> {
+        let (whole, table) = (
+            "One JSON object, which `merge` can read",
+            "A table with a row for each figure",
+        );
+        vec![
+            text(Self::Text),
+            named(Self::Json, "json", &["json"], whole),
+            named(Self::Csv, "csv", &["csv"], table),
+        ]
+    }
+
+    fn earlier() -> Vec<Arg> {
+        vec![flag("json"), flag("csv").conflicts_with("json")]
+    }
+}
+
+/// The format of a search's answer. The file gets the run that was found, so its ending says nothing about the answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AnswerFormat {
+    Text,
+    Json,
+}
+
+impl Formats for AnswerFormat {
+    fn all() -> Vec<NamedFormat<Self>> {
+        let help = "A list with an object for each promise, or one object with `--results`";
+        vec![
+            named(Self::Text, TEXT, &[], "For people"),
+            named(Self::Json, "json", &[], help),
+        ]
+    }
+
+    fn earlier() -> Vec<Arg> {
+        vec![json_flag()]
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PictureFormat {
+    Svg,
+    Png,
+    Pdf,
+    Gif,
+}
+
+impl Formats for PictureFormat {
+    fn all() -> Vec<NamedFormat<Self>> {
+        vec![
+            named(Self::Svg, "svg", &["svg"], "Shapes, for the web"),
+            named(Self::Png, "png", &["png"], "Pixels"),
+            named(Self::Pdf, "pdf", &["pdf"], "Shapes, for print"),
+            named(Self::Gif, "gif", &["gif"], "An animation"),
+        ]
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum QuestionFormat {
+    Sheet,
+    Moodle,
+    Json,
+}
+
+impl Formats for QuestionFormat {
+    fn all() -> Vec<NamedFormat<Self>> {
+        vec![
+            named(Self::Sheet, "html", &["html", "htm"], "Sheets to print"),
+            named(Self::Moodle, "xml", &["xml"], "For Moodle"),
+            json(Self::Json),
+        ]
+    }
+
+    fn earlier() -> Vec<Arg> {
+        vec![json_flag().conflicts_with("output")]
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CatalogueFormat {
+    Text,
+    Po,
+    Json,
+}
+
+impl Formats for CatalogueFormat {
+    fn all() -> Vec<NamedFormat<Self>> {
+        let po = "The catalogue for translators' tools, with all of today's texts";
+        vec![
+            NamedFormat {
+                help: "What is missing or unused",
+                ..text(Self::Text)
+            },
+            named(Self::Po, "po", &["po"], po),
+            named(Self::Json, "json", &["json"], "The catalogue for the site"),
+        ]
+    }
+}

@@ -1,0 +1,200 @@
+//! `--format` and `--output`, which mean the same in each command. [`super::formats`] says which formats a command has.
+
+use std::path::{Path, PathBuf};
+
+use clap::builder::{PossibleValue, PossibleValuesParser};
+use clap::{Arg, ArgMatches, Args, Command, FromArgMatches, ValueHint, value_parser};
+
+use super::errors::{missing, refusal};
+
+/// The name of the format that a command uses if nothing asks for another.
+pub const TEXT: &str = "text";
+
+/// The formats of a command.
+pub trait Formats: Copy {
+    fn all() -> Vec<NamedFormat<Self>>;
+
+    /// Options that named a format before there was `--format`. A flag has its format's name, and any other takes that as
+    /// its value. Conflicts with them are declared here, so that completions can leave these options out.
+    fn earlier() -> Vec<Arg> {
+        Vec::new()
+    }
+}
+
+/// A format, with what users see of it.
+pub struct NamedFormat<F> {
+    pub format: F,
+    pub name: &'static str,
+    /// The endings of its files. If no format of a command has any, the name of the file says nothing.
+    pub endings: Vec<&'static str>,
+    pub help: &'static str,
+}
+
+/// In which format a result is wanted, and where.
+#[derive(Debug, PartialEq)]
+pub struct Output<F> {
+    pub format: F,
+    /// The value of `--output`, which may be `-`.
+    pub path: Option<PathBuf>,
+}
+
+/// The same for a command that can write several files at once. There is at least one.
+#[derive(Debug, PartialEq)]
+pub struct Outputs<F>(pub Vec<Output<F>>);
+
+impl<F> Output<F> {
+    /// The file to write, unless the result goes to the standard output.
+    pub fn file(&self) -> Option<&Path> {
+        self.path.as_deref().filter(|path| path.as_os_str() != "-")
+    }
+}
+
+impl<F: Formats> Args for Output<F> {
+    fn augment_args(command: Command) -> Command {
+        let all = F::all();
+        let output = Arg::new("output").short('o').long("output");
+        let output = output.value_name("FILE").value_hint(ValueHint::FilePath);
+        let output = output.value_parser(value_parser!(PathBuf));
+        let help = "Write the result to this file instead of the standard output";
+        if all.len() == 1 {
+            return command.arg(output.help(help));
+        }
+        let values = all.iter().map(|it| {
+            PossibleValue::new(it.name).help(match it.endings.is_empty() {
+                true => it.help.to_owned(),
+                false => format!("{}; {}", it.help, endings([it])),
+            })
+        });
+        let by_ending = all.iter().any(|it| !it.endings.is_empty());
+        let default = match (by_ending, all.iter().any(|it| it.name == TEXT)) {
+            (true, true) => "the ending of `--output` decides, and otherwise it is `text`",
+            (true, false) => "the ending of `--output` decides",
+            (false, _) => "it is `text`",
+        };
+        let format = Arg::new("format").long("format").value_name("FORMAT");
+        let format = format.value_parser(PossibleValuesParser::new(values));
+        let earlier = F::earlier().into_iter();
+        command
+            .arg(format.help(format!("The format. Without this option, {default}")))
+            .arg(output.help(help))
+            .args(earlier.map(|arg| arg.hide(true).conflicts_with("format")))
+    }
+
+    fn augment_args_for_update(command: Command) -> Command {
+        Self::augment_args(command)
+    }
+}
+
+impl<F: Formats> Args for Outputs<F> {
+    fn augment_args(command: Command) -> Command {
+        let several = |output: Arg| output.action(clap::ArgAction::Append);
+        Output::<F>::augment_args(command).mut_arg("output", several)
+    }
+
+    fn augment_args_for_update(command: Command) -> Command {
+        Self::augment_args(command)
+    }
+}
+
+impl<F: Formats> FromArgMatches for Output<F> {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
+        output(matches, matches.get_one("output"))
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        Self::from_arg_matches(matches).map(|output| *self = output)
+    }
+}
+
+impl<F: Formats> FromArgMatches for Outputs<F> {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
+        let paths = matches.get_many("output");
+        let paths = paths.map_or(vec![None], |paths| paths.map(Some).collect());
+        let outputs = paths.into_iter().map(|path| output(matches, path));
+        outputs.collect::<Result<_, _>>().map(Outputs)
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        Self::from_arg_matches(matches).map(|outputs| *self = outputs)
+    }
+}
+
+fn output<F: Formats>(
+    matches: &ArgMatches,
+    path: Option<&PathBuf>,
+) -> Result<Output<F>, clap::Error> {
+    let format = choose(&F::all(), named::<F>(matches).as_deref(), path);
+    let format = format.map_err(|allowed| match path {
+        Some(path) => refusal(format!("--output: {path:?} is not allowed: {allowed}")),
+        None => missing("--output or --format"),
+    })?;
+    let path = path.cloned();
+    Ok(Output { format, path })
+}
+
+/// The name of the format that an option asks for.
+fn named<F: Formats>(matches: &ArgMatches) -> Option<String> {
+    let value = |id: &str| matches.try_get_one::<String>(id).ok().flatten().cloned();
+    let earlier = F::earlier().into_iter().find_map(|arg| {
+        let id = arg.get_id().as_str();
+        match arg.get_action().takes_values() {
+            true => value(id),
+            false => matches.get_flag(id).then(|| id.to_owned()),
+        }
+    });
+    earlier.or_else(|| value("format"))
+}
+
+/// The format that has this name and fits the file's ending. An error says what is allowed.
+fn choose<F: Copy>(
+    all: &[NamedFormat<F>],
+    name: Option<&str>,
+    path: Option<&PathBuf>,
+) -> Result<F, String> {
+    let ending = path.and_then(|path| path.extension());
+    let ending = ending.filter(|_| all.iter().any(|it| !it.endings.is_empty()));
+    let fits = |it: &&NamedFormat<F>| {
+        ending.is_some_and(|ending| it.endings.iter().any(|it| ending.eq_ignore_ascii_case(it)))
+    };
+    let fitting = Vec::from_iter(all.iter().filter(fits));
+    let name = name.or(ending.is_none().then_some(TEXT));
+    match (all.iter().find(|it| Some(it.name) == name), &fitting[..]) {
+        (Some(named), [other, ..]) if !fits(&named) => Err(format!(
+            "its ending stands for {}, but the format is {}. Choose a name that ends in {}",
+            other.name,
+            named.name,
+            endings([named])
+        )),
+        (Some(one), _) | (None, &[one]) => Ok(one.format),
+        (None, []) if all.len() == 1 => Err(format!("a name that ends in {}", endings(all))),
+        (None, []) => Err(format!(
+            "a name that ends in {}, or add --format with {}",
+            endings(all),
+            either(all.iter().map(|it| it.name.to_owned()))
+        )),
+        (None, several) => Err(format!(
+            "several formats have this ending. Add --format with {}",
+            either(several.iter().map(|it| it.name.to_owned()))
+        )),
+    }
+}
+
+fn endings<'a, F: 'a>(formats: impl IntoIterator<Item = &'a NamedFormat<F>>) -> String {
+    let mut all = Vec::new();
+    for ending in formats.into_iter().flat_map(|it| &it.endings) {
+        if !all.contains(ending) {
+            all.push(*ending);
+        }
+    }
+    either(all.iter().map(|ending| format!(".{ending}")))
+}
+
+/// As in "a, b or c".
+fn either(words: impl Iterator<Item = String>) -> String {
+    let mut words = Vec::from_iter(words);
+    let last = words.pop().unwrap_or_default();
+    match words.is_empty() {
+        true => last,
+        false => format!("{} or {last}", words.join(", ")),
+    }
+}
