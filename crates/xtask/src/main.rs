@@ -15,8 +15,10 @@ mod project;
 mod semver;
 mod shell;
 mod site;
+mod snap;
 mod suite;
 mod swarm;
+mod system;
 mod tools;
 
 use std::process::ExitCode;

@@ -5,6 +5,8 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use crate::system::System;
+
 /// Where the project's own tools are.
 const OWN_FOLDERS: [&str; 4] = [
     "target/tools/bin",
@@ -27,6 +29,7 @@ const OWN_FOLDERS_ON_WINDOWS: [&str; 5] = [
 pub struct Project {
     root: PathBuf,
     path: OsString,
+    system: System,
 }
 
 impl Project {
@@ -40,7 +43,22 @@ impl Project {
             .expect("this package is two folders below the root")
             .to_owned();
         let path = search_path(&root);
-        Self { root, path }
+        let system = System::current();
+        Self { root, path, system }
+    }
+
+    /// The same tree, as if it were on another system.
+    #[cfg(test)]
+    pub fn on(system: System) -> Self {
+        Self {
+            system,
+            ..Self::find()
+        }
+    }
+
+    /// The system that the tree is on.
+    pub fn system(&self) -> System {
+        self.system
     }
 
     /// The root of the tree.
@@ -97,9 +115,11 @@ impl Project {
 
     /// A command that runs at the root and finds the project's tools first.
     pub fn command(&self, program: &str) -> Command {
-        let program = match program {
-            "npm" if cfg!(windows) => "npm.cmd",
-            other => other,
+        let program = match (self.system, program) {
+            (System::Windows, "npm") => "npm.cmd",
+            // There, `python3` often only leads to Microsoft's store.
+            (System::Windows, "python3") => "python",
+            (_, other) => other,
         };
         let mut command = Command::new(program);
         command.current_dir(&self.root).env("PATH", &self.path);
@@ -120,15 +140,26 @@ impl Project {
 
     /// Each of these programs in each folder that has it, in their order.
     pub fn find_programs(&self, names: &[&str]) -> impl Iterator<Item = PathBuf> {
-        let in_folders = |name: &&str| {
-            let name = format!("{name}{}", env::consts::EXE_SUFFIX);
-            env::split_paths(&self.path).map(move |folder| folder.join(&name))
-        };
-        names
-            .iter()
-            .flat_map(in_folders)
-            .filter(|path| path.is_file())
+        files_in(env::split_paths(&self.path).collect(), names)
     }
+
+    /// Like `find_programs`, but also in the system's folders for programs that are not on the search path.
+    pub fn find_installed(&self, names: &[&str]) -> impl Iterator<Item = PathBuf> {
+        let variable = |name: &str| env::var_os(name).map(PathBuf::from);
+        let folders = env::split_paths(&self.path).chain(self.system.program_folders(variable));
+        files_in(folders.collect(), names)
+    }
+}
+
+fn files_in(folders: Vec<PathBuf>, names: &[&str]) -> impl Iterator<Item = PathBuf> {
+    let in_folders = move |name: &&str| {
+        let name = format!("{name}{}", env::consts::EXE_SUFFIX);
+        Vec::from_iter(folders.iter().map(|folder| folder.join(&name)))
+    };
+    names
+        .iter()
+        .flat_map(in_folders)
+        .filter(|path| path.is_file())
 }
 
 /// The folder in which Cargo keeps what it fetches and installs.
@@ -153,6 +184,16 @@ fn search_path(root: &Path) -> OsString {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn programs_have_the_names_of_their_system() {
+        let names = |system| {
+            ["npm", "python3"]
+                .map(|name| Project::on(system).command(name).get_program().to_owned())
+        };
+        assert_eq!(names(System::Windows), ["npm.cmd", "python"]);
+        assert_eq!(names(System::MacOs), ["npm", "python3"]);
+    }
 
     #[test]
     fn esbuild_is_looked_for_in_each_of_its_packages_for_windows() {

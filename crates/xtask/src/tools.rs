@@ -3,7 +3,8 @@
 use std::path::PathBuf;
 
 use crate::project::Project;
-use crate::shell;
+use crate::system::System;
+use crate::{shell, snap};
 
 /// A tool that has to be on the machine.
 pub struct Tool {
@@ -56,16 +57,18 @@ pub enum ToolSource {
     Npm,
     /// The packages of `conformance/requirements.txt`.
     Pip,
-    /// A program that Debian has a package for.
+    /// A program from the system's packages.
     Package {
-        /// Its possible names or paths. The first one that is found counts.
+        /// Its possible names, or its paths in the system's folders for programs. Earlier ones are preferred.
         programs: &'static [&'static str],
         /// The variable that may name another one.
         variable: Option<&'static str>,
-        /// Debian's packages.
-        packages: &'static [&'static str],
-        /// What to do on other systems.
+        /// What `apt-get` has to install on a system. It is empty if `apt-get` can't help there.
+        packages: fn(System) -> &'static [&'static str],
+        /// What to do if there are no packages.
         remedy: &'static str,
+        /// Why it needs Linux, if it does.
+        needs_linux: Option<&'static str>,
     },
 }
 
@@ -152,7 +155,7 @@ pub const PIP: Tool = Tool {
     kind: ToolSource::Pip,
 };
 
-/// The browser that runs all tests of the page. `web/tools/chromium.mjs` looks for the same names.
+/// The browser that runs all tests of the page.
 pub const CHROMIUM: Tool = Tool {
     name: "chromium",
     takes: "half a minute",
@@ -163,13 +166,20 @@ pub const CHROMIUM: Tool = Tool {
             "chromium-browser",
             "google-chrome-stable",
             "google-chrome",
-            "/Applications/Chromium.app/Contents/MacOS/Chromium",
-            "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+            "Chromium.app/Contents/MacOS/Chromium",
+            "Google Chrome.app/Contents/MacOS/Google Chrome",
+            "Chromium/Application/chrome",
+            "Google/Chrome/Application/chrome",
+            "Microsoft/Edge/Application/msedge",
         ],
         variable: Some("CHROMIUM"),
-        // Some tests measure texts, which need the usual fonts.
-        packages: &["chromium-headless-shell", "fonts-noto-core"],
-        remedy: "install Chromium or Chrome, or name one in the variable CHROMIUM",
+        packages: |system| match system {
+            // Some tests measure texts, which need the usual fonts.
+            System::Debian => &["chromium-headless-shell", "fonts-noto-core"],
+            _ => &[],
+        },
+        remedy: "install Chrome or Chromium (on Ubuntu: 'sudo snap install chromium'), or name one in the variable CHROMIUM",
+        needs_linux: None,
     },
 };
 
@@ -181,11 +191,16 @@ pub const FIREFOX: Tool = Tool {
         programs: &[
             "firefox-esr",
             "firefox",
-            "/Applications/Firefox.app/Contents/MacOS/firefox",
+            "Firefox.app/Contents/MacOS/firefox",
+            "Mozilla Firefox/firefox",
         ],
         variable: Some("FIREFOX"),
-        packages: &["firefox-esr"],
-        remedy: "install Firefox, or name one in the variable FIREFOX",
+        packages: |system| match system {
+            System::Debian => &["firefox-esr"],
+            _ => &[],
+        },
+        remedy: "install Firefox (on Ubuntu: 'sudo snap install firefox'), or name one in the variable FIREFOX",
+        needs_linux: None,
     },
 };
 
@@ -196,8 +211,12 @@ pub const WEBKIT: Tool = Tool {
     kind: ToolSource::Package {
         programs: &["WebKitWebDriver"],
         variable: None,
-        packages: &["webkit2gtk-driver"],
-        remedy: "install WebKitGTK's WebKitWebDriver; only Linux has it, so on a Mac open the page in Safari instead",
+        packages: |system| match system {
+            System::Ubuntu { year: 26.. } => &["webkitgtk-webdriver"],
+            _ => with_apt(system, &["webkit2gtk-driver"]),
+        },
+        remedy: "install WebKitGTK's WebKitWebDriver",
+        needs_linux: Some("only Linux has WebKitGTK's driver"),
     },
 };
 
@@ -208,8 +227,9 @@ pub const XVFB: Tool = Tool {
     kind: ToolSource::Package {
         programs: &["xvfb-run"],
         variable: None,
-        packages: &["xvfb", "xauth"],
-        remedy: "install Xvfb, with xvfb-run and xauth; only Linux has it",
+        packages: |system| with_apt(system, &["xvfb", "xauth"]),
+        remedy: "install Xvfb, with xvfb-run and xauth",
+        needs_linux: Some("only Linux has xvfb-run"),
     },
 };
 
@@ -220,8 +240,11 @@ pub const HTML_PURIFIER: Tool = Tool {
     kind: ToolSource::Package {
         programs: &["/usr/share/php/HTMLPurifier.auto.php"],
         variable: Some("HTML_PURIFIER"),
-        packages: &["php-htmlpurifier"],
+        packages: |system| with_apt(system, &["php-htmlpurifier"]),
         remedy: "get HTML Purifier, and name its HTMLPurifier.auto.php in the variable HTML_PURIFIER",
+        needs_linux: Some(
+            "Moodle's cleaner comes from a package for Linux, unless HTML_PURIFIER names it",
+        ),
     },
 };
 
@@ -232,8 +255,11 @@ pub const SANITIZE: Tool = Tool {
     kind: ToolSource::Package {
         programs: &["/usr/share/doc/ruby-sanitize/copyright"],
         variable: Some("RUBY"),
-        packages: &["ruby-sanitize"],
+        packages: |system| with_apt(system, &["ruby-sanitize"]),
         remedy: "install the gem sanitize, and name its Ruby in the variable RUBY",
+        needs_linux: Some(
+            "Canvas's cleaner comes from a package for Linux, unless RUBY names a Ruby that has it",
+        ),
     },
 };
 
@@ -258,6 +284,18 @@ impl Tool {
     /// Whether everything works without it, too.
     pub fn is_optional(&self) -> bool {
         matches!(self.kind, ToolSource::Faster { .. })
+    }
+
+    /// Why this system can't have it. `None` if it can, or if a variable says where the tool is.
+    pub fn why_not_on(&self, system: System) -> Option<&'static str> {
+        match self.kind {
+            ToolSource::Package {
+                needs_linux,
+                variable,
+                ..
+            } if !system.is_linux() && variable.and_then(std::env::var_os).is_none() => needs_linux,
+            _ => None,
+        }
     }
 
     /// Looks for the tool. If a version is required, another one does not count.
@@ -308,7 +346,7 @@ impl Tool {
         }
     }
 
-    /// The path of a package's program: the one that its variable names or, without that, the first one that is
+    /// The path of a package's program: the one that its variable names or, without that, the best one that is
     /// found.
     pub fn program(&self, project: &Project) -> Option<PathBuf> {
         match self.kind {
@@ -317,7 +355,7 @@ impl Tool {
             } => variable
                 .and_then(std::env::var_os)
                 .map(PathBuf::from)
-                .or_else(|| project.find_program(programs)),
+                .or_else(|| snap::best_of(project.find_installed(programs))),
             ToolSource::Faster {
                 program,
                 version: lowest,
@@ -344,6 +382,14 @@ pub const REQUIREMENTS: &str = "conformance/requirements.txt";
 /// npm's lock file.
 pub fn npm_lock(project: &Project) -> PathBuf {
     project.npm().join("package-lock.json")
+}
+
+// These packages, on the systems that have them under Debian's names.
+fn with_apt(system: System, packages: &'static [&'static str]) -> &'static [&'static str] {
+    match system {
+        System::Debian | System::Ubuntu { .. } => packages,
+        _ => &[],
+    }
 }
 
 fn is_current([lock, installed]: &[PathBuf; 2]) -> bool {
@@ -412,8 +458,7 @@ mod tests {
         let library = format!("wasm-bindgen-cli-support = \"={version}\"");
         assert!(read("crates/parts/Cargo.toml").contains(&library));
 
-        let package: serde_json::Value =
-            serde_json::from_str(&read("web/package.json")).unwrap();
+        let package: serde_json::Value = serde_json::from_str(&read("web/package.json")).unwrap();
         let binaryen = package["devDependencies"]["binaryen"].as_str().unwrap();
         let major = major(binaryen).unwrap();
         assert!(settings.contains(&format!("wasm_opt = \"version_{major}\"")));

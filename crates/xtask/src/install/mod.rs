@@ -1,6 +1,6 @@
 //! Installs missing tools, several at a time.
 //!
-//! Programs from crates.io, npm and PyPI go into the working tree. Debian's packages need root: see `sudo`.
+//! Programs from crates.io, npm and PyPI go into the working tree. The system's packages need root: see `sudo`.
 
 use std::cell::LazyCell;
 use std::fs;
@@ -38,7 +38,7 @@ pub fn ensure(project: &Project, tools: &[&Tool]) -> Vec<Missing> {
         .collect();
     // There is one question for all packages.
     let packages = absent.iter().flat_map(|(tool, _)| match tool.kind {
-        ToolSource::Package { packages, .. } => packages,
+        ToolSource::Package { packages, .. } => packages(project.system()),
         _ => &[],
     });
     let packages: Vec<&str> = packages.copied().collect();
@@ -167,9 +167,9 @@ fn plan(
         }
         ToolSource::Package {
             packages, remedy, ..
-        } => match project.find_program(&["apt-get"]) {
-            Some(_) => debian(project, packages, root()),
-            None => Err((*remedy).to_owned()),
+        } => match packages(project.system()) {
+            [] => Err((*remedy).to_owned()),
+            packages => apt_get(project, packages, root()),
         },
     }
 }
@@ -196,8 +196,8 @@ fn from_conda(project: &Project, tool: &Tool, version: &str) -> Command {
     command
 }
 
-// The command that installs Debian's packages.
-fn debian(project: &Project, packages: &[&str], root: Root) -> Result<Command, String> {
+// The command that installs the system's packages.
+fn apt_get(project: &Project, packages: &[&str], root: Root) -> Result<Command, String> {
     let packages = packages.join(" ");
     let mut command = match root {
         Root::Already => project.command("sh"),
@@ -305,6 +305,35 @@ fn excerpt(output: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::system::System;
+
+    #[test]
+    fn each_system_is_advised_what_it_really_has() {
+        let advice = |tool, system| {
+            plan(&Project::on(system), tool, &Presence::Missing, || {
+                Root::Refused
+            })
+            .unwrap_err()
+        };
+        let apt_get = |packages: &str| format!("run 'sudo apt-get install {packages}'");
+        let (ubuntu, newer) = (System::Ubuntu { year: 24 }, System::Ubuntu { year: 26 });
+        assert_eq!(
+            advice(&tools::FIREFOX, System::Debian),
+            apt_get("firefox-esr")
+        );
+        assert!(advice(&tools::FIREFOX, ubuntu).contains("sudo snap install firefox"));
+        assert!(advice(&tools::CHROMIUM, ubuntu).contains("sudo snap install chromium"));
+        assert_eq!(advice(&tools::WEBKIT, ubuntu), apt_get("webkit2gtk-driver"));
+        assert_eq!(
+            advice(&tools::WEBKIT, newer),
+            apt_get("webkitgtk-webdriver")
+        );
+        for system in [System::OtherLinux, System::MacOs, System::Windows] {
+            for tool in [&tools::CHROMIUM, &tools::WEBKIT, &tools::SANITIZE] {
+                assert!(!advice(tool, system).contains("apt-get"), "{system:?}");
+            }
+        }
+    }
 
     #[test]
     fn programs_from_crates_io_go_into_the_working_tree_and_need_no_root() {
@@ -328,7 +357,7 @@ mod tests {
 
     #[test]
     fn without_root_a_person_is_told_what_to_run() {
-        let planned = |root| debian(&Project::find(), &["xvfb", "xauth"], root);
+        let planned = |root| apt_get(&Project::find(), &["xvfb", "xauth"], root);
         assert_eq!(planned(Root::Already).unwrap().get_program(), "sh");
         assert_eq!(planned(Root::BySudo).unwrap().get_program(), "sudo");
         assert_eq!(

@@ -1,4 +1,4 @@
-//! Whether Debian's packages may be installed as root.
+//! Whether the system's packages may be installed as root.
 //!
 //! If there is a terminal, the person at it decides. Without one, or in CI, nobody can answer. Then `sudo` is used if it
 //! needs no password, so that a fresh machine is set up unattended.

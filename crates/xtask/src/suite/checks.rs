@@ -8,7 +8,8 @@ use super::sample;
 use crate::project::Project;
 use crate::shell::{self, Finished};
 use crate::site::{self, platforms, stand_ins};
-use crate::swarm;
+use crate::tools::{CHROMIUM, FIREFOX};
+use crate::{snap, swarm};
 
 /// A function that gets each line of output as soon as it comes.
 pub type Hear<'a> = &'a mut dyn FnMut(&str);
@@ -213,6 +214,19 @@ fn with_report(project: &Project, step: &str, mut command: Command, hear: Hear) 
     let report = project.logs().join(format!("{step}.json"));
     // The report of an earlier run must not count for this one.
     let _ = fs::remove_file(&report);
+    for (variable, browser, is_used) in [
+        ("CHROMIUM", CHROMIUM, !step.starts_with(FIREFOX.name)),
+        ("FIREFOX", FIREFOX, step.starts_with(FIREFOX.name)),
+    ] {
+        let Some(program) = browser.program(project) else {
+            continue;
+        };
+        if is_used && snap::is_snap(&program) {
+            // A snap can see this folder, if the tree is in the home folder.
+            command.env("TMPDIR", project.logs());
+        }
+        command.env(variable, program);
+    }
     command
         .arg("--reporter=list,json")
         .env("PLAYWRIGHT_JSON_OUTPUT_FILE", &report)

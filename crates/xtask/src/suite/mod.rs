@@ -20,6 +20,7 @@ use self::steps::{ONLY_QUICK, RENAMED, STEPS, TestStep};
 use crate::install::{self, Missing};
 use crate::project::Project;
 use crate::shell::said;
+use crate::system::System;
 use crate::tools::Tool;
 
 /// The options of the command.
@@ -36,7 +37,7 @@ pub struct Options {
 
 /// Runs the steps, and prints the result and the time of each when it ends. A step runs even if another one failed, unless it needs that one.
 ///
-/// The last line is `N passed, M failed`.
+/// The last line is `N passed, M failed`. On other systems than Linux, a step that needs Linux is skipped, and that line counts it too.
 ///
 /// # Errors
 /// If a requested step does not exist.
@@ -55,11 +56,15 @@ pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
         return Ok(ExitCode::SUCCESS);
     }
 
-    let steps = selected(&options.only, options.tier)?;
+    let mut steps = selected(&options.only, options.tier, project.system())?;
+    let skipped = take_skipped(&mut steps, project.system());
     fs::create_dir_all(project.logs())
         .map_err(|error| format!("{}: {error}", project.logs().display()))?;
     let missing = install::ensure(project, &tools_of(&steps));
-    println!("{:<21} {:>12} {:>12}", "", "took", "usually");
+    println!("{:<22} {:>12} {:>12}", "", "took", "usually");
+    for (step, why) in &skipped {
+        println!("{}", row(step, "skipped", "", why));
+    }
     let started = Instant::now();
     let mut counts = TestCounts::default();
     let work = |step: &TestStep, failed: &[&str]| {
@@ -93,7 +98,7 @@ pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
         );
     }
     println!("took {}", said(started.elapsed()));
-    println!("{} passed, {} failed", counts.passed, counts.failed);
+    println!("{}", summary(counts, skipped.len()));
     Ok(if failed.is_empty() {
         ExitCode::SUCCESS
     } else {
@@ -101,8 +106,33 @@ pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
     })
 }
 
-// The named steps and those that they need, in the list's order.
-fn selected(only: &[String], tier: Tier) -> Result<Vec<&'static TestStep>, String> {
+fn summary(counts: TestCounts, skipped_steps: usize) -> String {
+    let tests = format!("{} passed, {} failed", counts.passed, counts.failed);
+    match skipped_steps {
+        0 => tests,
+        1 => format!("{tests}, 1 step skipped"),
+        steps => format!("{tests}, {steps} steps skipped"),
+    }
+}
+
+// Why this system can't run a step; `None` if it can.
+fn why_skipped(step: &TestStep, system: System) -> Option<&'static str> {
+    step.tools.iter().find_map(|tool| tool.why_not_on(system))
+}
+
+// Takes out the steps that this system can't run, each with the reason.
+fn take_skipped(
+    steps: &mut Vec<&'static TestStep>,
+    system: System,
+) -> Vec<(&'static TestStep, &'static str)> {
+    let with_reason = |step: &&'static TestStep| Some((*step, why_skipped(step, system)?));
+    let skipped = steps.iter().filter_map(with_reason).collect();
+    steps.retain(|step| why_skipped(step, system).is_none());
+    skipped
+}
+
+// The named steps and those that they need, in the list's order. A step that is skipped needs none.
+fn selected(only: &[String], tier: Tier, system: System) -> Result<Vec<&'static TestStep>, String> {
     let mut wanted = BTreeSet::new();
     for name in only {
         let name = if name == RENAMED.0 { RENAMED.1 } else { name };
@@ -115,7 +145,7 @@ fn selected(only: &[String], tier: Tier) -> Result<Vec<&'static TestStep>, Strin
     }
     // From the last to the first, because a step needs only earlier ones.
     for step in STEPS.iter().rev() {
-        if wanted.contains(step.name) {
+        if wanted.contains(step.name) && why_skipped(step, system).is_none() {
             wanted.extend(step.needs);
         }
     }
@@ -145,16 +175,17 @@ fn report(step: &TestStep, outcome: &CheckResult, took: Duration) {
         "" => outcome.counts.to_string(),
         note => note.to_owned(),
     };
-    let (took, usual) = (said(took), said(Duration::from_secs(step.usual_s)));
-    println!(
-        "{:<14} {verdict:<6} {took:>12} {usual:>12}  {note}",
-        step.name
-    );
+    println!("{}", row(step, verdict, &said(took), &note));
     if !ok {
         for line in outcome.output.lines().filter(|line| tells(line)) {
             println!("  {line}");
         }
     }
+}
+
+fn row(step: &TestStep, verdict: &str, took: &str, note: &str) -> String {
+    let (name, usual) = (step.name, said(Duration::from_secs(step.usual_s)));
+    format!("{name:<14} {verdict:<7} {took:>12} {usual:>12}  {note}")
 }
 
 // Whether a line says more than that Cargo is working, that a test has passed, or that a browser has no desktop.
@@ -194,7 +225,7 @@ mod tests {
 
     fn names(only: &[&str]) -> Vec<&'static str> {
         let only: Vec<String> = only.iter().map(|name| (*name).to_owned()).collect();
-        selected(&only, Tier::Ordinary)
+        selected(&only, Tier::Ordinary, System::Debian)
             .unwrap()
             .iter()
             .map(|step| step.name)
@@ -206,13 +237,13 @@ mod tests {
         assert_eq!(names(&["size"]), ["site", "size"]);
         assert_eq!(names(&["size", "format"]), ["format", "site", "size"]);
         assert_eq!(names(&["scenarios"]), ["build", "crates"]);
-        assert!(selected(&["nonsense".to_owned()], Tier::All).is_err());
+        assert!(selected(&["nonsense".to_owned()], Tier::All, System::Debian).is_err());
     }
 
     #[test]
     fn each_tier_has_all_that_its_steps_need() {
         for tier in [Tier::Quick, Tier::Ordinary, Tier::All] {
-            let steps = selected(&[], tier).unwrap();
+            let steps = selected(&[], tier, System::Debian).unwrap();
             let has = |name: &str| steps.iter().any(|step| step.name == name);
             assert!(
                 steps
@@ -223,6 +254,63 @@ mod tests {
             let expected = [tier == Tier::Quick, tier != Tier::Quick, tier == Tier::All];
             assert_eq!(["unit", "crates", "sweeps-core"].map(has), expected);
         }
+    }
+
+    #[test]
+    fn steps_that_need_linux_are_skipped_elsewhere_and_only_there() {
+        let skipped = |system| {
+            let mut steps = selected(&[], Tier::All, system).unwrap();
+            let all = steps.len();
+            let skipped = take_skipped(&mut steps, system);
+            assert_eq!(steps.len() + skipped.len(), all);
+            for (step, why) in &skipped {
+                assert!(why.contains("Linux"), "{why}");
+                assert!(steps.iter().all(|other| !other.needs.contains(&step.name)));
+            }
+            Vec::from_iter(skipped.iter().map(|(step, _)| step.name))
+        };
+        for linux in [
+            System::Debian,
+            System::Ubuntu { year: 24 },
+            System::OtherLinux,
+        ] {
+            assert!(skipped(linux).is_empty());
+        }
+        let has_cleaners = ["HTML_PURIFIER", "RUBY"]
+            .map(std::env::var_os)
+            .iter()
+            .all(Option::is_some);
+        let expected: &[&str] = match has_cleaners {
+            true => &["webkit"],
+            false => &["webkit", "platforms"],
+        };
+        assert_eq!(skipped(System::MacOs), expected);
+        assert_eq!(skipped(System::Windows), expected);
+    }
+
+    #[test]
+    fn a_skipped_step_is_counted_and_does_not_fail_the_run() {
+        let options = Options {
+            only: vec!["webkit".to_owned()],
+            tier: Tier::Ordinary,
+            list: false,
+            verbose: false,
+        };
+        for system in [System::MacOs, System::Windows] {
+            assert_eq!(
+                selected(&options.only, options.tier, system).unwrap().len(),
+                1
+            );
+            assert_eq!(run(&Project::on(system), &options), Ok(ExitCode::SUCCESS));
+        }
+        assert_eq!(
+            [0, 1, 2].map(|steps| summary(TestCounts::one(true), steps)),
+            [
+                "1 passed, 0 failed",
+                "1 passed, 0 failed, 1 step skipped",
+                "1 passed, 0 failed, 2 steps skipped"
+            ]
+        );
     }
 
     #[test]
