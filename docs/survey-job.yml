@@ -7,6 +7,8 @@ spec:
   completions: 100
   parallelism: 20
   completionMode: Indexed
+  # After six hours, Kubernetes stops the parts that are left. Raise this for a larger survey.
+  activeDeadlineSeconds: 21600
   template:
     spec:
       restartPolicy: Never

@@ -1,0 +1,51 @@
+# The checks that are too long for each change. Before a release, start them by hand, under "Actions".
+name: Long checks
+
+on:
+  schedule:
+    - cron: '17 3 * * 1' # Mondays at 03:17 UTC
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  all:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - name: Install micromamba, which gets Quarto and PHP for the recipes
+        run: |
+          "$CONDA/bin/conda" create --yes --prefix "$RUNNER_TEMP/micromamba" --override-channels --channel conda-forge micromamba
+          # The folder also has programs of other packages, which must not hide the system's.
+          sudo ln -s "$RUNNER_TEMP/micromamba/bin/micromamba" /usr/local/bin/
+      - run: cargo xtask test --all
+      - name: Keep the reports, the screenshots and the cases of what failed
+        if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: failures
+          path: |
+            crates/trials/found.txt
+            target/platforms/pictures
+            target/xtask/*.json
+            web/e2e/test-results
+          retention-days: 14
+          overwrite: true
+
+  semver:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          # It compares with the commit of the last release.
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Bring Rust up to date
+        run: rustup update --no-self-update stable
+      - run: cargo xtask semver

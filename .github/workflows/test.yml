@@ -1,0 +1,39 @@
+# What every change must pass. `release.yml` calls it too.
+name: Test
+
+on:
+  pull_request:
+  push:
+    branches: [main]
+  workflow_call:
+
+permissions:
+  contents: read
+
+# A push to a pull request stops the run for the push before it.
+concurrency:
+  group: test-${{ github.event.pull_request.number || github.run_id }}
+  cancel-in-progress: true
+
+jobs:
+  test:
+    # This image has Chromium, Firefox, Node.js and Python.
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: cargo xtask test
+      - name: Keep the reports and the screenshots of what failed
+        if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: failures
+          path: |
+            target/xtask/*.json
+            web/e2e/test-results
+          if-no-files-found: ignore
+          retention-days: 14
+          overwrite: true
