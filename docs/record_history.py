@@ -4,6 +4,7 @@
     python record_history.py "host=primary dbname=test" "host=standby dbname=test" > mine.jsonl
     replicascope history --one-primary mine.jsonl
 
+The first address is the primary, which takes all writes. Each read goes to one of the addresses, at random.
 For another store, change the lines that use `psycopg` or `execute`.
 """
 
