@@ -19,7 +19,7 @@ spec:
           args:
             - |
               part=$((JOB_COMPLETION_INDEX + 1))
-              replicascope survey /data/mine.json --seeds 0..1000000 --shard $part/100 --json > /data/part-$part.json
+              replicascope survey /data/mine.json --seeds 0..1000000 --shard $part/100 -o /data/part-$part.json
           volumeMounts:
             - { name: data, mountPath: /data }
       volumes:

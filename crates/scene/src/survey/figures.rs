@@ -1,4 +1,4 @@
-//! The figures of a survey, each declared once. The table, `--json`, `--csv` and `docs/reference/figures.md` follow from this.
+//! The figures of a survey, each declared once. The table, `--format json`, `--format csv` and `docs/reference/figures.md` follow from this.
 //!
 //! An entry has the figure's meaning, its name in JSON and CSV, its label in the table, when the table shows it, the
 //! promise that a run with it breaks, and where its value comes from. The order is that of the JSON.

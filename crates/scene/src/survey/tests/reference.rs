@@ -11,7 +11,7 @@ const HEAD: &str = "# The figures of a survey
 <!-- Generated from crates/scene/src/survey/figures.rs. -->
 
 **Compare** on the page and `replicascope survey` show the same table. The page shows the main rows until you tick \
-\"Show all numbers and settings\". `--json` and `--csv` have the same figures under the names below.
+\"Show all numbers and settings\". `--format json` and `--format csv` have the same figures under the names below.
 
 The share of something that never happened is 0. Its amounts, such as `lost_writes_typical`, are left out. No figure \
 includes a run that stopped early at a limit.
