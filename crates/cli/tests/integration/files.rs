@@ -250,6 +250,7 @@ mod written {
     }
 
     #[test]
+    #[cfg(target_os = "linux")]
     fn the_standard_output_gets_the_file_and_then_the_report() {
         let folder = Folder::new("stdout");
         let piped = write(EXPLORE, "/dev/stdout").stdout;

@@ -1,4 +1,4 @@
-//! The messages between a figure and the page around it. `docs/embedding.md` lists them for authors.
+//! The messages between a figure and the page around it. `docs/addresses.md` lists them for authors.
 //!
 //! Each message is an object with `replicascope`, which is [`VERSION`], a `type`, and the fields of that type.
 
@@ -124,7 +124,7 @@ fn request(message: &Json) -> Result<HostRequest, String> {
 /// What a figure tells the page around it. The names of variants and fields are released.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
-#[expect(missing_docs, reason = "`docs/embedding.md` describes each message")]
+#[expect(missing_docs, reason = "`docs/addresses.md` describes each message")]
 pub enum HostEvent {
     Ready {
         address: String,

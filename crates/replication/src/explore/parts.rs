@@ -279,6 +279,9 @@ impl<R: Replica> Machine<R> {
         }
         let (mut to_disk, mut at_once) = (VecDeque::new(), VecDeque::new());
         loop {
+            if cfg!(debug_assertions) {
+                replica.assert_invariants();
+            }
             let details = replica.take_details();
             for effect in ctx.effects.drain(..) {
                 let (to, packet) = match effect {

@@ -15,9 +15,15 @@ const _: () = assert!(
 
 /// The last version in which the runs of this scenario may have changed.
 ///
-/// Version 4 changed only what the names of some presets stand for. A scenario has the settings, and those run as before.
+/// Version 4 also changed what the names of some presets stand for. But a scenario has the settings, and those run as before.
 pub(super) fn of(scenario: &Scenario) -> u32 {
     let structure = &scenario.structure;
+    let mut script = scenario.script.iter();
+    if structure.managers > 1
+        && script.any(|entry| matches!(entry.does, Intervention::Promote { .. }))
+    {
+        return 4;
+    }
     let has_siblings =
         structure.versions == Versions::Dotted || structure.conflicts == Conflicts::Siblings;
     let are_corrected = |settings: &Settings| {

@@ -276,6 +276,7 @@ impl Watch {
         let log = std::iter::once((to, Position::default()));
         let may_lead = self.in_sync.choose(log, to, ctx.settings).is_some();
         if may_lead && self.leader != Some(to) {
+            self.ballot.concede(self.epoch);
             self.appoint(to, 0, ctx);
         }
     }

@@ -36,6 +36,11 @@ impl Ballot {
         self.asked.take()
     }
 
+    /// Gives up a request for an epoch that has begun without it, because another manager won the votes.
+    pub(super) fn concede(&mut self, current_epoch: u32) {
+        self.asked.take_if(|epoch| *epoch <= current_epoch);
+    }
+
     /// Forgets its last request, so that it can ask anew.
     pub(super) fn begin(&mut self) {
         (self.since, self.asked, self.by) = (None, None, 0);
@@ -199,6 +204,21 @@ mod tests {
         }
         let script = json!([{ "at_ms": 1000, "cut": "manager", "from": "L" }]);
         assert!(leaders(ran(1, "async", &script, 1).as_ref()).len() > 1);
+    }
+
+    #[test]
+    fn a_manager_that_lost_the_votes_obeys_an_order_in_a_new_epoch() {
+        let failover = [
+            json!({ "at_ms": 500, "cut": "manager", "from": ["manager 2", "manager 3"] }),
+            json!({ "at_ms": 1000, "crash": "L" }),
+        ];
+        let led = leaders(ran(3, "async", &json!(failover), 1).as_ref());
+        let (epoch, leader, _) = led[1];
+        let other = 3 - leader;
+        let order = json!({ "at_ms": 3000, "promote": format!("F{other}"), "forced": true });
+        let script = json!([failover[0], failover[1], order]);
+        let (next, last, _) = leaders(ran(3, "async", &script, 1).as_ref())[2];
+        assert_eq!((next, last), (epoch + 1, other));
     }
 
     #[test]
