@@ -89,6 +89,9 @@
 //! those, [`Assessment::shown`] has the last ten.
 //!
 //! The same file and budget give the same report on every machine.
+//!
+//! A few public methods that only our page and our command need are hidden.
+//! Those that the feature `internals` shows were released and keep compiling, but any other hidden item may change.
 
 #![forbid(unsafe_code)]
 

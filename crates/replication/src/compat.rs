@@ -93,3 +93,22 @@ pub(crate) mod survey {
         WarmUp as Settling,
     };
 }
+
+impl crate::primitives::rng::Rng {
+    /// The earlier name of [`slowness`](Self::slowness).
+    pub fn weather(
+        &mut self,
+        place: crate::primitives::rng::DrawAddress,
+        at: crate::primitives::time::SimTime,
+        changes_us: u64,
+    ) -> f64 {
+        self.slowness(place, at, changes_us)
+    }
+}
+
+impl crate::primitives::delay::Delay {
+    /// The earlier name of [`at_slowness`](Self::at_slowness).
+    pub fn in_weather(&self, slowness: f64) -> u64 {
+        self.at_slowness(slowness)
+    }
+}

@@ -38,19 +38,23 @@
 //! 1. [`primitives`]: names and numbers, time, random draws.
 //! 2. [`trace`]: what can happen in a run. [`view`]: the state at one moment.
 //! 3. [`scenario`]: the description of a run. [`faults`]: links that are cut or slow.
-//!    [`facts`]: what disks hold, what was acknowledged and what is lost.
+//!    `facts` (hidden): what disks hold, what was acknowledged and what is lost.
 //! 4. [`protocol`]: the replicas. [`promise`]: the monitors. These two do not know each other.
 //! 5. [`engine`]: the world around the replicas.
 //! 6. [`run`]: a world with a cursor that moves in time, watched by the monitors.
 //! 7. [`measure`] and [`history`]: results from one run.
 //! 8. [`fixes`]: what would have kept a promise. [`survey`]: results from many runs. [`explore`]: a search through all
 //!    possible runs.
+//!
+//! Public items that only our own crates need, such as the declarations of knobs and the rules of puzzles, are hidden.
+//! Those that the feature `internals` shows were released and keep compiling, but any other hidden item may change.
 
 #![forbid(unsafe_code)]
 
 mod compat;
 pub mod engine;
 pub mod explore;
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub mod facts;
 pub mod faults;
 pub mod fixes;

@@ -72,7 +72,10 @@ pub fn checks(project: &Project) -> [Command; 3] {
     [
         check("ruff", &["format", "--check", "--config", "ruff.toml"]),
         check("ruff", &["check", "--config", "ruff.toml"]),
-        check("ty", &["check", "--error-on-warning", "--python-platform=linux"]),
+        check(
+            "ty",
+            &["check", "--error-on-warning", "--python-platform=linux"],
+        ),
     ]
 }
 

@@ -13,7 +13,7 @@
 //!
 //! A later part starts only when the style sheets that `index.html` disables are there. The first part can't use those.
 //!
-//! Code in other crates that only later parts should contain is behind a [`replication::primitives::late::Late`].
+//! Code in other crates that only later parts should contain is behind a `replication::primitives::late::Late`.
 //!
 //! Without the feature `parts`, as in a plain `trunk serve`, the program is a single part.
 

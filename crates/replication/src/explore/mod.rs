@@ -39,6 +39,7 @@
 mod bfs;
 mod bounds;
 mod draws;
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub mod game;
 mod interner;
 mod ledger;

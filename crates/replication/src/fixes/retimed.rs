@@ -14,6 +14,7 @@ const FIRST_SEEDS: u64 = 8;
 const FIRST_EVENTS: u64 = 500_000;
 
 /// The runs of a changed story with other timings. Like a [`Search`](super::FixSearch), it does not make them itself.
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub struct Retimed {
     scenario: Arc<Scenario>,
     cases: Vec<Case>,

@@ -362,6 +362,7 @@ impl FixSearch {
     }
 
     /// The scenarios whose [`Trial`] it will ask for next. A caller with threads may make them all at once.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     pub fn untried(&self) -> impl Iterator<Item = &Arc<Scenario>> {
         let cases = [0].into_iter().chain(self.cures.iter().map(|it| it.case));
         let untried = cases.map(|case| &self.cases[case]);
@@ -679,6 +680,7 @@ impl FixSearch {
     }
 
     /// Whether the scenario has the settings of a real system.
+    #[doc(hidden)]
     pub fn has_real_system(&self) -> bool {
         !self.system.is_unknown()
     }

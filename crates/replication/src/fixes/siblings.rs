@@ -51,6 +51,7 @@ impl SiblingPile {
     }
 
     /// The change that theory suggests if a run has a pile. It is not tried.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     pub fn fix_for(scenario: &Scenario, before: &Trial) -> Option<Fix> {
         let structure = &scenario.structure;
         largest(before).filter(|_| {

@@ -97,6 +97,7 @@ impl RealSystem {
 
     /// If it may be any of several systems, and this preset is of one of them: only that one.
     #[must_use]
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     pub fn preferring(mut self, preset: &str) -> Self {
         if self.entries.iter().any(|entry| has_preset(entry, preset)) {
             self.entries.retain(|entry| has_preset(entry, preset));
@@ -107,6 +108,7 @@ impl RealSystem {
     /// A fix with all that the system's setting for it brings along. Otherwise a verdict would be about another change
     /// than the one that is advised.
     #[must_use]
+    #[doc(hidden)]
     pub fn as_it_does(&self, mut fix: Fix) -> Fix {
         let is_set = |fix: &Fix, pointer: &str| fix.changes.iter().any(|(it, _)| it == pointer);
         if let ([entry], true) = (&self.entries[..], is_set(&fix, fields::ACK_MODE.pointer)) {
@@ -125,6 +127,7 @@ impl RealSystem {
     }
 
     /// The name of the system, if it is known not to have this fix, or one half of this pair.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     pub fn lacking(&self, fix: &Fix) -> Option<String> {
         let mut said = self.says_of(fix);
         said.retain(|said| said.support == Support::Lacking);

@@ -97,7 +97,7 @@ impl Delay {
 
     /// The delay at this [slowness](super::jitter), in microseconds. A steady
     /// log-normal delay is always at its median.
-    pub fn in_weather(&self, slowness: f64) -> u64 {
+    pub fn at_slowness(&self, slowness: f64) -> u64 {
         self.at_slowness_by(slowness, &mut Sigmas::default())
     }
 
@@ -299,7 +299,7 @@ mod tests {
                     assert_eq!(together.map(u64::from), draws.map(|draw| delay.at(draw)));
                 }
                 assert_eq!(
-                    jittery.in_weather(standard_normal(uniform)),
+                    jittery.at_slowness(standard_normal(uniform)),
                     exact(&jittery)
                 );
             }

@@ -43,7 +43,7 @@ const CACHED_SPELLS: usize = 128;
 impl Rng {
     /// The slowness at a place, where each spell lasts `changes_us`.
     #[cfg_attr(not(feature = "parts"), inline(always))]
-    pub fn weather(&mut self, place: DrawAddress, at: SimTime, changes_us: u64) -> f64 {
+    pub fn slowness(&mut self, place: DrawAddress, at: SimTime, changes_us: u64) -> f64 {
         let number = (at.0 / changes_us) as u32;
         let [from, to] = self.spell(place.numbered(number));
         let way = (at.0 % changes_us) as f64 / changes_us as f64;
@@ -73,7 +73,7 @@ impl Rng {
     fn exact_us(&mut self, delay: &Delay, place: DrawAddress, at: SimTime, changes_us: u64) -> u64 {
         let slowness = match delay.is_steady() {
             true => 0.0,
-            false => self.weather(place, at, changes_us),
+            false => self.slowness(place, at, changes_us),
         };
         delay.at_slowness_by(slowness, &mut self.sigmas)
     }
@@ -98,7 +98,7 @@ impl Rng {
             return Some(whole_us(None, || median_ms));
         }
         let [from, to] = self.spell(place.numbered((at.0 / changes_us) as u32));
-        // As in `weather`, but so that no division waits for another, or for the root.
+        // As in `slowness`, but so that no division waits for another, or for the root.
         let past_us = at.0 % changes_us;
         let (one, other) = ((changes_us - past_us) as f64, past_us as f64);
         let square = one * one + other * other;
@@ -168,7 +168,7 @@ mod tests {
     }
 
     fn slowness(seed: u64, to: u8, at_us: u64) -> f64 {
-        Rng::new(seed).weather(link(to), SimTime(at_us), LINK_CHANGES_US)
+        Rng::new(seed).slowness(link(to), SimTime(at_us), LINK_CHANGES_US)
     }
 
     #[test]
@@ -182,7 +182,7 @@ mod tests {
                     p99_over_p50,
                 };
                 for at in (0..10_000).map(|step| SimTime(step * 77_773)) {
-                    let exact_us = delay.in_weather(rng.weather(link(1), at, LINK_CHANGES_US));
+                    let exact_us = delay.at_slowness(rng.slowness(link(1), at, LINK_CHANGES_US));
                     let us = rng.delay_us(&delay, link(1), at, LINK_CHANGES_US);
                     assert_eq!(us, exact_us, "{delay:?} at {at:?}");
                 }
@@ -195,7 +195,7 @@ mod tests {
         let mut asked_before = Rng::new(7);
         for at_us in [9_000_000, 3, 4_999_999, 5_000_000, 70_000_000] {
             for to in 1..4 {
-                let now = asked_before.weather(link(to), SimTime(at_us), LINK_CHANGES_US);
+                let now = asked_before.slowness(link(to), SimTime(at_us), LINK_CHANGES_US);
                 assert_eq!(now, slowness(7, to, at_us));
             }
         }

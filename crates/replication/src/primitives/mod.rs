@@ -6,9 +6,11 @@ mod estimate;
 pub mod ids;
 pub(crate) mod in_place;
 pub mod jitter;
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub mod late;
 pub(crate) mod lookahead;
 pub mod names;
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub mod ordered;
 pub(crate) mod promise_id;
 pub mod rng;

@@ -49,6 +49,7 @@ declaration! {
     /// What it means, in a few plain words.
     meaning: &'static str,
     /// Its entry in the glossary, with its definition.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     term: GlossaryEntry,
     /// What tests it. Until that happens, it is unknown.
     tested_by: &'static str,
@@ -57,18 +58,25 @@ declaration! {
     /// Its source in the literature.
     source: Option<&'static str>,
     /// A story in `scenarios/` that breaks it.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     story: &'static str,
     /// What a violation means, for somebody who sees one for the first time.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     harm: &'static str,
     /// The same if a read shows the violation. `{who}` read `{value}` of `{key}` from `{copy}`, and had seen `{newer}`.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     harm_to_reader: Option<&'static str>,
     /// What its monitor counts: the word for one, and for many.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     counted: [&'static str; 2],
     /// How often it was broken. `{count}` is like "2 reads", and `{share}` like "2 of 9 reads".
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     tally: &'static str,
     /// The changes that theory suggests, the most likely first: the `id` in `fixes.json`, and why it may help.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     fixes: &'static [(&'static str, &'static str)],
     /// What a search through every order of events needs. `None` if there is no search for it.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     search: Option<SearchNeeds>,
 }
 
@@ -88,6 +96,7 @@ pub(crate) const EFFECT_BEFORE_CAUSE: &str =
 /// A promise as a term of the glossary.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub struct GlossaryEntry {
     /// Its address in the glossary.
     pub id: &'static str,
@@ -104,6 +113,7 @@ pub struct GlossaryEntry {
 /// What a search for a violation needs.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub struct SearchNeeds {
     pub(crate) system: SystemClass,
     /// The few requests with which two clients can break the promise.
@@ -113,6 +123,7 @@ pub struct SearchNeeds {
 /// A request in a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub enum SearchRequest {
     /// Writes this number.
     Write(u32),
@@ -143,6 +154,7 @@ impl Promise {
 }
 
 /// A sentence or two if the scenario watches promises that a survey can't judge.
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub fn single_runs_only(scenario: &Scenario) -> Option<String> {
     let titles = |has_search: bool| {
         let extra = scenario.promises().filter(|it| it.standard().is_none());

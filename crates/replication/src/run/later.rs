@@ -1,6 +1,6 @@
 //! What the first part of the page does not have: the monitors, failovers, all protocols but one, and applications.
 //!
-//! Other programs need nothing from here: see [`primitives::late`](crate::primitives::late).
+//! Other programs need nothing from here: without the feature `parts`, all code is there from the start.
 
 use std::fmt::Debug;
 use std::sync::Arc;

@@ -1,5 +1,6 @@
 //! A run for screens, the command line and workers: plain data, the same for every protocol.
 
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub mod later;
 pub mod session;
 

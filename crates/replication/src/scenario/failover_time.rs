@@ -27,6 +27,7 @@ impl Scenario {
 
     /// As [`patience_us`](Scenario::patience_us), with the longest wait before an election if the timeouts are a real
     /// system's. Short ones leave time enough without it.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     pub fn longest_patience_us(&self, entry: &Scripted) -> Option<u64> {
         let patience_us = self.patience_us(entry)?;
         let elects = self.structure.promotion == Promotion::Majority;
@@ -46,6 +47,7 @@ impl Scenario {
     }
 
     /// The same scenario, made longer if it would end while a real system's timeout runs after its last faults.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     pub fn with_time_for_failover(self) -> Self {
         let script = self.script.iter().rev().take(LAST_ENTRIES);
         let noticed_us = script.filter_map(|entry| self.noticed_us(entry)).max();

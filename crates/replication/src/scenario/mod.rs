@@ -11,10 +11,12 @@ use crate::primitives::names::Promise;
 use crate::primitives::time::SimTime;
 
 pub(crate) mod failover_time;
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub mod fields;
 pub mod limits;
 mod measured;
 pub mod pg_stat_replication;
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub mod pointer;
 pub mod presets;
 pub(crate) mod read;
@@ -150,6 +152,7 @@ impl Scenario {
     }
 
     /// The same after the first `entries` of [`Scenario::script`].
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     pub fn in_force_after(&self, entries: usize) -> Json {
         read::in_force(self, entries)
     }

@@ -20,7 +20,7 @@ pub(super) fn of(scenario: &Scenario) -> u32 {
     let structure = &scenario.structure;
     let mut script = scenario.script.iter();
     if structure.managers > 1
-        && script.any(|entry| matches!(entry.does, Intervention::Promote { .. }))
+        && script.any(|entry| matches!(entry.does, Intervention::Promote { forced: true, .. }))
     {
         return 4;
     }

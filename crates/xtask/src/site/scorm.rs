@@ -13,7 +13,12 @@ use crate::site;
 pub const SCRIPT: &str = "scorm/save.js";
 
 /// The files that a package of a figure needs besides the simulation.
-pub const OF_A_FIGURE: [&str; 4] = ["replica-scope.js", "scorm/launch.js", "scorm/launch.css", "THIRD-PARTY-NOTICES.txt"];
+pub const OF_A_FIGURE: [&str; 4] = [
+    "replica-scope.js",
+    "scorm/launch.js",
+    "scorm/launch.css",
+    "THIRD-PARTY-NOTICES.txt",
+];
 
 /// Writes the folder into a site that has all its pages.
 ///

@@ -38,6 +38,7 @@ const OVERRULED: [(&str, &str); 4] = [
 ///
 /// For each place, the nearest pointer around it decides. If a pointer is both locked and open, it is locked.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub struct Locks {
     locked: Vec<String>,
     open: Vec<String>,
@@ -144,6 +145,7 @@ impl Locks {
 }
 
 /// The places where two values differ, as deep inside as they can be named. `place` is the JSON pointer of both.
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub fn differences(before: &Json, after: &Json, place: &str) -> Vec<String> {
     // `true` and `null` stand for an object with its defaults, or for none.
     let may_be_object = |it: &Json| it.is_object() || it.is_null() || *it == true;

@@ -121,7 +121,7 @@ impl<'a> Case<'a> {
         }
     }
 
-    /// The write in words, as [`words::write`] puts it. If its invocation is unknown, only its number.
+    /// The write in words, as `words::write` puts it. If its invocation is unknown, only its number.
     pub(crate) fn write_in_words(&self, write: WriteId, invoked: Seq) -> String {
         match self.write(invoked) {
             Some((write, key, change)) => words::write(self.names(), write, key, change),

@@ -3,4 +3,5 @@
 pub(crate) mod answer;
 pub(crate) mod cause;
 pub(crate) mod evidence;
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub mod words;

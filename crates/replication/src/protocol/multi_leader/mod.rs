@@ -53,12 +53,16 @@ use crate::view::{NodeView, Role, Waiting};
 
 mod causal;
 mod certified;
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub mod disk;
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub mod peers;
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub mod state;
 #[cfg(test)]
 mod tests;
 mod versions;
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub mod wire;
 
 /// A replica of a system with many leaders: a region's leader, or a follower.

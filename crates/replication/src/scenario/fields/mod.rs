@@ -79,9 +79,9 @@ macro_rules! options {
         #[non_exhaustive]
         pub struct Options {
             $($(#[doc = $meaning])+ pub $field: $type,)*
-            /// Many leaders: which of two conflicting writes stays. It follows from [`CONFLICTS`](super::CONFLICTS).
+            /// Many leaders: which of two conflicting writes stays. It follows from `/protocol/conflicts`.
             pub winner: crate::scenario::Winner,
-            /// Leaderless: whether each client is its own coordinator. It follows from [`COORDINATOR`](super::COORDINATOR).
+            /// Leaderless: whether each client is its own coordinator. It follows from `/protocol/coordinator`.
             pub clients_coordinate: bool,
             /// By key, what copies hold before its first write. Empty if the scenario has no `start`.
             pub first_values: Vec<crate::primitives::ids::Value>,

@@ -59,6 +59,7 @@ impl Scenario {
     }
 
     /// Every `read_policy` that a client or one of its reads has.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     pub fn own_read_policies(&self, client: ClientId) -> Vec<ReadPolicy> {
         let steps = self.step_ops().filter(|op| op.client == client);
         let steps = steps.map(|op| step_field(self, op, "read_policy"));

@@ -8,6 +8,7 @@ use crate::scenario::{Scenario, limits};
 /// A promise that the visitor has to break by choosing the order of events, and the faults that they may use.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub struct Puzzle {
     /// The promise.
     pub promise: PromiseId,
@@ -26,6 +27,7 @@ pub struct Puzzle {
 /// A reason why a puzzle can't be done. It may be a wrong one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
+#[doc(hidden)]
 pub struct PuzzleReason {
     /// The reason.
     pub say: String,
@@ -35,11 +37,13 @@ pub struct PuzzleReason {
 
 impl Scenario {
     /// Whether it is a puzzle.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     pub fn is_puzzle(&self) -> bool {
         self.document["puzzle"].is_object()
     }
 
     /// Its puzzle, if it is one.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     pub fn puzzle(&self) -> Option<Puzzle> {
         read(&At::root(&self.document).object(objects::ROOT).ok()?).ok()?
     }

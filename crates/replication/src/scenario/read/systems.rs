@@ -74,6 +74,7 @@ pub(crate) fn with_editions() -> impl Iterator<Item = System> {
 }
 
 /// The name of a preset without its edition: `patroni` for `patroni@2`.
+#[doc(hidden)]
 pub fn without_edition(name: &str) -> &str {
     name.split('@').next().unwrap_or(name)
 }

@@ -277,7 +277,7 @@ fn many_leaders_are_read_and_named_by_their_regions() {
         (
             settings.resend_us,
             settings.apply_us,
-            settings.disk.in_weather(0.0)
+            settings.disk.at_slowness(0.0)
         ),
         (90_000, 2_000, 3_000)
     );
@@ -318,7 +318,7 @@ fn lag_is_where_the_scenario_says_and_else_half_at_each_end() {
         let lag = settings(with(&one_leader(), json!({ "/network": network })))
             .network
             .lag;
-        [lag.unsent, lag.on_the_wire, lag.unapplied].map(|place| place.in_weather(0.0))
+        [lag.unsent, lag.on_the_wire, lag.unapplied].map(|place| place.at_slowness(0.0))
     };
     let lag = json!({ "replication_lag_ms": 105, "peer_ms": 5 });
     assert_eq!(places(lag), [50_000, 5_000, 50_000]);

@@ -174,7 +174,7 @@ fn every_field_of_one_leader_is_read() {
         (
             settings.resend_us,
             settings.apply_us,
-            settings.disk.in_weather(0.0)
+            settings.disk.at_slowness(0.0)
         ),
         (700_000, 500, 0)
     );

@@ -20,6 +20,7 @@ pub fn text_of(bytes: &[u8]) -> Option<String> {
 ///
 /// # Errors
 /// One that names the line and the column, and says what to write there.
+#[doc(hidden)]
 pub fn as_json(text: &str) -> Result<String, ScenarioError> {
     let mut typed = Typed {
         text,

@@ -65,16 +65,19 @@ impl Scenario {
     }
 
     /// The lines in `say`: those of the clients' steps, then those of the script.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     pub fn step_lines(&self) -> Vec<StepLine<'_>> {
         hooks().map_or(Vec::new(), |hooks| (hooks.step_lines)(self))
     }
 
     /// Whether it has any line, in `narration` or in a `say`.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     pub fn is_narrated(&self) -> bool {
         !self.narration.is_empty() || !self.step_lines().is_empty()
     }
 
     /// Sets each `say` to `null`. All entries of the script stay, so the run is the same.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
     pub fn remove_step_lines(&mut self) {
         steps::remove_lines(&mut self.document);
     }

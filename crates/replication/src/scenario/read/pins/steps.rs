@@ -18,6 +18,7 @@ pub(crate) struct Route {
 /// A line of narration that a step or an entry of the script has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub struct StepLine<'a> {
     /// When it is said.
     pub cue: StepTrigger,
@@ -28,6 +29,7 @@ pub struct StepLine<'a> {
 /// What a [`StepLine`] waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
+#[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub enum StepTrigger {
     /// An operation ends.
     Ended(OpId),
