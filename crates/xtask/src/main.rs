@@ -10,6 +10,7 @@ mod english;
 mod fix;
 mod install;
 mod languages;
+mod notices;
 mod order;
 mod project;
 mod semver;
@@ -43,6 +44,7 @@ cargo xtask COMMAND
                         --no-build as above; the pictures are in target/platforms/pictures/
   texts               write the manuals and the learning path as pages; only Trunk calls this
   languages           extract the texts into web/languages/en.json, and list what each translation is missing
+  notices             write THIRD-PARTY-NOTICES.txt again, after a change of the packages that we ship
   pictures            each scenario at its most telling moment, as PNGs in pictures/
                         --out DIR puts them elsewhere, --scenario NAME takes only that one
   animation           make the pictures of the README and of the manual again
@@ -115,6 +117,10 @@ fn run(arguments: &mut Arguments) -> Result<ExitCode, String> {
         Some("languages") => {
             arguments.done()?;
             languages::update(&project)
+        }
+        Some("notices") => {
+            arguments.done()?;
+            notices::write(&project)
         }
         Some("pictures") => {
             let out = arguments.values("--out")?.pop();

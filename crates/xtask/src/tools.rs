@@ -412,8 +412,7 @@ mod tests {
         let library = format!("wasm-bindgen-cli-support = \"={version}\"");
         assert!(read("crates/parts/Cargo.toml").contains(&library));
 
-        let package: serde_json::Value =
-            serde_json::from_str(&read("web/package.json")).unwrap();
+        let package: serde_json::Value = serde_json::from_str(&read("web/package.json")).unwrap();
         let binaryen = package["devDependencies"]["binaryen"].as_str().unwrap();
         let major = major(binaryen).unwrap();
         assert!(settings.contains(&format!("wasm_opt = \"version_{major}\"")));

@@ -47,7 +47,8 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
     let parts = project.target().join("wasm-bindgen/release/parts");
     let mut start_part = project.command("esbuild");
     start_part.args(["--minify", "--log-level=error", "web/js/page/part.js"]);
-    let start_part = shell::ask(&mut start_part).ok_or("esbuild could not read web/js/page/part.js")?;
+    let start_part =
+        shell::ask(&mut start_part).ok_or("esbuild could not read web/js/page/part.js")?;
     write(&folder, &parts, dist, &script, &start_part)?;
     shrink_all(project, wasm_in(&folder)?)?;
     // Trunk's own minifier fails on the page's script.

@@ -9,7 +9,7 @@ use crate::tools::{
     CHROMIUM, CLIPPY, FIREFOX, FOR_THE_SITE, HTML_PURIFIER, NODE, NPM, PIP, PYTHON, RUSTFMT,
     SANITIZE, Tool, WASM, WEBKIT, XVFB,
 };
-use crate::{conformance, english, order, site};
+use crate::{conformance, english, notices, order, site};
 
 /// One check.
 pub struct TestStep {
@@ -69,6 +69,16 @@ pub const STEPS: &[TestStep] = &[
         tier: Tier::Quick,
         usual_s: 1,
         check: |project, _| verdict(dependencies::check(project)),
+    },
+    TestStep {
+        name: "notices",
+        what: "we may ship each package that we ship, and the file of notices names exactly those",
+        needs: &[],
+        tools: &[],
+        holds: Holds::Nothing,
+        tier: Tier::Quick,
+        usual_s: 2,
+        check: |project, _| verdict(notices::check(project)),
     },
     TestStep {
         name: "order",
