@@ -48,7 +48,7 @@ pub const ENGINE: u32 = 4;
 ///
 /// # Panics
 /// Only with the page's feature `parts`: if the scenario has many leaders, none or a chain, and the later parts have not
-/// [arrived](later::arrive) yet.
+/// arrived yet.
 pub fn open(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
     let later = || later().expect("the page waits for the other protocols");
     let open = match scenario.structure.kind {
