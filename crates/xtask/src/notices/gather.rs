@@ -128,7 +128,7 @@ fn in_report(report: &Value, shipped: &BTreeSet<String>) -> Result<Vec<Attributi
                         by_hand::PLACE
                     ));
                 }
-                if licence["source_path"].is_null() {
+                if attribution.lines.is_empty() {
                     attribution.lines.extend(overlooked(manifest)?);
                 }
             }
@@ -141,8 +141,8 @@ fn in_report(report: &Value, shipped: &BTreeSet<String>) -> Result<Vec<Attributi
     Ok(all)
 }
 
-// If the tool finds no licence file, it gives a template. It overlooks some, such as `license-mit` in lower case. These are
-// the copyright lines of all licence files beside a manifest.
+// The copyright lines of all licence files beside a manifest. Some crates have theirs only in the licence that we did
+// not choose. And the tool overlooks some files, such as `license-mit` in lower case, and gives a template instead.
 fn overlooked(manifest: &Path) -> Result<BTreeSet<String>, String> {
     let folder = manifest.with_file_name("");
     let files = fs::read_dir(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
@@ -197,7 +197,6 @@ mod tests {
         let report = json!({"licenses": [{
             "id": "MIT",
             "text": "MIT License\n\nCopyright (c) <year> <copyright holders>\n\nPermission is hereby granted",
-            "source_path": null,
             "used_by": [
                 {"crate": {
                     "name": "a",
