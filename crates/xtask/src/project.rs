@@ -5,7 +5,7 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::system::System;
+use crate::system::OperatingSystem;
 
 /// Where the project's own tools are.
 const OWN_FOLDERS: [&str; 4] = [
@@ -29,7 +29,7 @@ const OWN_FOLDERS_ON_WINDOWS: [&str; 5] = [
 pub struct Project {
     root: PathBuf,
     path: OsString,
-    system: System,
+    system: OperatingSystem,
 }
 
 impl Project {
@@ -43,13 +43,13 @@ impl Project {
             .expect("this package is two folders below the root")
             .to_owned();
         let path = search_path(&root);
-        let system = System::current();
+        let system = OperatingSystem::current();
         Self { root, path, system }
     }
 
     /// The same tree, as if it were on another system.
     #[cfg(test)]
-    pub fn on(system: System) -> Self {
+    pub fn on(system: OperatingSystem) -> Self {
         Self {
             system,
             ..Self::find()
@@ -57,7 +57,7 @@ impl Project {
     }
 
     /// The system that the tree is on.
-    pub fn system(&self) -> System {
+    pub fn system(&self) -> OperatingSystem {
         self.system
     }
 
@@ -116,9 +116,9 @@ impl Project {
     /// A command that runs at the root and finds the project's tools first.
     pub fn command(&self, program: &str) -> Command {
         let program = match (self.system, program) {
-            (System::Windows, "npm") => "npm.cmd",
+            (OperatingSystem::Windows, "npm") => "npm.cmd",
             // There, `python3` often only leads to Microsoft's store.
-            (System::Windows, "python3") => "python",
+            (OperatingSystem::Windows, "python3") => "python",
             (_, other) => other,
         };
         let mut command = Command::new(program);
@@ -191,8 +191,8 @@ mod tests {
             ["npm", "python3"]
                 .map(|name| Project::on(system).command(name).get_program().to_owned())
         };
-        assert_eq!(names(System::Windows), ["npm.cmd", "python"]);
-        assert_eq!(names(System::MacOs), ["npm", "python3"]);
+        assert_eq!(names(OperatingSystem::Windows), ["npm.cmd", "python"]);
+        assert_eq!(names(OperatingSystem::MacOs), ["npm", "python3"]);
     }
 
     #[test]

@@ -5,7 +5,7 @@ use std::{env, fs};
 
 /// An operating system, as far as the tools differ.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum System {
+pub enum OperatingSystem {
     /// Debian, or a distribution that has its packages.
     Debian,
     /// Ubuntu, or a distribution that has its packages.
@@ -23,7 +23,7 @@ pub enum System {
     Other,
 }
 
-impl System {
+impl OperatingSystem {
     /// The one that this program runs on.
     pub fn current() -> Self {
         match env::consts::OS {
@@ -83,38 +83,38 @@ mod tests {
     #[test]
     fn a_distribution_counts_as_the_one_whose_packages_it_has() {
         for (release, system) in [
-            ("VERSION_ID=\"12\"\nID=debian\n", System::Debian),
-            ("ID=raspbian\nID_LIKE=debian\n", System::Debian),
+            ("VERSION_ID=\"12\"\nID=debian\n", OperatingSystem::Debian),
+            ("ID=raspbian\nID_LIKE=debian\n", OperatingSystem::Debian),
             (
                 "VERSION_ID=\"24.04\"\nID=ubuntu\nID_LIKE=debian\n",
-                System::Ubuntu { year: 24 },
+                OperatingSystem::Ubuntu { year: 24 },
             ),
             (
                 "ID=pop\nID_LIKE=\"ubuntu debian\"\nVERSION_ID=\"22.04\"\n",
-                System::Ubuntu { year: 22 },
+                OperatingSystem::Ubuntu { year: 22 },
             ),
-            ("ID=fedora\nVERSION_ID=42\n", System::OtherLinux),
-            ("", System::OtherLinux),
+            ("ID=fedora\nVERSION_ID=42\n", OperatingSystem::OtherLinux),
+            ("", OperatingSystem::OtherLinux),
         ] {
-            assert_eq!(System::of_release(release), system, "{release}");
+            assert_eq!(OperatingSystem::of_release(release), system, "{release}");
         }
     }
 
     #[test]
     fn programs_are_also_looked_for_where_each_system_installs_them() {
-        let folders = |system: System| {
+        let folders = |system: OperatingSystem| {
             system.program_folders(|name| (name != "ProgramFiles(x86)").then(|| name.into()))
         };
         assert_eq!(
-            folders(System::Ubuntu { year: 24 }),
+            folders(OperatingSystem::Ubuntu { year: 24 }),
             ["/snap/bin"].map(PathBuf::from)
         );
         assert_eq!(
-            folders(System::MacOs),
+            folders(OperatingSystem::MacOs),
             ["/Applications", "HOME/Applications"].map(PathBuf::from)
         );
         assert_eq!(
-            folders(System::Windows),
+            folders(OperatingSystem::Windows),
             ["ProgramFiles", "LOCALAPPDATA"].map(PathBuf::from)
         );
     }

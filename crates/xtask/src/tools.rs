@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use crate::project::Project;
-use crate::system::System;
+use crate::system::OperatingSystem;
 use crate::{shell, snap};
 
 /// A tool that has to be on the machine.
@@ -64,7 +64,7 @@ pub enum ToolSource {
         /// The variable that may name another one.
         variable: Option<&'static str>,
         /// What `apt-get` has to install on a system. It is empty if `apt-get` can't help there.
-        packages: fn(System) -> &'static [&'static str],
+        packages: fn(OperatingSystem) -> &'static [&'static str],
         /// What to do if there are no packages.
         remedy: &'static str,
         /// Why it needs Linux, if it does.
@@ -175,7 +175,7 @@ pub const CHROMIUM: Tool = Tool {
         variable: Some("CHROMIUM"),
         packages: |system| match system {
             // Some tests measure texts, which need the usual fonts.
-            System::Debian => &["chromium-headless-shell", "fonts-noto-core"],
+            OperatingSystem::Debian => &["chromium-headless-shell", "fonts-noto-core"],
             _ => &[],
         },
         remedy: "install Chrome or Chromium (on Ubuntu: 'sudo snap install chromium'), or name one in the variable CHROMIUM",
@@ -196,7 +196,7 @@ pub const FIREFOX: Tool = Tool {
         ],
         variable: Some("FIREFOX"),
         packages: |system| match system {
-            System::Debian => &["firefox-esr"],
+            OperatingSystem::Debian => &["firefox-esr"],
             _ => &[],
         },
         remedy: "install Firefox (on Ubuntu: 'sudo snap install firefox'), or name one in the variable FIREFOX",
@@ -212,7 +212,7 @@ pub const WEBKIT: Tool = Tool {
         programs: &["WebKitWebDriver"],
         variable: None,
         packages: |system| match system {
-            System::Ubuntu { year: 26.. } => &["webkitgtk-webdriver"],
+            OperatingSystem::Ubuntu { year: 26.. } => &["webkitgtk-webdriver"],
             _ => with_apt(system, &["webkit2gtk-driver"]),
         },
         remedy: "install WebKitGTK's WebKitWebDriver",
@@ -287,7 +287,7 @@ impl Tool {
     }
 
     /// Why this system can't have it. `None` if it can, or if a variable says where the tool is.
-    pub fn why_not_on(&self, system: System) -> Option<&'static str> {
+    pub fn why_not_on(&self, system: OperatingSystem) -> Option<&'static str> {
         match self.kind {
             ToolSource::Package {
                 needs_linux,
@@ -385,9 +385,9 @@ pub fn npm_lock(project: &Project) -> PathBuf {
 }
 
 // These packages, on the systems that have them under Debian's names.
-fn with_apt(system: System, packages: &'static [&'static str]) -> &'static [&'static str] {
+fn with_apt(system: OperatingSystem, packages: &'static [&'static str]) -> &'static [&'static str] {
     match system {
-        System::Debian | System::Ubuntu { .. } => packages,
+        OperatingSystem::Debian | OperatingSystem::Ubuntu { .. } => packages,
         _ => &[],
     }
 }

@@ -305,7 +305,7 @@ fn excerpt(output: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::system::System;
+    use crate::system::OperatingSystem;
 
     #[test]
     fn each_system_is_advised_what_it_really_has() {
@@ -316,9 +316,12 @@ mod tests {
             .unwrap_err()
         };
         let apt_get = |packages: &str| format!("run 'sudo apt-get install {packages}'");
-        let (ubuntu, newer) = (System::Ubuntu { year: 24 }, System::Ubuntu { year: 26 });
+        let (ubuntu, newer) = (
+            OperatingSystem::Ubuntu { year: 24 },
+            OperatingSystem::Ubuntu { year: 26 },
+        );
         assert_eq!(
-            advice(&tools::FIREFOX, System::Debian),
+            advice(&tools::FIREFOX, OperatingSystem::Debian),
             apt_get("firefox-esr")
         );
         assert!(advice(&tools::FIREFOX, ubuntu).contains("sudo snap install firefox"));
@@ -328,7 +331,11 @@ mod tests {
             advice(&tools::WEBKIT, newer),
             apt_get("webkitgtk-webdriver")
         );
-        for system in [System::OtherLinux, System::MacOs, System::Windows] {
+        for system in [
+            OperatingSystem::OtherLinux,
+            OperatingSystem::MacOs,
+            OperatingSystem::Windows,
+        ] {
             for tool in [&tools::CHROMIUM, &tools::WEBKIT, &tools::SANITIZE] {
                 assert!(!advice(tool, system).contains("apt-get"), "{system:?}");
             }

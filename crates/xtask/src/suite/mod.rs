@@ -20,7 +20,7 @@ use self::steps::{ONLY_QUICK, RENAMED, STEPS, TestStep};
 use crate::install::{self, Missing};
 use crate::project::Project;
 use crate::shell::said;
-use crate::system::System;
+use crate::system::OperatingSystem;
 use crate::tools::Tool;
 
 /// The options of the command.
@@ -116,14 +116,14 @@ fn summary(counts: TestCounts, skipped_steps: usize) -> String {
 }
 
 // Why this system can't run a step; `None` if it can.
-fn why_skipped(step: &TestStep, system: System) -> Option<&'static str> {
+fn why_skipped(step: &TestStep, system: OperatingSystem) -> Option<&'static str> {
     step.tools.iter().find_map(|tool| tool.why_not_on(system))
 }
 
 // Takes out the steps that this system can't run, each with the reason.
 fn take_skipped(
     steps: &mut Vec<&'static TestStep>,
-    system: System,
+    system: OperatingSystem,
 ) -> Vec<(&'static TestStep, &'static str)> {
     let with_reason = |step: &&'static TestStep| Some((*step, why_skipped(step, system)?));
     let skipped = steps.iter().filter_map(with_reason).collect();
@@ -132,7 +132,11 @@ fn take_skipped(
 }
 
 // The named steps and those that they need, in the list's order. A step that is skipped needs none.
-fn selected(only: &[String], tier: Tier, system: System) -> Result<Vec<&'static TestStep>, String> {
+fn selected(
+    only: &[String],
+    tier: Tier,
+    system: OperatingSystem,
+) -> Result<Vec<&'static TestStep>, String> {
     let mut wanted = BTreeSet::new();
     for name in only {
         let name = if name == RENAMED.0 { RENAMED.1 } else { name };
@@ -225,7 +229,7 @@ mod tests {
 
     fn names(only: &[&str]) -> Vec<&'static str> {
         let only: Vec<String> = only.iter().map(|name| (*name).to_owned()).collect();
-        selected(&only, Tier::Ordinary, System::Debian)
+        selected(&only, Tier::Ordinary, OperatingSystem::Debian)
             .unwrap()
             .iter()
             .map(|step| step.name)
@@ -237,13 +241,13 @@ mod tests {
         assert_eq!(names(&["size"]), ["site", "size"]);
         assert_eq!(names(&["size", "format"]), ["format", "site", "size"]);
         assert_eq!(names(&["scenarios"]), ["build", "crates"]);
-        assert!(selected(&["nonsense".to_owned()], Tier::All, System::Debian).is_err());
+        assert!(selected(&["nonsense".to_owned()], Tier::All, OperatingSystem::Debian).is_err());
     }
 
     #[test]
     fn each_tier_has_all_that_its_steps_need() {
         for tier in [Tier::Quick, Tier::Ordinary, Tier::All] {
-            let steps = selected(&[], tier, System::Debian).unwrap();
+            let steps = selected(&[], tier, OperatingSystem::Debian).unwrap();
             let has = |name: &str| steps.iter().any(|step| step.name == name);
             assert!(
                 steps
@@ -270,9 +274,9 @@ mod tests {
             Vec::from_iter(skipped.iter().map(|(step, _)| step.name))
         };
         for linux in [
-            System::Debian,
-            System::Ubuntu { year: 24 },
-            System::OtherLinux,
+            OperatingSystem::Debian,
+            OperatingSystem::Ubuntu { year: 24 },
+            OperatingSystem::OtherLinux,
         ] {
             assert!(skipped(linux).is_empty());
         }
@@ -284,8 +288,8 @@ mod tests {
             true => &["webkit"],
             false => &["webkit", "platforms"],
         };
-        assert_eq!(skipped(System::MacOs), expected);
-        assert_eq!(skipped(System::Windows), expected);
+        assert_eq!(skipped(OperatingSystem::MacOs), expected);
+        assert_eq!(skipped(OperatingSystem::Windows), expected);
     }
 
     #[test]
@@ -296,7 +300,7 @@ mod tests {
             list: false,
             verbose: false,
         };
-        for system in [System::MacOs, System::Windows] {
+        for system in [OperatingSystem::MacOs, OperatingSystem::Windows] {
             assert_eq!(
                 selected(&options.only, options.tier, system).unwrap().len(),
                 1
