@@ -168,7 +168,7 @@ test('what one touches on a phone is large enough', { tag: '@phone' }, async ({ 
 });
 
 for (const [width, height] of [[844, 390], [640, 360]]) {
-  test(`a window of ${width} by ${height} shows the stage and Play together, with the panel too`, async ({ page, axe }) => {
+  test(`a window of ${width} by ${height} shows the stage and Play together, with the panel too`, { tag: width === 640 ? [] : '@rare' }, async ({ page, axe }) => {
     await page.setViewportSize({ width, height });
     for (const show of [() => turnTo(page, 'playground'), () => openTab(page, 'Settings')]) {
       await show();

@@ -117,7 +117,7 @@ test.describe('where the promise of the opening story is broken', () => {
   });
 });
 
-test('the playground keeps the list in its next round', async ({ page }) => {
+test('the playground keeps the list in its next round', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./');
   await search(page);
   await page.locator('.fix .try').first().click();

@@ -47,7 +47,7 @@ test('a tap on the map moves the sliders, and only other settings renew it', { t
   await expect.poll(() => page.workers().filter((worker) => worker.url().endsWith('/worker.js')).length).toBe(0);
 });
 
-test('the map and its promise stay from round to round', async ({ page }) => {
+test('the map and its promise stay from round to round', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#playground?at=35000&panel=often');
   await page.getByRole('combobox', { name: 'Promise' }).selectOption('Monotonic reads');
   await expect.poll(() => made(page)).toBe(15_000);

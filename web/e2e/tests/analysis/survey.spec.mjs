@@ -191,7 +191,7 @@ test.describe('if results come faster than the page can draw them', () => {
     expect(await runs(page)).toBe(made);
   });
 
-  test('“Back” from an example finds all runs that were made', async ({ page }) => {
+  test('“Back” from an example finds all runs that were made', { tag: '@rare' }, async ({ page }) => {
     const early = await runs(page);
     // The address names a round number of runs, which is another one by then.
     await expect.poll(() => runs(page)).toBeGreaterThan(2.5 * early);
@@ -245,7 +245,7 @@ test('an example shows the promise that was asked for, and leads back to the sam
   expect((await typed(page)).match(/"crash"/g)).toHaveLength(1);
 });
 
-test('four designs fit on one page of paper, with their rows or with their figures', async ({ page }) => {
+test('four designs fit on one page of paper, with their rows or with their figures', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#compare');
   await expect.poll(() => runs(page)).toBeGreaterThan(50);
   await stop(page);

@@ -157,7 +157,7 @@ test('a setting is found by a real system’s name, explained on request, marked
 });
 
 for (const address of ['playground', 'quorum-no-overlap?at=broken', 'leader-after-write?at=broken&view=figure']) {
-  test(`no slider of ${address} moves under the finger`, { tag: ['@desk', '@phone'] }, async ({ page }) => {
+  test(`no slider of ${address} moves under the finger`, { tag: ['@desk', '@phone', ...(address === 'playground' ? [] : ['@rare'])] }, async ({ page }) => {
     await page.goto(`./#${address}`);
     await expect(page.locator('.offer button').first()).toBeVisible();
     for (const slider of await page.locator('.dial input').all()) {

@@ -46,7 +46,7 @@ test('two tabs keep each other’s stories and drafts', async ({ page, context }
   await expect(ownStories(next)).toHaveText(['Week 3', 'Week 2', 'Week 1']);
 });
 
-test('two tabs keep each other’s progress in the lessons', async ({ page, context }) => {
+test('two tabs keep each other’s progress in the lessons', { tag: '@rare' }, async ({ page, context }) => {
   const other = await context.newPage();
   await page.goto('./learn-lag.html');
   await other.goto('./learn-done.html');
@@ -76,7 +76,7 @@ test('progress from a released version still counts, also in a chapter that has 
   }
 });
 
-test('if the storage is full, the page says what is not saved, and the tab still has it', async ({ page, axe }) => {
+test('if the storage is full, the page says what is not saved, and the tab still has it', { tag: '@rare' }, async ({ page, axe }) => {
   await toEditor(page);
   await page.evaluate(() => {
     for (let length = 1 << 23; length >= 1; length /= 2) {

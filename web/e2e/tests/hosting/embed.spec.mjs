@@ -301,7 +301,7 @@ test('an element whose story can’t be opened says why, and shows no other one'
   await host.close();
 });
 
-test('figures that the reader has not come near are drawn for printing, and stand still', async ({ page, baseURL, complaints }) => {
+test('figures that the reader has not come near are drawn for printing, and stand still', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const figures = ['double-transfer', 'split-brain'].map((story) => `<p style="height: 20000px"></p><replica-scope story="${story}" play="seen"></replica-scope>`);
   const host = await course(baseURL, figures.join(''));

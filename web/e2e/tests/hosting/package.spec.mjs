@@ -188,7 +188,7 @@ const WITH_TEXT = {
 };
 
 for (const [name, source] of Object.entries(WITH_TEXT)) {
-  test(`in ${name}, the figure follows the text in the element, and joined lines are an error`, async ({ page, baseURL, project, complaints }) => {
+  test(`in ${name}, the figure follows the text in the element, and joined lines are an error`, { tag: name === 'React' ? '@rare' : [] }, async ({ page, baseURL, project, complaints }) => {
     complaints.expect(/another host/);
     const stdin = { contents: `import 'replicascope'; ${source}`, resolveDir: project, loader: /** @type {const} */ ('jsx') };
     const define = { SITE: JSON.stringify(baseURL) };

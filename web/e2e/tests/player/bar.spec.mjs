@@ -62,7 +62,7 @@ test('the lecture view and two runs side by side have an address, and Back leave
   }
 });
 
-test('Back leaves the lecture view after a reload, even before its story has loaded', async ({ page }) => {
+test('Back leaves the lecture view after a reload, even before its story has loaded', { tag: '@rare' }, async ({ page }) => {
   await open(page);
   await choose(page, 'Lecture');
   await expect(page).toHaveURL(/view=lecture/);

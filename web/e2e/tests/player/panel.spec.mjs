@@ -32,7 +32,7 @@ test('each tab has an address and is a step for Back, which keeps the settings',
 });
 
 for (const story of ['playground', 'double-transfer', 'exercise-cart']) {
-  test(`beside each tab, the stage of ${story} has 45 % of the window, among at most 190 words`, async ({ page }) => {
+  test(`beside each tab, the stage of ${story} has 45 % of the window, among at most 190 words`, { tag: story === 'playground' ? [] : '@rare' }, async ({ page }) => {
     await page.goto(`./#${story}?at=broken`);
     await expect(page.locator('.lamp.lit')).toBeVisible();
     for (const name of /** @type {const} */ (['Settings', 'Why', 'Fixes', 'How often'])) {
