@@ -110,7 +110,7 @@ impl MoveButton {
             }
         };
         Some(MoveButton {
-            class: "deed",
+            class: "request",
             aria: if copies.is_empty() { words } else { aria },
             card,
             spots,

@@ -19,11 +19,11 @@ const REGIONS = [{ name: 'us-east', nodes: 2 }, { name: 'eu-west', nodes: 1 }];
 const menu = (page) => page.getByRole('dialog');
 const words = async (page) => (await stageInWords(page)).join('\n');
 // The last script entry that was made by hand, without the fields that every entry has.
-async function lastDeed(page) {
-  const { at_us, by_hand, ...deed } = (await documentOf(page)).script.at(-1);
+async function lastEntry(page) {
+  const { at_us, by_hand, ...entry } = (await documentOf(page)).script.at(-1);
   expect(by_hand).toBe(true);
   expect(at_us).toBe(await now_us(page));
-  return deed;
+  return entry;
 }
 async function act(page, place, verb) {
   await page.locator(`[data-place=${place}] .hit`).click();
@@ -40,15 +40,15 @@ test.beforeEach(async ({ page }) => {
 
 test('a replica: crash with its disk, restart, pause, resume', { tag: '@firefox' }, async ({ page }) => {
   await act(page, 'n1', 'Crash, disk lost');
-  expect(await lastDeed(page)).toEqual({ crash: 'F1', lose_disk: true });
+  expect(await lastEntry(page)).toEqual({ crash: 'F1', lose_disk: true });
   await expect(page.locator('[data-place=n1]')).toHaveClass(/down/);
   await act(page, 'n1', 'Restart it');
-  expect(await lastDeed(page)).toEqual({ restart: 'F1' });
+  expect(await lastEntry(page)).toEqual({ restart: 'F1' });
   await expect(page.locator('[data-place=n1]')).not.toHaveClass(/down/);
   await act(page, 'n2', 'Pause it');
   await expect(page.locator('[data-place=n2]')).toHaveClass(/paused/);
   await act(page, 'n2', 'Resume it');
-  expect(await lastDeed(page)).toEqual({ resume: 'F2' });
+  expect(await lastEntry(page)).toEqual({ resume: 'F2' });
   await expect(page.locator('[data-place=n2]')).not.toHaveClass(/paused/);
 });
 
@@ -95,7 +95,7 @@ test('who goes on with Tab leaves a menu closed behind, and keeps the focus wher
 
 test('a replica: cut off, slow, healed', { tag: '@rare' }, async ({ page }) => {
   await act(page, 'n1', 'Cut off from all others');
-  expect(await lastDeed(page)).toEqual({ cut: 'F1' });
+  expect(await lastEntry(page)).toEqual({ cut: 'F1' });
   await expect(page.locator('.wire.is-cut')).not.toHaveCount(0);
   await page.locator('[data-place=n1] .hit').click();
   await expect(menu(page).getByRole('button', { name: 'Cut off from all others' })).toHaveCount(0);
@@ -103,36 +103,36 @@ test('a replica: cut off, slow, healed', { tag: '@rare' }, async ({ page }) => {
   await act(page, 'n1', 'Heal its links');
   await expect(page.locator('.wire.is-cut')).toHaveCount(0);
   await act(page, 'n2', 'Slow by 300 ms');
-  expect(await lastDeed(page)).toEqual({ slow: 'F2', by_ms: 300 });
+  expect(await lastEntry(page)).toEqual({ slow: 'F2', by_ms: 300 });
   await expect(page.locator('.wire.slow')).not.toHaveCount(0);
   await unfoldAll(page);
   await page.getByRole('button', { name: 'Heal all links' }).click();
-  expect(await lastDeed(page)).toEqual({ heal: 'all' });
+  expect(await lastEntry(page)).toEqual({ heal: 'all' });
   await expect(page.locator('.wire.slow')).toHaveCount(0);
 });
 
 test('a clock: ahead, behind, right again', { tag: '@rare' }, async ({ page }) => {
   await act(page, 'n1', 'Clock +200 ms');
-  expect(await lastDeed(page)).toEqual({ skew: 'F1', by_ms: 200 });
+  expect(await lastEntry(page)).toEqual({ skew: 'F1', by_ms: 200 });
   expect(await words(page)).toContain('its clock is 200 ms ahead');
   await act(page, 'n1', 'Clock −200 ms');
-  expect(await lastDeed(page)).toEqual({ skew: 'F1', by_ms: 0 });
+  expect(await lastEntry(page)).toEqual({ skew: 'F1', by_ms: 0 });
   await act(page, 'n1', 'Clock −200 ms');
-  expect(await lastDeed(page)).toEqual({ skew: 'F1', by_ms: -200 });
+  expect(await lastEntry(page)).toEqual({ skew: 'F1', by_ms: -200 });
   await act(page, 'n1', 'Set its clock right');
   expect(await words(page)).not.toContain('its clock is');
 });
 
 test('backups: one replica, all, and as of a moment', async ({ page }) => {
   await act(page, 'n1', 'Restore the newest backup');
-  expect(await lastDeed(page)).toEqual({ restore: 'F1' });
+  expect(await lastEntry(page)).toEqual({ restore: 'F1' });
   await unfoldAll(page);
   await page.getByRole('button', { name: 'Restore all from the newest backup' }).click();
-  expect(await lastDeed(page)).toEqual({ restore: 'all' });
+  expect(await lastEntry(page)).toEqual({ restore: 'all' });
   await unfoldAll(page);
   await page.getByLabel('Restore all to this time (s)').fill('1.25');
   await page.getByRole('button', { name: 'Restore', exact: true }).click();
-  expect(await lastDeed(page)).toEqual({ restore: 'all', as_of_ms: 1250 });
+  expect(await lastEntry(page)).toEqual({ restore: 'all', as_of_ms: 1250 });
   await expect(page.getByRole('alert')).toHaveCount(0);
 });
 
@@ -140,16 +140,16 @@ test('a link: on the stage, one way, slow, healed', { tag: '@firefox' }, async (
   await page.locator('[data-wire=n0-n1] .wire-hit').dispatchEvent('click');
   await expect(page.getByRole('dialog', { name: 'L ↔ F1' })).toBeVisible();
   await menu(page).getByRole('button', { name: 'Cut only L → F1' }).click();
-  expect(await lastDeed(page)).toEqual({ cut: 'L', from: 'F1', one_way: true });
+  expect(await lastEntry(page)).toEqual({ cut: 'L', from: 'F1', one_way: true });
   await expect(page.locator('[data-wire=n0-n1] .is-cut')).toHaveCount(1);
-  for (const [verb, deed] of [
+  for (const [verb, entry] of [
     ['Cut it', { cut: 'L', from: 'F1' }],
     ['Heal it', { heal: 'L', from: 'F1' }],
     ['Slow by 300 ms', { slow: 'L', from: 'F1', by_ms: 300 }],
   ]) {
     await page.locator('[data-wire=n0-n1] .wire-hit').dispatchEvent('click');
     await menu(page).getByRole('button', { name: verb, exact: true }).click();
-    expect(await lastDeed(page)).toEqual(deed);
+    expect(await lastEntry(page)).toEqual(entry);
   }
 });
 
@@ -159,7 +159,7 @@ test('a link by keyboard, from the menu of its end', { tag: '@rare' }, async ({ 
   await menu(page).getByLabel('One of its links').selectOption({ label: 'to L' });
   await axe();
   await menu(page).getByRole('button', { name: 'Cut only F1 → L' }).click();
-  expect(await lastDeed(page)).toEqual({ cut: 'F1', from: 'L', one_way: true });
+  expect(await lastEntry(page)).toEqual({ cut: 'F1', from: 'L', one_way: true });
 });
 
 test('a message on the wire: dropped where it is clicked, held up from the menu of its link', async ({ page, axe }) => {
@@ -175,7 +175,7 @@ test('a message on the wire: dropped where it is clicked, held up from the menu 
   await expect(menu(page)).toContainText(/The message with #\d+ from L to F[12] is due in \d+ ms\./);
   await axe();
   await menu(page).getByRole('button', { name: 'Drop it' }).click();
-  const { drop } = await lastDeed(page);
+  const { drop } = await lastEntry(page);
   expect(drop.from).toBe('L');
   expect(drop.message).toBe('append');
   await expect(page.locator(`.chip[data-way^="${way}"]`)).toHaveCount(0);
@@ -191,7 +191,7 @@ test('a message on the wire: dropped where it is clicked, held up from the menu 
   const group = menu(page).locator('.group').filter({ hasText: /^The message with #\d+ from L to F[12] is due in/ });
   const due_ms = Number((await group.innerText()).match(/(\d+) ms/)[1]);
   await group.getByRole('button', { name: 'Delay it by 200 ms' }).click();
-  expect(await lastDeed(page)).toEqual({ delay: drop, by_ms: 200 });
+  expect(await lastEntry(page)).toEqual({ delay: drop, by_ms: 200 });
   await expect(page.locator('.caption h2')).toHaveText(/was held up: it is due at [\d.]+ m?s\.$/);
   // The message does not move, and arrives 200 ms later than without the delay.
   const box = () => page.locator(`.chip[data-way^="${way}"]`).boundingBox();
@@ -210,7 +210,7 @@ test('a region is cut off and healed, and everyone brought back up', { tag: '@ra
   await scrub(page, 0.3);
   await unfoldAll(page);
   await page.getByRole('button', { name: 'Cut off the region eu-west' }).click();
-  expect(await lastDeed(page)).toEqual({ cut: 'eu-west' });
+  expect(await lastEntry(page)).toEqual({ cut: 'eu-west' });
   await expect(page.locator('.wire.is-cut')).not.toHaveCount(0);
   await unfoldAll(page);
   await page.getByRole('button', { name: 'Heal the region eu-west' }).click();
@@ -229,11 +229,11 @@ test('a client: W and R of one request', { tag: '@rare' }, async ({ page }) => {
   await menu(page).getByLabel('W of this request').selectOption('3');
   await menu(page).getByLabel('New value').fill('77');
   await menu(page).getByRole('button', { name: 'Write' }).click();
-  expect(await lastDeed(page)).toEqual({ client: 'Ann', write: { a: 77 }, w: 3 });
+  expect(await lastEntry(page)).toEqual({ client: 'Ann', write: { a: 77 }, w: 3 });
   await page.locator('[data-place=c0] .hit').click();
   await menu(page).getByLabel('R of this request').selectOption('1');
   await menu(page).getByRole('button', { name: 'Read' }).click();
-  expect(await lastDeed(page)).toEqual({ client: 'Ann', read: ['a'], r: 1 });
+  expect(await lastEntry(page)).toEqual({ client: 'Ann', read: ['a'], r: 1 });
 });
 
 test('a client: adds, items, functions, a read path', { tag: '@rare' }, async ({ page }) => {
@@ -245,7 +245,7 @@ test('a client: adds, items, functions, a read path', { tag: '@rare' }, async ({
     clients: [{ name: 'Ann', does }],
   });
   await scrub(page, 0.3);
-  for (const [key, way, value, deed] of /** @type {[string, string, string, object][]} */ ([
+  for (const [key, way, value, entry] of /** @type {[string, string, string, object][]} */ ([
     ['cart', 'insert', 'eggs', { insert: { cart: 'eggs' } }],
     ['cart', 'remove', 'milk', { remove: { cart: 'milk' } }],
     ['stock', 'add', '5', { add: { stock: 5 } }],
@@ -260,18 +260,18 @@ test('a client: adds, items, functions, a read path', { tag: '@rare' }, async ({
     if (value) await form.locator('input').fill(value);
     else await expect(form.locator('input')).toHaveCount(0);
     await form.getByRole('button', { name: 'Write' }).click();
-    expect(await lastDeed(page)).toEqual({ client: 'Ann', ...deed });
+    expect(await lastEntry(page)).toEqual({ client: 'Ann', ...entry });
   }
   await page.locator('[data-place=c0] .hit').click();
   await menu(page).getByLabel('Read path').selectOption('others');
   await menu(page).getByRole('button', { name: 'Read' }).click();
-  expect(await lastDeed(page)).toMatchObject({ client: 'Ann', path: 'others' });
+  expect(await lastEntry(page)).toMatchObject({ client: 'Ann', path: 'others' });
 });
 
 test('one click lets a person write or read, crashes or restarts a copy, and cuts or heals a wire', { tag: '@phone' }, async ({ page }) => {
   const button = (name) => page.locator('.stage').getByRole('button', { name, exact: true });
   /** @type {[string, Record<string, unknown>][]} */
-  const deeds = [
+  const entries = [
     ['Let Ann write', { client: 'Ann', write: { a: expect.any(Number) } }],
     ['Let Ann read', { client: 'Ann', read: ['a'] }],
     ['Crash F1', { crash: 'F1' }],
@@ -280,11 +280,11 @@ test('one click lets a person write or read, crashes or restarts a copy, and cut
     ['Heal the link between L and F2', { heal: 'L', from: 'F2' }],
   ];
   await load(page, { ...SCENARIO, reads: { policy: 'leader' }, limits: { time_ms: 30_000 } });
-  for (const [name, deed] of deeds) {
+  for (const [name, entry] of entries) {
     const before_us = await now_us(page);
     await button(name).click();
     await expect.poll(() => now_us(page), 'time runs').toBeGreaterThan(before_us + 1);
-    expect((await documentOf(page)).script.at(-1)).toMatchObject(deed);
+    expect((await documentOf(page)).script.at(-1)).toMatchObject(entry);
   }
 });
 

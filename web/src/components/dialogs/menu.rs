@@ -199,7 +199,7 @@ fn group(app: &AppContext, group: &CommandGroup) -> Html {
         <div class="group">
             if !group.says.is_empty() { <p>{ &group.says }</p> }
             if !group.commands.is_empty() {
-                <div class="deeds">{ for group.commands.iter().map(|command| button(app, command, None)) }</div>
+                <div class="commands">{ for group.commands.iter().map(|command| button(app, command, None)) }</div>
             }
         </div>
     }
