@@ -29,6 +29,9 @@ const REPAIRS: &[(&str, &str)] = &[
 /// If a tool is missing and can't be installed, or the version can't be written.
 pub fn fix(project: &Project) -> Result<ExitCode, String> {
     install::require(project, &[&RUSTFMT, &CLIPPY, &WASM])?;
+    println!(
+        "This runs all tests of the crates. After a change of the core, it takes about 12 minutes."
+    );
     version::copy(project)?;
     let mut code = ExitCode::SUCCESS;
     for (what, arguments) in REPAIRS {

@@ -102,7 +102,7 @@ pub fn open(app: &AppContext) {
         }
         let why = if platform::site().starts_with("file:") {
             format!(
-                "A page from your disk can’t read {path}. Go to “Write”, and open the file there."
+                "A page from your disk can’t read {path}. Put both on a web server. Or go to “Write”, and open the file there."
             )
         } else if stories::is_small() {
             format!(
