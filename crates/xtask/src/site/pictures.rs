@@ -52,14 +52,8 @@ pub fn animation(project: &Project) -> Result<ExitCode, String> {
         ),
     ] {
         let mut command = project.command("cargo");
-        command.args([
-            "run",
-            "--quiet",
-            "--package",
-            "replicascope",
-            "--",
-            "picture",
-        ]);
+        // With `--package`, Cargo would build the core again, with other features.
+        command.args(["run", "--quiet", "--bin", "replicascope", "--", "picture"]);
         let status = command.arg(story).args(options.split(' ')).status();
         if !status.map_err(failed)?.success() {
             return Err("the pictures could not be drawn".to_owned());
