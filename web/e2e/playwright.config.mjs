@@ -23,6 +23,7 @@ const NOT_FOR_A_PHONE = /^(?!.*@phone)/;
 
 export default defineConfig({
   testDir: 'tests',
+  outputDir: 'test-results',
   fullyParallel: true,
   forbidOnly: !!process.env.CI,
   // A second try only tells a race from a lasting fault. Both fail the run.

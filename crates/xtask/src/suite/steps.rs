@@ -127,7 +127,7 @@ pub const STEPS: &[TestStep] = &[
         tools: FOR_THE_SITE,
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
-        usual_s: 540,
+        usual_s: 625,
         check: |project, hear| site::build(project, hear).into(),
     },
     TestStep {
@@ -137,7 +137,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::DevBuild,
         tier: Tier::Quick,
-        usual_s: 480,
+        usual_s: 550,
         check: |project, hear| cargo(project, "build --bins --tests", hear),
     },
     TestStep {
@@ -157,7 +157,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
-        usual_s: 370,
+        usual_s: 590,
         check: |project, hear| native::check(project, Selection::Sample, hear),
     },
     TestStep {
@@ -167,7 +167,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&CLIPPY],
         holds: Holds::DevBuild,
         tier: Tier::Quick,
-        usual_s: 270,
+        usual_s: 320,
         check: |project, hear| {
             cargo(
                 project,
@@ -213,7 +213,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
-        usual_s: 35,
+        usual_s: 45,
         check: checks::swarm,
     },
     TestStep {
@@ -233,7 +233,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&NODE, &NPM, &CHROMIUM],
         holds: Holds::Machine,
         tier: Tier::Ordinary,
-        usual_s: 320,
+        usual_s: 510,
         check: |project, hear| playwright(project, "page", &["desk", "phone"], hear),
     },
     TestStep {
@@ -293,7 +293,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&NODE, &NPM, &CHROMIUM],
         holds: Holds::Machine,
         tier: Tier::All,
-        usual_s: 450,
+        usual_s: 770,
         check: |project, hear| playwright(project, "page-all", &["rare-*"], hear),
     },
     TestStep {
@@ -303,7 +303,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&NODE, &NPM, &CHROMIUM, &FIREFOX],
         holds: Holds::Machine,
         tier: Tier::All,
-        usual_s: 80,
+        usual_s: 100,
         check: |project, hear| playwright(project, "firefox-all", &["firefox-all"], hear),
     },
     TestStep {
