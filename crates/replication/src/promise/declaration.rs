@@ -102,10 +102,8 @@ pub struct GlossaryEntry {
     pub id: &'static str,
     /// Its name there.
     pub name: &'static str,
-    /// Other names for the same thing. The glossary prints them.
-    pub synonyms: &'static [&'static str],
-    /// Words that only lead to it: other forms of its name, and narrower, wider, opposite or related terms.
-    pub found_by: &'static [&'static str],
+    /// Other words that lead to it: forms of its name, and related terms. They need not mean the same, so nothing prints them.
+    pub also: &'static [&'static str],
     /// Its definition, in a few sentences.
     pub means: &'static str,
 }

@@ -29,16 +29,15 @@ pub const TERMS: &[Term] = &{
                 let GlossaryEntry {
                     id,
                     name,
-                    synonyms,
-                    found_by,
+                    also,
                     means,
                     ..
                 } = PromiseId::ALL[number].term();
                 Term {
                     id,
                     name,
-                    synonyms,
-                    found_by,
+                    synonyms: &[],
+                    found_by: also,
                     means,
                 }
             }

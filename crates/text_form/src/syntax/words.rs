@@ -264,11 +264,7 @@ pub(crate) fn names_of(promise: PromiseId) -> Vec<&'static str> {
         .iter()
         .filter(|(_, name)| *name == promise.name());
     let mut all = vec![promise.name(), promise.title(), term.name];
-    all.extend(
-        term.synonyms
-            .iter()
-            .chain(term.found_by.iter().filter(is_form)),
-    );
+    all.extend(term.also.iter().filter(is_form));
     all.extend(terms.flat_map(|(words, _)| *words));
     all
 }

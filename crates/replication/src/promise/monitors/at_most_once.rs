@@ -22,7 +22,7 @@ impl Declared for AtMostOnce {
         title: msg!("At most once"),
         meaning: msg!("A write that is sent again is done only once."),
         term: GlossaryEntry {
-            id: "at-most-once", name: msg!(context: "term", "at most once"), synonyms: &[], found_by: &["at-most-once"],
+            id: "at-most-once", name: msg!(context: "term", "at most once"), also: &["at-most-once"],
             means: msg!("If a client gets no answer to a write and sends it again, the store does not do it twice."),
         },
         tested_by: "A client sends a write again, in a system with a single leader.",

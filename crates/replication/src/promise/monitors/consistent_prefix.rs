@@ -47,7 +47,7 @@ impl Declared for ConsistentPrefix {
         title: msg!("Consistent prefix"),
         meaning: msg!("No read shows a change without the changes before it."),
         term: GlossaryEntry {
-            id: "consistent-prefix", name: msg!(context: "term", "consistent prefix"), synonyms: &[], found_by: &[],
+            id: "consistent-prefix", name: msg!(context: "term", "consistent prefix"), also: &[],
             means: msg!("If a read shows a write, it also shows the writes that came before that one. So nobody sees a reply without its comment, even if the two are in different partitions with their own logs."),
         },
         tested_by: "One read of several keys shows a write together with a key that this write depends on.",

@@ -33,7 +33,7 @@ impl Declared for MonotonicReads {
         title: msg!("Monotonic reads"),
         meaning: msg!("You never see an older value than before."),
         term: GlossaryEntry {
-            id: "monotonic-reads", name: msg!(context: "term", "monotonic reads"), synonyms: &[], found_by: &[],
+            id: "monotonic-reads", name: msg!(context: "term", "monotonic reads"), also: &[],
             means: msg!("After a reader has seen a value, the same reader never sees an older one."),
         },
         tested_by: "A read of a key in which the client has already seen a write.",

@@ -38,7 +38,7 @@ impl Declared for MonotonicWrites {
         title: msg!("Monotonic writes"),
         meaning: msg!("No replica has your second write without your first."),
         term: GlossaryEntry {
-            id: "monotonic-writes", name: msg!(context: "term", "monotonic writes"), synonyms: &[], found_by: &[],
+            id: "monotonic-writes", name: msg!(context: "term", "monotonic writes"), also: &[],
             means: msg!("The writes of one client take effect on every replica in the order in which the client made them."),
         },
         tested_by: "A write reaches a replica, and its client had made an earlier write to a key that this replica stores.",

@@ -24,7 +24,7 @@ impl Declared for OneLeaderAtATime {
         title: msg!("One leader at a time"),
         meaning: msg!("Only one leader says “done”."),
         term: GlossaryEntry {
-            id: "one-leader-at-a-time", name: msg!(context: "term", "one leader at a time"), synonyms: &[], found_by: &[],
+            id: "one-leader-at-a-time", name: msg!(context: "term", "one leader at a time"), also: &[],
             means: msg!("After a leader of a later epoch has said “done”, no leader of an earlier epoch says it any more. Two replicas may both believe that they lead: that alone does not break the promise."),
         },
         tested_by: "A leader says “done”, in a system with a single leader.",

@@ -31,7 +31,7 @@ impl Declared for ReadYourWrites {
         title: msg!("Read your writes"),
         meaning: msg!("You see your own writes, or newer ones."),
         term: GlossaryEntry {
-            id: "read-your-writes", name: msg!(context: "term", "read your writes"), synonyms: &[], found_by: &["read-your-writes"],
+            id: "read-your-writes", name: msg!(context: "term", "read your writes"), also: &["read-your-writes"],
             means: msg!("After a client has heard “done” for a write, its own reads return that write or something newer. Other clients may still see the old value."),
         },
         tested_by: "A read of a key that the client has written, after it heard “done”.",

@@ -31,7 +31,7 @@ impl Declared for Sequential {
         title: msg!("Sequential"),
         meaning: msg!("One order of all operations explains every answer."),
         term: GlossaryEntry {
-            id: "sequential", name: msg!(context: "term", "sequential consistency"), synonyms: &[], found_by: &[],
+            id: "sequential", name: msg!(context: "term", "sequential consistency"), also: &[],
             means: msg!("All clients see all operations in one order, which keeps the order of each client. Unlike with linearizability, this order may differ from real time."),
         },
         tested_by: "A read, after any write has begun.",

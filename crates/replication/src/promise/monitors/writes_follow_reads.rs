@@ -35,7 +35,7 @@ impl Declared for WritesFollowReads {
         title: msg!("Writes follow reads"),
         meaning: msg!("A change always comes after what its writer had read."),
         term: GlossaryEntry {
-            id: "writes-follow-reads", name: msg!(context: "term", "writes follow reads"), synonyms: &[], found_by: &[],
+            id: "writes-follow-reads", name: msg!(context: "term", "writes follow reads"), also: &[],
             means: msg!("No replica has a write without what its writer had read before it."),
         },
         tested_by: "A write reaches a replica, and its client had read a write to a key that this replica stores.",

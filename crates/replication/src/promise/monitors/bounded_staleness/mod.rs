@@ -48,7 +48,7 @@ impl Declared for BoundedStaleness {
         title: msg!("Bounded staleness"),
         meaning: msg!("No read is older than allowed."),
         term: GlossaryEntry {
-            id: "bounded-staleness", name: msg!(context: "term", "bounded staleness"), synonyms: &[], found_by: &["lag budget", "lag budgets"],
+            id: "bounded-staleness", name: msg!(context: "term", "bounded staleness"), also: &["lag budget", "lag budgets"],
             means: msg!("Reads may return old data, but only up to a fixed age or number of writes. Nobody reads from a replica that lags further, until it lags less."),
         },
         tested_by: "A read of a key that has an acknowledged write older than the budget, or more such writes than the budget allows.",

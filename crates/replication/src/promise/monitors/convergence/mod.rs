@@ -59,7 +59,7 @@ impl Declared for Convergence {
         title: msg!("Convergence"),
         meaning: msg!("When nothing new happens, all copies become equal."),
         term: GlossaryEntry {
-            id: "convergence", name: msg!(context: "term", "convergence"), synonyms: &[], found_by: &["converge", "converges"],
+            id: "convergence", name: msg!(context: "term", "convergence"), also: &["converge", "converges"],
             means: msg!("If nobody writes any more and nothing is broken, all replicas end up with the same data. The promise says neither when, nor which data."),
         },
         tested_by: "The cluster comes to rest after a write, while all replicas are up and can reach each other.",

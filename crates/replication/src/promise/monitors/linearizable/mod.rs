@@ -50,7 +50,7 @@ impl Declared for Linearizable {
         title: msg!("Linearizable"),
         meaning: msg!("All copies together act like one copy."),
         term: GlossaryEntry {
-            id: "linearizable", name: msg!(context: "term", "linearizable"), synonyms: &[], found_by: &["linearizability"],
+            id: "linearizable", name: msg!(context: "term", "linearizable"), also: &["linearizability"],
             means: msg!("The store behaves as if there were one copy, and each operation happened at one moment between its call and its answer. After a write is done, or after anyone has seen it, every later read returns it or something newer."),
         },
         tested_by: "A read of a key, if some write to it had been acknowledged or seen before the read began.",
