@@ -1,4 +1,4 @@
-// Packs the built site for people without Rust: the npm package, the site as a zip, and the kit of two files.
+// Packs the built site for people without Rust: the npm package, the site as a zip, and the kit for figures.
 //
 // `node downloads.mjs FOLDER` writes `dist-npm/` and `dist-zip/` there.
 import { execSync } from 'node:child_process';

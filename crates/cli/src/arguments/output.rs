@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::{Arg, ArgMatches, Args, Command, FromArgMatches, ValueHint, value_parser};
+use text::language::either;
 
 use super::errors::{missing, refusal};
 
@@ -170,11 +171,11 @@ fn choose<F: Copy>(
         (None, []) => Err(format!(
             "a name that ends in {}, or add --format with {}",
             endings(all),
-            either(all.iter().map(|it| it.name.to_owned()))
+            either(&Vec::from_iter(all.iter().map(|it| it.name)))
         )),
         (None, several) => Err(format!(
             "several formats have this ending. Add --format with {}",
-            either(several.iter().map(|it| it.name.to_owned()))
+            either(&Vec::from_iter(several.iter().map(|it| it.name)))
         )),
     }
 }
@@ -186,15 +187,5 @@ fn endings<'a, F: 'a>(formats: impl IntoIterator<Item = &'a NamedFormat<F>>) -> 
             all.push(*ending);
         }
     }
-    either(all.iter().map(|ending| format!(".{ending}")))
-}
-
-/// As in "a, b or c".
-fn either(words: impl Iterator<Item = String>) -> String {
-    let mut words = Vec::from_iter(words);
-    let last = words.pop().unwrap_or_default();
-    match words.is_empty() {
-        true => last,
-        false => format!("{} or {last}", words.join(", ")),
-    }
+    either(&Vec::from_iter(all.iter().map(|it| format!(".{it}"))))
 }
