@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { inPage } from './measure.mjs';
 
 const RUNS = 5;
-const read = (name) => readFileSync(new URL(`../../../crates/replication/examples/bench/${name}.json`, import.meta.url), 'utf8');
+const read = (name) => readFileSync(new URL(`../../crates/replication/examples/bench/${name}.json`, import.meta.url), 'utf8');
 
 console.log(JSON.stringify(await inPage(async (page) => {
   const figures = {};
