@@ -116,7 +116,7 @@ impl Renderer {
 /// `Pixmap::encode_png` hardly compresses, and keeps the alpha channel, which no picture uses.
 fn png(pixels: &Pixmap) -> Result<Vec<u8>, png::EncodingError> {
     let mut colours = Vec::with_capacity(pixels.data().len());
-    for pixel in pixels.data().chunks_exact(4) {
+    for pixel in pixels.data().as_chunks::<4>().0 {
         colours.extend_from_slice(&pixel[..3]);
     }
     let mut file = Vec::new();

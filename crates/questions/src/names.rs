@@ -145,7 +145,7 @@ fn listed(text: &str, doubts: &mut Vec<String>) -> Result<Vec<(usize, String)>, 
                 format!("line {line}: {words} is above the header, so it is left out")
             }));
             let has_others = rows[place].filled().count() > 1 && !columns.is_empty();
-            (&rows[place + 1..], Some(columns).filter(|_| has_others))
+            (&rows[place + 1..], has_others.then_some(columns))
         }
         None => {
             doubts.extend(unknown_header(rows));

@@ -68,7 +68,7 @@ pub fn written(compared: &Compared) -> String {
         );
     }
     for entry in &compared.unused {
-        let one = Some(&entry.english).filter(|_| entry.forms.len() > 1);
+        let one = (entry.forms.len() > 1).then_some(&entry.english);
         add(
             "#. Replicascope itself does not use this text.\n",
             entry,

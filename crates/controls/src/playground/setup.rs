@@ -246,7 +246,7 @@ impl Setup {
             if is_fresh {
                 self.write_kind(&mut document);
             }
-            self.write_values(&mut document, Some(before).filter(|_| !is_fresh));
+            self.write_values(&mut document, (!is_fresh).then_some(before));
             Scenario::from_document(document)
         };
         let bare = match before.mode.kind() == self.mode.kind() {

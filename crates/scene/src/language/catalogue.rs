@@ -42,7 +42,7 @@ impl Catalogue {
         let forms = if file.version == 1 { 1 } else { plural.forms };
         let mut catalogue = Catalogue {
             texts: HashMap::new(),
-            plural: Some(plural).filter(|_| file.version > 1),
+            plural: (file.version > 1).then_some(plural),
         };
         for entry in &file.entries {
             let added = catalogue.add(entry, forms);

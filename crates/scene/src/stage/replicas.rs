@@ -86,7 +86,7 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     for row in &mut rows {
         row.drain(..row.len() - cells::fitting(m.small, narrowest, row));
     }
-    let name_below = Some(name).filter(|_| is_copy);
+    let name_below = is_copy.then_some(name);
     captions(&mut pen, stand, name_below, wait, &rows, context.is_exam);
     let looks = [
         (!node.up, "down"),

@@ -61,7 +61,7 @@ pub fn HistoryPage(props: &Props) -> Html {
     let (judged, refused, said) = match &*judging.outcome {
         Some(Ok((judged, said))) => (Some(judged), None, said.as_str()),
         // Beside “Judging…”, an old error would seem to be about the new file.
-        Some(Err(why)) => (None, Some(why).filter(|_| !*judging.is_judging), ""),
+        Some(Err(why)) => (None, (!*judging.is_judging).then_some(why), ""),
         None => (None, None, ""),
     };
     let said = if *judging.is_judging {

@@ -268,7 +268,7 @@ fn the_examples_for_teachers_open() {
         let words: Vec<&str> = attributes.split('"').collect();
         let mut story = "";
         let mut parts = Vec::new();
-        for pair in words.chunks_exact(2) {
+        for pair in words.as_chunks::<2>().0 {
             match pair[0].trim().trim_end_matches('=') {
                 "story" => story = pair[1],
                 "title" | "site" => {}

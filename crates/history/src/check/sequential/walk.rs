@@ -216,7 +216,7 @@ impl<'a> Walk<'a> {
         self.draws += 1;
         // Each of the choices below shifts this draw by another amount, instead of making its own.
         let dice = mixed(self.draws);
-        let seed = Some(self.detour.1).filter(|_| self.done.len() < self.detour.0);
+        let seed = (self.done.len() < self.detour.0).then_some(self.detour.1);
         let calm = seed.map_or(CALM, |seed| [2, CALM, 4 * CALM][(seed % 3) as usize]);
         // A session may have to run far ahead, or to wait for long. Single random choices would hardly ever do that.
         let rank = |place: usize| match seed {

@@ -155,7 +155,7 @@ impl Group {
             .next()
             .is_some_and(|first| {
                 // An entry of another leader has its time by that leader's clock, so its time is not used.
-                let written = Some(first.at).filter(|_| first.position.epoch == self.epoch);
+                let written = (first.position.epoch == self.epoch).then_some(first.at);
                 let from = written.map_or(since, |at| at.max(since));
                 from.0.saturating_add(timeout_us as i64) <= ctx.now.0
             })

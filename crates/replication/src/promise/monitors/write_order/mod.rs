@@ -560,7 +560,7 @@ impl WriteOrder {
     ) {
         for (client, session) in self.sessions.iter().enumerate() {
             let pair = client * self.nodes + usize::from(node.0);
-            let mut first = Some(0).filter(|_| !is_log);
+            let mut first = (!is_log).then_some(0);
             if is_log {
                 let mut next = session.of_key[usize::from(key.0)].last;
                 // Entries of one key are in the order of the log.
