@@ -43,7 +43,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          # It compares with the commit of the last release.
+          # It compares with the commits of the releases.
           fetch-depth: 0
           persist-credentials: false
       - name: Bring Rust up to date

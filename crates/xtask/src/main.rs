@@ -59,7 +59,7 @@ cargo xtask COMMAND
                         NAME is postgresql, mysql, redis, etcd, mongodb, or one experiment
                         --delay MS between the nodes (100), --predict writes predictions for it instead
                         --compare only writes the page again; SERVERS names the folder of conda-forge's servers
-  semver              compare the public Rust API with the last release; needs git's history
+  semver              compare the public Rust API with the releases; needs git's history
 
 Each command first installs what it needs and does not find, and says what it does.";
 
