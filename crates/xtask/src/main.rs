@@ -6,7 +6,6 @@ mod arguments;
 mod bench;
 mod conformance;
 mod documents;
-mod english;
 mod fix;
 mod install;
 mod languages;

@@ -334,7 +334,7 @@ fn from_root(path: &[String], children: &[String], module: &[String]) -> Option<
 }
 
 /// Leaves out each item, field or statement that is marked `#[cfg(test)]`.
-pub fn without_tests(tokens: TokenStream) -> Vec<TokenTree> {
+fn without_tests(tokens: TokenStream) -> Vec<TokenTree> {
     let tokens: Vec<TokenTree> = tokens.into_iter().collect();
     let mut kept = Vec::new();
     let mut rest = tokens.as_slice();

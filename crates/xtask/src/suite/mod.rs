@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 use self::checks::CheckResult;
 use self::counts::TestCounts;
 pub use self::steps::Tier;
-use self::steps::{ONLY_QUICK, RENAMED, STEPS, TestStep};
+use self::steps::{ONLY_QUICK, REMOVED, RENAMED, STEPS, TestStep};
 use crate::install::{self, Missing};
 use crate::project::Project;
 use crate::shell::said;
@@ -57,6 +57,12 @@ pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
     }
 
     let mut steps = selected(&options.only, options.tier, project.system())?;
+    if options.only.iter().any(|name| name == REMOVED) {
+        println!("the step '{REMOVED}' is gone, and nothing replaces it");
+        if steps.is_empty() {
+            return Ok(ExitCode::SUCCESS);
+        }
+    }
     let skipped = take_skipped(&mut steps, project.system());
     fs::create_dir_all(project.logs())
         .map_err(|error| format!("{}: {error}", project.logs().display()))?;
@@ -138,7 +144,7 @@ fn selected(
     system: OperatingSystem,
 ) -> Result<Vec<&'static TestStep>, String> {
     let mut wanted = BTreeSet::new();
-    for name in only {
+    for name in only.iter().filter(|name| *name != REMOVED) {
         let name = if name == RENAMED.0 { RENAMED.1 } else { name };
         if STEPS.iter().all(|step| step.name != name) {
             return Err(format!(
@@ -242,6 +248,12 @@ mod tests {
         assert_eq!(names(&["size", "format"]), ["format", "site", "size"]);
         assert_eq!(names(&["scenarios"]), ["build", "crates"]);
         assert!(selected(&["nonsense".to_owned()], Tier::All, OperatingSystem::Debian).is_err());
+    }
+
+    #[test]
+    fn a_step_that_is_gone_may_still_be_named() {
+        assert!(names(&["english"]).is_empty());
+        assert_eq!(names(&["english", "format"]), ["format"]);
     }
 
     #[test]

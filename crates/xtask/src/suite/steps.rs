@@ -9,7 +9,7 @@ use crate::tools::{
     CHROMIUM, CLIPPY, FIREFOX, FOR_THE_SITE, HTML_PURIFIER, NODE, NPM, PIP, PYTHON, RUSTFMT,
     SANITIZE, Tool, WASM, WEBKIT, XVFB,
 };
-use crate::{conformance, english, notices, order, site};
+use crate::{conformance, notices, order, site};
 
 /// One check.
 pub struct TestStep {
@@ -47,6 +47,9 @@ pub const ONLY_QUICK: &str = "unit";
 
 /// The earlier name of a step, and the step that checks the same now.
 pub const RENAMED: (&str, &str) = ("scenarios", "crates");
+
+/// A step that is gone. Scripts that name it must not fail.
+pub const REMOVED: &str = "english";
 
 /// All checks, in the order in which they start: those that take seconds, then the two long builds, then the rest.
 pub const STEPS: &[TestStep] = &[
@@ -89,16 +92,6 @@ pub const STEPS: &[TestStep] = &[
         tier: Tier::Quick,
         usual_s: 5,
         check: |project, _| verdict(order::check(project)),
-    },
-    TestStep {
-        name: "english",
-        what: "people read plain English, as far as a program can tell",
-        needs: &[],
-        tools: &[],
-        holds: Holds::Nothing,
-        tier: Tier::Quick,
-        usual_s: 2,
-        check: |project, _| verdict(english::check(project)),
     },
     TestStep {
         name: "lint-scripts",
