@@ -93,6 +93,7 @@ fn run(arguments: &mut Arguments) -> Result<ExitCode, String> {
                 },
                 list: arguments.flag("--list"),
                 verbose: arguments.flag("--verbose"),
+                may_skip: !system::is_ci(),
             };
             arguments.done()?;
             suite::run(&project, &options)

@@ -34,11 +34,6 @@ impl OperatingSystem {
         }
     }
 
-    /// Whether it is a Linux.
-    pub fn is_linux(self) -> bool {
-        matches!(self, Self::Debian | Self::Ubuntu { .. } | Self::OtherLinux)
-    }
-
     /// The folders in which it installs programs without putting them on the search path. `variable` reads the environment.
     pub fn program_folders(self, variable: impl Fn(&str) -> Option<PathBuf>) -> Vec<PathBuf> {
         match self {
@@ -74,6 +69,11 @@ impl OperatingSystem {
             Self::OtherLinux
         }
     }
+}
+
+/// Whether this is a run of continuous integration, where nobody watches.
+pub fn is_ci() -> bool {
+    env::var_os("CI").is_some()
 }
 
 #[cfg(test)]

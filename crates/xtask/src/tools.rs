@@ -22,8 +22,8 @@ pub enum ToolSource {
     Given {
         /// Its name.
         program: &'static str,
-        /// The lowest major version that is new enough.
-        major_min: u32,
+        /// The lowest version that is new enough: its major and its minor number.
+        version_min: (u32, u32),
         /// What to do if it is missing.
         remedy: &'static str,
     },
@@ -67,8 +67,6 @@ pub enum ToolSource {
         packages: fn(OperatingSystem) -> &'static [&'static str],
         /// What to do if there are no packages.
         remedy: &'static str,
-        /// Why it needs Linux, if it does.
-        needs_linux: Option<&'static str>,
     },
 }
 
@@ -125,7 +123,7 @@ pub const NODE: Tool = Tool {
     takes: "",
     kind: ToolSource::Given {
         program: "node",
-        major_min: 20,
+        version_min: (20, 0),
         remedy: "install Node.js 20 or newer, with npm: https://nodejs.org/",
     },
 };
@@ -143,7 +141,7 @@ pub const PYTHON: Tool = Tool {
     takes: "",
     kind: ToolSource::Given {
         program: "python3",
-        major_min: 3,
+        version_min: (3, 11),
         remedy: "install Python 3.11 or newer, with pip: https://www.python.org/",
     },
 };
@@ -179,7 +177,6 @@ pub const CHROMIUM: Tool = Tool {
             _ => &[],
         },
         remedy: "install Chrome or Chromium (on Ubuntu: 'sudo snap install chromium'), or name one in the variable CHROMIUM",
-        needs_linux: None,
     },
 };
 
@@ -200,7 +197,6 @@ pub const FIREFOX: Tool = Tool {
             _ => &[],
         },
         remedy: "install Firefox (on Ubuntu: 'sudo snap install firefox'), or name one in the variable FIREFOX",
-        needs_linux: None,
     },
 };
 
@@ -215,8 +211,7 @@ pub const WEBKIT: Tool = Tool {
             OperatingSystem::Ubuntu { year: 26.. } => &["webkitgtk-webdriver"],
             _ => with_apt(system, &["webkit2gtk-driver"]),
         },
-        remedy: "install WebKitGTK's WebKitWebDriver",
-        needs_linux: Some("only Linux has WebKitGTK's driver"),
+        remedy: "install WebKitGTK's WebKitWebDriver, which only Linux has",
     },
 };
 
@@ -229,7 +224,6 @@ pub const XVFB: Tool = Tool {
         variable: None,
         packages: |system| with_apt(system, &["xvfb", "xauth"]),
         remedy: "install Xvfb, with xvfb-run and xauth",
-        needs_linux: Some("only Linux has xvfb-run"),
     },
 };
 
@@ -242,9 +236,6 @@ pub const HTML_PURIFIER: Tool = Tool {
         variable: Some("HTML_PURIFIER"),
         packages: |system| with_apt(system, &["php-htmlpurifier"]),
         remedy: "get HTML Purifier, and name its HTMLPurifier.auto.php in the variable HTML_PURIFIER",
-        needs_linux: Some(
-            "Moodle's cleaner comes from a package for Linux, unless HTML_PURIFIER names it",
-        ),
     },
 };
 
@@ -257,9 +248,6 @@ pub const SANITIZE: Tool = Tool {
         variable: Some("RUBY"),
         packages: |system| with_apt(system, &["ruby-sanitize"]),
         remedy: "install the gem sanitize, and name its Ruby in the variable RUBY",
-        needs_linux: Some(
-            "Canvas's cleaner comes from a package for Linux, unless RUBY names a Ruby that has it",
-        ),
     },
 };
 
@@ -286,26 +274,16 @@ impl Tool {
         matches!(self.kind, ToolSource::Faster { .. })
     }
 
-    /// Why this system can't have it. `None` if it can, or if a variable says where the tool is.
-    pub fn why_not_on(&self, system: OperatingSystem) -> Option<&'static str> {
-        match self.kind {
-            ToolSource::Package {
-                needs_linux,
-                variable,
-                ..
-            } if !system.is_linux() && variable.and_then(std::env::var_os).is_none() => needs_linux,
-            _ => None,
-        }
-    }
-
     /// Looks for the tool. If a version is required, another one does not count.
     pub fn presence(&self, project: &Project) -> Presence {
         match &self.kind {
             ToolSource::Given {
-                program, major_min, ..
+                program,
+                version_min,
+                ..
             } => match version(project, program) {
                 None => Presence::Missing,
-                Some(found) if major(&found) >= Some(*major_min) => Presence::Ready,
+                Some(found) if major_minor(&found) >= Some(*version_min) => Presence::Ready,
                 Some(found) => Presence::Other(found),
             },
             ToolSource::Component { program } => present(version(project, program).is_some()),
@@ -421,6 +399,10 @@ fn major(version: &str) -> Option<u32> {
     version.split('.').next()?.parse().ok()
 }
 
+fn major_minor(version: &str) -> Option<(u32, u32)> {
+    Some((major(version)?, version.split('.').nth(1)?.parse().ok()?))
+}
+
 fn present(is: bool) -> Presence {
     if is {
         Presence::Ready
@@ -445,6 +427,20 @@ mod tests {
         assert_eq!(of_binaryen.as_deref(), Some("121"));
         assert_eq!(version_in("no idea"), None);
         assert_eq!(major("20.20.2"), Some(20));
+    }
+
+    #[test]
+    fn a_program_is_too_old_by_its_minor_version_too() {
+        let presence = |version_min| {
+            let kind = ToolSource::Given {
+                program: "cargo",
+                version_min,
+                remedy: "",
+            };
+            Tool { kind, ..PYTHON }.presence(&Project::find())
+        };
+        assert_eq!(presence((1, 9)), Presence::Ready);
+        assert!(matches!(presence((1, 1000)), Presence::Other(_)));
     }
 
     #[test]

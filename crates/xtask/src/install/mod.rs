@@ -144,12 +144,18 @@ fn plan(
             Ok(command)
         }
         ToolSource::Faster { version, .. } => Ok(from_conda(project, tool, &version.to_string())),
+        ToolSource::Npm if tools::NODE.presence(project) != Presence::Ready => {
+            Err("install Node.js first".to_owned())
+        }
         ToolSource::Npm => {
             let mut command = project.command("npm");
             command.args(["ci", "--ignore-scripts", "--no-audit", "--no-fund"]);
             command.arg("--loglevel=error");
             command.current_dir(project.npm());
             Ok(command)
+        }
+        ToolSource::Pip if tools::PYTHON.presence(project) != Presence::Ready => {
+            Err("install Python first".to_owned())
         }
         ToolSource::Pip => {
             let mut command = project.command(tools::PYTHON.name);

@@ -3,12 +3,11 @@
 //! If there is a terminal, the person at it decides. Without one, or in CI, nobody can answer. Then `sudo` is used if it
 //! needs no password, so that a fresh machine is set up unattended.
 
-use std::env;
 use std::fs::OpenOptions;
 use std::io::{self, BufRead, IsTerminal, Write};
 
 use crate::project::Project;
-use crate::shell;
+use crate::{shell, system};
 
 /// How a command gets the rights of root.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,7 +28,7 @@ pub fn ask(project: &Project, packages: &[&str]) -> Root {
     if project.find_program(&["sudo"]).is_none() {
         return Root::Refused;
     }
-    let is_attended = io::stdin().is_terminal() && env::var_os("CI").is_none();
+    let is_attended = io::stdin().is_terminal() && !system::is_ci();
     // The question goes to the terminal itself, because the output may go to a file.
     let terminal = is_attended.then(|| OpenOptions::new().write(true).open("/dev/tty"));
     let answer = terminal

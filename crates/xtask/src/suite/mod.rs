@@ -20,7 +20,6 @@ use self::steps::{ONLY_QUICK, REMOVED, RENAMED, STEPS, TestStep};
 use crate::install::{self, Missing};
 use crate::project::Project;
 use crate::shell::said;
-use crate::system::OperatingSystem;
 use crate::tools::Tool;
 
 /// The options of the command.
@@ -33,11 +32,13 @@ pub struct Options {
     pub list: bool,
     /// Show all output, not only that of a step that failed.
     pub verbose: bool,
+    /// Whether a step whose program is missing or too old is skipped. Otherwise it fails.
+    pub may_skip: bool,
 }
 
 /// Runs the steps, and prints the result and the time of each when it ends. A step runs even if another one failed, unless it needs that one.
 ///
-/// The last line is `N passed, M failed`. On other systems than Linux, a step that needs Linux is skipped, and that line counts it too.
+/// The last line is `N passed, M failed`. It also counts the steps that were skipped.
 ///
 /// # Errors
 /// If a requested step does not exist.
@@ -56,26 +57,38 @@ pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
         return Ok(ExitCode::SUCCESS);
     }
 
-    let mut steps = selected(&options.only, options.tier, project.system())?;
+    let wanted = selected(options)?;
     if options.only.iter().any(|name| name == REMOVED) {
         println!("the step '{REMOVED}' is gone, and nothing replaces it");
-        if steps.is_empty() {
+        if wanted.is_empty() {
             return Ok(ExitCode::SUCCESS);
         }
     }
-    let skipped = take_skipped(&mut steps, project.system());
     fs::create_dir_all(project.logs())
         .map_err(|error| format!("{}: {error}", project.logs().display()))?;
-    let missing = install::ensure(project, &tools_of(&steps));
+    let missing = install::ensure(project, &tools_of(&with_needs(&wanted)));
+    Ok(run_steps(project, options, &wanted, &missing))
+}
+
+fn run_steps(
+    project: &Project,
+    options: &Options,
+    wanted: &[&'static TestStep],
+    missing: &[Missing],
+) -> ExitCode {
     println!("{:<22} {:>12} {:>12}", "", "took", "usually");
-    for (step, why) in &skipped {
-        println!("{}", row(step, "skipped", "", why));
+    let mut steps = Vec::new();
+    for step in wanted {
+        match missing_tool(step, missing) {
+            Some(why) if options.may_skip => println!("{}", row(step, "skipped", "", &why)),
+            _ => steps.push(*step),
+        }
     }
     let started = Instant::now();
     let mut counts = TestCounts::default();
     let work = |step: &TestStep, failed: &[&str]| {
         let started = Instant::now();
-        let outcome = match obstacle(step, failed, &missing) {
+        let outcome = match obstacle(step, failed, missing) {
             Some(why) => CheckResult {
                 counts: TestCounts::one(false),
                 note: "not run".to_owned(),
@@ -89,7 +102,7 @@ pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
         };
         (outcome, started.elapsed())
     };
-    let failed = schedule::run(&steps, work, |step, (outcome, took)| {
+    let failed = schedule::run(&with_needs(&steps), work, |step, (outcome, took)| {
         counts = counts + outcome.counts;
         report(step, &outcome, took);
         outcome.counts.failed == 0
@@ -104,12 +117,12 @@ pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
         );
     }
     println!("took {}", said(started.elapsed()));
-    println!("{}", summary(counts, skipped.len()));
-    Ok(if failed.is_empty() {
+    println!("{}", summary(counts, wanted.len() - steps.len()));
+    if failed.is_empty() {
         ExitCode::SUCCESS
     } else {
         ExitCode::FAILURE
-    })
+    }
 }
 
 fn summary(counts: TestCounts, skipped_steps: usize) -> String {
@@ -121,28 +134,9 @@ fn summary(counts: TestCounts, skipped_steps: usize) -> String {
     }
 }
 
-// Why this system can't run a step; `None` if it can.
-fn why_skipped(step: &TestStep, system: OperatingSystem) -> Option<&'static str> {
-    step.tools.iter().find_map(|tool| tool.why_not_on(system))
-}
-
-// Takes out the steps that this system can't run, each with the reason.
-fn take_skipped(
-    steps: &mut Vec<&'static TestStep>,
-    system: OperatingSystem,
-) -> Vec<(&'static TestStep, &'static str)> {
-    let with_reason = |step: &&'static TestStep| Some((*step, why_skipped(step, system)?));
-    let skipped = steps.iter().filter_map(with_reason).collect();
-    steps.retain(|step| why_skipped(step, system).is_none());
-    skipped
-}
-
-// The named steps and those that they need, in the list's order. A step that is skipped needs none.
-fn selected(
-    only: &[String],
-    tier: Tier,
-    system: OperatingSystem,
-) -> Result<Vec<&'static TestStep>, String> {
+// The steps that the options ask for, in the list's order.
+fn selected(options: &Options) -> Result<Vec<&'static TestStep>, String> {
+    let (only, tier) = (options.only.as_slice(), options.tier);
     let mut wanted = BTreeSet::new();
     for name in only.iter().filter(|name| *name != REMOVED) {
         let name = if name == RENAMED.0 { RENAMED.1 } else { name };
@@ -153,18 +147,27 @@ fn selected(
         }
         wanted.insert(name);
     }
-    // From the last to the first, because a step needs only earlier ones.
-    for step in STEPS.iter().rev() {
-        if wanted.contains(step.name) && why_skipped(step, system).is_none() {
-            wanted.extend(step.needs);
-        }
-    }
     let is_selected = |step: &&TestStep| match only {
         [] if step.name == ONLY_QUICK => tier == Tier::Quick,
         [] => step.tier <= tier,
         _ => wanted.contains(step.name),
     };
     Ok(STEPS.iter().filter(is_selected).collect())
+}
+
+// These steps and those that they need, in the list's order.
+fn with_needs(steps: &[&TestStep]) -> Vec<&'static TestStep> {
+    let mut names: BTreeSet<&str> = steps.iter().map(|step| step.name).collect();
+    // From the last to the first, because a step needs only earlier ones.
+    for step in STEPS.iter().rev() {
+        if names.contains(step.name) {
+            names.extend(step.needs);
+        }
+    }
+    STEPS
+        .iter()
+        .filter(|step| names.contains(step.name))
+        .collect()
 }
 
 fn tools_of(steps: &[&'static TestStep]) -> Vec<&'static Tool> {
@@ -223,23 +226,40 @@ fn obstacle(step: &TestStep, failed: &[&str], missing: &[Missing]) -> Option<Str
     if let Some(need) = step.needs.iter().find(|need| failed.contains(need)) {
         return Some(format!("it needs the step '{need}', which failed"));
     }
+    missing_tool(step, missing)
+}
+
+// Says which tool is missing for a step, or for a step that it needs.
+fn missing_tool(step: &TestStep, missing: &[Missing]) -> Option<String> {
+    let tools = tools_of(&with_needs(&[step]));
     missing
         .iter()
-        .find(|missing| step.tools.iter().any(|tool| tool.name == missing.tool))
-        .map(|missing| format!("it needs {}: {}", missing.tool, missing.why))
+        .find(|missing| tools.iter().any(|tool| tool.name == missing.tool))
+        .map(|missing| format!("it needs {}: {}", missing.tool, missing.why.trim_end()))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    fn options(only: &[&str]) -> Options {
+        Options {
+            only: only.iter().map(|name| (*name).to_owned()).collect(),
+            tier: Tier::Ordinary,
+            list: false,
+            verbose: false,
+            may_skip: true,
+        }
+    }
+
     fn names(only: &[&str]) -> Vec<&'static str> {
-        let only: Vec<String> = only.iter().map(|name| (*name).to_owned()).collect();
-        selected(&only, Tier::Ordinary, OperatingSystem::Debian)
-            .unwrap()
-            .iter()
-            .map(|step| step.name)
-            .collect()
+        let steps = with_needs(&selected(&options(only)).unwrap());
+        steps.iter().map(|step| step.name).collect()
+    }
+
+    fn without(tool: &'static str) -> [Missing; 1] {
+        let why = "install it".to_owned();
+        [Missing { tool, why }]
     }
 
     #[test]
@@ -247,7 +267,7 @@ mod tests {
         assert_eq!(names(&["size"]), ["site", "size"]);
         assert_eq!(names(&["size", "format"]), ["format", "site", "size"]);
         assert_eq!(names(&["scenarios"]), ["build", "crates"]);
-        assert!(selected(&["nonsense".to_owned()], Tier::All, OperatingSystem::Debian).is_err());
+        assert!(selected(&options(&["nonsense"])).is_err());
     }
 
     #[test]
@@ -259,7 +279,11 @@ mod tests {
     #[test]
     fn each_tier_has_all_that_its_steps_need() {
         for tier in [Tier::Quick, Tier::Ordinary, Tier::All] {
-            let steps = selected(&[], tier, OperatingSystem::Debian).unwrap();
+            let steps = selected(&Options {
+                tier,
+                ..options(&[])
+            })
+            .unwrap();
             let has = |name: &str| steps.iter().any(|step| step.name == name);
             assert!(
                 steps
@@ -273,52 +297,28 @@ mod tests {
     }
 
     #[test]
-    fn steps_that_need_linux_are_skipped_elsewhere_and_only_there() {
-        let skipped = |system| {
-            let mut steps = selected(&[], Tier::All, system).unwrap();
-            let all = steps.len();
-            let skipped = take_skipped(&mut steps, system);
-            assert_eq!(steps.len() + skipped.len(), all);
-            for (step, why) in &skipped {
-                assert!(why.contains("Linux"), "{why}");
-                assert!(steps.iter().all(|other| !other.needs.contains(&step.name)));
-            }
-            Vec::from_iter(skipped.iter().map(|(step, _)| step.name))
-        };
-        for linux in [
-            OperatingSystem::Debian,
-            OperatingSystem::Ubuntu { year: 24 },
-            OperatingSystem::OtherLinux,
-        ] {
-            assert!(skipped(linux).is_empty());
-        }
-        let has_cleaners = ["HTML_PURIFIER", "RUBY"]
-            .map(std::env::var_os)
-            .iter()
-            .all(Option::is_some);
-        let expected: &[&str] = match has_cleaners {
-            true => &["webkit"],
-            false => &["webkit", "platforms"],
-        };
-        assert_eq!(skipped(OperatingSystem::MacOs), expected);
-        assert_eq!(skipped(OperatingSystem::Windows), expected);
+    fn a_step_also_misses_the_tools_of_the_steps_that_it_needs() {
+        let size = selected(&options(&["size"])).unwrap()[0];
+        let why = missing_tool(size, &without("trunk"));
+        assert_eq!(why.as_deref(), Some("it needs trunk: install it"));
+        assert_eq!(missing_tool(size, &without("webkit")), None);
     }
 
     #[test]
-    fn a_skipped_step_is_counted_and_does_not_fail_the_run() {
-        let options = Options {
-            only: vec!["webkit".to_owned()],
-            tier: Tier::Ordinary,
-            list: false,
-            verbose: false,
-        };
-        for system in [OperatingSystem::MacOs, OperatingSystem::Windows] {
-            assert_eq!(
-                selected(&options.only, options.tier, system).unwrap().len(),
-                1
-            );
-            assert_eq!(run(&Project::on(system), &options), Ok(ExitCode::SUCCESS));
-        }
+    fn a_missing_tool_fails_the_run_only_if_no_step_may_be_skipped() {
+        let ends = [true, false].map(|may_skip| {
+            let options = Options {
+                may_skip,
+                ..options(&["lint-python"])
+            };
+            let steps = selected(&options).unwrap();
+            run_steps(&Project::find(), &options, &steps, &without("python3"))
+        });
+        assert_eq!(ends, [ExitCode::SUCCESS, ExitCode::FAILURE]);
+    }
+
+    #[test]
+    fn the_summary_counts_skipped_steps() {
         assert_eq!(
             [0, 1, 2].map(|steps| summary(TestCounts::one(true), steps)),
             [
@@ -345,10 +345,5 @@ mod tests {
         let page = STEPS.iter().find(|step| step.name == "page").unwrap();
         assert!(obstacle(page, &["site"], &[]).is_some());
         assert!(obstacle(page, &["size"], &[]).is_none());
-        let missing = [Missing {
-            tool: "chromium",
-            why: String::new(),
-        }];
-        assert!(obstacle(page, &[], &missing).is_some());
     }
 }
