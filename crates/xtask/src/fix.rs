@@ -10,7 +10,7 @@ use crate::{install, shell, version};
 const REPAIRS: &[(&str, &str)] = &[
     (
         "lints of the crates",
-        "clippy --fix --allow-dirty --allow-staged --allow-no-vcs --workspace --all-targets",
+        "clippy --fix --allow-dirty --allow-staged --allow-no-vcs --workspace --exclude web --all-targets",
     ),
     (
         "lints of the page",

@@ -90,10 +90,24 @@ pub fn format(project: &Project, hear: Hear) -> CheckResult {
     outcome
 }
 
+pub fn lint(project: &Project, hear: Hear) -> CheckResult {
+    clippy(project, "--workspace --exclude web --all-targets", hear)
+}
+
+/// This is a run of its own, because the feature `parts` would change the core for the other crates too.
 pub fn lint_page(project: &Project, hear: Hear) -> CheckResult {
-    let arguments =
-        "clippy --package web --features parts --target wasm32-unknown-unknown -- -D warnings";
-    cargo(project, arguments, hear)
+    let page = "--package web --features parts --target wasm32-unknown-unknown";
+    clippy(project, page, hear)
+}
+
+// With `--no-deps`, the page's run does not lint the core again. Both runs have it, because Cargo builds a macro
+// crate that they share again whenever clippy's options change, and then all that uses it.
+fn clippy(project: &Project, packages: &str, hear: Hear) -> CheckResult {
+    cargo(
+        project,
+        &format!("clippy {packages} --no-deps -- -D warnings"),
+        hear,
+    )
 }
 
 /// `fuzz/` is a workspace of its own. In the project's folder for builds, it finds most of its dependencies done.

@@ -155,19 +155,23 @@ pub const STEPS: &[TestStep] = &[
     },
     TestStep {
         name: "lint",
-        what: "the workspace has no lints",
+        what: "the crates have no lints",
         needs: &[],
         tools: &[&CLIPPY],
         holds: Holds::DevBuild,
         tier: Tier::Quick,
         usual_s: 320,
-        check: |project, hear| {
-            cargo(
-                project,
-                "clippy --workspace --all-targets -- -D warnings",
-                hear,
-            )
-        },
+        check: checks::lint,
+    },
+    TestStep {
+        name: "lint-page",
+        what: "the page has no lints as it is shipped: for the browser, and in parts",
+        needs: &[],
+        tools: &[&CLIPPY, &WASM],
+        holds: Holds::DevBuild,
+        tier: Tier::Quick,
+        usual_s: 75,
+        check: checks::lint_page,
     },
     TestStep {
         name: "examples",
@@ -248,16 +252,6 @@ pub const STEPS: &[TestStep] = &[
         tier: Tier::Ordinary,
         usual_s: 20,
         check: checks::webkit,
-    },
-    TestStep {
-        name: "lint-page",
-        what: "the page has no lints as it is shipped: for the browser, and in parts",
-        needs: &[],
-        tools: &[&CLIPPY, &WASM],
-        holds: Holds::DevBuild,
-        tier: Tier::All,
-        usual_s: 75,
-        check: checks::lint_page,
     },
     TestStep {
         name: "docs",
