@@ -354,6 +354,18 @@ pub fn browser(project: &Project) -> Option<PathBuf> {
     CHROMIUM.program(project)
 }
 
+/// The Rust that the lints and the budgets of size are made for.
+pub const RUST_VERSION: &str = env!("CARGO_PKG_RUST_VERSION");
+
+/// Whether the compiler is newer than [`RUST_VERSION`]. A release that only mends bugs does not count.
+pub fn has_newer_rust(project: &Project) -> bool {
+    version(project, "rustc").is_some_and(|found| is_newer_rust(&found))
+}
+
+fn is_newer_rust(version: &str) -> bool {
+    major_minor(version) > major_minor(RUST_VERSION)
+}
+
 /// What pip installs, in exact versions.
 pub const REQUIREMENTS: &str = "conformance/requirements.txt";
 
@@ -441,6 +453,12 @@ mod tests {
         };
         assert_eq!(presence((1, 9)), Presence::Ready);
         assert!(matches!(presence((1, 1000)), Presence::Other(_)));
+    }
+
+    #[test]
+    fn only_a_later_minor_version_is_a_newer_rust() {
+        assert!(!is_newer_rust(&format!("{RUST_VERSION}.1")));
+        assert!(is_newer_rust("1.1000.0-nightly"));
     }
 
     #[test]

@@ -8,7 +8,7 @@ use super::sample;
 use crate::project::Project;
 use crate::shell::{self, Finished};
 use crate::site::{self, platforms, stand_ins};
-use crate::tools::{CHROMIUM, FIREFOX};
+use crate::tools::{CHROMIUM, FIREFOX, has_newer_rust};
 use crate::{snap, swarm};
 
 /// A function that gets each line of output as soon as it comes.
@@ -20,8 +20,23 @@ pub struct CheckResult {
     pub counts: TestCounts,
     /// A short note that is always shown.
     pub note: String,
-    /// The whole output, which is shown if the check fails.
+    /// The whole output, which is shown if the check fails or warns.
     pub output: String,
+    /// Whether it has passed with lints or sizes that may come from a newer compiler.
+    pub warns: bool,
+}
+
+impl CheckResult {
+    /// The word for it in the table of steps.
+    pub fn label(&self) -> &'static str {
+        if self.counts.failed > 0 {
+            "FAILED"
+        } else if self.warns {
+            "warning"
+        } else {
+            "ok"
+        }
+    }
 }
 
 impl From<Finished> for CheckResult {
@@ -30,6 +45,7 @@ impl From<Finished> for CheckResult {
             counts: TestCounts::one(finished.ok),
             note: String::new(),
             output: finished.output,
+            warns: false,
         }
     }
 }
@@ -72,6 +88,7 @@ pub fn own_commands(project: &Project, hear: Hear) -> CheckResult {
         counts: xtask.counts + parts.counts,
         note: String::new(),
         output: xtask.output + &parts.output,
+        warns: false,
     }
 }
 
@@ -103,11 +120,30 @@ pub fn lint_page(project: &Project, hear: Hear) -> CheckResult {
 // With `--no-deps`, the page's run does not lint the core again. Both runs have it, because Cargo builds a macro
 // crate that they share again whenever clippy's options change, and then all that uses it.
 fn clippy(project: &Project, packages: &str, hear: Hear) -> CheckResult {
-    cargo(
-        project,
-        &format!("clippy {packages} --no-deps -- -D warnings"),
-        hear,
-    )
+    let command =
+        |level: &str| cargo_command(project, &format!("clippy {packages} --no-deps -- {level}"));
+    lints(command, has_newer_rust(project), hear)
+}
+
+// Runs a program that finds lints. `command` gets the options that set their level.
+fn lints(command: impl Fn(&str) -> Command, is_newer_rust: bool, hear: Hear) -> CheckResult {
+    // Without the cap, a new lint that is denied by default would still be an error.
+    let mut command = command(if is_newer_rust {
+        "--cap-lints warn"
+    } else {
+        "-D warnings"
+    });
+    // A colour's code would hide how a line begins.
+    command.env("CARGO_TERM_COLOR", "never");
+    let finished = shell::run(command, hear);
+    let has_lints = finished
+        .output
+        .lines()
+        .any(|line| line.starts_with("warning"));
+    CheckResult {
+        warns: is_newer_rust && finished.ok && has_lints,
+        ..finished.into()
+    }
 }
 
 /// `fuzz/` is a workspace of its own. In the project's folder for builds, it finds most of its dependencies done.
@@ -151,6 +187,7 @@ pub fn verdict(result: Result<String, String>) -> CheckResult {
         counts,
         note,
         output,
+        warns: false,
     }
 }
 
@@ -159,11 +196,12 @@ fn words(text: &str) -> Vec<&str> {
 }
 
 pub fn docs(project: &Project, hear: Hear) -> CheckResult {
-    let mut command = project.command("cargo");
-    command
-        .args(words("doc --no-deps --workspace"))
-        .env("RUSTDOCFLAGS", "-D warnings");
-    shell::run(command, hear).into()
+    let command = |level: &str| {
+        let mut command = cargo_command(project, "doc --no-deps --workspace");
+        command.env("RUSTDOCFLAGS", level);
+        command
+    };
+    lints(command, has_newer_rust(project), hear)
 }
 
 /// `web/biome.json` and `web/tsconfig.json` say which files are checked, and how strictly.
@@ -200,9 +238,21 @@ pub fn size(project: &Project, hear: Hear) -> CheckResult {
     table.lines().for_each(hear);
     let sums = site::BUDGET.map(|(until, ..)| site::kb(site::total(&loaded, until).1));
     CheckResult {
-        counts: TestCounts::one(site::keeps_to_budget(&loaded)),
         note: format!("{} kB", sums.join(", ")),
+        ..budget(
+            table,
+            site::keeps_to_budget(&loaded),
+            has_newer_rust(project),
+        )
+    }
+}
+
+fn budget(table: String, is_kept: bool, is_newer_rust: bool) -> CheckResult {
+    CheckResult {
+        counts: TestCounts::one(is_kept || is_newer_rust),
+        note: String::new(),
         output: table,
+        warns: !is_kept && is_newer_rust,
     }
 }
 
@@ -274,5 +324,42 @@ pub fn webkit(project: &Project, hear: Hear) -> CheckResult {
     CheckResult {
         counts: counts::of_node_test(&finished.output).of_runner(finished.ok),
         ..finished.into()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn with_a_newer_rust_a_lint_only_warns_but_an_error_fails() {
+        let folder =
+            std::env::temp_dir().join(format!("replicascope-lints-{}", std::process::id()));
+        fs::create_dir_all(&folder).unwrap();
+        let command = |level: &str| {
+            let mut rustc = Project::find().command("rustc");
+            rustc.arg(folder.join("main.rs")).args(words(level));
+            rustc.args(["--emit=metadata", "--out-dir"]).arg(&folder);
+            rustc
+        };
+        for (code, expected) in [
+            ("", ["ok", "ok"]),
+            ("let unused = 1;", ["FAILED", "warning"]),
+            ("let _denied_by_default = 256u8;", ["FAILED", "warning"]),
+            ("no_such_function();", ["FAILED", "FAILED"]),
+        ] {
+            fs::write(folder.join("main.rs"), format!("fn main() {{ {code} }}")).unwrap();
+            let label = |is_newer_rust| lints(command, is_newer_rust, &mut |_| {}).label();
+            assert_eq!([false, true].map(label), expected, "{code}");
+        }
+        fs::remove_dir_all(&folder).unwrap();
+    }
+
+    #[test]
+    fn with_a_newer_rust_an_exceeded_budget_only_warns() {
+        for (is_kept, expected) in [(true, ["ok", "ok"]), (false, ["FAILED", "warning"])] {
+            let label = |is_newer_rust| budget(String::new(), is_kept, is_newer_rust).label();
+            assert_eq!([false, true].map(label), expected);
+        }
     }
 }

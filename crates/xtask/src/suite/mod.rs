@@ -20,7 +20,7 @@ use self::steps::{ONLY_QUICK, REMOVED, RENAMED, STEPS, TestStep};
 use crate::install::{self, Missing};
 use crate::project::Project;
 use crate::shell::said;
-use crate::tools::Tool;
+use crate::tools::{RUST_VERSION, Tool};
 
 /// The options of the command.
 pub struct Options {
@@ -86,6 +86,7 @@ fn run_steps(
     }
     let started = Instant::now();
     let mut counts = TestCounts::default();
+    let mut warned = Vec::new();
     let work = |step: &TestStep, failed: &[&str]| {
         let started = Instant::now();
         let outcome = match obstacle(step, failed, missing) {
@@ -93,6 +94,7 @@ fn run_steps(
                 counts: TestCounts::one(false),
                 note: "not run".to_owned(),
                 output: why,
+                warns: false,
             },
             None => (step.check)(project, &mut |line| {
                 if options.verbose {
@@ -105,10 +107,15 @@ fn run_steps(
     let failed = schedule::run(&with_needs(&steps), work, |step, (outcome, took)| {
         counts = counts + outcome.counts;
         report(step, &outcome, took);
+        warned.extend(outcome.warns.then_some(step.name));
         outcome.counts.failed == 0
     });
 
     println!();
+    if !warned.is_empty() {
+        println!("warnings: {}", warned.join(", "));
+        println!("lints and sizes fail the run only with Rust {RUST_VERSION}, and yours is newer");
+    }
     if !failed.is_empty() {
         println!("failed: {}", failed.join(", "));
         println!(
@@ -180,16 +187,14 @@ fn tools_of(steps: &[&'static TestStep]) -> Vec<&'static Tool> {
     tools
 }
 
-// Prints a step's result, how long it took and usually takes, and its output if it has failed.
+// Prints a step's result, how long it took and usually takes, and its output if it fails or warns.
 fn report(step: &TestStep, outcome: &CheckResult, took: Duration) {
-    let ok = outcome.counts.failed == 0;
-    let verdict = if ok { "ok" } else { "FAILED" };
     let note = match outcome.note.as_str() {
         "" => outcome.counts.to_string(),
         note => note.to_owned(),
     };
-    println!("{}", row(step, verdict, &said(took), &note));
-    if !ok {
+    println!("{}", row(step, outcome.label(), &said(took), &note));
+    if outcome.counts.failed > 0 || outcome.warns {
         for line in outcome.output.lines().filter(|line| tells(line)) {
             println!("  {line}");
         }

@@ -87,6 +87,7 @@ fn run(project: &Project, selection: Selection, hear: Hear) -> Result<CheckResul
         counts,
         note,
         output,
+        warns: false,
     })
 }
 
