@@ -11,6 +11,12 @@ permissions:
 
 jobs:
   all:
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [lints, native, site]
+        # With the newest Rust, lints and sizes are only warnings in the log.
+        toolchain: [rust-version, stable]
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     steps:
@@ -18,17 +24,21 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/setup
+        with:
+          job: ${{ matrix.job }}
+          toolchain: ${{ matrix.toolchain }}
       - name: Install micromamba, which gets Quarto and PHP for the recipes
+        if: matrix.job == 'site'
         run: |
           "$CONDA/bin/conda" create --yes --prefix "$RUNNER_TEMP/micromamba" --override-channels --channel conda-forge micromamba
           # The folder also has programs of other packages, which must not hide the system's.
           sudo ln -s "$RUNNER_TEMP/micromamba/bin/micromamba" /usr/local/bin/
-      - run: cargo xtask test --all
+      - run: cargo xtask test --all --job ${{ matrix.job }}
       - name: Keep the reports, the screenshots and the cases of what failed
         if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: failures
+          name: failures-${{ matrix.job }}-${{ matrix.toolchain }}
           path: |
             crates/trials/found.txt
             target/platforms/pictures
@@ -46,6 +56,5 @@ jobs:
           # It compares with the commits of the releases.
           fetch-depth: 0
           persist-credentials: false
-      - name: Bring Rust up to date
-        run: rustup update --no-self-update stable
+      - uses: ./.github/actions/rust
       - run: cargo xtask semver

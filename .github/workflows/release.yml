@@ -62,8 +62,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - name: Bring Rust up to date
-        run: rustup update --no-self-update stable
+      - uses: ./.github/actions/rust
       - name: Build the site and the downloads
         run: |
           cargo xtask dist
@@ -100,8 +99,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - name: Bring Rust up to date
-        run: rustup update --no-self-update stable
+      - uses: ./.github/actions/rust
       - name: Build the command
         run: cargo build --locked --release --package replicascope --target "$TARGET"
       - name: Pack it with the licences, and unpack it again

@@ -17,6 +17,10 @@ concurrency:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [lints, native, site]
     # This image has Chromium, Firefox, Node.js and Python.
     runs-on: ubuntu-24.04
     timeout-minutes: 90
@@ -25,12 +29,14 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - run: cargo xtask test
+        with:
+          job: ${{ matrix.job }}
+      - run: cargo xtask test --job ${{ matrix.job }}
       - name: Keep the reports and the screenshots of what failed
         if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: failures
+          name: failures-${{ matrix.job }}
           path: |
             target/xtask/*.json
             web/e2e/test-results

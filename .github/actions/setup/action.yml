@@ -1,19 +1,27 @@
 name: Set up the tests
 description: Prepares an Ubuntu runner for `cargo xtask test`, which installs the other tools itself.
 
+inputs:
+  job:
+    description: The name for `cargo xtask test --job`. The jobs build different things, so each has its own cache.
+    required: true
+  toolchain:
+    description: The Rust to install, if it is not the `rust-version` of `Cargo.toml`. It gets no cache, which would crowd out the others.
+    default: rust-version
+
 runs:
   using: composite
   steps:
-    - name: Bring Rust up to date
+    - uses: ./.github/actions/rust
       id: rust
-      shell: bash
-      run: |
-        rustup update --no-self-update stable
-        echo "version=$(rustc --version | cut -d ' ' -f 2)" >> "$GITHUB_OUTPUT"
-        # Each run builds once, so incremental builds would only fill the cache.
-        echo "CARGO_INCREMENTAL=0" >> "$GITHUB_ENV"
+      with:
+        toolchain: ${{ inputs.toolchain }}
+    # Each run builds once, so incremental builds would only fill the cache.
+    - shell: bash
+      run: echo "CARGO_INCREMENTAL=0" >> "$GITHUB_ENV"
     # `target/` also has Trunk and Python's packages. The programs of the recipes stay out, so that their newest versions are tried.
     - uses: actions/cache@v6
+      if: inputs.toolchain == 'rust-version'
       with:
         path: |
           ~/.cargo/registry
@@ -21,10 +29,11 @@ runs:
           target/*
           !target/platforms
           !target/xtask
-        key: test-${{ steps.rust.outputs.version }}-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'web/package-lock.json', 'conformance/requirements.txt', 'crates/xtask/src/tools.rs') }}
-        restore-keys: test-${{ steps.rust.outputs.version }}-
+        key: ${{ inputs.job }}-${{ steps.rust.outputs.version }}-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'web/package-lock.json', 'conformance/requirements.txt', 'crates/xtask/src/tools.rs') }}
+        restore-keys: ${{ inputs.job }}-${{ steps.rust.outputs.version }}-
     # `cargo xtask` installs them only together with Chromium, which the runner already has.
     - name: Install the fonts that some tests measure texts with
+      if: inputs.job == 'site'
       shell: bash
       run: |
         sudo apt-get update -qq

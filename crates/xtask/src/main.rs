@@ -38,6 +38,7 @@ cargo xtask COMMAND
                         --quick runs those for everyday work, without the site and the browsers
                         --all adds every case of each sweep, and the rare platforms
                         --list names the steps, --only NAME runs one, --verbose shows all output
+                        --job NAME runs the steps of one of GitHub's jobs: lints, native or site
   fix                 put right what a program can: formatting, lints, generated files
   dist                build the site into dist/, which is what a static host gets, and the downloads:
                       the npm package in dist-npm/, the site and the kit as zips in dist-zip/
@@ -91,6 +92,7 @@ fn run(arguments: &mut Arguments) -> Result<ExitCode, String> {
                     (false, true) => Tier::All,
                     (false, false) => Tier::Ordinary,
                 },
+                jobs: arguments.values("--job")?,
                 list: arguments.flag("--list"),
                 verbose: arguments.flag("--verbose"),
                 may_skip: !system::is_ci(),

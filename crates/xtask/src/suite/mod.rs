@@ -28,6 +28,8 @@ pub struct Options {
     pub only: Vec<String>,
     /// Which run this is.
     pub tier: Tier,
+    /// Of the tier, run only the steps of these jobs. If it is empty, run those of all jobs.
+    pub jobs: Vec<String>,
     /// Only list the steps.
     pub list: bool,
     /// Show all output, not only that of a step that failed.
@@ -41,7 +43,7 @@ pub struct Options {
 /// The last line is `N passed, M failed`. It also counts the steps that were skipped.
 ///
 /// # Errors
-/// If a requested step does not exist.
+/// If a requested step or job does not exist.
 pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
     if options.list {
         for step in STEPS {
@@ -52,7 +54,10 @@ pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
                 Tier::All => " (only with --all)",
             };
             let usual = said(Duration::from_secs(step.usual_s));
-            println!("{:<14} {usual:>12}  {}{tier}", step.name, step.what);
+            println!(
+                "{:<14} {usual:>12}  {:<6}  {}{tier}",
+                step.name, step.job, step.what
+            );
         }
         return Ok(ExitCode::SUCCESS);
     }
@@ -144,6 +149,18 @@ fn summary(counts: TestCounts, skipped_steps: usize) -> String {
 // The steps that the options ask for, in the list's order.
 fn selected(options: &Options) -> Result<Vec<&'static TestStep>, String> {
     let (only, tier) = (options.only.as_slice(), options.tier);
+    let jobs = &options.jobs;
+    if !only.is_empty() && !jobs.is_empty() {
+        return Err("give --only or --job, not both".to_owned());
+    }
+    if let Some(job) = jobs
+        .iter()
+        .find(|job| STEPS.iter().all(|step| step.job != *job))
+    {
+        return Err(format!(
+            "there is no job '{job}': see cargo xtask test --list"
+        ));
+    }
     let mut wanted = BTreeSet::new();
     for name in only.iter().filter(|name| *name != REMOVED) {
         let name = if name == RENAMED.0 { RENAMED.1 } else { name };
@@ -155,6 +172,7 @@ fn selected(options: &Options) -> Result<Vec<&'static TestStep>, String> {
         wanted.insert(name);
     }
     let is_selected = |step: &&TestStep| match only {
+        [] if !jobs.is_empty() && jobs.iter().all(|job| job != step.job) => false,
         [] if step.name == ONLY_QUICK => tier == Tier::Quick,
         [] => step.tier <= tier,
         _ => wanted.contains(step.name),
@@ -251,6 +269,7 @@ mod tests {
         Options {
             only: only.iter().map(|name| (*name).to_owned()).collect(),
             tier: Tier::Ordinary,
+            jobs: Vec::new(),
             list: false,
             verbose: false,
             may_skip: true,
@@ -279,6 +298,23 @@ mod tests {
     fn a_step_that_is_gone_may_still_be_named() {
         assert!(names(&["english"]).is_empty());
         assert_eq!(names(&["english", "format"]), ["format"]);
+    }
+
+    #[test]
+    fn the_jobs_divide_the_steps_of_a_run_among_them() {
+        let of_job = |job: &str| {
+            selected(&Options {
+                jobs: vec![job.to_owned()],
+                ..options(&[])
+            })
+        };
+        let jobs = ["lints", "native", "site"].map(|job| of_job(job).unwrap());
+        let mut divided = Vec::from_iter(jobs.iter().flatten().map(|step| step.name));
+        let mut whole = names(&[]);
+        divided.sort_unstable();
+        whole.sort_unstable();
+        assert_eq!(divided, whole);
+        assert!(of_job("nonsense").is_err());
     }
 
     #[test]

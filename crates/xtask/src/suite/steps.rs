@@ -25,6 +25,8 @@ pub struct TestStep {
     pub holds: Holds,
     /// The smallest run that has it.
     pub tier: Tier,
+    /// The job that runs it on GitHub. A test checks that the workflows have each job.
+    pub job: &'static str,
     /// How long it takes in a fresh clone on two cores, beside the steps that run with it.
     pub usual_s: u64,
     /// Runs the check, and passes on each line of output as soon as it comes.
@@ -60,6 +62,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&RUSTFMT],
         holds: Holds::Nothing,
         tier: Tier::Quick,
+        job: "lints",
         usual_s: 4,
         check: checks::format,
     },
@@ -70,6 +73,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Quick,
+        job: "lints",
         usual_s: 1,
         check: |project, _| verdict(dependencies::check(project)),
     },
@@ -80,6 +84,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Quick,
+        job: "lints",
         usual_s: 2,
         check: |project, _| verdict(notices::check(project)),
     },
@@ -90,6 +95,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Quick,
+        job: "lints",
         usual_s: 5,
         check: |project, _| verdict(order::check(project)),
     },
@@ -100,6 +106,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&NODE, &NPM],
         holds: Holds::Nothing,
         tier: Tier::Quick,
+        job: "lints",
         usual_s: 3,
         check: checks::lint_scripts,
     },
@@ -110,6 +117,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&PYTHON, &PIP],
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
+        job: "lints",
         usual_s: 1,
         check: |project, hear| checks::all(conformance::checks(project), hear),
     },
@@ -120,6 +128,7 @@ pub const STEPS: &[TestStep] = &[
         tools: FOR_THE_SITE,
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
+        job: "site",
         usual_s: 625,
         check: |project, hear| site::build(project, hear).into(),
     },
@@ -130,6 +139,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::DevBuild,
         tier: Tier::Quick,
+        job: "native",
         usual_s: 550,
         check: |project, hear| cargo(project, "build --bins --tests", hear),
     },
@@ -140,6 +150,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Quick,
+        job: "native",
         usual_s: 30,
         check: |project, hear| native::check(project, Selection::Changed, hear),
     },
@@ -150,6 +161,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
+        job: "native",
         usual_s: 590,
         check: |project, hear| native::check(project, Selection::Sample, hear),
     },
@@ -160,6 +172,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&CLIPPY],
         holds: Holds::DevBuild,
         tier: Tier::Quick,
+        job: "lints",
         usual_s: 320,
         check: checks::lint,
     },
@@ -170,6 +183,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&CLIPPY, &WASM],
         holds: Holds::DevBuild,
         tier: Tier::Quick,
+        job: "lints",
         usual_s: 75,
         check: checks::lint_page,
     },
@@ -180,6 +194,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::DevBuild,
         tier: Tier::Ordinary,
+        job: "native",
         usual_s: 10,
         check: checks::examples,
     },
@@ -190,6 +205,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::DevBuild,
         tier: Tier::Quick,
+        job: "native",
         usual_s: 10,
         check: checks::own_commands,
     },
@@ -200,6 +216,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Quick,
+        job: "native",
         usual_s: 5,
         check: |project, _| verdict(crate::languages::check(project)),
     },
@@ -210,6 +227,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
+        job: "native",
         usual_s: 45,
         check: checks::swarm,
     },
@@ -220,6 +238,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
+        job: "site",
         usual_s: 2,
         check: checks::size,
     },
@@ -230,6 +249,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&NODE, &NPM, &CHROMIUM],
         holds: Holds::Machine,
         tier: Tier::Ordinary,
+        job: "site",
         usual_s: 510,
         check: |project, hear| playwright(project, "page", &["desk", "phone"], hear),
     },
@@ -240,6 +260,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&NODE, &NPM, &CHROMIUM, &FIREFOX],
         holds: Holds::Machine,
         tier: Tier::Ordinary,
+        job: "site",
         usual_s: 15,
         check: |project, hear| playwright(project, "firefox", &["firefox"], hear),
     },
@@ -250,6 +271,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&NODE, &WEBKIT, &XVFB],
         holds: Holds::Machine,
         tier: Tier::Ordinary,
+        job: "site",
         usual_s: 20,
         check: checks::webkit,
     },
@@ -260,6 +282,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::DevBuild,
         tier: Tier::All,
+        job: "lints",
         usual_s: 60,
         check: checks::docs,
     },
@@ -270,6 +293,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::DevBuild,
         tier: Tier::All,
+        job: "lints",
         usual_s: 40,
         check: checks::fuzz,
     },
@@ -280,6 +304,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&NODE, &NPM, &CHROMIUM],
         holds: Holds::Machine,
         tier: Tier::All,
+        job: "site",
         usual_s: 770,
         check: |project, hear| playwright(project, "page-all", &["rare-*"], hear),
     },
@@ -290,6 +315,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&NODE, &NPM, &CHROMIUM, &FIREFOX],
         holds: Holds::Machine,
         tier: Tier::All,
+        job: "site",
         usual_s: 100,
         check: |project, hear| playwright(project, "firefox-all", &["firefox-all"], hear),
     },
@@ -300,6 +326,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[&NODE, &NPM, &PYTHON, &CHROMIUM, &HTML_PURIFIER, &SANITIZE],
         holds: Holds::Machine,
         tier: Tier::All,
+        job: "site",
         usual_s: 210,
         check: checks::platforms,
     },
@@ -310,6 +337,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::All,
+        job: "native",
         usual_s: 1200,
         check: |project, hear| {
             native::check(
@@ -326,6 +354,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::All,
+        job: "native",
         usual_s: 160,
         check: |project, hear| {
             native::check(project, Selection::Whole(|name| name == "history"), hear)
@@ -338,6 +367,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::All,
+        job: "native",
         usual_s: 1500,
         check: |project, hear| {
             native::check(
@@ -354,6 +384,7 @@ pub const STEPS: &[TestStep] = &[
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::All,
+        job: "native",
         usual_s: 720,
         check: |project, hear| checks::swarm_of(project, &["0..100000"], hear),
     },
@@ -364,6 +395,17 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
+
+    #[test]
+    fn the_workflows_run_the_job_of_each_step() {
+        let jobs: BTreeSet<&str> = STEPS.iter().map(|step| step.job).collect();
+        let matrix = format!("job: [{}]", Vec::from_iter(jobs).join(", "));
+        let folder = Project::find().root().join(".github/workflows");
+        for name in ["test.yml", "long-checks.yml"] {
+            let workflow = std::fs::read_to_string(folder.join(name)).unwrap();
+            assert!(workflow.contains(&matrix), "{name} needs '{matrix}'");
+        }
+    }
 
     #[test]
     fn a_step_comes_after_those_it_needs_and_no_name_comes_twice() {
