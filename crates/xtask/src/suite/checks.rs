@@ -117,8 +117,7 @@ pub fn lint_page(project: &Project, hear: Hear) -> CheckResult {
     clippy(project, page, hear)
 }
 
-// With `--no-deps`, the page's run does not lint the core again. Both runs have it, because Cargo builds a macro
-// crate that they share again whenever clippy's options change, and then all that uses it.
+// With `--no-deps`, the page's run does not lint the core again.
 fn clippy(project: &Project, packages: &str, hear: Hear) -> CheckResult {
     let command =
         |level: &str| cargo_command(project, &format!("clippy {packages} --no-deps -- {level}"));
