@@ -77,6 +77,24 @@ fn scenarios_of_bf5733b5_give_the_runs_that_they_gave() {
     assert_runs(scenarios.collect(), released, 3, &[]);
 }
 
+/// These are the playground, and the stories and puzzles that no earlier release has in the same form.
+#[test]
+fn scenarios_of_eb24540b_give_the_runs_that_they_gave() {
+    let scenarios = stories(include_str!("scenarios-of-eb24540b.jsonl"));
+    let released = include_str!("fingerprints-of-eb24540b.txt");
+    assert_runs(scenarios.collect(), released, 4, &[]);
+}
+
+/// The page's loader needed these, and has no use for them now.
+#[test]
+fn the_hooks_of_eb24540b_still_work() {
+    use replication::primitives::late::Late;
+
+    static LATE: Late<u8> = Late::new();
+    assert_eq!(LATE.get(run::later::arrive), None);
+    assert_eq!(LATE.get(|| LATE.set(7)), Some(&7));
+}
+
 /// Each line of `released` has a name, and the fingerprints under the scenario's own seed and under the seeds 101 and 102.
 /// `engine` is the release's version of the simulation.
 fn assert_runs(scenarios: Vec<(String, Json)>, released: &str, engine: u32, corrected: &[&str]) {

@@ -13,20 +13,11 @@ use serde_json::{Value as Json, json};
 
 const SECOND: &str = include_str!("presets-of-8ed88b4.txt");
 const THIRD: &str = include_str!("presets-of-bf5733b5.txt");
+const FOURTH: &str = include_str!("presets-of-eb24540b.txt");
 
-/// The presets whose runs in bf5733b5 were wrong, with their fingerprints since the correction. The changelog names each
+/// The presets whose runs in eb24540b were wrong, with their fingerprints since the correction. The changelog names each
 /// correction. A preset is here only if its correction shows in these scenarios.
-const CORRECTED: &[&str] = &[
-    "cassandra 9b934ab78c5478b5 858f05b78534f64f 0cc5763cc8ac92af",
-    "cassandra-quorum f79502ba40ac4f81 52cded874069cf57 c74348188733caf8",
-    "cassandra-local-quorum 6bf1b1e27fa29886 92833a99e16fa06f 3d7cfda60900ba95",
-    "cassandra-all 6027ca370f98b6fb ff8c9e9ca36b14c3 eb74ac39f63074c9",
-    "redis-wait ceeca9b376b09d5e fc3422958c3f4a20 31d2a487476c1ae8",
-    "sql-server-synchronous f47978c0c856db73 c8fbff0dc23f72ef 0c07383bd9705b02",
-    "kafka 251968c61e3dcff2 b0f740b2e8ec9e88 9c08640dfdac48db",
-    "kafka-acks-1 cc06751b4c6fbde6 70b566b3d1aabc2b d22647289be06422",
-    "riak 576a7dcde2b7de92 34e33e402e39104d a4181372e7dc3ba7",
-];
+const CORRECTED: &[&str] = &[];
 
 /// No fault, a crash, and a crash with a restart after the longest timeouts.
 fn scenarios(preset: &Preset) -> [Json; 3] {
@@ -81,5 +72,5 @@ fn the_third_edition_gives_the_runs_of_bf5733b5() {
 
 #[test]
 fn a_bare_name_changes_only_to_correct_a_wrong_result() {
-    assert_eq!(changed(THIRD, ""), CORRECTED, "see CONTRIBUTING.md");
+    assert_eq!(changed(FOURTH, ""), CORRECTED, "see CONTRIBUTING.md");
 }
