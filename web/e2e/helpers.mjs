@@ -39,7 +39,7 @@ export function inMs(written) {
 }
 
 /**
- * Opens a story, and waits for its stage and for the parts that load later.
+ * Opens a story, and waits for its stage and its time line.
  * @param {Page} page
  */
 export async function open(page) {

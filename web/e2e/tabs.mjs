@@ -1,6 +1,6 @@
 // Lends a browser's tab to one test after another.
 //
-// A new tab costs more than most tests do in it: a process starts, finds its fonts, loads 70 files and compiles the
+// A new tab costs more than most tests do in it: a process starts, finds its fonts, loads the files and compiles the
 // program. So a tab is used again, with the browser's caches as they are and with everything else as new.
 
 /**

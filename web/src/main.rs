@@ -21,6 +21,9 @@ fn main() {
     let app = document
         .get_element_by_id("app")
         .expect("index.html has the element #app");
-    let root = app::recording::room_behind(&document, app);
-    yew::Renderer::<Watch>::with_root(root).render();
+    yew::platform::spawn_local(async move {
+        app::recording::warm_up().await;
+        let root = app::recording::room_behind(&document, app);
+        yew::Renderer::<Watch>::with_root(root).render();
+    });
 }

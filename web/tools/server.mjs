@@ -7,6 +7,7 @@ import { createServer } from 'node:http';
 import { readFile } from 'node:fs/promises';
 import { extname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { gzipSync } from 'node:zlib';
 
 /** The strictest policy under which the site promises to work. */
 export const POLICY = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'";
@@ -38,6 +39,7 @@ const TYPES = {
  * @property {boolean} [dropsHtml] It redirects `learn.html` to `learn`, and `index.html` to its folder.
  * @property {boolean} [hasNoIndex] It has no page for a folder.
  * @property {boolean} [knowsNoWasm] It sends `.wasm` as an unknown type.
+ * @property {boolean} [compresses] It sends each file with gzip.
  * @property {string} [fallback] It answers with this file if there is no such file.
  */
 
@@ -71,10 +73,12 @@ export async function serve({ folder = SITE, base = '/some/folder/', headers = {
       response.writeHead(isUnchanged ? 304 : 200, {
         ...headers,
         'content-type': isUnknown ? 'document/unknown' : (TYPES[extname(file)] ?? 'application/octet-stream'),
+        ...(habits.compresses ? { 'content-encoding': 'gzip' } : {}),
         'x-content-type-options': 'nosniff',
         ...(etag ? { 'cache-control': `max-age=${habits.maxAge}`, etag } : { 'cache-control': isKept ? 'max-age=86400, immutable' : 'no-store' }),
       });
-      return response.end(isUnchanged ? undefined : body);
+      if (isUnchanged) return response.end();
+      return response.end(habits.compresses ? gzipSync(body) : body);
     }
     refuse(response);
   });

@@ -6,6 +6,7 @@ use std::path::Path;
 use replication::scenario::as_json;
 use replication::scenario::limits::FILE_BYTES;
 use serde_json::{Value as Json, json};
+use text::address::PLACES;
 
 use crate::source::{ScenarioFile, load};
 use crate::{Outcome, bytes_of, files, shown};
@@ -82,6 +83,14 @@ fn own_stories(chapters: &mut Vec<Json>) -> &mut Vec<Json> {
 /// What a story is called in an address: the name of its file, without the ending.
 fn name_of(file: &OsStr) -> Result<&str, String> {
     let name = Path::new(file).file_stem().and_then(OsStr::to_str);
+    let places = PLACES.map(|(place, _)| place);
+    if let Some(name) = name.filter(|name| places.contains(name)) {
+        return Err(format!(
+            "{}: the name {name:?} is not allowed for a story, because a page of the site has it. Give the file a name other than {}",
+            shown(file),
+            places.join(", ")
+        ));
+    }
     let fits = |name: &&str| ![INDEX, "-"].contains(name) && !name.contains(['#', '?', '%']);
     name.filter(fits).ok_or_else(|| {
         format!(

@@ -294,18 +294,6 @@ pub fn go_on_with_rival(store: &PageState, now: SimTime) -> Option<Edit> {
     Some(replace(new, now, now, None))
 }
 
-/// Opens another story.
-///
-/// # Errors
-/// If the text is not a valid scenario.
-pub fn load(written: &str) -> Edited {
-    let scenario = Scenario::from_bytes(written.as_bytes()).map_err(text)?;
-    Ok(Edit {
-        at: start_of(&scenario),
-        action: Intent::Load(Arc::new(scenario), written.into()),
-    })
-}
-
 /// Goes to a branch, with the cursor where it was; `None` if there is no such branch.
 pub fn go_to(store: &PageState, now: SimTime, id: u32) -> Option<Edit> {
     Some(Edit {

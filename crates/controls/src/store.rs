@@ -194,8 +194,8 @@ pub struct NewRun {
 pub enum Intent {
     /// Lets time run: up to a moment, or on and on.
     Play(Option<SimTime>),
-    /// The same, but the page does it by itself.
-    PlayOn(Option<SimTime>),
+    /// Lets time run on and on, although the visitor has not asked for it.
+    PlayOn,
     /// Shows the run to a room, or no more.
     Lecture(bool),
     /// Shows what many runs gave, or the one run again.
@@ -307,11 +307,6 @@ impl PageState {
         }
     }
 
-    /// Whether only this limit keeps time from running on past it. That is no longer so once the visitor has stopped time.
-    pub fn is_limited_by(&self, limit: SimTime) -> bool {
-        self.until == Some(limit) && (self.playing || self.stopped == Some(Stopped::There))
-    }
-
     /// Whether the run is a round of the playground, and is not one of two that are compared.
     pub fn is_playground(&self) -> bool {
         is_round(&self.scenario) && self.beside.is_none()
@@ -361,16 +356,8 @@ impl PageState {
         store.held = None;
         let asks_to_see = matches!(action, Intent::Play(_) | Intent::Focus(Some(_)));
         match action {
-            Intent::Play(until) | Intent::PlayOn(until) => {
-                store.playing = true;
-                store.resumes = store.is_playground();
-                store.played = store.revision;
-                store.until = until;
-                store.stopped = None;
-                store.focus = None;
-                store.open = Open::Nothing;
-                store.notice = None;
-            }
+            Intent::Play(until) => store.play(until),
+            Intent::PlayOn => store.play(None),
             Intent::Pause => {
                 store.halt();
                 // Otherwise, a story that continues by itself would soon play again.
@@ -524,7 +511,18 @@ impl PageState {
         store
     }
 
-    /// The visitor stops time. So it must not go on by itself when its limit is lifted.
+    fn play(&mut self, until: Option<SimTime>) {
+        self.playing = true;
+        self.resumes = self.is_playground();
+        self.played = self.revision;
+        self.until = until;
+        self.stopped = None;
+        self.focus = None;
+        self.open = Open::Nothing;
+        self.notice = None;
+    }
+
+    /// The visitor stops time. So it must not go on by itself.
     fn halt(&mut self) {
         self.playing = false;
         self.resumes = false;
@@ -602,7 +600,7 @@ mod tests {
         for asked in [Intent::Play(None), Intent::Focus(Some(0))] {
             assert_eq!(store.after(asked).asked_to_see, 1);
         }
-        let store = store.after(Intent::PlayOn(None));
+        let store = store.after(Intent::PlayOn);
         assert!(store.playing);
         assert_eq!(store.after(Intent::Light(0)).asked_to_see, 0);
     }
@@ -654,31 +652,6 @@ mod tests {
         let store = store.after(Intent::Show(Open::Keys));
         assert!(!store.playing);
         assert_eq!(store.after(Intent::Play(None)).open, Open::Nothing);
-    }
-
-    #[test]
-    fn once_the_visitor_has_stopped_time_it_is_not_the_limit_that_holds_it() {
-        let limit = SimTime(5);
-        let playing = open().after(Intent::Play(Some(limit)));
-        let there = playing.after(Intent::Stop(Stopped::There));
-        let nothing = there.after(Intent::Show(Open::Nothing));
-        for store in [&playing, &there, &nothing] {
-            assert!(store.is_limited_by(limit) && !store.is_limited_by(SimTime(6)));
-        }
-        for store in [playing, there] {
-            for stops in [
-                Intent::Show(Open::Keys),
-                Intent::Pause,
-                Intent::Lecture(true),
-                Intent::Survey(true),
-                Intent::Compare(Some(Beside::Nothing)),
-            ] {
-                let stopped = store.after(stops);
-                assert!(!stopped.is_limited_by(limit));
-                let closed = stopped.after(Intent::Show(Open::Nothing));
-                assert!(!closed.is_limited_by(limit));
-            }
-        }
     }
 
     #[test]

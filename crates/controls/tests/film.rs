@@ -44,9 +44,9 @@ fn the_page_begins_with_its_run() {
 }
 
 #[test]
-fn the_payment_is_missing_within_four_seconds() {
+fn it_lasts_while_a_slow_line_loads_and_the_payment_is_missing_within_six_seconds() {
     let film = film(&Arc::new(playground::opening()), SIZES[0].1, START);
-    assert!((1.5..4.0).contains(&film.length_s), "{}", film.length_s);
+    assert!((5.5..6.0).contains(&film.length_s), "{}", film.length_s);
 }
 
 /// The toolbar, and the figure up to its player.
@@ -72,24 +72,29 @@ fn part_of_page() -> String {
     out + "</div>\n"
 }
 
-/// It only shows what will be there, so it is inert.
+/// `web/js/page/boot.js` keeps what the visitor does here, and does it again on the page. After a reload, Firefox would
+/// bring the old values back, unless `autocomplete` is off.
 fn toolbar(setup: Setup) -> String {
-    let mut out = "<div class=\"toolbar\" inert>\n<div class=\"modes\">\n".to_owned();
+    let mut out =
+        "<div class=\"toolbar\">\n<div class=\"modes\" role=\"radiogroup\" aria-label=\"Mode\">\n"
+            .to_owned();
     for mode in Mode::ALL {
         let checked = if mode == setup.mode { " checked" } else { "" };
         let name = mode.name();
         let _ = writeln!(
             out,
-            "<label><input type=\"radio\"{checked}><span>{name}</span></label>"
+            "<label><input type=\"radio\" name=\"early\" autocomplete=\"off\"{checked}><span>{name}</span></label>"
         );
     }
     out += "</div>\n<div class=\"dials\">\n";
     for dial in Parameter::ALL {
         let ([first, now, last], written) = (setup.places(dial), setup.written(dial));
         let name = dial.name();
+        let words = (first..=last).map(|place| setup.turned(dial, place).written(dial));
+        let words = Vec::from_iter(words).join("|");
         let _ = writeln!(
             out,
-            "<label class=\"dial\"><span>{name}</span><b>{written}</b><input type=\"range\" min=\"{first}\" max=\"{last}\" value=\"{now}\"></label>"
+            "<label class=\"dial\"><span>{name}</span><b aria-hidden=\"true\">{written}</b><input type=\"range\" min=\"{first}\" max=\"{last}\" value=\"{now}\" aria-valuetext=\"{written}\" data-words=\"{words}\" autocomplete=\"off\"></label>"
         );
     }
     out + "</div>\n<button type=\"button\" class=\"more-settings\">More settings</button>\n</div>\n"

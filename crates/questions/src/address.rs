@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use text::address::Fragment;
 use text::escape::quoted;
 use text::phrase::listed;
 use text::tr;
@@ -87,10 +88,10 @@ impl QuestionAddress {
     pub fn read(fragment: &str, seed: u64) -> Result<QuestionAddress, String> {
         let mut address = QuestionAddress::new(seed);
         let mut version = None;
-        let (_, parts) = fragment.split_once('?').unwrap_or_default();
-        for part in parts.split('&').filter(|part| !part.is_empty()) {
-            let refused = |allowed: &str| format!("{} is not allowed: {allowed}", quoted(part));
-            match part.split_once('=').unwrap_or((part, "")) {
+        for (name, value) in Fragment::read(fragment).own_parts() {
+            let part = format!("{name}={value}");
+            let refused = |allowed: &str| format!("{} is not allowed: {allowed}", quoted(&part));
+            match (name, value) {
                 ("kind", ALL) => address.series = QuestionSeries::Usual,
                 ("kind", name) => {
                     let names = QuestionKind::ALL.map(QuestionKind::name).join(", ");
@@ -117,7 +118,11 @@ impl QuestionAddress {
                     let allowed = format!("this site has versions 1 to {newest}");
                     version = Some(named.ok_or_else(|| refused(&allowed))?);
                 }
-                _ => return Err(refused("the parts are chapter, kind, seed and version")),
+                _ => {
+                    return Err(refused(
+                        "the parts are chapter, kind, seed, version, theme and lang",
+                    ));
+                }
             }
         }
         address.version = version.unwrap_or(address.version);

@@ -10,6 +10,43 @@ pub(crate) mod root {
 
 pub(crate) mod primitives {
     pub use crate::primitives::{jitter as weather, rng as chance};
+
+    /// No code of the core loads late any more.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    pub mod late {
+        use std::sync::OnceLock;
+
+        /// A value that is set once.
+        #[derive(Debug, Default)]
+        pub struct Late<T>(OnceLock<T>);
+
+        impl<T> Late<T> {
+            /// It has no value yet.
+            pub const fn new() -> Self {
+                Late(OnceLock::new())
+            }
+
+            /// Stores the value. Later calls change nothing.
+            pub fn set(&self, value: T) {
+                self.0.get_or_init(|| value);
+            }
+
+            /// Calls `arrive`, which may set the value, and returns the value.
+            pub fn get(&self, arrive: impl FnOnce()) -> Option<&T> {
+                arrive();
+                self.0.get()
+            }
+        }
+    }
+}
+
+pub(crate) mod run {
+    /// No code of the core loads late any more.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    pub mod later {
+        /// Does nothing.
+        pub fn arrive() {}
+    }
 }
 
 pub(crate) mod primitives_rng {

@@ -83,7 +83,7 @@ impl Faults {
     }
 
     /// How much longer a message takes on this link, in microseconds.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn slow_us(&self, from: Place, to: Place) -> u64 {
         if self.slow.is_empty() {
             return 0;

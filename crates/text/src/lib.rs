@@ -7,6 +7,7 @@
 // The macros name this crate as its users do.
 extern crate self as text;
 
+pub mod address;
 pub mod bidi;
 pub mod confusables;
 pub mod encoding;

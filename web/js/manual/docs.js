@@ -14,6 +14,8 @@
   const LANGUAGE = `replicascope.language:${FOLDER}`;
   /** The visitor's run in the playground: see `web/src/app/stories.rs`. */
   const PLAYGROUND = `replicascope.playground:${FOLDER}`;
+  /** The run to which “Back to the run” leads: see the same file. */
+  const LEFT_RUN = `replicascope.left-run:${FOLDER}`;
 
   const root = document.documentElement;
   root.classList.add('scripted');
@@ -34,9 +36,11 @@
   globalThis.replicascopePage = { tr, figureLanguage };
 
   if (isChosenByAddress()) withStorage(() => sessionStorage.setItem(LANGUAGE, root.lang));
-  else if (goTo(storedLanguage())) root.hidden = true;
+  else if (goTo(storedLanguage() ?? browserLanguage())) root.hidden = true;
   // After Back, the page may be as it was left, while the choice is not.
   addEventListener('pageshow', ({ persisted }) => persisted && goTo(storedLanguage()));
+  // From now on, the way back leads to this page.
+  addEventListener('pageshow', () => withStorage(() => sessionStorage.removeItem(LEFT_RUN)));
   // The list can be used while the page's other scripts are still loading.
   document.addEventListener('change', ({ target }) => {
     if (target instanceof HTMLSelectElement && target.matches('.language')) chooseLanguage(target.value);
@@ -120,12 +124,21 @@
     return Boolean(page);
   }
 
+  /** The first language that the browser asks for and this page has. A page in a frame ignores the browser. */
+  function browserLanguage() {
+    const offered = [...document.querySelectorAll('link[hreflang]')].map((link) => link.getAttribute('hreflang'));
+    const asked = window === window.parent ? navigator.languages : [];
+    return asked.map((tag) => tag.toLowerCase().split('-')[0]).find((tag) => offered.includes(tag));
+  }
+
   /** Whether the address of a translated page makes a new choice, as `lang=es` does on the page with the program. */
   function isChosenByAddress() {
     if (root.lang === 'en') return false;
     const [visit] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
     const isFromOutside = visit?.type === 'navigate' && !document.referrer.startsWith(site);
-    return !storedLanguage() || (isFromOutside && Boolean(otherPage(storedLanguage())));
+    // If the browser has led here, nobody has chosen, and a story in another language keeps its own.
+    if (!storedLanguage()) return browserLanguage() !== root.lang;
+    return isFromOutside && Boolean(otherPage(storedLanguage()));
   }
 
   function linkToTheRun() {

@@ -15,6 +15,7 @@
   // The smallest program with a reference to something outside: browsers from before 2022 refuse it, and Replicascope too.
   const isRecent = hasWebAssembly && WebAssembly.validate(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0, 1, 5, 1, 96, 1, 111, 0));
   const still = document.querySelector('.still');
+  const films = [.../** @type {NodeListOf<SVGSVGElement>} */ (still.querySelectorAll('.film'))];
   const loading = still.querySelector('.loading');
 
   // A file that can change has a hash in its name. So these names tell one version of the page from another.
@@ -22,12 +23,17 @@
   const [visit] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
   /** @param {string} name */
   const key = (name) => `${name}:${location.pathname.replace(/[^/]*$/, '')}`;
-  /** @type {Promise<unknown> | undefined} */
-  let styling;
   // For the program: see `web/src/platform/mod.rs` and `web/js/page/part.js`.
-  globalThis.replicascopeSite = { read, key, renew, loadStyles };
+  globalThis.replicascopeSite = { read, key, renew };
   // The browser has taken the page from its cache, without asking the server.
   if (visit?.transferSize === 0) renew();
+
+  /** The controls of the recording. The page has the same ones, in the same order. */
+  const CONTROLS = '.toolbar input, .more-settings, .play';
+  /** @type {Set<Element>} Those that the visitor has used, in the order of their last use. */
+  const used = new Set();
+  /** @type {Promise<unknown> | undefined} */
+  let released;
 
   // The page is drawn behind the recording, which goes when the stage is there: so nothing blinks.
   const app = document.getElementById('app');
@@ -35,9 +41,7 @@
     const drawn = still.matches('.elsewhere') ? '.still ~ div > *' : '[data-stage-ready]';
     if (!app.querySelector(`${drawn}, #app > .notice`)) return;
     observer.disconnect();
-    const hadFocus = still.contains(document.activeElement);
-    still.remove();
-    if (hadFocus) /** @type {HTMLElement | null} */ (app.querySelector('.play'))?.focus();
+    handOver();
   }).observe(app, { attributeFilter: ['data-stage-ready'], childList: true, subtree: true });
 
   // Once a visitor has chosen from a list, browsers ignore the attribute `selected`, and Yew sets nothing else.
@@ -54,9 +58,11 @@
     event.preventDefault();
   });
 
-  // An address with a name asks for another story or page: no recording of the playground then.
-  if (location.hash.length > 1) still.classList.add('elsewhere');
-  else runFilm();
+  // The recording is of the playground as it begins. `is_opening` in `controls::links::visit` has the same rule.
+  if (/^#?(playground([?&](lang|theme)=[\w-]*)*)?$/.test(location.hash)) {
+    runFilm();
+    keepMoves();
+  } else still.classList.add('elsewhere');
 
   // Only a figure in somebody else's page needs its styles.
   if (!program && /[?&]view=figure/.test(location.hash)) {
@@ -79,8 +85,8 @@
   start().then(keepForLater).catch(async (error) => {
     console.error(error);
     await renew();
-    const [text, remedy] = explain(error);
-    say(text, remedy);
+    const [text, remedy, mayPass] = explain(error);
+    say(text, remedy, mayPass);
     tellAround({ type: 'error', text });
   });
 
@@ -118,26 +124,6 @@
     await new Promise(() => {});
   }
 
-  // Loads the style sheets that `index.html` has disabled, each in its place in the cascade. The next call tries again
-  // those that have failed.
-  function loadStyles() {
-    const load = (/** @type {Element} */ disabled) => new Promise((done, fail) => {
-      // Not every browser says when a link has loaded that was disabled before.
-      const link = document.createElement('link');
-      link.rel = 'stylesheet';
-      link.href = disabled.getAttribute('href');
-      link.onload = done;
-      link.onerror = () => {
-        link.replaceWith(disabled);
-        styling = undefined;
-        fail(new Error(`${link.href} did not load`));
-      };
-      disabled.replaceWith(link);
-    });
-    styling ??= Promise.all([...document.querySelectorAll('link[disabled]')].map(load));
-    return styling;
-  }
-
   async function start() {
     if (!hasWebAssembly) throw new Error('WebAssembly is not available');
     if (!isRecent) throw new Error('WebAssembly is too old here');
@@ -145,8 +131,6 @@
     const answer = await fetch(wasm);
     if (!answer.ok) throw new Error(`${answer.status} ${answer.statusText}`);
     count(answer.clone()).catch(() => {});
-    // Only the built site has its program in parts. In one piece, it can draw any view at once.
-    if (!globalThis.IS_BUILT) await loadStyles();
     await page.default({ module_or_path: answer });
   }
 
@@ -162,19 +146,19 @@
    * @param {Response} answer
    */
   async function count({ headers, body }) {
-    // The length of what is sent packed says nothing about what comes out.
-    const all = headers.has('content-encoding') ? 0 : Number(headers.get('content-length'));
+    // If a server compresses the file, its header says nothing about what comes out. So the build writes the length here.
+    const all = globalThis.PROGRAM_BYTES ?? Number(headers.get('content-length'));
+    if (!all) return;
     const reader = body.getReader();
     let bytes = 0;
     for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
       bytes += piece.value.length;
-      loading.lastElementChild.textContent = all ? `: ${Math.floor((100 * bytes) / all)} %` : `: ${(bytes / 1e6).toFixed(1)} MB so far`;
+      loading.lastElementChild.textContent = `: ${Math.floor((100 * bytes) / all)} %`;
     }
   }
 
   // The recording moves by itself. This adds what is said meanwhile, and the button that stops it.
   function runFilm() {
-    const films = [.../** @type {NodeListOf<SVGSVGElement>} */ (still.querySelectorAll('.film'))];
     const [film] = films;
     const lines = [.../** @type {NodeListOf<HTMLElement>} */ (still.querySelectorAll('[data-from-s]'))];
     const end_s = Number(lines[lines.length - 1].dataset.fromS);
@@ -208,13 +192,100 @@
     };
     button.hidden = false;
     // Until the page has taken over.
-    const telling = setInterval(() => (still.nextElementSibling || !still.isConnected ? clearInterval(telling) : tell()), 100);
+    const telling = setInterval(() => (still.isConnected ? tell() : clearInterval(telling)), 100);
+  }
+
+  // Notes what the visitor does in the toolbar before the program is there.
+  function keepMoves() {
+    /** @type {HTMLElement} */
+    const toolbar = still.querySelector('.toolbar');
+    const keep = (/** @type {Event} */ { target }) => {
+      const control = /** @type {HTMLInputElement} */ (target);
+      used.delete(control);
+      used.add(control);
+      if (control.type !== 'range') return;
+      const word = control.dataset.words.split('|')[control.valueAsNumber - Number(control.min)];
+      control.previousElementSibling.textContent = word;
+      control.setAttribute('aria-valuetext', word);
+    };
+    toolbar.addEventListener('input', keep);
+    toolbar.querySelector('.more-settings').addEventListener('click', keep);
+    toolbar.addEventListener('pointerdown', ({ button }) => {
+      if (button !== 0) return;
+      released = new Promise((done) => {
+        for (const end of ['pointerup', 'pointercancel', 'contextmenu', 'blur']) addEventListener(end, done, { once: true });
+      });
+    });
+    // The toolbar is on the screen before this script has loaded.
+    for (const input of toolbar.querySelectorAll('input')) {
+      const isChanged = input.type === 'range' ? input.value !== input.defaultValue : input.checked && !input.defaultChecked;
+      if (isChanged) input.dispatchEvent(new Event('input', { bubbles: true }));
+    }
+  }
+
+  // Removes the recording. The page's own controls get its focus, and repeat the visitor's moves.
+  async function handOver() {
+    // The page can't take over a slider that is under a finger, so it waits until that lets go.
+    if (released) await released;
+    const early = [...still.querySelectorAll(CONTROLS)];
+    const onPage = (/** @type {Element} */ control) => /** @type {HTMLInputElement | undefined} */ (app.querySelectorAll(CONTROLS)[early.indexOf(control)]);
+    const focused = document.activeElement;
+    // For `web/src/app/recording.rs`.
+    dispatchEvent(new Event('handover'));
+    glide();
+    still.remove();
+    onPage(focused)?.focus();
+    for (const control of used) {
+      // Each move needs the page as the last one has left it: N sets the range of W, for example.
+      await new Promise((done) => setTimeout(done));
+      if (!app.querySelector('.of-playground')) return;
+      const own = onPage(control);
+      if (own.type === 'range') {
+        own.value = /** @type {HTMLInputElement} */ (control).value;
+        own.dispatchEvent(new Event('input', { bubbles: true }));
+      } else own.click();
+    }
+  }
+
+  // The recording is made for two sizes of window, and the page lays its stage out for each size. If the places differ, the
+  // one picture glides into the other.
+  function glide() {
+    const film = films.find((each) => each.getClientRects().length > 0);
+    const stage = app.querySelector('[data-stage-ready]');
+    if (!film || !stage || matchMedia('(prefers-reduced-motion: reduce)').matches) return;
+    const [before, after] = [film, stage].map(castOf);
+    if (['left', 'top', 'right', 'bottom'].every((side) => Math.abs(before[side] - after[side]) < 3)) return;
+    const { x, y, width, height } = film.getBoundingClientRect();
+    const inPlace = { transformOrigin: '0 0', transform: 'none', opacity: 1 };
+    const moved = (/** @type {DOMRect} */ from, /** @type {DOMRect} */ to) => {
+      const [wider, higher] = [to.width / from.width, to.height / from.height];
+      return { ...inPlace, opacity: 0, transform: `matrix(${wider}, 0, 0, ${higher}, ${to.x - x - wider * (from.x - x)}, ${to.y - y - higher * (from.y - y)})` };
+    };
+    const timing = { duration: 400, easing: 'ease-in-out' };
+    for (const layer of stage.querySelectorAll('.scene, canvas')) layer.animate([moved(after, before), inPlace], timing);
+    Object.assign(film.style, { left: `${x}px`, top: `${y}px`, width: `${width}px`, height: `${height}px` });
+    film.setAttribute('aria-hidden', 'true');
+    // In another place of the document, its clock may start again.
+    const now_s = film.getCurrentTime();
+    document.body.append(film);
+    film.setCurrentTime(now_s);
+    film.animate([inPlace, moved(before, after)], timing).onfinish = () => film.remove();
   }
 
   /**
-   * What happened, and what to do about it.
+   * The rectangle around the centres of the people and the copies in a picture.
+   * @param {Element} picture
+   */
+  function castOf(picture) {
+    const shown = [...picture.querySelectorAll('.node .lid, .person .body')].map((each) => each.getBoundingClientRect()).filter(({ width }) => width > 0);
+    const [xs, ys] = [shown.map(({ x, width }) => x + width / 2), shown.map(({ y, height }) => y + height / 2)];
+    return new DOMRect(Math.min(...xs), Math.min(...ys), Math.max(...xs) - Math.min(...xs), Math.max(...ys) - Math.min(...ys));
+  }
+
+  /**
+   * What happened, what to do about it, and whether another try may help.
    * @param {unknown} error
-   * @returns {[string, string]}
+   * @returns {[string, string, boolean?]}
    */
   function explain(error) {
     if (!hasWebAssembly) {
@@ -243,7 +314,8 @@
     }
     return [
       'Replicascope could not start: its code did not load.',
-      `Reload the page. If that does not help, check your connection, or whether an extension blocks this page. The browser says: ${error}`,
+      `Check your connection, or whether an extension blocks this page. The browser says: ${error}`,
+      true,
     ];
   }
 
@@ -251,8 +323,9 @@
    * Puts the message at the top, above the recording.
    * @param {string} what
    * @param {string} remedy
+   * @param {boolean} [mayPass] Whether to offer another try.
    */
-  function say(what, remedy) {
+  function say(what, remedy, mayPass) {
     const notice = document.createElement('div');
     notice.className = 'notice';
     notice.setAttribute('role', 'alert');
@@ -261,7 +334,9 @@
       paragraph.textContent = text;
       notice.append(paragraph);
     }
+    if (mayPass) notice.append(Object.assign(document.createElement('button'), { textContent: 'Try again', onclick: () => location.reload() }));
     loading.remove();
+    still.querySelector('.toolbar').toggleAttribute('inert', true);
     (still.isConnected ? still.firstElementChild : document.getElementById('app')).append(notice);
   }
 })();

@@ -1,13 +1,13 @@
 // The build adds this to the script that loads the later parts of the program: see `crates/xtask/src/site/parts.rs`.
 
 /**
- * Starts a part as soon as the style sheets of its views are there too. A worker has none.
+ * Starts a part.
  * @param {Promise<Response>} coming
  * @param {WebAssembly.Imports} imports
  */
 export async function startPart(coming, imports) {
   try {
-    const [module] = await Promise.all([coming.then(compilePart), globalThis.replicascopeSite?.loadStyles()]);
+    const module = await compilePart(await coming);
     return { module, instance: await WebAssembly.instantiate(module, imports) };
   } catch (error) {
     // The site may have been updated since this page was opened.

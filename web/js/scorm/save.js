@@ -25,8 +25,8 @@ const NOT_FOR_FIGURES = /(^|\/)(split_(judge|surveys)\.wasm|editor\.js|offline\.
 /** A file in the page that is a single file: its name, and its content. */
 const PACKED_FILE = /<script [^>]*data-file="([^"]+)">([^<]*)<\/script>/g;
 
-/** What no lesson loads either: the gallery's scripts, the one that saves a picture, and the styles of pages and of the panel. */
-const NOT_FOR_LESSONS = /^(gallery\/(?!lessons|pictures|words)\w+|picture)\.js$|^(designs|history|inspector|often|practice|write)-\w+\.css$/;
+/** What no lesson loads either: the gallery's scripts, and the one that saves a picture. */
+const NOT_FOR_LESSONS = /^(gallery\/(?!lessons|pictures|words)\w+|picture)\.js$/;
 
 /** Hides the ways from a figure to the whole page. In another tab, a result would be lost. In this one, any exercise would count. */
 const NO_WAY_OUT = '.topbar,a[href^="#"][target]{display:none!important}';

@@ -1,4 +1,4 @@
-//! The stories of the site: the list of them, and the playground. The stories are files next to the page,
+//! The stories of the site: the list of them. The stories are files next to the page,
 //! loaded when they are chosen (see [`stories`](crate::app::stories)). The list is such a file too, so anyone who hosts the
 //! site can add stories.
 
@@ -8,11 +8,6 @@ use serde_json::Value as Json;
 use yew::prelude::*;
 
 use crate::platform;
-
-/// The playground's name in an address.
-pub const PLAYGROUND: &str = "playground";
-/// The story that an address means if it has parts, but no name.
-pub const UNNAMED: &str = "double-transfer";
 
 /// A story that can be chosen.
 #[derive(Clone, PartialEq)]

@@ -1,8 +1,10 @@
-//! Which language the page is in: that of the address, else the visitor's, else the story's.
+//! Which language the page is in: that of the address, else the visitor's, else the story's, else the browser's.
 
 use std::cell::{Cell, RefCell};
 
 use scene::language::{ENGLISH, of_story};
+use text::address::Fragment;
+use text::language::best_match;
 use text::tr;
 use yew::prelude::*;
 
@@ -22,7 +24,7 @@ thread_local! {
 }
 
 /// The tag that the address or the visitor has chosen. It is empty if neither has.
-pub fn chosen() -> String {
+fn chosen() -> String {
     let kept = || platform::kept_in(&platform::tab_storage()?, KEY);
     let kept = || kept().or_else(|| platform::kept(KEY)).unwrap_or_default();
     CHOSEN.with_borrow_mut(|chosen| chosen.get_or_insert_with(kept).clone())
@@ -38,9 +40,20 @@ pub fn follow(tag: &str) {
 
 /// The tag of the page's language.
 pub fn wanted(app: &AppContext) -> String {
-    let story = of_story(&app.store().scenario).unwrap_or(ENGLISH);
+    let story = of_story(&app.store().scenario);
     let chosen = Some(chosen()).filter(|tag| !tag.is_empty());
-    chosen.unwrap_or_else(|| story.to_owned())
+    chosen.unwrap_or_else(|| story.or(of_browser()).unwrap_or(ENGLISH).to_owned())
+}
+
+/// The shipped language that the browser prefers. A figure ignores it, because it should match the text around it.
+fn of_browser() -> Option<&'static str> {
+    thread_local! {
+        static PREFERRED: Option<&'static str> = {
+            let shipped = Vec::from_iter(TRANSLATED.iter().chain([&ORIGINAL]).map(|(tag, _)| *tag));
+            best_match(&platform::languages(), &shipped).filter(|_| !platform::is_framed())
+        };
+    }
+    PREFERRED.with(|tag| tag.filter(|tag| *tag != ENGLISH && !stories::is_small()))
 }
 
 /// How often the language in use has changed. What keeps words has this as its key, and so is drawn anew.
@@ -83,13 +96,18 @@ pub fn LanguageChoice(props: &AppProps) -> Html {
 
 fn choose(app: &AppContext, tag: &str) {
     // An address that names the old language would bring it back.
-    let (old, new) = (format!("lang={}", chosen()), format!("lang={tag}"));
-    let fragment = platform::fragment();
-    if fragment.contains(&old) {
-        platform::replace_fragment(&fragment.replace(&old, &new));
+    let translated = |address: Fragment| match address.part("lang") {
+        Some(_) => address.with("lang", tag),
+        None => address,
+    };
+    let was_shown = stories::is_shown();
+    if platform::fragment().part("lang").is_some() {
+        platform::replace_fragment(&translated(platform::fragment()));
+    }
+    if was_shown {
         stories::note_address();
     }
-    stories::note_playground(&stories::playground_address().replace(&old, &new));
+    stories::note_playground(&translated(stories::playground_address()));
     platform::keep(KEY, tag);
     follow(tag);
     app.player().changed();

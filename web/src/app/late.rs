@@ -1,68 +1,47 @@
-//! The parts of the program that load after the first picture.
+//! The parts of the program that load when a visitor first needs them.
 //!
-//! The playground needs the stage, its caption, the player and one protocol. The program's first part has only
-//! these, so that it can start soon. The rest loads by itself. The judge of histories, and everything else with
-//! a page or a dialog of its own, loads on request.
+//! The first part is the playground. Each later part is one function here that returns other functions, and it contains
+//! the code that only those reach. So the first part must never call a panel directly: it draws [`Late`].
+//! `cargo xtask test --only size --verbose` shows how large each part is.
 //!
-//! Each later part is one function that returns other functions. Those can be called like any function. A later part
-//! contains only the code that no other part refers to. So the first part must never call a panel directly: it draws
-//! [`Late`]. `cargo xtask test --only size` shows what is in which part.
-//!
-//! The first part reads no scenario: it has only [`controls::playground::opening`]. Every other run is opened once
-//! [`Later::Rest`] is loaded, because it may need any protocol.
-//!
-//! A later part starts only when the style sheets that `index.html` disables are there. The first part can't use those.
-//!
-//! Code in other crates that only later parts should contain is behind a `replication::primitives::late::Late`.
+//! Code that several later parts share gets a file for each combination of them. So each new part can double the files.
+//! [`Later::Common`] does not, because every other part includes it whole.
 //!
 //! Without the feature `parts`, as in a plain `trunk serve`, the program is a single part.
 
 use std::cell::{Cell, RefCell};
-use std::rc::Rc;
 
+use controls::editing::best_fix::best_fix;
+use controls::writing;
+use replication::fixes::Fix;
 use replication::promise::PromiseId;
+use replication::run::Run;
+use replication::scenario::Scenario;
 use scene::picture::geometry::Rect;
+use text::address::Page;
 use text::tr;
 use wasm_bindgen::JsValue;
 #[cfg(feature = "parts")]
 use wasm_split_helpers::{SplitLoaderError as Failure, wasm_split};
-use web_sys::KeyboardEvent;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Part, ToolbarRequest};
-use crate::app::flow::Flow;
-use crate::app::language;
-use crate::app::links;
-use crate::app::progress::Unseen;
+use crate::app::context::{AppContext, Part};
+use crate::app::{links, opening};
 use crate::components::designs::Designs;
 use crate::components::diagram::Diagram;
 use crate::components::dialogs::help::Keys;
 use crate::components::dialogs::menu::{Menu, Whose};
 use crate::components::dialogs::share::Share;
-use crate::components::dialogs::terms::{Prose, TermCard};
-use crate::components::figure::DiagramInPlace;
 use crate::components::host::Host;
-use crate::components::inspector::Inspector;
 use crate::components::knobs::{knobs, told_knobs};
 use crate::components::often::Often;
 use crate::components::panels::exercise::Exercise;
-use crate::components::panels::lamps::{lamps, unlit};
-use crate::components::panels::offer::Offer;
-use crate::components::panels::toolbar::Extras;
-use crate::components::panels::topbar::Ways;
 use crate::components::player::lecture::lecture;
 use crate::components::player::luck::Luck;
 use crate::components::player::notices::notices;
-use crate::components::player::timeline::Timeline;
-use crate::components::player::tools::PlayerTools;
 use crate::components::results::fixes::FixesTab;
-use crate::components::results::paper::on_paper;
 use crate::components::results::why::Why;
-use crate::components::stage::announce::Announce;
-use crate::components::stage::caption::{narration, untold};
-use crate::components::stage::{Buttons, text_alternative};
-use crate::components::title::Title;
 use crate::components::translator::Translator;
 use crate::components::widgets::in_turn::in_turn;
 use crate::pages::compare::Compare;
@@ -72,111 +51,80 @@ use crate::pages::limits::Limits;
 use crate::pages::practice::Practice;
 use crate::pages::puzzle::Puzzle;
 use crate::pages::write::Write;
-use crate::pages::{Page, watch};
 use crate::platform;
-use crate::workers::requests::{self, ExportRun, JudgeHistory, RunSurvey, WorkerRequest};
+use crate::workers::requests::{self, JudgeHistory, RunSurvey, WorkerRequest};
 
 /// Why a part did not load. In a program with a single part, this can't happen.
 #[cfg(not(feature = "parts"))]
 type Failure = std::convert::Infallible;
 
+/// A later part.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Later {
+    /// What nearly every visitor needs next: the offer of a fix, stories and links, and other languages.
+    Common,
+    /// What works on one run: menus, dialogs, the panel, the diagram, Write, and the writer of addresses.
+    Tools,
+    /// The judge of histories, and the questions, which need it.
+    Judge,
+    /// Many runs of one scenario.
+    Surveys,
+    /// The search through every order of events, and puzzles.
+    Searches,
+}
+
 /// The views that later parts draw.
 #[derive(Clone, PartialEq)]
 pub enum LateView {
-    /// What screen readers announce. It also asks for [`LateView::Luck`].
-    Announce,
-    /// The buttons on a stage.
-    Buttons(Rc<scene::Stage>),
     /// Two runs side by side.
     Compare,
+    /// The results of many runs.
+    Designs,
     /// The space-time diagram.
     Diagram,
-    /// The same in the stage's place.
-    DiagramInPlace,
     /// The goal of an exercise.
     Exercise,
-    /// The playground's settings that no slider shows.
-    Extras,
-    /// Continues a story by itself, and names it in the title of the page.
-    Flow,
+    /// The panel's tab “Fixes”.
+    Fixes,
     /// The messages between a figure and the page around it.
     Host,
     /// The help.
     Keys,
-    /// The settings.
+    /// The panel's tab “Settings”.
     Knobs,
-    /// The settings that the story is about.
-    ToldKnobs,
-    /// The lamps of the promises.
-    Lamps,
     /// The buttons of the lecture view.
     Lecture,
     /// Finds out whether a change has helped only by luck.
     Luck,
     /// A menu on the stage: what it belongs to, the place of that, and the size of the stage.
     Menu(Whose, Rect, (f64, f64)),
-    /// The caption above the stage.
-    Narration,
-    /// Why the run has stopped, and what the last change did.
+    /// Why a story has stopped, and what the last change did.
     Notices,
-    /// The fix that a broken promise offers.
-    Offer,
-    /// The results of many runs.
-    Designs,
-    /// The player's tools.
-    PlayerTools,
-    /// A page beside the run, and the address that leads back to the run.
-    Page(Page, String),
-    /// The verdicts on the promises, for paper.
-    Promises,
-    /// A text in which the terms of the glossary can be clicked, and the text before it.
-    Prose(AttrValue, AttrValue),
+    /// The panel's tab “How often”.
+    Often,
+    /// A page beside the run.
+    Page(Page),
     /// The open scenario as a puzzle.
     Puzzle,
-    /// The panel beside the stage.
-    Inspector,
-    /// Its tab “Why”.
-    Why,
-    /// Its tab “Fixes”.
-    Fixes,
-    /// Its tab “How often”.
-    Often,
-    /// The card that explains a term.
-    TermCard,
     /// The links that lead to the run from elsewhere.
     Share,
-    /// The time line of the player.
-    Timeline,
+    /// The settings that the story is about.
+    ToldKnobs,
     /// Keeps the page in another language than English.
     Translator,
-    /// The stage in words.
-    TextAlternative,
-    /// The next story, for visitors who have been here before.
-    Unseen,
-    /// The ways to the rest of the site.
-    Ways,
+    /// The panel's tab “Why”.
+    Why,
 }
 
 impl LateView {
-    /// Whether it stays as it is while a slider moves. So the stage can follow the slider within one frame.
-    fn waits_for_sliders(&self) -> bool {
-        matches!(
-            self,
-            LateView::Announce
-                | LateView::Extras
-                | LateView::Flow
-                | LateView::Notices
-                | LateView::PlayerTools
-                | LateView::Promises
-                | LateView::Why
-                | LateView::Fixes
-                | LateView::Often
-                | LateView::TermCard
-                | LateView::Timeline
-                | LateView::TextAlternative
-                | LateView::Unseen
-                | LateView::Ways
-        )
+    fn part(&self) -> Later {
+        match self {
+            LateView::Page(Page::History | Page::Practice) => Later::Judge,
+            LateView::Designs | LateView::Often => Later::Surveys,
+            LateView::Notices | LateView::ToldKnobs | LateView::Translator => Later::Common,
+            LateView::Puzzle => Later::Searches,
+            _ => Later::Tools,
+        }
     }
 }
 
@@ -184,19 +132,32 @@ impl LateView {
 #[derive(Clone, Copy)]
 pub struct Offered {
     /// Draws its views.
-    draw: fn(&AppContext, &LateView) -> Html,
-    /// Does what a key stands for. Returns whether it did something.
-    act: fn(&AppContext, &KeyboardEvent) -> bool,
-    /// Opens the scenario in a text.
-    pub load: fn(&AppContext, &str),
-    /// Changes a mode or a slider of the playground.
-    pub grant: fn(&AppContext, ToolbarRequest),
-    /// Starts the search for changes that would keep a promise.
-    pub find_fixes: fn(&AppContext, PromiseId),
+    draw: fn(AppContext, &LateView) -> Html,
     /// Answers the [`WorkerRequest`] of this name.
     pub answer: fn(&str, JsValue) -> Result<JsValue, JsValue>,
-    /// Opens the run in the address.
+    common: CommonFunctions,
+    tools: Option<ToolFunctions>,
+}
+
+/// What every later part offers.
+#[derive(Clone, Copy)]
+pub struct CommonFunctions {
+    draw: fn(AppContext, &LateView) -> Html,
+    /// Opens the page or the run in the address.
     pub open: fn(&AppContext),
+    /// Takes on only the theme and the language of the address.
+    pub follow_shared_parts: fn(&AppContext),
+    /// The change to offer for a promise that a run breaks.
+    pub best_fix: fn(&Scenario, &dyn Run, PromiseId) -> Option<Fix>,
+}
+
+/// What [`Later::Tools`] offers besides.
+#[derive(Clone, Copy)]
+pub struct ToolFunctions {
+    /// Reads a scenario in the text form.
+    pub read: fn(&str) -> Result<Scenario, String>,
+    /// The first name in such a text that looks like a mistake.
+    pub question: fn(&str) -> Option<String>,
     /// Writes the run into the address.
     pub follow: fn(&AppContext),
     /// Keeps the visitor's runs of this story.
@@ -205,84 +166,59 @@ pub struct Offered {
     pub recall_runs: fn(&AppContext),
 }
 
-/// The functions of a part that does not offer them.
-const NOTHING: Offered = Offered {
-    draw: |_, _| Html::default(),
-    act: |_, _| false,
-    load: |_, _| {},
-    grant: |_, _| {},
-    find_fixes: |_, _| {},
-    answer: |_, _| Err(JsValue::NULL),
-    open: |_| {},
-    follow: |_| {},
-    keep_runs: |_| {},
-    recall_runs: |_| {},
+static COMMON: CommonFunctions = CommonFunctions {
+    draw: |app, view| match view {
+        LateView::Notices => notices(&app),
+        LateView::ToldKnobs => in_turn(&app, Part::Read, told_knobs),
+        _ => html! { <Translator {app}/> },
+    },
+    open: opening::open,
+    follow_shared_parts: opening::follow_shared_parts,
+    best_fix,
 };
 
-#[cfg_attr(feature = "parts", wasm_split(rest, fallible))]
-fn rest() -> Result<Offered, Failure> {
-    replication::run::later::arrive();
-    controls::playback::cached_run::arrive();
-    controls::texts::bidi::arrive();
-    scene::phrases::events::arrive();
-    scene::stage::arrive();
+#[cfg_attr(feature = "parts", wasm_split(common, fallible))]
+fn common() -> Result<Offered, Failure> {
     Ok(Offered {
-        draw,
-        act: watch::act_more,
-        load: AppContext::load,
-        grant: AppContext::grant,
-        ..NOTHING
+        draw: COMMON.draw,
+        answer: |_, _| Err(JsValue::NULL),
+        common: COMMON,
+        tools: None,
     })
 }
 
-#[cfg_attr(feature = "parts", wasm_split(pages, fallible))]
-fn pages() -> Result<Offered, Failure> {
+#[cfg_attr(feature = "parts", wasm_split(tools, fallible))]
+fn tools() -> Result<Offered, Failure> {
     Ok(Offered {
-        draw: |app, view| {
-            let app = app.clone();
-            match view {
-                LateView::Compare => html! { <Compare {app}/> },
-                LateView::Exercise => html! { <Exercise {app} part={Part::Read}/> },
-                LateView::Keys => html! { <Keys {app}/> },
-                LateView::Lecture => in_turn(&app, Part::Player, lecture),
-                LateView::Luck => html! { <Luck {app}/> },
-                LateView::Menu(whose, beside, (width, height)) => html! {
-                    <Menu {app} whose={*whose} beside={*beside} width={*width} height={*height}/>
-                },
-                LateView::Page(Page::Glossary, back) => html! { <Glossary back={back.clone()}/> },
-                LateView::Page(Page::Limits, back) => html! { <Limits back={back.clone()}/> },
-                LateView::Page(Page::Write, _) => html! { <Write {app}/> },
-                LateView::Host => html! { <Host {app} part={Part::Player}/> },
-                // That page shares its own run.
-                LateView::Share if Page::asked() == Some(Page::Write) => Html::default(),
-                LateView::Share => html! { <Share {app}/> },
-                LateView::Translator => html! { <Translator {app}/> },
-                _ => Html::default(),
-            }
+        draw: |app, view| match view {
+            LateView::Compare => html! { <Compare {app}/> },
+            LateView::Diagram => html! { <Diagram {app} part={Part::Diagram}/> },
+            LateView::Exercise => html! { <Exercise {app} part={Part::Read}/> },
+            LateView::Fixes => html! { <FixesTab {app} part={Part::Read}/> },
+            LateView::Host => html! { <Host {app} part={Part::Player}/> },
+            LateView::Keys => html! { <Keys {app}/> },
+            LateView::Knobs => in_turn(&app, Part::Read, knobs),
+            LateView::Lecture => in_turn(&app, Part::Player, lecture),
+            LateView::Luck => html! { <Luck {app}/> },
+            LateView::Menu(whose, beside, (width, height)) => html! {
+                <Menu {app} whose={*whose} beside={*beside} width={*width} height={*height}/>
+            },
+            LateView::Page(Page::Glossary) => html! { <Glossary/> },
+            LateView::Page(Page::Limits) => html! { <Limits/> },
+            LateView::Page(Page::Write) => html! { <Write {app}/> },
+            LateView::Share => html! { <Share {app}/> },
+            LateView::Why => html! { <Why {app} part={Part::Read}/> },
+            _ => Html::default(),
         },
-        answer: |_, request| ExportRun::serve(request),
-        open: links::open,
-        follow: links::follow,
-        keep_runs: links::keep_runs,
-        recall_runs: links::recall_runs,
-        ..NOTHING
-    })
-}
-
-#[cfg_attr(feature = "parts", wasm_split(panels, fallible))]
-fn panels() -> Result<Offered, Failure> {
-    Ok(Offered {
-        draw: |app, view| {
-            let app = app.clone();
-            match view {
-                LateView::Diagram => html! { <Diagram {app} part={Part::Diagram}/> },
-                LateView::Why => html! { <Why {app} part={Part::Read}/> },
-                LateView::Fixes => html! { <FixesTab {app} part={Part::Read}/> },
-                LateView::Knobs => in_turn(&app, Part::Read, knobs),
-                _ => Html::default(),
-            }
-        },
-        ..NOTHING
+        answer: requests::serve_tools,
+        common: COMMON,
+        tools: Some(ToolFunctions {
+            read: writing::read,
+            question: writing::question,
+            follow: links::follow,
+            keep_runs: links::keep_runs,
+            recall_runs: links::recall_runs,
+        }),
     })
 }
 
@@ -290,112 +226,36 @@ fn panels() -> Result<Offered, Failure> {
 fn judge() -> Result<Offered, Failure> {
     Ok(Offered {
         draw: |app, view| match view {
-            LateView::Page(Page::History, back) => {
-                html! { <HistoryPage app={app.clone()} back={back.clone()}/> }
-            }
-            LateView::Page(Page::Practice, back) => html! { <Practice back={back.clone()}/> },
-            _ => Html::default(),
+            LateView::Page(Page::History) => html! { <HistoryPage {app}/> },
+            _ => html! { <Practice/> },
         },
         answer: |_, request| JudgeHistory::serve(request),
-        ..NOTHING
+        common: COMMON,
+        tools: None,
     })
 }
 
 #[cfg_attr(feature = "parts", wasm_split(surveys, fallible))]
 fn surveys() -> Result<Offered, Failure> {
-    // A worker loads only this part, and its runs may have failovers and applications.
-    replication::run::later::arrive();
     Ok(Offered {
         draw: |app, view| match view {
-            LateView::Designs => html! { <Designs app={app.clone()}/> },
-            LateView::Often => html! { <Often app={app.clone()}/> },
-            _ => Html::default(),
+            LateView::Designs => html! { <Designs {app}/> },
+            _ => html! { <Often {app}/> },
         },
         answer: |_, request| RunSurvey::serve(request),
-        ..NOTHING
-    })
-}
-
-#[cfg_attr(feature = "parts", wasm_split(trials, fallible))]
-fn trials() -> Result<Offered, Failure> {
-    Ok(Offered {
-        find_fixes: AppContext::find_fixes,
-        answer: requests::serve_core,
-        ..NOTHING
+        common: COMMON,
+        tools: None,
     })
 }
 
 #[cfg_attr(feature = "parts", wasm_split(searches, fallible))]
 fn searches() -> Result<Offered, Failure> {
-    // The ordinary monitors check the runs that the search finds.
-    replication::run::later::arrive();
     Ok(Offered {
-        draw: |app, view| match view {
-            LateView::Puzzle => html! { <Puzzle app={app.clone()}/> },
-            _ => Html::default(),
-        },
+        draw: |app, _| html! { <Puzzle {app}/> },
         answer: requests::serve_searches,
-        ..NOTHING
+        common: COMMON,
+        tools: None,
     })
-}
-
-fn draw(app: &AppContext, view: &LateView) -> Html {
-    let app = app.clone();
-    match view {
-        LateView::Announce => html! {
-            <>
-                <Announce app={app.clone()} part={Part::Told}/>
-                if app.player().cached().may_be_luck() { <Asked {app} view={LateView::Luck}/> }
-            </>
-        },
-        LateView::Buttons(stage) => html! { <Buttons {app} buttons={stage.buttons()}/> },
-        LateView::Flow => html! {
-            <>
-                <Flow app={app.clone()}/>
-                <Title app={app.clone()}/>
-                if language::wanted(&app) != scene::language::ENGLISH { <Asked {app} view={LateView::Translator}/> }
-            </>
-        },
-        LateView::DiagramInPlace => html! { <DiagramInPlace {app}/> },
-        LateView::Notices => notices(&app),
-        LateView::PlayerTools => html! { <PlayerTools {app}/> },
-        LateView::Timeline => html! { <Timeline {app}/> },
-        LateView::Prose(text, _) if app.player().is_sliding() => html! { { text } },
-        LateView::Prose(text, after) => {
-            html! { <Prose text={text.clone()} after={after.clone()}/> }
-        }
-        LateView::Promises => in_turn(&app, Part::Promises, on_paper),
-        LateView::Inspector => html! { <Inspector {app}/> },
-        LateView::TermCard => html! { <TermCard/> },
-        LateView::TextAlternative => in_turn(&app, Part::Told, text_alternative),
-        LateView::Unseen => html! { <Unseen/> },
-        LateView::Ways => html! { <Ways {app}/> },
-        LateView::Extras => html! { <Extras {app}/> },
-        LateView::Lamps => in_turn(&app, Part::Said, lamps),
-        LateView::Narration => narration(&app),
-        LateView::Offer => html! { <Offer {app}/> },
-        LateView::ToldKnobs => in_turn(&app, Part::Read, told_knobs),
-        _ => Html::default(),
-    }
-}
-
-/// A later part.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Later {
-    /// The rest of the program, which loads by itself.
-    Rest,
-    /// The diagram, and the tabs of the panel that need no workers.
-    Panels,
-    /// Pages, dialogs and links to runs, which load on request.
-    Pages,
-    /// The judge of histories, and the questions, which need it.
-    Judge,
-    /// Many runs of one scenario.
-    Surveys,
-    /// The search through every order of events, and puzzles.
-    Searches,
-    /// The search for fixes, and the runs that a worker makes for it.
-    Trials,
 }
 
 /// Whether a part is loaded.
@@ -405,6 +265,15 @@ enum State {
     OnItsWay,
     Here(Offered),
     Failed,
+}
+
+impl State {
+    fn offered(self) -> Option<Offered> {
+        match self {
+            State::Here(offered) => Some(offered),
+            _ => None,
+        }
+    }
 }
 
 /// A part, and the callbacks that wait until it loads or fails.
@@ -423,7 +292,7 @@ impl Parcel {
 }
 
 thread_local! {
-    static PARCELS: [Parcel; 7] = const { [const { Parcel::new() }; 7] };
+    static PARCELS: [Parcel; 5] = const { [const { Parcel::new() }; 5] };
 }
 
 impl Later {
@@ -435,44 +304,40 @@ impl Later {
         PARCELS.with(|parcels| parcels[self as usize].state.set(state));
     }
 
-    fn tell(self, told: Callback<()>) {
-        PARCELS.with(|parcels| parcels[self as usize].waiting.borrow_mut().push(told));
+    fn on_settled(self, callback: Callback<()>) {
+        PARCELS.with(|parcels| parcels[self as usize].waiting.borrow_mut().push(callback));
     }
 
     async fn load(self) -> Result<Offered, Failure> {
         #[cfg(feature = "parts")]
         return match self {
-            Later::Rest => rest().await,
-            Later::Panels => panels().await,
-            Later::Pages => pages().await,
+            Later::Common => common().await,
+            Later::Tools => tools().await,
             Later::Judge => judge().await,
             Later::Surveys => surveys().await,
             Later::Searches => searches().await,
-            Later::Trials => trials().await,
         };
         #[cfg(not(feature = "parts"))]
         match self {
-            Later::Rest => rest(),
-            Later::Panels => panels(),
-            Later::Pages => pages(),
+            Later::Common => common(),
+            Later::Tools => tools(),
             Later::Judge => judge(),
             Later::Surveys => surveys(),
             Later::Searches => searches(),
-            Later::Trials => trials(),
         }
     }
 
-    /// Loads the part, unless it is loaded or loading.
+    /// Loads the part, unless that has been tried.
     fn fetch(self) {
-        if let State::OnItsWay | State::Here(_) = self.state() {
+        if !matches!(self.state(), State::Unasked) {
             return;
         }
         self.set_state(State::OnItsWay);
         spawn_local(async move {
             self.set_state(self.load().await.map_or(State::Failed, State::Here));
             let waiting = PARCELS.with(|parcels| parcels[self as usize].waiting.take());
-            for told in waiting {
-                told.emit(());
+            for callback in waiting {
+                callback.emit(());
             }
         });
     }
@@ -487,35 +352,38 @@ impl Later {
     }
 }
 
-/// Calls `act` as soon as the rest of the program is loaded.
-pub fn then(act: impl Fn() + 'static) {
-    with(Later::Rest, move |_| act());
+/// Calls `act` as soon as [`Later::Common`] is loaded.
+pub fn with_common(act: impl Fn(CommonFunctions) + 'static) {
+    with(Later::Common, move |part| act(part.common));
 }
 
-/// Calls `act` with the functions of a part, as soon as the part is loaded.
-pub fn with(part: Later, act: impl Fn(Offered) + 'static) {
-    let act = move || match part.state() {
-        State::Here(offered) => {
+/// Calls `act` as soon as [`Later::Tools`] is loaded.
+pub fn with_tools(act: impl Fn(ToolFunctions) + 'static) {
+    with(Later::Tools, move |part| {
+        act(part.tools.expect("this part has them"))
+    });
+}
+
+fn with(part: Later, act: impl Fn(Offered) + 'static) {
+    if let Some(offered) = part.state().offered() {
+        return act(offered);
+    }
+    part.on_settled(Callback::from(move |()| {
+        if let Some(offered) = part.state().offered() {
             act(offered);
-            true
         }
-        _ => false,
-    };
-    if !act() {
-        part.tell(Callback::from(move |()| _ = act()));
-        part.fetch();
-    }
+    }));
+    part.fetch();
 }
 
-/// Handles a key that needs the rest of the program. Returns whether it did something. If that part is not loaded yet,
-/// the key is handled later.
-pub fn act(app: &AppContext, event: &KeyboardEvent) -> bool {
-    if let State::Here(rest) = Later::Rest.state() {
-        return (rest.act)(app, event);
+/// The functions of [`Later::Common`], once it is loaded. It begins to load when it `is_needed`.
+#[hook]
+pub fn use_common(is_needed: bool) -> Option<CommonFunctions> {
+    if is_needed {
+        Later::Common.fetch();
     }
-    let (app, event) = (app.clone(), event.clone());
-    then(move || _ = self::act(&app, &event));
-    false
+    let state = use_part(Later::Common);
+    state.offered().map(|part| part.common)
 }
 
 /// The state of a part. The component is drawn again when the state changes.
@@ -526,7 +394,7 @@ fn use_part(part: Later) -> State {
     let state = part.state();
     let is_here = matches!(state, State::Here(_));
     if !is_here && waits_for.replace(Some(part)) != Some(part) {
-        part.tell(Callback::from(move |()| {
+        part.on_settled(Callback::from(move |()| {
             waits_for.take();
             again.force_update();
         }));
@@ -545,57 +413,28 @@ pub struct Props {
 
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
-        let waits = self.view.waits_for_sliders() && self.app.player().is_sliding();
+        // These stay as they are while a slider moves, so that the stage can follow it within one frame.
+        let is_slow = matches!(
+            self.view,
+            LateView::Notices | LateView::Why | LateView::Fixes | LateView::Often
+        );
+        let waits = is_slow && self.app.player().is_sliding();
         self.view == other.view && (waits || self.app == other.app)
     }
 }
 
-/// A view that a later part draws. Before that part is loaded, this is empty or plain text.
+/// A view whose part loads when this is drawn. Once a page is loaded, the browser goes to it.
 #[component]
 pub fn Late(props: &Props) -> Html {
-    let part = match props.view {
-        LateView::Diagram | LateView::Why | LateView::Fixes | LateView::Knobs => Later::Panels,
-        _ => Later::Rest,
-    };
+    let part = props.view.part();
     let state = use_part(part);
-    if let (Later::Panels, State::Unasked) = (part, state) {
-        // The part that every visitor needs is loaded first.
-        then(|| Later::Panels.fetch());
-    }
-    match (state, &props.view) {
-        (State::Here(part), view) => (part.draw)(&props.app, view),
-        (_, LateView::Prose(text, _)) => html! { { text } },
-        (_, LateView::Lamps) => unlit(),
-        (_, LateView::Narration) => untold(&props.app),
-        _ => Html::default(),
-    }
-}
-
-/// A page or a dialog whose part loads when this is drawn. Once a page is loaded, the browser goes to it.
-///
-/// It also waits for the rest of the program, because it may change the run or open another one.
-#[component]
-pub fn Asked(props: &Props) -> Html {
-    let part = match props.view {
-        LateView::Page(Page::History | Page::Practice, _) => Later::Judge,
-        LateView::Designs | LateView::Often => Later::Surveys,
-        LateView::Puzzle => Later::Searches,
-        _ => Later::Pages,
-    };
-    let state = use_part(part);
-    if let State::Unasked = state {
-        part.fetch();
-    }
-    let state = match use_part(Later::Rest) {
-        State::Here(_) => state,
-        not_here => not_here,
-    };
+    part.fetch();
     let is_here = matches!(state, State::Here(_));
     let came_late = use_mut_ref(|| false);
     came_late.replace_with(|late| *late || !is_here);
     let address = match props.view {
         LateView::Compare => Some(None),
-        LateView::Page(page, _) => Some(Some(page)),
+        LateView::Page(page) => Some(Some(page)),
         _ => None,
     };
     use_effect_with(address.filter(|_| is_here), move |address| match address {
@@ -605,32 +444,27 @@ pub fn Asked(props: &Props) -> Html {
         _ => {}
     });
     match state {
-        State::Here(part) => (part.draw)(&props.app, &props.view),
+        State::Here(part) => (part.draw)(props.app.clone(), &props.view),
+        State::Failed => Html::default(),
         _ if address.is_none() => Html::default(),
         _ => html! { <main><p class="notice" role="status">{ tr!("Loading…") }</p></main> },
     }
 }
 
-/// Says that a part did not load, and offers to try again.
+/// Says that a part did not load, and offers to load the same address again.
 #[component]
 pub fn Missing() -> Html {
-    let parts = [
-        (Later::Rest, use_part(Later::Rest)),
-        (Later::Panels, use_part(Later::Panels)),
-        (Later::Pages, use_part(Later::Pages)),
-        (Later::Judge, use_part(Later::Judge)),
-        (Later::Surveys, use_part(Later::Surveys)),
-        (Later::Searches, use_part(Later::Searches)),
-        (Later::Trials, use_part(Later::Trials)),
+    let states = [
+        use_part(Later::Common),
+        use_part(Later::Tools),
+        use_part(Later::Judge),
+        use_part(Later::Surveys),
+        use_part(Later::Searches),
     ];
-    let missing = parts
-        .into_iter()
-        .filter(|(_, state)| matches!(state, State::Failed));
-    let missing: Vec<Later> = missing.map(|(part, _)| part).collect();
-    if missing.is_empty() {
+    if !states.iter().any(|state| matches!(state, State::Failed)) {
         return Html::default();
     }
-    let onclick = Callback::from(move |_: MouseEvent| missing.iter().for_each(|part| part.fetch()));
+    let onclick = Callback::from(|_: MouseEvent| platform::reload());
     html! {
         <div class="error" role="alert">
             <p>{ tr!("A part of the page did not load. Check your connection.") }</p>

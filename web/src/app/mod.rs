@@ -7,6 +7,7 @@ pub(crate) mod flow;
 pub(crate) mod language;
 pub(crate) mod late;
 pub(crate) mod links;
+pub(crate) mod opening;
 pub(crate) mod panic_message;
 pub(crate) mod player;
 pub(crate) mod progress;

@@ -214,12 +214,6 @@ impl Player {
         }
     }
 
-    /// Looks at the whole run again. Call this when the monitors are loaded.
-    pub fn find_marks_again(&self) {
-        self.cached_mut().forget_markers();
-        self.changed();
-    }
-
     /// Moves the cursor. If the run is not known that far, this takes a while, and the page goes on meanwhile.
     pub fn seek(&self, to: SimTime) {
         let weak = Rc::downgrade(&self.0);

@@ -18,7 +18,7 @@ fn is_seen(story: &Story) -> bool {
 
 /// Whether the address of the open run names this story.
 fn is_open(story: &Story) -> bool {
-    stories::shown().split('?').next() == Some(&*story.file)
+    stories::shown().name() == story.file
 }
 
 /// At the end of a story, this notes that the visitor has seen it, and offers the next one of its kind in the list.

@@ -1,29 +1,51 @@
 //! A recording of the playground plays until the program is loaded. Then the run continues from the same moment.
 //!
-//! `scene::film` made the recording. `web/js/page/boot.js` shows it, and removes it as soon as the stage is drawn.
+//! `scene::export::film` made the recording. `web/js/page/boot.js` shows it, and removes it as soon as the stage is drawn.
 
-use std::cell::Cell;
+use std::hint::black_box;
+use std::sync::Arc;
+use std::time::Duration;
 
-use controls::playground::START;
+use controls::playback::violations::most_telling;
+use controls::playback::watched::Watched;
+use controls::playground::{self, START};
 use replication::primitives::time::SimTime;
+use replication::run;
+use scene::export::film::SLOWDOWN;
 use wasm_bindgen::JsCast;
 use web_sys::{Document, Element, SvgsvgElement};
+use yew::platform::time::sleep;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
 use crate::app::player::Player;
-use crate::app::{late, stories};
+use crate::app::stories;
 use crate::platform;
+use crate::platform::listeners::use_listener;
 
-thread_local! {
-    /// The moment just before the recording ends, where a promise is broken. It is set until the monitors are loaded,
-    /// which find the broken promise themselves.
-    static END: Cell<Option<SimTime>> = const { Cell::new(None) };
-}
+/// The event that `boot.js` sends just before it removes the recording.
+const HANDOVER: &str = "handover";
 
-/// How far time may run for now. Without the monitors, nothing would explain the broken promise there.
-pub fn limit() -> Option<SimTime> {
-    END.get()
+/// Does the work of the first picture once, in short steps, and throws the result away.
+///
+/// Browsers compile a function when it is first called. For all of these at once, the recording would visibly stand still.
+pub async fn warm_up() {
+    if film().is_none() {
+        return;
+    }
+    let let_browser_draw = || sleep(Duration::from_millis(1));
+    let round = Arc::new(playground::opening());
+    let_browser_draw().await;
+    let watched = Watched::of(run::open(Arc::clone(&round), round.seed));
+    let_browser_draw().await;
+    watched.look_ahead(&platform::now_ms);
+    watched.seek(START);
+    let_browser_draw().await;
+    black_box((watched.markers(), playground::caption(&watched, None)));
+    let_browser_draw().await;
+    let (width, height) = platform::window_size();
+    black_box(watched.with(|run, index| scene::stage(run, index, width, height, None)));
+    let_browser_draw().await;
 }
 
 /// An element for the page behind the recording. If the page replaced the recording at once, there would be a short
@@ -39,60 +61,63 @@ pub fn room_behind(document: &Document, app: Element) -> Element {
 #[hook]
 pub fn use_recording(app: &AppContext) {
     // This happens at once, before anything is drawn.
-    let plays = *use_state(|| take_over(app.player()));
-    let app = app.clone();
-    use_effect_with((), move |()| {
-        if plays {
-            app.play_on();
-        }
-        late::then(move || {
-            // Whoever has moved the cursor past the recording meanwhile stays there.
-            let is_held = |end| app.store().is_limited_by(end) && app.player().now() <= end;
-            if END.take().is_some_and(is_held) {
+    let film = use_memo((), |()| {
+        let film = film();
+        let at = film.as_ref().map(|film| moment_of(film, app.player()));
+        app.player().seek(at.unwrap_or(START));
+        film
+    });
+    {
+        // In a tab in the background, time stands still until the visitor comes.
+        let (app, has_film) = (app.clone(), film.is_some());
+        use_effect_with((), move |()| {
+            if !has_film && stories::is_opening() && !platform::prefers_still() {
                 app.play_on();
             }
         });
+    }
+    let app = app.clone();
+    use_listener(web_sys::window, HANDOVER, move |_| {
+        if let Some(film) = &*film
+            && stories::is_opening()
+        {
+            take_over(&app, film);
+        }
     });
 }
 
-/// Moves the cursor to the moment of the recording, and stops the recording. Returns whether time should run.
-fn take_over(player: &Player) -> bool {
-    let Some(film) = film() else {
-        player.seek(START);
-        // In a tab in the background, time stands still until the visitor comes.
-        return stories::is_opening() && !platform::prefers_still();
-    };
-    // These attributes are whole numbers, because the code that parses fractions is large.
-    let number = |name| -> u32 {
-        let written = film.get_attribute(name);
-        written
-            .and_then(|text| text.parse().ok())
-            .unwrap_or_default()
-    };
-    let end = SimTime(u64::from(number("data-end-us")).saturating_sub(1));
-    END.set(Some(end));
-    if platform::prefers_still() {
-        player.seek(START);
-        return false;
+/// The recording has moved on while the page was drawn behind it. If it is over, the picture stays at its broken promise.
+fn take_over(app: &AppContext, film: &SvgsvgElement) {
+    app.player().seek(moment_of(film, app.player()));
+    let violation = app.with(|run, _| most_telling(run, run.now()));
+    if violation.is_some() || !film.animations_paused() {
+        app.play_on();
     }
+    if let Some(number) = violation {
+        app.return_to_violation(number);
+    }
+}
+
+/// The moment of the run that the recording shows.
+fn moment_of(film: &SvgsvgElement, player: &Player) -> SimTime {
+    let end_us = film
+        .get_attribute("data-end-us")
+        .and_then(|text| text.parse().ok());
+    let end = end_us.map_or(START, SimTime);
     // The pacing is only that of the recording once the run is known as far as the recording goes.
     while !player.is_known_at(end) {
         player.look_ahead(&platform::now_ms);
     }
-    let played_ms = f64::from(film.get_current_time()) * 1000.0;
+    let played_ms = f64::from(film.get_current_time()) * 1000.0 / SLOWDOWN;
     let at = player.with_pacing(|pacing| pacing.moment(pacing.screen_ms(START) + played_ms));
-    let runs = !film.animations_paused();
-    film.pause_animations();
-    // The page plays the last part itself, and says why it stops there.
-    player.seek(at.min(end));
-    runs || at > end
+    at.min(end)
 }
 
-/// The recording, if the visitor sees it. It is hidden if the address asks for something else, or if the tab is in the
-/// background.
+/// The recording, if the visitor sees it move. They don't if the address asks for something else, if the tab is in the
+/// background, or if motion is reduced.
 fn film() -> Option<SvgsvgElement> {
     let document = web_sys::window()?.document()?;
-    if document.hidden() {
+    if document.hidden() || platform::prefers_still() {
         return None;
     }
     let film = document.query_selector(".still:not(.elsewhere) .film");

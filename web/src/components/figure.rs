@@ -7,10 +7,15 @@ use yew::prelude::*;
 use crate::app::context::{AppContext, AppProps, Part};
 use crate::app::late::{Late, LateView};
 use crate::app::store::RunPicture;
+use crate::components::panels::lamps::lamps;
+use crate::components::panels::offer::Offer;
 use crate::components::player::transport;
-use crate::components::stage::Stage;
+use crate::components::results::paper::on_paper;
+use crate::components::stage::announce::Announce;
 use crate::components::stage::caption::caption;
 use crate::components::stage::sight::use_sight;
+use crate::components::stage::{Stage, text_alternative};
+use crate::components::widgets::after_sliding::after_sliding;
 use crate::components::widgets::in_turn::in_turn;
 use crate::platform;
 
@@ -34,33 +39,38 @@ pub fn Figure(props: &Props) -> Html {
         <section class="figure" aria-label={tr!("The run")}>
             <div class={classes!("heading", (!app.store().is_playground()).then_some("of-story"))}>
                 { in_turn(app, Part::Said, caption) }
-                if has_lamps { <Late app={app.clone()} view={LateView::Lamps}/> }
-                <Late app={app.clone()} view={LateView::Offer}/>
+                if has_lamps { { in_turn(app, Part::Said, lamps) } }
+                <Offer app={app.clone()}/>
             </div>
             if app.store().picture == RunPicture::Stage {
                 <Stage app={app.clone()} part={Part::Stage}/>
             } else {
-                <Late app={app.clone()} view={LateView::DiagramInPlace}/>
+                <DiagramInPlace app={app.clone()}/>
             }
             { in_turn(app, Part::Player, transport) }
             if !platform::is_framed() {
                 // A frame is printed with its height on the screen, so it has no room for the verdicts.
-                <Late app={app.clone()} view={LateView::Promises}/>
+                { after_sliding(app, |app| in_turn(&app, Part::Promises, on_paper)) }
             }
-            <Late app={app.clone()} view={LateView::Announce}/>
+            { after_sliding(app, |app| html! {
+                <>
+                    <Announce app={app.clone()} part={Part::Told}/>
+                    if app.player().cached().may_be_luck() { <Late {app} view={LateView::Luck}/> }
+                </>
+            }) }
         </section>
     }
 }
 
 /// The diagram in the stage's place and size. Screen readers still get the stage in words.
 #[component]
-pub fn DiagramInPlace(props: &AppProps) -> Html {
+fn DiagramInPlace(props: &AppProps) -> Html {
     let (app, area) = (&props.app, use_node_ref());
     use_sight(app, &area);
     html! {
         <div class="stage with-diagram" ref={area}>
             <Late app={app.clone()} view={LateView::Diagram}/>
-            <Late app={app.clone()} view={LateView::TextAlternative}/>
+            { text_alternative(app) }
         </div>
     }
 }

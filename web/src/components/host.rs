@@ -17,9 +17,9 @@ use web_sys::MessageEvent;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, Turning, use_turns};
-use crate::app::links;
 use crate::app::store::RunPicture;
 use crate::app::stories;
+use crate::app::{links, opening};
 use crate::components::panels::exercise::use_attempt;
 use crate::paint::picture;
 use crate::platform;
@@ -131,7 +131,7 @@ fn grant(
         HostRequest::SeekBroken => app.next_violation(),
         HostRequest::Set(changes) => return app.try_change(&KnobChange::Set(changes)),
         HostRequest::Reset => stories::open_again(app),
-        HostRequest::Theme(theme) => links::follow_theme(theme),
+        HostRequest::Theme(theme) => opening::follow_theme(theme),
         HostRequest::Run(seeds) => {
             let scenario = &app.store().scenario;
             let work = Attempt::at(&story_of(app.store()), scenario, seeds);

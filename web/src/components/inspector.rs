@@ -4,7 +4,7 @@ use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
-use crate::app::late::{Asked, Late, LateView};
+use crate::app::late::{Late, LateView};
 use crate::app::store::PanelTab;
 use crate::platform;
 
@@ -82,6 +82,6 @@ fn content(app: &AppContext, tab: PanelTab) -> Html {
         PanelTab::Settings => html! { <Late {app} view={LateView::Knobs}/> },
         PanelTab::Why => html! { <Late {app} view={LateView::Why}/> },
         PanelTab::Fixes => html! { <Late {app} view={LateView::Fixes}/> },
-        PanelTab::Often => html! { <Asked {app} view={LateView::Often}/> },
+        PanelTab::Often => html! { <Late {app} view={LateView::Often}/> },
     }
 }

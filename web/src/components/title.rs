@@ -4,7 +4,7 @@ use text::language::{title, tr};
 use yew::prelude::*;
 
 use crate::app::context::AppProps;
-use crate::pages::Page;
+use crate::pages::heading;
 use crate::platform;
 
 thread_local! {
@@ -16,8 +16,8 @@ thread_local! {
 #[component]
 pub fn Title(props: &AppProps) -> Html {
     let site = SITE.with(|site| Some(tr(site.as_ref()?).to_owned()));
-    let name = match Page::asked() {
-        Some(page) => Some(page.title()),
+    let name = match platform::fragment().page() {
+        Some(page) => Some(heading(page)),
         None if platform::fragment().is_empty() => None,
         None => Some(title(&props.app.store().scenario.title)),
     };

@@ -9,7 +9,7 @@ use text::language::speak_english;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
-use crate::app::language::{chosen, note_change, wanted};
+use crate::app::language::{note_change, wanted};
 use crate::platform;
 
 /// The catalogue for a language. English needs none.
@@ -24,8 +24,6 @@ thread_local! {
 #[component]
 pub fn Translator(props: &AppProps) -> Html {
     let error = use_state_eq(|| None::<String>);
-    let app = props.app.clone();
-    use_effect_with((), |()| move || speak(&app, None));
     {
         let (app, error) = (props.app.clone(), error.setter());
         use_effect_with(wanted(&app), move |tag| {
@@ -61,16 +59,18 @@ pub fn Translator(props: &AppProps) -> Html {
     }
 }
 
-/// Calls `open` once the page is in the language that the address or the visitor has chosen, or can't be. So what a link
-/// names gets its name in that language. [`Translator`] says what has gone wrong.
-pub fn in_chosen_language(app: &AppContext, open: impl Fn() + 'static) {
-    let (app, tag) = (app.clone(), chosen());
+/// Calls `open` once the page is in the language that is wanted, or can't be. So what a link names gets its name in that
+/// language. [`Translator`] says what has gone wrong.
+pub fn in_wanted_language(app: &AppContext, open: impl Fn() + 'static) {
+    let (app, tag) = (app.clone(), wanted(app));
     let Ok(names) = language::catalogues_for(&tag) else {
         return open();
     };
     let names = names.into_iter().map(str::to_owned).collect();
     let heard = Callback::from(move |found: Found| {
-        if let (Ok(found), true) = (found, chosen() == tag) {
+        if let Ok(found) = found
+            && wanted(&app) == tag
+        {
             speak(&app, found.map(|found| (&*tag, found)));
         }
         open();

@@ -1,21 +1,23 @@
 //! The glossary: every technical term in alphabetical order, or those that a search finds.
 
 use scene::glossary::{FoundTerms, Term};
+use text::address::{Page, decoded, encoded};
 use text::language::is_translating;
 use text::tr;
 use yew::prelude::*;
 
 use crate::components::dialogs::terms::{Prose, term_name};
-use crate::pages::{Back, Page};
+use crate::pages::back::way_back;
+use crate::pages::heading;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
-/// What stands before the query in the address.
-const QUERY: &str = "q=";
+/// The part of the address that has the query.
+const QUERY: &str = "q";
 
 /// The page.
 #[component]
-pub fn Glossary(props: &Back) -> Html {
+pub fn Glossary() -> Html {
     let query = use_state_eq(query_in_address);
 
     let follows = query.setter();
@@ -24,7 +26,7 @@ pub fn Glossary(props: &Back) -> Html {
     });
     let asks = query.setter();
     let ask = Callback::from(move |query: String| {
-        platform::replace_fragment(&address_of(&query));
+        platform::replace_fragment(&platform::fragment().with(QUERY, &encoded(&query)));
         asks.set(query);
     });
     let oninput = ask.reform(|event: InputEvent| platform::changed(&event).unwrap_or_default());
@@ -40,8 +42,8 @@ pub fn Glossary(props: &Back) -> Html {
     };
     html! {
         <main class="limits glossary" id="glossary" tabindex="-1">
-            <nav aria-label={tr!(context: "link to the page before", "Back")}>{ back(&props.back) }</nav>
-            <h2>{ Page::Glossary.title() }</h2>
+            { way_back() }
+            <h2>{ heading(Page::Glossary) }</h2>
             <div role="search">
                 <input type="search" aria-label={tr!("Search for a word")} placeholder={tr!("Search for a word")} autocapitalize="none" spellcheck="false" value={(*query).clone()} {oninput}/>
             </div>
@@ -53,39 +55,10 @@ pub fn Glossary(props: &Back) -> Html {
     }
 }
 
-/// The way back. Somebody who has come from another page of the site, such as a lesson, has no run to go back to.
-fn back(to_the_run: &str) -> Html {
-    let from = platform::document().map(|page| page.referrer());
-    let site = platform::site();
-    let folder = &site[..site.rfind('/').map_or(0, |slash| slash + 1)];
-    let Some(from) = from.filter(|from| to_the_run == "#" && from.starts_with(folder)) else {
-        return html! { <a class="back" href={to_the_run.to_owned()}>{ tr!("← Back to the run") }</a> };
-    };
-    // The history also knows how far that page was scrolled. A new tab has none.
-    let onclick = Callback::from(|event: MouseEvent| {
-        let history = web_sys::window().and_then(|window| window.history().ok());
-        if let Some(history) = history.filter(|it| it.length().is_ok_and(|length| length > 1)) {
-            event.prevent_default();
-            _ = history.back();
-        }
-    });
-    html! { <a class="back" href={from} {onclick}>{ tr!("← Back") }</a> }
-}
-
 fn query_in_address() -> String {
     let address = platform::fragment();
-    let mut parts = address.split(['?', '&']);
-    let query = parts.find_map(|part| part.strip_prefix(QUERY));
-    let query = query.unwrap_or_default();
-    js_sys::decode_uri_component(query).map_or_else(|_| query.to_owned(), String::from)
-}
-
-fn address_of(query: &str) -> String {
-    let name = Page::Glossary.name();
-    match String::from(js_sys::encode_uri_component(query)).as_str() {
-        "" => name.to_owned(),
-        query => format!("{name}?{QUERY}{query}"),
-    }
+    let query = address.part(QUERY).unwrap_or_default();
+    decoded(query).unwrap_or_else(|_| query.to_owned())
 }
 
 fn row(term: &Term) -> Html {

@@ -1,13 +1,16 @@
 //! The page that says what the simulation leaves out.
 
 use controls::texts::limits::{LIMITS, Omission};
+use text::address::Page;
+use text::language::in_english;
 use yew::prelude::*;
 
-use crate::pages::{Back, Page};
+use crate::pages::back::way_back;
+use crate::pages::heading;
 
 /// The page.
 #[component]
-pub fn Limits(props: &Back) -> Html {
+pub fn Limits() -> Html {
     let limit = |limit: &Omission| {
         html! {
             <section class="limit">
@@ -24,8 +27,8 @@ pub fn Limits(props: &Back) -> Html {
     };
     html! {
         <main class="limits" id="limits" tabindex="-1" lang="en">
-            <nav><a class="back" href={props.back.clone()}>{ "← Back to the run" }</a></nav>
-            <h2>{ Page::Limits.title() }</h2>
+            { in_english(way_back) }
+            <h2>{ heading(Page::Limits) }</h2>
             <p class="intro">
                 { "Replicascope runs replication protocols message by message. Everything else that a database does is missing or simplified. If your question depends on one of these points, you won’t find the answer here." }
             </p>

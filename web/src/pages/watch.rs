@@ -4,21 +4,28 @@ use std::sync::Arc;
 
 use controls::playground::{self, Setup};
 use gloo_timers::callback::Timeout;
+use scene::language::ENGLISH;
+use text::address::Page;
 use text::tr;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlAnchorElement;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps, use_app};
+use crate::app::flow::Flow;
 use crate::app::language;
-use crate::app::late::{self, Asked, Late, LateView, Missing};
+use crate::app::late::{Late, LateView, Missing};
+use crate::app::progress::Unseen;
 use crate::app::recording::use_recording;
 use crate::app::store::{Open, PageState};
 use crate::app::stories;
+use crate::components::dialogs::terms::TermCard;
 use crate::components::figure::Figure;
+use crate::components::inspector::Inspector;
 use crate::components::panels::toolbar::Toolbar;
 use crate::components::panels::topbar::Topbar;
-use crate::pages::Page;
+use crate::components::title::Title;
+use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
@@ -37,12 +44,8 @@ pub fn Watch() -> Html {
         }
     });
     use_recording(&app);
-    let (beside, back) = use_address(&app);
+    let beside = use_address(&app);
     use_keys(&app);
-    {
-        let player = app.player().clone();
-        use_effect_with((), move |()| late::then(move || player.find_marks_again()));
-    }
     use_focus(app.store().beside.is_some(), None);
     use_focus(app.store().panel.is_some(), None);
     use_focus(app.store().shows_survey, Some(".watch"));
@@ -58,11 +61,11 @@ pub fn Watch() -> Html {
     let keeps_work = matches!(beside, Some(Page::Write | Page::History));
     let page_language = if keeps_work { 0 } else { language };
     html! {
-        <div class={classes!("app", is_small.then_some("small"), (store.revision == 0 && store.refused.is_none() && stories::is_awaited()).then_some("awaits"))}>
+        <div class={classes!("app", is_small.then_some("small"), (store.revision == 0 && store.refused.is_none() && beside.is_none() && !stories::is_opening()).then_some("awaits"))}>
             <div key={language}>
                 if is_small { { head(&app) } } else if !store.lecture { <Topbar app={app.clone()}/> }
                 if !is_small && !store.lecture && is_return && stories::is_return() {
-                    <nav class="return" aria-label={tr!("Next story")}><Late app={app.clone()} view={LateView::Unseen}/></nav>
+                    <nav class="return" aria-label={tr!("Next story")}><Unseen/></nav>
                 }
                 <Missing/>
                 if let Some(why) = &store.refused {
@@ -76,22 +79,24 @@ pub fn Watch() -> Html {
                 if has_failed {
                     // The reason is all that there is to see.
                 } else if let Some(page) = beside {
-                    <Asked key={page.name()} app={app.clone()} view={LateView::Page(page, back)}/>
+                    <Late key={page.name()} app={app.clone()} view={LateView::Page(page)}/>
                 } else if store.scenario.is_puzzle() {
-                    <Asked app={app.clone()} view={LateView::Puzzle}/>
+                    <Late app={app.clone()} view={LateView::Puzzle}/>
                 } else if store.beside.is_some() {
-                    <Asked app={app.clone()} view={LateView::Compare}/>
+                    <Late app={app.clone()} view={LateView::Compare}/>
                 } else if is_small {
                     <Small app={app.clone()}/>
                 } else {
                     { whole(&app) }
                 }
             </></>
-            if store.open == Open::Keys { <Asked app={app.clone()} view={LateView::Keys}/> }
-            if store.open == Open::Share { <Asked app={app.clone()} view={LateView::Share}/> }
-            <Late key={language} app={app.clone()} view={LateView::TermCard}/>
-            <Late app={app.clone()} view={LateView::Flow}/>
-            if platform::is_framed() { <Asked app={app.clone()} view={LateView::Host}/> }
+            if store.open == Open::Keys { <Late app={app.clone()} view={LateView::Keys}/> }
+            // That page shares its own run.
+            if store.open == Open::Share && beside != Some(Page::Write) { <Late app={app.clone()} view={LateView::Share}/> }
+            <TermCard key={language}/>
+            { after_sliding(&app, |app| html! { <><Flow app={app.clone()}/><Title {app}/></> }) }
+            if language > 0 || language::wanted(&app) != ENGLISH { <Late app={app.clone()} view={LateView::Translator}/> }
+            if platform::is_framed() { <Late app={app.clone()} view={LateView::Host}/> }
         </div>
     }
 }
@@ -110,16 +115,16 @@ fn whole(app: &AppContext) -> Html {
     let has_toolbar = !store.shows_survey && (!store.lecture || store.is_playground());
     html! {
         <main {class} tabindex="-1" data-figure="" data-run-title={store.scenario.title.clone()}>
-            if store.lecture { <Asked app={app.clone()} view={LateView::Lecture}/> }
+            if store.lecture { <Late app={app.clone()} view={LateView::Lecture}/> }
             if has_toolbar { <Toolbar app={app.clone()} has_more={!store.lecture}/> }
             if store.shows_survey {
-                <Asked app={app.clone()} view={LateView::Designs}/>
+                <Late app={app.clone()} view={LateView::Designs}/>
             } else {
                 <Figure app={app.clone()}/>
                 { notices(app) }
             }
             if store.panel.is_some() {
-                <section class="inspector" aria-label={tr!("Panel")}><Late app={app.clone()} view={LateView::Inspector}/></section>
+                <section class="inspector" aria-label={tr!("Panel")}><Inspector app={app.clone()}/></section>
             }
         </main>
     }
@@ -129,8 +134,9 @@ fn whole(app: &AppContext) -> Html {
 fn notices(app: &AppContext) -> Html {
     html! {
         <div class="notices">
-            if app.store().scenario.goal.is_some() { <Asked app={app.clone()} view={LateView::Exercise}/> }
-            <Late app={app.clone()} view={LateView::Notices}/>
+            if app.store().scenario.goal.is_some() { <Late app={app.clone()} view={LateView::Exercise}/> }
+            // The playground never ends, and a slider is its own way back.
+            if !app.store().is_playground() { <Late app={app.clone()} view={LateView::Notices}/> }
         </div>
     }
 }
@@ -178,20 +184,13 @@ fn Small(props: &AppProps) -> Html {
     }
 }
 
-/// Follows the address: it names a story, or asks for another page, which is returned with what leads back.
+/// Follows the address: it names a story, or asks for another page, which is returned.
 #[hook]
-fn use_address(app: &AppContext) -> (Option<Page>, String) {
-    let asked = use_state_eq(Page::asked);
+fn use_address(app: &AppContext) -> Option<Page> {
+    let asked = use_state_eq(|| platform::fragment().page());
     {
         let app = app.clone();
-        use_effect_with((), move |()| match Page::asked() {
-            Some(_) => {}
-            None if stories::is_opening() => stories::arrive(&app),
-            None => {
-                stories::follow_lecture(&app);
-                stories::open_named(&app);
-            }
-        });
+        use_effect_with((), move |()| stories::start(&app));
     }
     use_following(app);
     use_effect_with(app.store().revision, {
@@ -202,21 +201,20 @@ fn use_address(app: &AppContext) -> (Option<Page>, String) {
             }
         }
     });
-    let (app, turned, back) = (app.clone(), asked.setter(), stories::shown());
+    let (app, turned) = (app.clone(), asked.setter());
     use_listener(web_sys::window, "hashchange", move |_| {
-        turned.set(Page::asked());
+        turned.set(platform::fragment().page());
         if stories::follow_panel(&app) {
             return;
         }
         app.pause();
         app.close();
         // Back from another page, whatever was made of a story stays.
-        if Page::asked().is_none() && !stories::is_shown() {
-            stories::follow_lecture(&app);
-            stories::open_named(&app);
+        if !stories::is_shown() {
+            stories::open(&app);
         }
     });
-    (*asked, format!("#{back}"))
+    *asked
 }
 
 /// Has the address follow what the visitor does: another view at once, and all else once they stay a while.
@@ -277,13 +275,13 @@ fn use_keys(app: &AppContext) {
     use_listener(body, "keydown", move |event| {
         let event = event.unchecked_ref::<KeyboardEvent>();
         // A puzzle has no player.
-        if !app.store().scenario.is_puzzle() && (act(&app, event) || late::act(&app, event)) {
+        if !app.store().scenario.is_puzzle() && act(&app, event) {
             event.prevent_default();
         }
     });
 }
 
-/// Whether a key of the player did something.
+/// Whether a key did something.
 fn act(app: &AppContext, event: &KeyboardEvent) -> bool {
     if !is_for_the_page(event) {
         return false;
@@ -294,17 +292,6 @@ fn act(app: &AppContext, event: &KeyboardEvent) -> bool {
         "ArrowRight" => app.step(),
         "ArrowLeft" => app.step_back(),
         "Home" => app.restart(),
-        _ => return false,
-    }
-    true
-}
-
-/// Whether any other key did something.
-pub fn act_more(app: &AppContext, event: &KeyboardEvent) -> bool {
-    if !is_for_the_page(event) {
-        return false;
-    }
-    match event.key().as_str() {
         "PageDown" if app.store().lecture => app.next_beat(),
         "PageUp" if app.store().lecture => app.previous_beat(),
         "l" | "L" => app.toggle_lecture(),
@@ -329,7 +316,7 @@ fn is_for_the_page(event: &KeyboardEvent) -> bool {
         || event.meta_key()
         || event.alt_key()
         || is_within(event, "dialog, [popover], input, select, textarea")
-        || Page::asked().is_some())
+        || platform::fragment().page().is_some())
 }
 
 fn is_within(event: &KeyboardEvent, selector: &str) -> bool {

@@ -8,13 +8,14 @@ use std::iter::successors;
 use std::str::FromStr;
 
 use js_sys::{Array, Reflect, Uint8Array};
+use text::address::Fragment;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{
     Blob, Document, Element, Event, FileReader, FocusOptions, HtmlDocument, HtmlElement,
-    HtmlInputElement, MediaQueryList, Performance, ScrollIntoViewOptions, ScrollLogicalPosition,
-    Storage, Window,
+    HtmlInputElement, MediaQueryList, MouseEvent, Performance, ScrollIntoViewOptions,
+    ScrollLogicalPosition, Storage, Window,
 };
 use yew::{Callback, NodeRef};
 
@@ -266,16 +267,10 @@ pub fn focused() -> Option<Element> {
     document()?.active_element()
 }
 
-/// What stands after the address of the page and its `#`, without the full stop that mail programs take from the sentence around a
-/// link. One that ends a text of several words, with `%20` between them, belongs to it.
-pub fn fragment() -> String {
-    let location = web_sys::window().map(|window| window.location());
-    let hash = location.and_then(|location| location.hash().ok());
-    let hash = hash.unwrap_or_default();
-    let fragment = hash.strip_prefix('#').unwrap_or_default();
-    let last = &fragment[fragment.rfind('&').unwrap_or_default()..];
-    let cut = fragment.strip_suffix('.').filter(|_| !last.contains('%'));
-    cut.unwrap_or(fragment).to_owned()
+/// What stands after the address of the page and its `#`.
+pub fn fragment() -> Fragment {
+    let hash = web_sys::window().and_then(|window| window.location().hash().ok());
+    Fragment::of_hash(&hash.unwrap_or_default())
 }
 
 /// The address of the page without that.
@@ -283,6 +278,27 @@ pub fn site() -> String {
     let location = web_sys::window().and_then(|window| window.location().href().ok());
     let address = location.unwrap_or_default();
     address.split('#').next().unwrap_or_default().to_owned()
+}
+
+/// Loads the page again, at the same address.
+pub fn reload() {
+    if let Some(window) = web_sys::window() {
+        _ = window.location().reload();
+    }
+}
+
+/// Whether a click on a link asks for another tab or window.
+pub fn opens_elsewhere(click: &MouseEvent) -> bool {
+    click.ctrl_key() || click.meta_key() || click.shift_key()
+}
+
+/// The tags of the languages that the browser asks for, the favourite first.
+pub fn languages() -> Vec<String> {
+    let tags = web_sys::window().map(|window| window.navigator().languages());
+    tags.iter()
+        .flat_map(Array::iter)
+        .filter_map(|tag| tag.as_string())
+        .collect()
 }
 
 /// Has the browser print the page.
@@ -301,7 +317,7 @@ pub fn copy_selected() -> bool {
 }
 
 /// Changes that without a new entry in the browser's history, and without anybody being told.
-pub fn replace_fragment(fragment: &str) {
+pub fn replace_fragment(fragment: &Fragment) {
     let history = web_sys::window().and_then(|window| window.history().ok());
     if let Some(history) = history {
         // A page that stands within another's text has no address.
@@ -310,7 +326,7 @@ pub fn replace_fragment(fragment: &str) {
 }
 
 /// Goes to another address of this page. “Back” does not lead to the old one.
-pub fn redirect(fragment: &str) {
+pub fn redirect(fragment: &Fragment) {
     if let Some(window) = web_sys::window() {
         _ = window.location().replace(&format!("{}#{fragment}", site()));
     }
@@ -347,15 +363,10 @@ pub fn is_framed() -> bool {
 }
 
 /// Changes what stands after the address of the page; without the `#`.
-pub fn set_fragment(fragment: &str) {
+pub fn set_fragment(fragment: &Fragment) {
     if let Some(window) = web_sys::window() {
-        let _ = window.location().set_hash(fragment);
+        let _ = window.location().set_hash(fragment.as_str());
     }
-}
-
-/// Whether the page has an element of this name.
-pub fn is_here(id: &str) -> bool {
-    document().is_some_and(|document| document.get_element_by_id(id).is_some())
 }
 
 /// Goes to an element as a browser goes to the page that it stands for: to its top, with the focus in it.

@@ -48,9 +48,10 @@ pub fn to_js(message: &impl Serialize) -> Result<JsValue, JsValue> {
     Ok(message.serialize(&serializer)?)
 }
 
-/// Answers the requests that only need the core.
-pub fn serve_core(name: &str, request: JsValue) -> Result<JsValue, JsValue> {
+/// Answers the requests of the part `tools`.
+pub fn serve_tools(name: &str, request: JsValue) -> Result<JsValue, JsValue> {
     match name {
+        ExportRun::NAME => ExportRun::serve(request),
         RunTrial::NAME => RunTrial::serve(request),
         Fingerprint::NAME => Fingerprint::serve(request),
         BenchMessages::NAME => BenchMessages::serve(request),

@@ -12,7 +12,6 @@ use wasm_bindgen::prelude::*;
 use web_sys::{MessageEvent, WorkerOptions, WorkerType};
 use yew::Callback;
 
-use crate::app::late::{self, Later};
 use crate::app::store::PageState;
 use crate::platform;
 use crate::workers::requests::{ExportRun, ExportedRun, WorkerRequest, to_js};
@@ -116,11 +115,7 @@ pub fn write_run(
     let worker = Worker::spawn::<ExportRun>(heard.clone());
     let worker = worker.filter(|worker| worker.send(&request).is_ok());
     if worker.is_none() {
-        // Only that part contains the code that writes runs.
-        late::with(Later::Pages, move |pages| {
-            let response = to_js(&request).and_then(|it| (pages.answer)(ExportRun::NAME, it));
-            heard.emit(response.ok().and_then(|it| from_value(it).ok()));
-        });
+        heard.emit(request.answer().ok());
     }
     worker
 }

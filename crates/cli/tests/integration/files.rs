@@ -160,6 +160,8 @@ fn a_site_gets_stories_in_either_form() {
     for (name, text, cause) in [
         ("index.replicascope", FIGURE, "this name is not allowed"),
         ("why?.replicascope", FIGURE, "this name is not allowed"),
+        ("history.replicascope", FIGURE, "a page of the site has it"),
+        ("compare.replicascope", FIGURE, "a page of the site has it"),
         ("mine.txt", FIGURE, "another of these files has it"),
         ("wrong.json", "{", "wrong.json: line 1"),
     ] {

@@ -1,4 +1,5 @@
-//! How a run leaves the page: as an address, or in messages to the page around a figure.
+//! How a run enters and leaves the page: as an address, or in messages to the page around a figure.
 
 pub mod address;
 pub mod host;
+pub mod visit;

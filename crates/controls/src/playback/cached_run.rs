@@ -6,28 +6,16 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use replication::fixes::{Attempt, SEEDS, Sample};
-use replication::primitives::late::Late;
 use replication::primitives::time::SimTime;
 use replication::promise::{PromiseId, State};
 use replication::run::{self, End, Run};
 use replication::scenario::Scenario;
-use scene::narration::retold::ChangedBy;
+use scene::narration::retold::{ChangedBy, retell};
 use scene::timeline::Marker;
 use scene::{RunSummary, SceneIndex};
 
 use crate::playback::round::{before_next_leader, is_round};
 use crate::playback::violations::most_telling;
-
-/// Rewrites the narration of a changed story so that it says what is different: [`scene::narration::retold::retell`], once that
-/// code is loaded.
-type Retell = fn(&mut SceneIndex, &dyn Run, (&dyn Run, &SceneIndex), ChangedBy, Option<&Sample>);
-
-static RETELL: Late<Retell> = Late::new();
-
-/// Call this once all code is loaded. The page's first part can't describe changes, because nobody can make any yet.
-pub fn arrive() {
-    RETELL.set(scene::narration::retold::retell);
-}
 
 /// The page looks ahead in pieces of this many events. It looks at the clock after each piece.
 const EVENTS_AT_ONCE: u32 = 100;
@@ -167,7 +155,7 @@ impl CachedRun {
 
     fn retell(&mut self) {
         let known = self.known();
-        if let (Some(before), Some(retell)) = (&mut self.before, RETELL.get(arrive)) {
+        if let Some(before) = &mut self.before {
             let cached = before.cached.borrow();
             let both = Some((known, cached.known()));
             if before.compared != both {

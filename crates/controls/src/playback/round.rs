@@ -10,7 +10,7 @@ use text::msg;
 pub const START: SimTime = SimTime(5_000_000);
 
 /// The title and the chapter of every round.
-pub(crate) const NAME: &str = msg!(context: "story title", "Playground");
+const NAME: &str = msg!(context: "story title", "Playground");
 
 /// Whether a scenario is a round. Under another title it is a story, which ends.
 pub fn is_round(scenario: &Scenario) -> bool {

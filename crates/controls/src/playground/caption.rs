@@ -82,8 +82,8 @@ fn news_of(watched: &Watched) -> Option<News> {
     watched.with_pacing(|pacing| watched.with(|run, index| news::news(run, index, pacing, START)))
 }
 
-/// The rule of the mode. Until the first read is answered, the subject is what Alice does. The page's first part has only this.
-pub fn calm(run: &dyn Run) -> Caption {
+/// The rule of the mode. Until the first read is answered, the subject is what Alice does.
+fn calm(run: &dyn Run) -> Caption {
     let (round, setup) = (run.scenario(), Setup::of(run.scenario()));
     let mut so_far = run.records()[..run.happened()].iter();
     if so_far.any(|it| matches!(it.kind, Kind::Saw { .. })) || round.structure.keys > 1 {

@@ -6,20 +6,19 @@
 
 mod caption;
 mod cases;
-mod opening;
 mod rounds;
 mod setup;
 #[cfg(test)]
 mod tests;
 
+use std::sync::LazyLock;
+
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 
-use crate::playback::round::NAME;
 pub use crate::playback::round::{START, is_round};
-pub use caption::{answer, calm, caption, unread_ms};
+pub use caption::{answer, caption, unread_ms};
 pub use cases::{BrokenRound, WEAKEST, case, case_in_weakest_mode};
-pub use opening::opening;
 pub use rounds::{has_room, next_round};
 pub use setup::{Mode, Parameter, Setup, without_extras};
 
@@ -27,6 +26,15 @@ pub use setup::{Mode, Parameter, Setup, without_extras};
 ///
 /// Alice writes nine times, and writes have four colours. So a round ends in the colour in which the next one begins.
 pub const OPENING: &str = include_str!("opening.json");
+
+/// The first round.
+pub fn opening() -> Scenario {
+    // Each change of a mode needs it, so it is read only once.
+    static FIRST: LazyLock<Scenario> = LazyLock::new(|| {
+        Scenario::from_bytes(OPENING.as_bytes()).expect("the first round is a valid scenario")
+    });
+    FIRST.clone()
+}
 
 /// Where a scenario is worth watching from.
 pub fn start_of(scenario: &Scenario) -> SimTime {

@@ -11,6 +11,7 @@ use replication::promise::PromiseId;
 use replication::scenario::{PuzzleReason, Scenario};
 use scene::board::{PuzzleBoard, board, finding};
 use serde_json::json;
+use text::address::Fragment;
 use text::language::{sentences, title, told};
 use text::{tr, trn};
 
@@ -78,19 +79,26 @@ impl PuzzleSession {
     ///
     /// # Errors
     /// If one of them is not possible. The game is then at its start.
-    pub fn restore(&mut self, address: &str) -> Result<(), &'static str> {
-        for word in saved::words_in(address) {
+    pub fn restore(&mut self, address: &Fragment) -> Result<(), &'static str> {
+        let words = address.part(saved::PART).unwrap_or_default().split(',');
+        for word in words.filter(|word| !word.is_empty()) {
             let mut moves = self.game.position().moves.iter().copied();
-            match moves.find(|it| saved::word(*it) == word) {
-                Some(chosen) => self.play(chosen),
-                None if word == saved::HELP => self.is_helped = true,
-                None => {
-                    self.go_back_to(0);
-                    self.has_moved = false;
-                    return Err(tr!(
-                        "The moves in this link don’t fit the puzzle, so it starts again."
-                    ));
-                }
+            let mut reasons = (0..self.game.puzzle().reasons.len())
+                .map(Some)
+                .chain([None]);
+            if let Some(chosen) = moves.find(|possible| saved::word(*possible) == word) {
+                self.play(chosen);
+            } else if let Some(reason) = reasons.find(|reason| saved::claim_word(*reason) == word) {
+                self.has_moved = true;
+                self.asked = Some(Asked::Claim(reason));
+            } else if word == saved::HELP {
+                self.is_helped = true;
+            } else {
+                self.go_back_to(0);
+                self.has_moved = false;
+                return Err(tr!(
+                    "The moves in this link don’t fit the puzzle, so it starts again."
+                ));
             }
         }
         self.is_restored = true;
@@ -98,10 +106,13 @@ impl PuzzleSession {
     }
 
     /// The puzzle's address with the moves so far, for [`PuzzleSession::restore`].
-    pub fn saved_in(&self, address: &str) -> String {
+    pub fn saved_in(&self, address: &Fragment) -> Fragment {
         let mut words = Vec::from_iter(self.game.played().map(saved::word));
+        if let Some(Asked::Claim(reason)) = self.asked {
+            words.push(saved::claim_word(reason));
+        }
         words.extend(self.is_helped.then(|| saved::HELP.to_owned()));
-        saved::with_words(address, &words)
+        address.with(saved::PART, &words.join(","))
     }
 
     /// The game.
@@ -175,6 +186,7 @@ impl PuzzleSession {
     /// Gives the reason at this place among them.
     pub fn choose(&mut self, place: usize) {
         if let Some(is_wrong) = self.reasons().get(place).map(|it| it.but.is_some()) {
+            self.is_restored = false;
             self.asked = Some(Asked::Claim(Some(place)));
             self.is_helped |= is_wrong || self.is_refuted();
         }

@@ -1,11 +1,12 @@
 //! The moves of a game as a part of its address: `moves=p0,m7,c0,help`.
 //!
-//! Each word names a move, and not its place among the possible ones. So a word that does not fit is noticed.
+//! Each word names a move, and not its place among the possible ones. So a word that does not fit is noticed. After the
+//! moves, `never` says that it can't be done, and `never-1` gives the reason at that place of the puzzle's list.
 
 use replication::explore::game::Move;
 
-/// How the part begins.
-const PART: &str = "moves=";
+/// The name of the part.
+pub(super) const PART: &str = "moves";
 /// The last word, if the player has had help.
 pub(super) const HELP: &str = "help";
 
@@ -26,22 +27,7 @@ pub(super) fn word(played: Move) -> String {
     }
 }
 
-/// The words of the moves in an address.
-pub(super) fn words_in(address: &str) -> impl Iterator<Item = &str> {
-    let mut parts = address.split(['?', '&']).skip(1);
-    let words = parts.find_map(|part| part.strip_prefix(PART));
-    (words.unwrap_or_default().split(',')).filter(|word| !word.is_empty())
-}
-
-/// The address with these words in place of its own. All else stays as it is written.
-pub(super) fn with_words(address: &str, words: &[String]) -> String {
-    let (name, parts) = address.split_once('?').unwrap_or((address, ""));
-    let own = format!("{PART}{}", words.join(","));
-    let is_other = |part: &&str| !part.is_empty() && !part.starts_with(PART);
-    let mut parts = Vec::from_iter(parts.split('&').filter(is_other));
-    parts.extend((!words.is_empty()).then_some(&*own));
-    match parts.is_empty() {
-        true => name.to_owned(),
-        false => format!("{name}?{}", parts.join("&")),
-    }
+/// The word for the claim that it can't be done, with the place of its reason if one is chosen.
+pub(super) fn claim_word(reason: Option<usize>) -> String {
+    reason.map_or_else(|| "never".to_owned(), |place| format!("never-{place}"))
 }

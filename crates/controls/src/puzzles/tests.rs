@@ -4,6 +4,7 @@ use replication::scenario::Scenario;
 use scene::board::{Piece, PuzzleBoard};
 use scene::{Form, Shape};
 use serde_json::{Value as Json, json};
+use text::address::Fragment;
 
 use super::levels::{Grade, LEVELS, mark_of, with_mark};
 use super::rules::{rules, travel};
@@ -437,14 +438,14 @@ fn an_address_brings_the_moves_back_and_earns_nothing() {
                 played.play(moves[random.below(moves.len() as u32) as usize]);
             }
         }
-        let address = played.saved_in("a?moves=p9&view=figure");
-        assert!(Address::read(&address).unwrap().moves.is_some());
+        let address = played.saved_in(&Fragment::read("a?moves=p9&view=figure"));
+        assert!(Address::read(address.as_str()).unwrap().moves.is_some());
         let mut again = session(level);
         assert_eq!(again.restore(&address), Ok(()));
         assert!(again.game().played().eq(played.game().played()), "{level}");
         assert_eq!(again.earned(), None);
         again.restart();
-        assert_eq!(again.saved_in(&address), "a?view=figure");
+        assert_eq!(again.saved_in(&address).as_str(), "a?view=figure");
     }
 }
 
@@ -453,16 +454,30 @@ fn an_address_keeps_the_help_and_damaged_moves_start_again() {
     let mut helped = session("puzzle-own-write");
     helped.hint();
     tap(&mut helped, "Write");
-    assert_eq!(helped.saved_in("a"), "a?moves=p0,help");
+    assert_eq!(
+        helped.saved_in(&Fragment::read("a")).as_str(),
+        "a?moves=p0,help"
+    );
     let mut again = session("puzzle-own-write");
-    again.restore("a?moves=p0,help").unwrap();
+    again.restore(&Fragment::read("a?moves=p0,help")).unwrap();
     tap(&mut again, "Read from Follower");
     assert_eq!(again.earned(), Some(Grade::Solved));
 
-    for damaged in ["p0,m999", "p0,p0", "p0,p0-1,p0-1", "%ff", "c0"] {
+    for damaged in [
+        "p0,m999",
+        "p0,p0",
+        "p0,p0-1,p0-1",
+        "%ff",
+        "c0",
+        "p0,never-3",
+    ] {
         let mut session = session("puzzle-own-write");
-        assert!(session.restore(&format!("a?moves={damaged}")).is_err());
-        assert_eq!(session.saved_in("a"), "a");
+        assert!(
+            session
+                .restore(&Fragment::read(&format!("a?moves={damaged}")))
+                .is_err()
+        );
+        assert_eq!(session.saved_in(&Fragment::read("a")).as_str(), "a");
     }
 }
 
@@ -475,4 +490,43 @@ fn marks_of_version_1_are_read_and_only_get_better() {
     let again = with_mark(kept, "puzzle-own-write", Grade::Solved);
     assert_eq!(again, "1 puzzle-overlap puzzle-own-write*");
     assert_eq!(with_mark("rubbish", "a", Grade::Star), "1 a*");
+}
+
+#[test]
+fn a_puzzle_that_cannot_be_done_stays_solved_in_its_address() {
+    let reloaded = |played: &PuzzleSession| {
+        let mut again = session("puzzle-all-wait");
+        again
+            .restore(&played.saved_in(&Fragment::read("a")))
+            .unwrap();
+        think(&mut again);
+        again
+    };
+    let mut played = session("puzzle-all-wait");
+    tap(&mut played, "Write");
+    played.claim();
+    assert_eq!(
+        played.saved_in(&Fragment::read("a")).as_str(),
+        "a?moves=p0,never"
+    );
+
+    let mut played = reloaded(&played);
+    let right = played
+        .reasons()
+        .iter()
+        .position(|reason| reason.but.is_none())
+        .unwrap();
+    played.choose(right);
+    assert_eq!(played.earned(), Some(Grade::Star));
+    assert_eq!(
+        played.saved_in(&Fragment::read("a")).as_str(),
+        format!("a?moves=p0,never-{right}")
+    );
+
+    let again = reloaded(&played);
+    assert_eq!(
+        (again.mark(), again.caption()),
+        (played.mark(), played.caption())
+    );
+    assert_eq!(again.earned(), None, "a link earns nothing");
 }

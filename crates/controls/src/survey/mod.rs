@@ -29,7 +29,6 @@ pub use conditions::WorldDial;
 pub use control_names::control_name;
 pub use faults::WorldFault;
 pub use lines::name_of;
-pub use real_systems::REAL_SYSTEMS;
 pub use settings::{Note, settings};
 
 /// How many designs can be compared.

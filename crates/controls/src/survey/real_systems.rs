@@ -9,9 +9,6 @@ use text::msg;
 use super::{Lab, WorldFault, first_runs};
 use crate::editing::presets::on_its_kind;
 
-/// The value of `often` in an address that asks for this comparison.
-pub const REAL_SYSTEMS: &str = "designs";
-
 /// Their presets and names. Each of them pays another price.
 pub(super) const SYSTEMS: [(&str, &str); 4] = [
     ("postgresql", msg!("PostgreSQL, async")),

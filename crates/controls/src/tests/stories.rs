@@ -75,9 +75,10 @@ fn every_story_of_the_menu_opens_and_can_be_played() {
     let mut store = PageState::open(first.clone(), first.seed, "".into());
     for (file, (_, title)) in listed("scenarios") {
         let text = fs::read_to_string(format!("{folder}/{file}.json")).expect("a file");
-        let edit = edits::load(&text).unwrap_or_else(|why| panic!("{file}: {why}"));
-        store = store.after(edit.action);
-        assert_eq!((&store.scenario.title, edit.at), (&title, SimTime::ZERO));
+        let story = crate::writing::read(&text).unwrap_or_else(|why| panic!("{file}: {why}"));
+        let start = crate::playground::start_of(&story);
+        store = store.after(crate::store::Intent::Load(story.into(), text.into()));
+        assert_eq!((&store.scenario.title, start), (&title, SimTime::ZERO));
         let mut cached = CachedRun::of(run::open(store.scenario.clone(), store.seed));
         cached.look_ahead(f64::INFINITY, &|| 0.0);
         let end = scene::length_us(cached.run.as_ref());

@@ -6,7 +6,6 @@
 
 use std::sync::Arc;
 
-use replication::primitives::late::Late;
 use replication::scenario::Scenario;
 use serde_json::Value as Json;
 use text::bidi::has_rtl;
@@ -15,22 +14,8 @@ use text::bidi::has_rtl;
 const BEGIN: char = '\u{2068}';
 const END: char = '\u{2069}';
 
-static ISOLATE: Late<fn(Arc<Scenario>) -> Arc<Scenario>> = Late::new();
-
-/// Call this once all code is loaded. The page's first part has only the opening story, which does not need this.
-pub fn arrive() {
-    ISOLATE.set(isolated);
-}
-
 /// The scenario for a run on the screen. If nothing in it is written from right to left, it is the same.
 pub fn for_screen(scenario: Arc<Scenario>) -> Arc<Scenario> {
-    match ISOLATE.get(arrive) {
-        Some(isolate) => isolate(scenario),
-        None => scenario,
-    }
-}
-
-fn isolated(scenario: Arc<Scenario>) -> Arc<Scenario> {
     let mut names = scenario.names.clone();
     let all = [
         &mut names.nodes,

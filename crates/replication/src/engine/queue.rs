@@ -118,7 +118,7 @@ impl<E> Queue<E> {
     }
 
     /// Puts an event in.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn push(&mut self, at: SimTime, event: E) {
         let turn = self.turn(at);
         self.push_in(turn, event);
@@ -131,13 +131,13 @@ impl<E> Queue<E> {
     }
 
     /// Puts an event in its place, which must not have passed.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(crate) fn push_in(&mut self, turn: Turn, event: E) {
         in_place::fill(self.slot_for(turn), Some(event));
     }
 
     /// An empty slot, which the caller must fill. So an event can be built there and need not be copied.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(crate) fn slot_for(&mut self, Turn(at, order): Turn) -> &mut Option<E> {
         let slot = self.free.pop().unwrap_or_else(|| {
             self.events.push(None);
@@ -184,7 +184,7 @@ impl<E> Queue<E> {
     }
 
     /// Gives up the slot of the next event, if its time passes a test. The caller must take the event out of it.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(crate) fn pop_if(
         &mut self,
         is_due: impl FnOnce(SimTime) -> bool,
@@ -210,7 +210,7 @@ impl<E> Queue<E> {
     }
 
     /// Lets `soon` have the earliest key again, after it has lost one.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     fn move_up(&mut self) {
         if let Some(&Reverse(first)) = self.later.peek()
             && self.soon.last().is_none_or(|next| first < *next)

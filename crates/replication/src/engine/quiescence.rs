@@ -77,7 +77,7 @@ impl Rest {
     }
 
     /// Takes note of an event.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn hear(&mut self, at: SimTime, kind: &Kind) {
         match kind {
             Kind::Invoked { .. } => self.open += 1,

@@ -47,7 +47,7 @@ impl Delay {
     }
 
     /// The same, and quicker if it is called often.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(crate) fn at_by(&self, draw: u64, sigmas: &mut Sigmas) -> u64 {
         // Uses 53 bits and the centre of each cell, so that the result is never 0 or 1.
         let uniform = ((draw >> 11) as f64 + 0.5) / (1u64 << 53) as f64;

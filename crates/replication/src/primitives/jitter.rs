@@ -42,7 +42,7 @@ const CACHED_SPELLS: usize = 128;
 
 impl Rng {
     /// The slowness at a place, where each spell lasts `changes_us`.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn slowness(&mut self, place: DrawAddress, at: SimTime, changes_us: u64) -> f64 {
         let number = (at.0 / changes_us) as u32;
         let [from, to] = self.spell(place.numbered(number));
@@ -53,7 +53,7 @@ impl Rng {
     }
 
     /// How long something with this delay takes at the slowness of a place, in microseconds.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn delay_us(
         &mut self,
         delay: &Delay,
@@ -126,7 +126,7 @@ impl Rng {
         left(self, period).max(left(self, period - 1))
     }
 
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     fn spell(&mut self, address: DrawAddress) -> [f64; 2] {
         let slot = address.slot(CACHED_SPELLS);
         if let Some(Some(spell)) = self.spells.get(slot)

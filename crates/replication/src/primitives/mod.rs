@@ -6,8 +6,6 @@ mod estimate;
 pub mod ids;
 pub(crate) mod in_place;
 pub mod jitter;
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
-pub mod late;
 pub(crate) mod lookahead;
 pub mod names;
 #[cfg_attr(not(feature = "internals"), doc(hidden))]

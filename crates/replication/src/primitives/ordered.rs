@@ -77,7 +77,7 @@ impl<K: Copy + Ord, V> Ordered<K, V> {
     }
 
     /// The index of a key, or the one at which it would be inserted.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     fn place(&self, key: K) -> Result<usize, usize> {
         let search = || self.0.binary_search_by(|(other, _)| other.cmp(&key));
         // Each type of map has its own copy of the shortcuts, and the page has no room for them.

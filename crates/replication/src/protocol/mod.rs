@@ -441,37 +441,37 @@ impl<R: Replica> Ctx<'_, R> {
     }
 
     /// Sends to another replica.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn send(&mut self, to: NodeId, message: R::Message) {
         in_place::push(self.effects, || Effect::Send(to, message));
     }
 
     /// Answers a client.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn reply(&mut self, to: ClientId, reply: Reply) {
         in_place::push(self.effects, || Effect::Reply(to, reply));
     }
 
     /// Sets a timer, in microseconds from now; replaces the same one.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn set_timer(&mut self, timer: R::Timer, after_us: u64) {
         in_place::push(self.effects, || Effect::SetTimer(timer, after_us));
     }
 
     /// Cancels a timer, if it is set.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn cancel_timer(&mut self, timer: R::Timer) {
         in_place::push(self.effects, || Effect::CancelTimer(timer));
     }
 
     /// Writes to disk. [`Replica::on_persisted`] is called when the change is there.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn persist(&mut self, change: <R::Disk as Disk>::Change) {
         in_place::push(self.effects, || Effect::Persist(change));
     }
 
     /// Records that something happened.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn note(&mut self, kind: Kind) {
         in_place::push(self.effects, || Effect::Note(kind));
     }

@@ -1,16 +1,18 @@
 //! A run for screens, the command line and workers: plain data, the same for every protocol.
 
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
-pub mod later;
 pub mod session;
 
 use std::sync::Arc;
 
-use later::{later, open_as};
+use session::Session;
 
+pub use crate::compat::run::*;
 use crate::primitives::ids::ClientId;
 use crate::primitives::time::SimTime;
 use crate::promise::{AnyViolation, Promise, PromiseId, Verdict, Violation};
+use crate::protocol::chain::Chain;
+use crate::protocol::leaderless::Leaderless;
+use crate::protocol::multi_leader::MultiLeader;
 use crate::protocol::single_leader::SingleLeader;
 use crate::scenario::{ProtocolKind, Scenario, Settings};
 use crate::trace::{Detail, Record, Seq};
@@ -45,19 +47,13 @@ pub const ENGINE: u32 = 4;
 /// assert!(run.happened() < after_a_second);
 /// # Ok::<(), replication::scenario::ScenarioError>(())
 /// ```
-///
-/// # Panics
-/// Only with the page's feature `parts`: if the scenario has many leaders, none or a chain, and the later parts have not
-/// arrived yet.
 pub fn open(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
-    let later = || later().expect("the page waits for the other protocols");
-    let open = match scenario.structure.kind {
-        _ if scenario.is_chain() => later().chain,
-        ProtocolKind::SingleLeader => open_as::<SingleLeader>,
-        ProtocolKind::MultiLeader => later().multi_leader,
-        ProtocolKind::Leaderless => later().leaderless,
-    };
-    open(scenario, seed)
+    match scenario.structure.kind {
+        _ if scenario.is_chain() => Box::new(Session::<Chain>::open(scenario, seed)),
+        ProtocolKind::SingleLeader => Box::new(Session::<SingleLeader>::open(scenario, seed)),
+        ProtocolKind::MultiLeader => Box::new(Session::<MultiLeader>::open(scenario, seed)),
+        ProtocolKind::Leaderless => Box::new(Session::<Leaderless>::open(scenario, seed)),
+    }
 }
 
 /// A run with a cursor that moves in time.

@@ -6,10 +6,9 @@ use std::sync::Arc;
 use crate::engine::world::World;
 use crate::primitives::ids::ClientId;
 use crate::primitives::time::SimTime;
-use crate::promise::{AnyViolation, Promise, PromiseId, Verdict, Violation};
+use crate::promise::{AnyViolation, Promise, PromiseId, Verdict, Violation, Watch};
 use crate::protocol::Replica;
 use crate::run::Run;
-use crate::run::later::{Watching, later};
 use crate::scenario::{Scenario, Settings};
 use crate::trace::{Detail, Record, Seq, Sink};
 use crate::view::{BackupView, ClientView, End, LinkView, NodeView, TimerView, UnsentView};
@@ -25,8 +24,7 @@ pub struct Session<R: Replica> {
     /// The world at the end of the known records, if the cursor has left it or was never there.
     furthest: Option<Box<World<R>>>,
     known: Known,
-    /// `None` until the code of the monitors is loaded.
-    watch: Option<Box<dyn Watching>>,
+    watch: Watch,
     ended: Option<(End, SimTime)>,
     /// Copies of the world at earlier moments, in order. The first is the start.
     checkpoints: Vec<World<R>>,
@@ -59,10 +57,6 @@ const SPACING: u32 = 1024;
 /// The largest number of checkpoints. Beyond it, every other one is deleted and the spacing doubles.
 const CHECKPOINTS: usize = 64;
 
-fn watch(scenario: &Scenario) -> Option<Box<dyn Watching>> {
-    later().map(|later| (later.watch)(scenario))
-}
-
 impl<R: Replica> Session<R> {
     /// A run at its start.
     pub fn open(scenario: Arc<Scenario>, seed: u64) -> Self {
@@ -76,7 +70,7 @@ impl<R: Replica> Session<R> {
             world,
             furthest: None,
             known,
-            watch: None,
+            watch: Watch::new(&scenario),
             ended: None,
             spacing: SPACING,
             scenario,
@@ -106,10 +100,7 @@ impl<R: Replica> Session<R> {
         if let Some(end) = self.world.ended() {
             self.ended = Some((end, self.world.now()));
         }
-        self.watch = self.watch.take().or_else(|| watch(&self.scenario));
-        if let Some(watch) = &mut self.watch {
-            watch.observe(&self.known.records, &self.scenario);
-        }
+        self.watch.observe(&self.known.records, &self.scenario);
     }
 
     fn step(&mut self) {
@@ -137,11 +128,6 @@ impl<R: Replica> Session<R> {
     /// Whether a world is at the end of the known records.
     fn is_furthest(&self, world: &World<R>) -> bool {
         world.records() as usize == self.known.records.len()
-    }
-
-    fn verdict_after(&self, promise: PromiseId, happened: usize) -> Verdict {
-        let watch = self.watch.as_ref();
-        watch.map_or(Verdict::UNKNOWN, |watch| watch.verdict(promise, happened))
     }
 
     /// The last checkpoint at which nothing after `to` has happened.
@@ -227,21 +213,19 @@ impl<R: Replica + 'static> Run for Session<R> {
     }
 
     fn all_violations(&self) -> &[AnyViolation] {
-        self.watch
-            .as_ref()
-            .map_or(&[], |watch| watch.all_violations())
+        self.watch.all_violations()
     }
 
     fn verdict_of(&self, promise: PromiseId) -> Verdict {
-        self.verdict_after(promise, self.happened())
+        self.watch.verdict_of(promise, self.happened())
     }
 
     fn foreseen_of(&self, promise: PromiseId) -> Verdict {
-        self.verdict_after(promise, self.known.records.len())
+        self.watch.verdict_of(promise, self.known.records.len())
     }
 
     fn violations(&self) -> &[Violation] {
-        self.watch.as_ref().map_or(&[], |watch| watch.violations())
+        self.watch.violations()
     }
 
     fn verdict(&self, promise: Promise) -> Verdict {
@@ -295,10 +279,8 @@ impl<R: Replica + 'static> Run for Session<R> {
             .checkpoints
             .iter()
             .filter(|world| world.records() <= self.world.records());
-        let mut watch = watch(&scenario);
-        if let Some(watch) = &mut watch {
-            watch.observe(&records, &scenario);
-        }
+        let mut watch = Watch::new(&scenario);
+        watch.observe(&records, &scenario);
         Box::new(Session {
             seed: self.seed,
             cursor: self.cursor,

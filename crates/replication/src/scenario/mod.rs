@@ -169,9 +169,7 @@ impl Scenario {
 
     fn options_of(&self, in_force: &Json) -> Options {
         let mut options = Options::of(in_force);
-        if let Some(pins) = read::pins::hooks() {
-            options.first_values = (pins.first_values)(self);
-        }
+        options.first_values = read::pins::first_values::by_key(self);
         options
     }
 

@@ -299,7 +299,7 @@ impl Gauge {
     }
 
     /// Takes one record, or several that belong together.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     fn take(&mut self, what: &[Record]) {
         let record = &what[0];
         if let Some(counters) = &mut self.counters

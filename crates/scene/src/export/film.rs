@@ -1,7 +1,7 @@
 //! The beginning of a run as a recording: an SVG that moves by itself (SMIL), without any script.
 //!
 //! The page shows it until its code is loaded. It looks like the page itself: the same stage at the same size, with
-//! the same messages at the same pace. It ends when the first promise is broken, because the page stops there too.
+//! the same messages. It ends when the first promise is broken, because the page stops there too.
 //!
 //! An element that is not visible is scaled to nothing. A change of `display` would do the same, but Firefox counts
 //! that as style, and the page's policy forbids it. Only elements that appear later have a `transform` attribute. So
@@ -33,10 +33,14 @@ pub struct Film {
     pub end: SimTime,
 }
 
+/// How many times slower than the page the recording plays. So it keeps moving for as long as the program needs to arrive
+/// on a slow line: see `docs/adr/0004-the-size-of-the-page.md`.
+pub const SLOWDOWN: f64 = 2.5;
+
 /// The attribute of an element that is not visible at the beginning.
 const HIDDEN: &str = " transform=\"scale(0)\"";
 /// Anything that would be visible for a shorter time is left out, in seconds.
-const SEEN_S: f64 = 0.05;
+const SEEN_S: f64 = 0.05 * SLOWDOWN;
 
 /// Records a scenario from `start` up to the next broken promise, for a stage of this width and height in pixels.
 pub fn film(scenario: &Arc<Scenario>, (width, height): (f64, f64), start: SimTime) -> Film {
@@ -55,7 +59,8 @@ pub fn film(scenario: &Arc<Scenario>, (width, height): (f64, f64), start: SimTim
         .filter(|violation| moment_of(run.as_ref(), violation) == end)
         .min_by_key(|violation| violation.promise)
         .cloned();
-    let seconds = |us: u64| (pacing.screen_ms(SimTime(us)) - pacing.screen_ms(start)) / 1000.0;
+    let seconds =
+        |us: u64| (pacing.screen_ms(SimTime(us)) - pacing.screen_ms(start)) * SLOWDOWN / 1000.0;
     let records = run.records().iter();
     let mut moments: Vec<SimTime> = records.map(|record| record.at).collect();
     moments.retain(|at| start < *at && *at < end);

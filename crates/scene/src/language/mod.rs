@@ -11,6 +11,7 @@ pub use catalogue::{Catalogue, key};
 pub use file::{BYTES_MAX, CatalogueEntry, CatalogueFile, VERSION};
 pub use plural::{ENGLISH_PLURAL, Plural};
 use replication::scenario::Scenario;
+pub use text::language::catalogues_for;
 
 /// The tag of the language that needs no catalogue.
 pub const ENGLISH: &str = "en";
@@ -40,24 +41,6 @@ pub fn names_of(scenario: &Scenario) -> impl Iterator<Item = &str> {
 /// The tag of the language in which a story says that it is written.
 pub fn of_story(scenario: &Scenario) -> Option<&str> {
     scenario.document["language"].as_str()
-}
-
-/// The names of the catalogues for a language's tag, the most exact one first: `es-MX`, `es`.
-///
-/// # Errors
-/// If it is no tag. The error says what is allowed.
-pub fn catalogues_for(tag: &str) -> Result<Vec<&str>, &'static str> {
-    let first = tag.split('-').next().unwrap_or_default();
-    let is_first =
-        (2..=3).contains(&first.len()) && first.bytes().all(|it| it.is_ascii_alphabetic());
-    let is_part = |part: &str| {
-        (1..=8).contains(&part.len()) && part.bytes().all(|it| it.is_ascii_alphanumeric())
-    };
-    match is_first && tag.len() <= 35 && tag.split('-').all(is_part) {
-        true if first == tag => Ok(vec![tag]),
-        true => Ok(vec![tag, first]),
-        false => Err("the tag of a language is allowed, as es or pt-BR"),
-    }
 }
 
 /// Whether a character is of a script whose characters are squares, and stand without spaces.

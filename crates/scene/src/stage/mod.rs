@@ -22,7 +22,6 @@ mod spoken;
 mod waits;
 mod wires;
 
-use replication::primitives::late::Late;
 use replication::promise::AnyViolation;
 use replication::run::Run;
 
@@ -42,30 +41,6 @@ pub use crate::layout::draws_proxy;
 pub use buttons::{Button, Press};
 pub use cells::CellState;
 pub use picture::{Actor, Group, Stage, Wire};
-
-/// Draws the mechanisms of a run onto the nodes and the people, the ground and the signs.
-type Mechanisms = fn(&Context<'_>, [&mut [Actor]; 2], &mut [Wire], &mut Pen<'_>, &mut Signs<'_>);
-
-static MECHANISMS: Late<Mechanisms> = Late::new();
-
-/// Call this when all code is loaded. The first seconds of the playground have no mechanism to draw.
-pub fn arrive() {
-    wires::OF_CHAIN.set(notes::chain::wires);
-    MECHANISMS.set(|context, [nodes, people], wires, ground, signs| {
-        // What has a fixed place comes first. The rest asks for room, the most urgent first.
-        signs.mind(wires);
-        notes::outline_in_sync_set(context.now, nodes, ground, signs);
-        arrows::draw(context, wires, signs);
-        notes::chain::draw_arrows(context.now, wires, signs);
-        cuts::draw_crosses(context, wires, signs);
-        let handovers = notes::handovers(context.now);
-        notes::draw_handovers(context, &handovers, ground, signs);
-        quorums::draw(context, nodes, ground, signs);
-        changed::draw_tags(context, nodes, wires, signs);
-        notes::draw(context, [nodes, people], &handovers, signs);
-        cuts::draw_tags(context, wires, signs);
-    });
-}
 
 /// The stage at the run's cursor, for a size in pixels. `focus` is the violation to highlight.
 ///
@@ -185,15 +160,13 @@ fn drawn(
         signs.reserve(Rect { w, ..line });
     }
     let mut wires = wires::wires(context);
-    if let Some(draw) = MECHANISMS.get(arrive) {
-        draw(
-            context,
-            [&mut nodes, &mut people],
-            &mut wires,
-            &mut grounds,
-            &mut signs,
-        );
-    }
+    draw_mechanisms(
+        context,
+        [&mut nodes, &mut people],
+        &mut wires,
+        &mut grounds,
+        &mut signs,
+    );
     Stage {
         width,
         height,
@@ -205,4 +178,26 @@ fn drawn(
         signs: signs.pen.shapes,
         layout,
     }
+}
+
+/// Draws the mechanisms of a run onto the nodes and the people, the ground and the signs.
+fn draw_mechanisms(
+    context: &Context<'_>,
+    [nodes, people]: [&mut [Actor]; 2],
+    wires: &mut [Wire],
+    ground: &mut Pen<'_>,
+    signs: &mut Signs<'_>,
+) {
+    // What has a fixed place comes first. The rest asks for room, the most urgent first.
+    signs.mind(wires);
+    notes::outline_in_sync_set(context.now, nodes, ground, signs);
+    arrows::draw(context, wires, signs);
+    notes::chain::draw_arrows(context.now, wires, signs);
+    cuts::draw_crosses(context, wires, signs);
+    let handovers = notes::handovers(context.now);
+    notes::draw_handovers(context, &handovers, ground, signs);
+    quorums::draw(context, nodes, ground, signs);
+    changed::draw_tags(context, nodes, wires, signs);
+    notes::draw(context, [nodes, people], &handovers, signs);
+    cuts::draw_tags(context, wires, signs);
 }

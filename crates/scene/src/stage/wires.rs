@@ -1,23 +1,16 @@
 //! Wires: which ones are shown, and which of them carry a write or a read, or are cut or slow.
 
 use replication::primitives::ids::{NodeId, Place, RegionId};
-use replication::primitives::late::Late;
 use replication::run::LinkView;
 use replication::scenario::{ProtocolKind, Topology};
 use replication::trace::MessageKind;
 
 use super::pen::classes;
 use super::picture::Wire;
-use super::{Context, screen};
+use super::{Context, notes, screen};
 use crate::picture::shape::Shape;
-use crate::query::moment::Moment;
 use crate::query::values::hue_class;
 use crate::records::is_chatter;
-
-type Pairs = Vec<(Place, Place)>;
-
-/// The standing wires of a chain.
-pub(super) static OF_CHAIN: Late<fn(&Moment<'_>) -> Option<Pairs>> = Late::new();
 
 /// The most wires that are shown only because they are cut or slow.
 const ODD_WIRES_MAX: usize = 8;
@@ -185,7 +178,7 @@ pub(super) fn slow_us(links: &[LinkView], (a, b): (Place, Place)) -> u64 {
 /// The connections that exist even if no message is on its way.
 fn standing(context: &Context<'_>) -> Vec<(Place, Place)> {
     let moment = context.now;
-    if let Some(pairs) = OF_CHAIN.get(super::arrive).and_then(|wires| wires(moment)) {
+    if let Some(pairs) = notes::chain::wires(moment) {
         return pairs;
     }
     let mut pairs = Vec::new();

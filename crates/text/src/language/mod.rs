@@ -21,6 +21,7 @@
 //! must be put together only by the macros and by the functions here, and never by `format!`, `+` or `join`.
 
 mod speaker;
+mod tag;
 pub mod template;
 #[cfg(test)]
 mod tests;
@@ -30,6 +31,7 @@ use std::cell::Cell;
 use std::fmt::Display;
 
 pub use speaker::{Translations, speak};
+pub use tag::{best_match, catalogues_for};
 pub use words::{capital, either, joined, listed, sentences, uncapitalised};
 
 /// The context of a story's title. A story is translated only if its title is.

@@ -11,6 +11,7 @@ mod posters;
 mod scorm;
 pub mod serve;
 pub mod stand_ins;
+mod styles;
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -29,10 +30,8 @@ use crate::shell::{self, Finished};
 pub enum Until {
     /// There is something to see.
     Seen,
-    /// The opening story can be played.
+    /// A slider or a mode changes the picture.
     Played,
-    /// Everything on the page is there.
-    Whole,
     /// Everything that the page ever loads is there, by itself or when a visitor asks for it.
     Asked,
 }
@@ -40,10 +39,9 @@ pub enum Until {
 /// The largest allowed size for each stage, compressed. A thousand bytes are a kB.
 ///
 /// A gain does not lower a limit. `docs/adr/0004-the-size-of-the-page.md` says which ones may rise.
-pub const BUDGET: [(Until, &str, usize); 4] = [
-    (Until::Seen, "until it is seen", 17_800),
-    (Until::Played, "until it can be played", 360_000),
-    (Until::Whole, "the whole page", 1_110_000),
+pub const BUDGET: [(Until, &str, usize); 3] = [
+    (Until::Seen, "until it is seen", 28_000),
+    (Until::Played, "until a slider answers", 1_036_000),
     (Until::Asked, "with what is asked for", 2_600_000),
 ];
 
@@ -114,10 +112,6 @@ pub fn loaded(dist: &Path) -> Result<Vec<Loaded>, String> {
     if !files.contains(&start) {
         return Err(format!("there is no site in {}", dist.display()));
     }
-    let parts = files.iter().find(|path| path.ends_with("/parts.js"));
-    let parts = parts.and_then(|path| fs::read_to_string(dist.join(path)).ok());
-    let page =
-        fs::read_to_string(dist.join(&start)).map_err(|error| format!("{start}: {error}"))?;
     let mut seen = BTreeSet::from([start.clone()]);
     let mut waiting = vec![start];
     let mut loaded = Vec::new();
@@ -132,7 +126,7 @@ pub fn loaded(dist: &Path) -> Result<Vec<Loaded>, String> {
             }
         }
         loaded.push(Loaded {
-            until: until(&path, &page, parts.as_deref().unwrap_or_default()),
+            until: until(&path),
             raw_bytes: content.len(),
             gzip_bytes: gzip_bytes(&content),
             path,
@@ -148,35 +142,13 @@ pub fn loaded(dist: &Path) -> Result<Vec<Loaded>, String> {
     Ok(loaded)
 }
 
-/// The stage that needs a file. The later parts have a folder of their own. If several parts share a file, `parts`
-/// has a comment before it that says which: `/* judge, pages */`. The style sheets that `page` disables load with them.
-fn until(path: &str, page: &str, parts: &str) -> Until {
-    let mut tags = page.split(['<', '>']);
-    let is_disabled = |tag: &str| tag.split([' ', '=']).any(|word| word == "disabled");
-    let is_later = path.contains('/') || tags.any(|tag| tag.contains(path) && is_disabled(tag));
-    let shared_by = parts.find(&format!("./{}", name_of(path))).and_then(|at| {
-        let before = &parts[..at];
-        Some(before[before.rfind("/*")?..].split("*/").next()?.to_owned())
-    });
-    let is_chunk = name_of(path).starts_with("chunk_");
+/// The stage that needs a file. The later parts have a folder of their own.
+fn until(path: &str) -> Until {
     match path {
-        _ if is_chunk && shared_by.is_some_and(|parts| !parts.contains("rest")) => Until::Asked,
-        _ if [
-            "judge",
-            "pages",
-            "panels",
-            "surveys",
-            "searches",
-            "trials",
-            "figure.css",
-            "print.css",
-        ]
-        .iter()
-        .any(|asked| path.contains(asked)) =>
-        {
-            Until::Asked
-        }
-        _ if is_later => Until::Whole,
+        "figure.css" => Until::Asked,
+        // A browser loads it, but does not wait for it.
+        "print.css" => Until::Played,
+        _ if path.contains('/') && !path.ends_with("/parts.js") => Until::Asked,
         _ if path.ends_with(".html") || path.ends_with(".css") => Until::Seen,
         _ => Until::Played,
     }
@@ -263,22 +235,6 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_only_later_parts_share_is_asked_for() {
-        let parts =
-            "/* judge, pages */ fetch('./chunk_6.wasm') /* judge, rest */ fetch('./chunk_7.wasm')";
-        assert_eq!(until("web-1/chunk_6.wasm", "", parts), Until::Asked);
-        assert_eq!(until("web-1/chunk_7.wasm", "", parts), Until::Whole);
-        assert_eq!(until("web-1/split_judge.wasm", "", parts), Until::Asked);
-    }
-
-    #[test]
-    fn a_disabled_style_sheet_comes_with_the_later_parts() {
-        let page = "<link href=./stage-1.css rel=stylesheet><link disabled href=./often-2.css rel=stylesheet>";
-        assert_eq!(until("stage-1.css", page, ""), Until::Seen);
-        assert_eq!(until("often-2.css", page, ""), Until::Whole);
-    }
-
-    #[test]
     fn only_what_the_first_page_names_is_counted() {
         let dist = std::env::temp_dir().join(format!("replicascope-site-{}", std::process::id()));
         for folder in ["embed", "web-1"] {
@@ -291,8 +247,8 @@ mod tests {
                 "web-1.js",
                 "new URL('web-1_bg.wasm'); import './web-1/parts.js'",
             ),
-            ("web-1/parts.js", "fetch('./split_rest.wasm')"),
-            ("web-1/split_rest.wasm", "\0asm"),
+            ("web-1/parts.js", "fetch('./split_tools.wasm')"),
+            ("web-1/split_tools.wasm", "\0asm"),
             ("web-1_bg.wasm", "\0asm"),
             ("embed/other.js", "nobody asks for it"),
         ] {
@@ -308,13 +264,11 @@ mod tests {
                 .collect::<BTreeSet<_>>()
         };
         assert_eq!(paths(Until::Seen), BTreeSet::from(["index.html"]));
-        let played = ["boot.js", "web-1.js", "web-1_bg.wasm"];
+        let played = ["boot.js", "web-1.js", "web-1/parts.js", "web-1_bg.wasm"];
         assert_eq!(paths(Until::Played), BTreeSet::from(played));
-        let whole = ["web-1/parts.js", "web-1/split_rest.wasm"];
-        assert_eq!(paths(Until::Whole), BTreeSet::from(whole));
         assert_eq!(
-            total(&loaded, Until::Asked).0,
-            total(&loaded, Until::Whole).0
+            paths(Until::Asked),
+            BTreeSet::from(["web-1/split_tools.wasm"])
         );
     }
 

@@ -13,7 +13,7 @@ use base64::engine::general_purpose::STANDARD;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
-use super::scorm;
+use super::{scorm, styles};
 use crate::project::Project;
 use crate::shell;
 
@@ -34,20 +34,15 @@ const BODY: &str = "<p>This file can’t start here. Its scripts and styles are 
 /// If a file can't be read or written, or the scripts can't be put together.
 pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String> {
     let page = read(&dist.join("index.html"))?;
-    let mut text = String::new();
-    let mut rest = page.as_str();
-    while let Some(start) = rest.find("<link ") {
-        let end = rest[start..].find('>').ok_or("a link has no end")? + start + 1;
-        text += &rest[..start];
-        let name = rest[start..end].split("href=").nth(1).unwrap_or_default();
-        let name = name.trim_start_matches(['"', '.', '/']);
-        let name = &name[..name.find(['"', ' ', '>']).unwrap_or(name.len())];
-        if name.ends_with(".css") {
-            let _ = write!(text, "<style>{}</style>", read(&dist.join(name))?);
-        }
-        rest = &rest[end..];
+    let mut text = page.clone();
+    for (tag, name) in styles::links(&page) {
+        let inline = if name.ends_with(".css") {
+            format!("<style>{}</style>", read(&dist.join(name))?)
+        } else {
+            String::new()
+        };
+        text = text.replace(tag, &inline);
     }
-    text += rest;
     let start = text.find("<script ").ok_or("the page has no script")?;
     let end = text[start..]
         .find("</script>")

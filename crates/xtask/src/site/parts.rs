@@ -1,4 +1,4 @@
-//! The page's program in parts. The first part is enough for the opening story, and the others are loaded later.
+//! The page's program in parts. The first part is the playground, and the others are loaded later.
 //!
 //! Trunk does not know about parts. So [`prepare`] tells the stand-in for wasm-bindgen to split the program. Then
 //! [`finish`] copies the parts into a folder of the site that is named after the build. Parts of two builds don't fit
@@ -9,7 +9,7 @@ use std::process::Command;
 use std::sync::Mutex;
 use std::{fs, thread};
 
-use super::{offline, one_file, posters, scorm, stand_ins};
+use super::{offline, one_file, posters, scorm, stand_ins, styles};
 use crate::project::{Project, cargo_home};
 use crate::shell;
 
@@ -55,6 +55,13 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
     let mut small = project.command("esbuild");
     small.args(["--minify", "--allow-overwrite", "--log-level=warning"]);
     small.arg("--define:globalThis.IS_BUILT=true");
+    let program = dist.join(script.replace(".js", "_bg.wasm"));
+    let program =
+        fs::metadata(&program).map_err(|error| format!("{}: {error}", program.display()))?;
+    small.arg(format!(
+        "--define:globalThis.PROGRAM_BYTES={}",
+        program.len()
+    ));
     small.arg(format!("--outdir={}", dist.display()));
     let scripts = [
         &script,
@@ -67,6 +74,7 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
     small.args(scripts.map(|name| dist.join(name)));
     run(small)?;
     posters::write(dist)?;
+    styles::join(dist)?;
     scorm::write(project, dist)?;
     one_file::write(project, dist, &script)?;
     offline::write(project, dist)

@@ -191,13 +191,12 @@ test.describe('on a first visit', () => {
   test.use({ cold: true });
 
   test('on a low window the page does not scroll away from a reader', async ({ page }) => {
-    // The playground plays on by itself when its later parts come. Here, the reader has scrolled down by then.
+    // The playground plays on by itself when its code comes. Here, the reader has scrolled down by then.
     let deliver;
     const delivery = new Promise((resolve) => { deliver = resolve; });
-    await page.route('**/split_rest.wasm', (route) => delivery.then(() => route.continue()));
+    await page.route('**/*_bg.wasm', (route) => delivery.then(() => route.continue()));
     await page.setViewportSize({ width: 480, height: 400 });
-    await page.goto('./');
-    await expect(page.locator('[data-stage-ready]')).toBeVisible();
+    await page.goto('./', { waitUntil: 'domcontentloaded' });
     await page.getByRole('button', { name: 'More settings' }).scrollIntoViewIfNeeded();
     const before = await page.evaluate(() => scrollY);
     expect(before).toBeGreaterThan(250);

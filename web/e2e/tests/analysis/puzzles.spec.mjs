@@ -114,6 +114,17 @@ test('a level is played by touch or mouse, with a wrong turn and a reload, and i
   await expect(page.locator('.watch .stage .screen.harmed')).toBeVisible();
 });
 
+test('a level that can’t be done stays solved after Share and a reload', async ({ page }) => {
+  await page.goto('./#puzzle-overlap');
+  for (const name of [WRITE, 'It can’t be done', SOLUTIONS.overlap]) await button(page, name).click();
+  await expect(headline(page)).toContainText('Right: it can’t be done.');
+  for (const name of ['Share', 'Close']) await button(page, name).click();
+  await expect(page.getByRole('dialog')).toHaveCount(0);
+  await expect(page.getByRole('link', { name: 'Next level' })).toBeVisible();
+  await page.reload();
+  await expect(page.getByRole('link', { name: 'Next level' })).toBeVisible();
+});
+
 test('a link changes a level, and one that the search refuses says why', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#puzzle-overlap?set=/protocol/r:1');
   await button(page, WRITE).click();

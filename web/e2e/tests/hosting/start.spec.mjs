@@ -1,6 +1,5 @@
 // The page starts from a folder of a static host, under its policy, or says plainly why it can't.
 import { test, expect } from '../../fixtures.mjs';
-import { drawFrames } from '../../helpers.mjs';
 
 test.use({ cold: true });
 
@@ -54,39 +53,16 @@ test('shows the still while the code is on its way', { tag: ['@rare', '@firefox'
   await expect(page.locator('#app .still')).toHaveCount(0);
 });
 
-test('the style sheets of later views come after the stage, and before those views', { tag: '@firefox' }, async ({ page }) => {
-  const sheets = () => page.locator('link[rel=stylesheet]').evaluateAll((links) => links.map((link) => link.getAttribute('href')));
-  let deliver;
-  const delivery = new Promise((resolve) => { deliver = resolve; });
-  await page.route('**/diagram-*.css', async (route) => {
-    await delivery;
-    await route.continue();
-  });
-  const part = page.waitForResponse('**/split_rest.wasm');
-  await page.goto('./', { waitUntil: 'commit' });
-  await expect(page.locator('[data-stage-ready]')).toBeVisible();
-  await (await part).finished();
-  await drawFrames(page);
-  await expect(page.locator('.strip')).toHaveCount(0);
-
-  deliver();
-  await expect(page.locator('.strip')).toBeAttached();
-  const written = await (await page.request.get('./')).text();
-  expect(await sheets(), 'the order of the cascade').toEqual(written.match(/\.\/[\w-]+\.css/g));
-});
-
-test('a style sheet that did not load can be tried again', { tag: '@rare' }, async ({ page, complaints }) => {
+test('if a later part does not load, “Try again” opens the same address', async ({ page, complaints }) => {
   complaints.expect(/^failed: .*ERR_FAILED/);
   complaints.expect(/^console: /);
-  let isCut = true;
-  await page.route('**/diagram-*.css', (route) => (isCut ? route.abort() : route.continue()));
-  await page.goto('./');
+  await page.route('**/split_tools.wasm', (route) => route.abort(), { times: 1 });
+  await page.goto('./#split-brain?at=broken&panel=why');
   await expect(page.getByRole('alert')).toContainText('A part of the page did not load');
 
-  isCut = false;
   await page.getByRole('button', { name: 'Try again' }).click();
-  await expect(page.locator('.strip')).toBeAttached();
-  await expect(page.locator('link[disabled]')).toHaveCount(0);
+  await expect(page.locator('[data-run-title="Split brain"]').getByRole('tabpanel', { name: 'Why' })).not.toBeEmpty();
+  await expect(page.getByRole('alert')).toHaveCount(0);
 });
 
 test.describe('without JavaScript', () => {
@@ -119,10 +95,12 @@ for (const [what, files] of [['script', '**/web-*.js'], ['WebAssembly', '**/*.wa
     complaints.expect(/^failed: .*ERR_FAILED/);
     complaints.expect(/^console: /);
     await page.route(files, (route) => route.abort());
-    await page.goto('./');
+    await page.goto('./#split-brain');
 
     await expect(page.getByRole('alert')).toContainText('its code did not load');
-    await expect(page.getByRole('alert')).toContainText('Reload the page');
+    await page.unroute(files);
+    await page.getByRole('button', { name: 'Try again' }).click();
+    await expect(page.locator('[data-run-title="Split brain"]')).toBeVisible();
   });
 }
 

@@ -133,13 +133,30 @@ test.describe('who chooses', () => {
     await expect(figure.locator('html')).toHaveAttribute('lang', 'es');
     if (isMobile) await page.getByRole('button', { name: 'Menú' }).click();
     await page.getByRole('link', { name: 'Laboratorio', exact: true }).click();
-    await expect(page.locator('.play')).toHaveText(/Iniciar|Pausa/);
+    await expect(page.locator('[data-figure] .play')).toHaveText(/Iniciar|Pausa/);
     await expect(page.locator('html')).toHaveAttribute('lang', 'es');
     if (isMobile) await page.getByRole('button', { name: 'Menú' }).click();
     await list.dispatchEvent('click');
     await list.selectOption('中文');
     await page.goBack();
     await expect(list).toHaveValue('zh');
+  });
+
+  test.describe('a browser that asks for Spanish', () => {
+    test.use({ locale: 'es-MX' });
+
+    test('gets it on the site but not in a figure, unless the story or the address chooses', async ({ page }) => {
+      await page.goto('./learn.html');
+      await expect(page).toHaveURL(/learn\.es\.html$/);
+      for (const [address, play] of [['split-brain', PLAY.es], ['split-brain?view=figure', 'Play'], ['split-brain?set=/language:zh', PLAY.zh]]) {
+        await page.goto(`./#${address}`);
+        await expect(page.locator('[data-run-title] .play')).toHaveText(play);
+      }
+      await page.goto('./#practice?chapter=lag&seed=7&version=2&lang=en');
+      await expect(page.getByRole('heading', { name: 'Practice' })).toBeVisible();
+      await expect(page).toHaveURL(/#practice\?chapter=lag&seed=7&version=2&lang=en$/);
+      await expect(page.getByRole('alert')).toHaveCount(0);
+    });
   });
 
   test('what a link has changed is named in its language', async ({ page }) => {

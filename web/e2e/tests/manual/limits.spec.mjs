@@ -20,6 +20,7 @@ test('is reached from the top, and by its address; the run is where it was', { t
 });
 
 test('says of each what is left out, why it may matter, and what there is instead', { tag: '@rare' }, async ({ page }) => {
+  await open(page);
   await page.goto('./#limits');
   const limits = page.locator('.limit');
   await expect(limits.first()).toBeVisible();
@@ -35,8 +36,8 @@ test('says of each what is left out, why it may matter, and what there is instea
   await page.keyboard.press('Space');
   await page.keyboard.press('ArrowRight');
   await page.getByRole('link', { name: 'Back to the run' }).click();
-  // The playground still stands at its start.
-  expect(await now_us(page)).toBe(5_000_000);
+  // The story still stands at its start.
+  expect(await now_us(page)).toBe(0);
 });
 
 test('back from a page one is at the story that one left, with what was made of it', { tag: '@rare' }, async ({ page }) => {

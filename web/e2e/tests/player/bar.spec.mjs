@@ -32,7 +32,7 @@ test('each place has the same bar, and a reload and Back work at each', { tag: [
   }
 });
 
-test('the way back to the playground leads to the visitor’s own run', async ({ page }) => {
+test('the way back to the playground leads to the visitor’s own run, and in the playground it starts afresh', async ({ page }) => {
   await page.goto('./');
   const mode = page.getByRole('radio', { name: 'Leaderless' });
   await expect(page.getByRole('navigation', { name: 'Site' })).toBeVisible();
@@ -46,6 +46,25 @@ test('the way back to the playground leads to the visitor’s own run', async ({
     await expect(mode).toBeChecked();
     await expect(page.locator('.inspector')).toHaveCount(0);
   }
+  await choose(page, 'Playground');
+  await expect(page.getByRole('radio', { name: 'Async' })).toBeChecked();
+  await page.goBack();
+  await expect(mode).toBeChecked();
+});
+
+test('a page leads back to the run or the lesson that the visitor came from, also after a reload', async ({ page }) => {
+  await page.goto('./#split-brain');
+  await expect(storyTitle(page)).toHaveText('Split brain');
+  await choose(page, 'What is left out');
+  await expect(page.locator('#limits')).toBeVisible();
+  await page.reload();
+  await page.getByRole('link', { name: 'Back to the run' }).click();
+  await expect(storyTitle(page)).toHaveText('Split brain');
+
+  await page.goto('./learn-lag.html');
+  await page.locator('a.practice').click();
+  await page.getByRole('link', { name: '← Back', exact: true }).click();
+  await expect(page).toHaveURL(/learn-lag\.html$/);
 });
 
 test('the lecture view and two runs side by side have an address, and Back leaves them', async ({ page }) => {

@@ -1,7 +1,4 @@
 // A recording of the playground plays before the code is loaded, and the page continues from its moment.
-import { readdir, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
 import { test, expect } from '../../fixtures.mjs';
 import { drawFrames, now_us } from '../../helpers.mjs';
 
@@ -86,7 +83,7 @@ test('can be seen again when it is over', { tag: '@rare' }, async ({ page }) => 
 
 test('the page goes on in the same place, and stays stopped if it was', { tag: ['@desk', '@phone', '@slow'] }, async ({ page }) => {
   const deliver = await openWithoutCode(page);
-  await holdAt(page, 1.2);
+  await holdAt(page, 3);
   await page.getByRole('button', { name: 'Play' }).focus();
   const selectors = ['.node .lid', '.chip .k-replicate .body', '.modes label', '.dial input', '.lamp:last-child', '.caption'];
   const all = (within) => Promise.all(selectors.map((selector) => places(page, `${within} ${selector}:visible`)));
@@ -99,10 +96,24 @@ test('the page goes on in the same place, and stays stopped if it was', { tag: [
   await expect(page.locator('.play')).toBeFocused();
   expect(await now_us(page)).toBeGreaterThan(START_US);
   // The recording knows hundredths of a second. In that time, a message moves up to four pixels.
-  // The lamps come with a later part of the program.
   await expect(async () => {
     for (const [place, found] of (await all('.app')).entries()) expectSame(found, before[place], selectors[place].includes('chip') ? 4 : 2);
   }).toPass({ timeout: 30_000 });
+});
+
+test('in a window of another size, the copies glide from their places in the recording', async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 640 });
+  await (await page.context().newCDPSession(page)).send('Animation.setPlaybackRate', { playbackRate: 0 });
+  const deliver = await openWithoutCode(page);
+  const before = await places(page, '.still .node .lid');
+
+  deliver();
+  await expect(page.locator('.still')).toHaveCount(0);
+  expectSame(await places(page, '.stage .node .lid'), before, 20);
+  await page.evaluate(() => {
+    for (const animation of document.getAnimations()) animation.finish();
+  });
+  await expect(page.locator('.film')).toHaveCount(0);
 });
 
 test('the page plays on where nobody has stopped it, up to the broken promise', { tag: '@slow' }, async ({ page }) => {
@@ -115,72 +126,41 @@ test('the page plays on where nobody has stopped it, up to the broken promise', 
   await expect(page.locator('.lamp.lit')).toContainText('Read your writes');
 });
 
-/** Lets the code load, except for the files in `held`. Those load when the returned function is called. */
-async function deliverFirst(page, deliver, held = /\/(chunk|split)_\w+\.wasm$/) {
-  let deliverRest;
-  const delivery = new Promise((resolve) => { deliverRest = resolve; });
-  await page.route(held, async (route) => {
-    await delivery;
-    await route.continue();
-  });
-  await playFrom(page, 1);
+test('moves that are made while the code loads are carried out, and need no later part', { tag: ['@slow', '@firefox'] }, async ({ page }) => {
+  const deliver = await openWithoutCode(page, './#playground');
+  await page.route(/\/(chunk|split)_\w+\.wasm$/, () => {});
+  const [copies, read] = ['Copies N', 'Read R'].map((name) => page.getByRole('slider', { name }));
+  await page.getByRole('radio', { name: 'Leaderless' }).check();
+  await read.fill('3');
+  await copies.fill('5');
+  await expect(page.locator('.dial b').first()).toHaveText('5');
+
   deliver();
-  return deliverRest;
-}
-
-test('whoever moves the time line before the later parts came stays there', async ({ page }) => {
-  const deliverRest = await deliverFirst(page, await openWithoutCode(page));
-  const scrubber = page.getByRole('slider', { name: 'Moment of the run' });
   await expect(page.locator('.still')).toHaveCount(0);
-  await page.getByRole('button', { name: 'Pause' }).click();
-  await scrubber.fill('1000');
-  await expect.poll(() => now_us(page)).toBe(18_000_000);
-  deliverRest();
-  await expect(page.getByRole('button', { name: /^Read your writes +broken/ })).toBeVisible();
-  expect(await now_us(page)).toBe(18_000_000);
+  await expect(page.locator('.stage .node .lid')).toHaveCount(5);
+  await expect(page.getByRole('radio', { name: 'Leaderless' })).toBeChecked();
+  await expect(read).toHaveValue('3');
+  await expect(copies).toBeFocused();
 });
 
-test('a mode that is chosen before the later parts came is not lost', async ({ page }) => {
-  const deliverRest = await deliverFirst(page, await openWithoutCode(page));
-  await expect(page.locator('.still')).toHaveCount(0);
-  await page.getByRole('radio', { name: 'Leaderless' }).click();
-  deliverRest();
-  await expect(page.getByRole('slider', { name: 'Read R' })).toHaveValue('2');
-});
-
-test('a menu that was opened before the later parts came stays open', { tag: '@rare' }, async ({ page }) => {
+test('a slider that is being dragged when the code comes is not torn away', { tag: '@rare' }, async ({ page }) => {
   const deliver = await openWithoutCode(page);
-  const limit_us = Number(await page.locator(FILM).getAttribute('data-end-us')) - 1;
-  const deliverRest = await deliverFirst(page, deliver);
-  // The playground waits just before the broken promise, which only a later part can explain.
-  await expect(page.locator('.still')).toHaveCount(0);
-  await expect.poll(() => now_us(page)).toBe(limit_us);
-
-  const leader = page.locator('.stage [data-place="n0"] .hit');
-  await leader.click();
-  await expect(leader).toHaveAttribute('aria-expanded', 'true');
-  deliverRest();
-  await expect(page.locator('.strip')).toBeAttached();
-  await expect(page.locator('.menu')).toBeVisible();
-  await expect(page.locator('.lamp.lit')).toHaveCount(0);
-  expect(await now_us(page)).toBe(limit_us);
+  await page.getByRole('slider', { name: 'Copies N' }).hover();
+  await page.mouse.down();
+  deliver();
+  await expect(page.locator('[data-stage-ready]')).toBeAttached();
+  await page.mouse.move(1400, 100);
+  await page.mouse.up();
+  await expect(page.locator('[data-stage-ready] .node')).toHaveCount(12);
 });
 
-test('a menu waits for the code of failovers, even if its own part came first', { tag: '@rare' }, async ({ page }) => {
-  const deliverRest = await deliverFirst(page, await openWithoutCode(page), /split_rest\.wasm/);
-  await expect(page.locator('.still')).toHaveCount(0);
-  await page.getByRole('button', { name: 'Pause' }).click();
-  await page.getByRole('slider', { name: 'Moment of the run' }).fill('500');
-  // The part with the menus also writes the address.
-  await expect(page).toHaveURL(/#playground\?/);
-
-  const leader = page.locator('.stage [data-place="n0"] .hit');
-  await leader.click();
-  await expect(leader).toHaveAttribute('aria-expanded', 'true');
-  await drawFrames(page);
-  await expect(page.locator('.menu')).toHaveCount(0);
-  deliverRest();
-  await expect(page.locator('.menu')).toBeVisible();
+test('if the recording is over, the page begins at its broken promise', { tag: '@rare' }, async ({ page }) => {
+  const deliver = await openWithoutCode(page);
+  await playFrom(page, 7);
+  const first = page.waitForFunction(() => document.querySelector('[data-stage-ready]')?.innerHTML);
+  deliver();
+  expect(await (await first).jsonValue()).toContain('harmed');
+  await expect(page.locator('.play')).toHaveText('Pause');
 });
 
 test.describe('where motion is reduced', () => {
@@ -190,7 +170,7 @@ test.describe('where motion is reduced', () => {
     const deliver = await openWithoutCode(page);
     await holdAt(page, 0);
     const first = await page.screenshot();
-    for (const seconds of [0.5, 1.2, 5]) {
+    for (const seconds of [1, 3, 7]) {
       await holdAt(page, seconds);
       await drawFrames(page, 3);
       expect((await page.screenshot()).equals(first), `the same after ${seconds} s`).toBe(true);
@@ -228,14 +208,5 @@ test('says how much of the code has come', { tag: '@rare' }, async ({ page }) =>
 
   const said = await page.evaluate(() => globalThis.said);
   expect(said[0]).toBe('The simulation is still loading.');
-  expect(said.at(-1)).toMatch(/^The simulation is still loading: (100 %|\d+\.\d MB so far)\.$/);
-});
-
-test('little has to load before it moves', async ({ site }) => {
-  const files = (await readdir(site.folder)).filter((file) => file === 'index.html' || file.endsWith('.css'));
-  const sizes = await Promise.all(files.map(async (file) => ({ file, size: gzipSync(await readFile(join(site.folder, file))).length })));
-  const page = sizes.find(({ file }) => file === 'index.html').size;
-
-  expect(page, 'index.html, gzip').toBeLessThanOrEqual(5_000);
-  expect(sizes.reduce((sum, { size }) => sum + size, 0), 'with the style sheets').toBeLessThanOrEqual(60_000);
+  expect(said.at(-1)).toBe('The simulation is still loading: 100 %.');
 });

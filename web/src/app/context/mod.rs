@@ -25,9 +25,7 @@ use scene::SceneIndex;
 use serde_json::Value as Json;
 use yew::prelude::*;
 
-use crate::app::late::{self, Later};
 use crate::app::player::{Player, PlayerEvents};
-use crate::app::recording;
 use crate::app::store::{Intent, Open, PageState, PanelTab, RunPicture, SharedState, Stopped};
 use crate::app::stories;
 use crate::workers::fixes::FixWorker;
@@ -274,12 +272,12 @@ impl AppContext {
     /// Starts time, from the beginning if the run has ended. The store only notes this; the effect in `use_app` starts
     /// the clock.
     pub fn play(&self) {
-        self.start_time(Intent::Play(recording::limit()));
+        self.start_time(Intent::Play(None));
     }
 
     /// The same if the visitor has not asked for it. They may be reading further down, so the page does not scroll.
     pub fn play_on(&self) {
-        self.start_time(Intent::PlayOn(recording::limit()));
+        self.start_time(Intent::PlayOn);
     }
 
     fn start_time(&self, intent: Intent) {
@@ -517,19 +515,9 @@ impl AppContext {
         self.edit(edits::rewrite(&self.store, self.player.now(), scenario));
     }
 
-    /// Starts the search for changes that would keep a promise in this run, as soon as its code is loaded.
+    /// Starts the search for changes that would keep a promise in this run.
     pub fn search(&self, promise: PromiseId) {
-        let this = self.clone();
-        late::with(Later::Trials, move |part| (part.find_fixes)(&this, promise));
-    }
-
-    /// The same, for the part that has the code.
-    pub fn find_fixes(&self, promise: PromiseId) {
         let store = &self.store;
-        // The visitor may have closed the tab while the code was loading.
-        if store.panel != Some(PanelTab::Fixes) {
-            return;
-        }
         let mut system = fixes::RealSystem::of(&store.scenario);
         if let Some(place) = self.last_preset().get() {
             system = system.preferring(&presets()[place].id);
@@ -587,11 +575,6 @@ impl AppContext {
     /// The same run with one change, at the same event: the same seed, and the same interventions.
     pub fn run_with(&self, fix: &Fix) {
         self.edit_holding(edits::run_with(&self.store, self.player.now(), fix), None);
-    }
-
-    /// Opens another story.
-    pub fn load(&self, written: &str) {
-        self.edit(edits::load(written));
     }
 
     /// Runs the same scenario under another seed, from 0. `typed` is the visitor's text.

@@ -32,10 +32,6 @@ pub enum ToolbarRequest {
 impl AppContext {
     /// Changes the mode or a slider. The picture keeps its event.
     pub fn grant(&self, wish: ToolbarRequest) {
-        // The visitor may have opened a story while this wish waited for its code.
-        if !self.store.is_playground() {
-            return;
-        }
         let before = Setup::of(&self.store.scenario);
         let (setup, slider) = match wish {
             ToolbarRequest::Mode(mode) => (before.in_mode(mode), None),

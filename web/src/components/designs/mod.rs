@@ -10,8 +10,9 @@ use std::sync::Arc;
 
 use controls::editing::anchor::Anchor;
 use controls::edits::{self, NEW_RUN};
+use controls::links::visit::REAL_SYSTEMS;
 use controls::store::HeldEvent;
-use controls::survey::{Lab, REAL_SYSTEMS, Unfolded, name_of};
+use controls::survey::{Lab, Unfolded, name_of};
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::scenario::presets::presets;

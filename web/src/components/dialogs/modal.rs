@@ -7,7 +7,6 @@ use yew::prelude::*;
 
 use crate::app::context::AppContext;
 use crate::app::stories;
-use crate::pages::Page;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
@@ -84,7 +83,7 @@ fn add_entry() -> Option<()> {
 fn keep_the_run() {
     let state = history().and_then(|history| history.state().ok());
     if state.is_some_and(|state| state == BELOW) {
-        platform::replace_fragment(&match Page::asked() {
+        platform::replace_fragment(&match platform::fragment().page() {
             Some(_) => platform::fragment(),
             None => stories::shown(),
         });

@@ -3,6 +3,7 @@
 use controls::knobs::{Board, told};
 use controls::links::address::{Address, Below, Theme, shared};
 use replication::fixes::from_the_start;
+use text::address::Page;
 use text::language::in_english;
 use text::{msg, tr};
 use wasm_bindgen::JsCast;
@@ -13,7 +14,6 @@ use crate::app::context::AppProps;
 use crate::app::links;
 use crate::components::dialogs::modal::Modal;
 use crate::components::dialogs::saving::Saving;
-use crate::pages::Page;
 use crate::platform;
 
 /// The colours of what is shared.
@@ -42,18 +42,24 @@ pub fn Share(props: &AppProps) -> Html {
         knobs: app.with(|run, _| told(&Board::of(scenario, run)).len()),
         has_goal: scenario.goal.is_some() || scenario.is_puzzle(),
     };
-    let texts = |is_here: bool| {
-        let address = Address {
-            theme: *theme,
-            ..links::address(app, is_here)
-        };
-        in_english(|| shared(&address, &platform::site(), &scenario.title, below))
+    let address = |is_here: bool| Address {
+        theme: *theme,
+        ..links::address(app, is_here)
     };
-    let (link, figure) = (texts(*link_here).link, texts(*figure_here));
-    // A link from the editor leads to the editor.
-    let link = match Page::asked() {
-        Some(Page::Write) => link.replacen("#?", "#write?", 1),
-        _ => link,
+    let texts = |is_here: bool| {
+        in_english(|| shared(&address(is_here), &platform::site(), &scenario.title, below))
+    };
+    let figure = texts(*figure_here);
+    let link = if platform::fragment().page() == Some(Page::Write) {
+        // A link from the editor leads to the editor. Its address has the text, and so no name of its own.
+        format!(
+            "{}#{}{}",
+            platform::site(),
+            Page::Write.name(),
+            address(*link_here)
+        )
+    } else {
+        texts(*link_here).link
     };
     let moment = |here: &UseStateHandle<bool>, words: &'static str| {
         let (is_here, here, copied) = (**here, here.setter(), copied.setter());

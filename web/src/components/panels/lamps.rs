@@ -113,8 +113,8 @@ fn LampQuestion(props: &QuestionProps) -> Html {
     }
 }
 
-/// The lamps before the monitors are loaded, and in a picture for an exam.
-pub fn unlit() -> Html {
+/// The lamps in a picture for an exam.
+fn unlit() -> Html {
     html! {
         <div class="lamps">
             for promise in ALWAYS {

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use controls::editing::best_fix::best_fix;
 use controls::playback::lamps::harm_on_screen;
 use gloo_timers::callback::Timeout;
 use replication::fixes::Fix;
@@ -12,6 +11,7 @@ use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps, Part, use_turns};
+use crate::app::late::use_common;
 use crate::app::store::PanelTab;
 use crate::app::stories;
 use crate::platform;
@@ -59,13 +59,14 @@ pub fn Offer(props: &AppProps) -> Html {
         Some((number, fix.clone()))
     });
     let wanted = harm.filter(|_| found.is_none()).map(|(_, promise)| promise);
-    use_effect_with((wanted, Arc::as_ptr(&store.scenario), run), {
+    let common = use_common(wanted.is_some());
+    use_effect_with((common.and(wanted), Arc::as_ptr(&store.scenario), run), {
         let app = app.clone();
         move |_| {
-            let search = wanted.map(|promise| {
+            let search = wanted.zip(common).map(|(promise, common)| {
                 let scenario = Arc::clone(&app.store().scenario);
                 Timeout::new(REST_MS, move || {
-                    let fix = app.with(|run, _| best_fix(&scenario, run, promise));
+                    let fix = app.with(|run, _| (common.best_fix)(&scenario, run, promise));
                     let fixes = Vec::new();
                     (known
                         .borrow_mut()

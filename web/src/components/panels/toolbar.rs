@@ -6,8 +6,9 @@ use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps, ToolbarRequest};
-use crate::app::late::{self, Late, LateView, Later};
+use crate::app::late::{Late, LateView};
 use crate::app::store::PanelTab;
+use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
 
 /// The properties of the toolbar.
@@ -40,7 +41,7 @@ pub fn Toolbar(props: &Props) -> Html {
             if is_playground {
                 { modes(app, Setup::of(&store.scenario).mode) }
                 { dials(app, Setup::of(&store.scenario)) }
-                <Late app={app.clone()} view={LateView::Extras}/>
+                { after_sliding(app, |app| html! { <Extras {app}/> }) }
             } else if !store.scenario.knobs.is_empty() {
                 <div class="story-knobs"><Late app={app.clone()} view={LateView::ToldKnobs}/></div>
             }
@@ -56,7 +57,7 @@ fn modes(app: &AppContext, chosen: Mode) -> Html {
         <div class="modes" role="radiogroup" aria-label={tr!(context: "of replication", "Mode")}>
             for mode in Mode::ALL {
                 <label>
-                    <input type="radio" name="mode" checked={mode == chosen} onchange={app.does(move |app| wish(app, ToolbarRequest::Mode(mode)))}/>
+                    <input type="radio" name="mode" checked={mode == chosen} onchange={app.does(move |app| app.grant(ToolbarRequest::Mode(mode)))}/>
                     <span>{ mode.name() }</span>
                 </label>
             }
@@ -70,7 +71,7 @@ fn dials(app: &AppContext, setup: Setup) -> Html {
         let app = app.clone();
         let oninput = Callback::from(move |event: InputEvent| {
             if let Some(place) = platform::changed(&event) {
-                wish(&app, ToolbarRequest::Turn(dial, place));
+                app.grant(ToolbarRequest::Turn(dial, place));
             }
         });
         html! {
@@ -84,15 +85,9 @@ fn dials(app: &AppContext, setup: Setup) -> Html {
     html! { <div class="dials">{ for Parameter::ALL.map(slider) }</div> }
 }
 
-/// Other protocols and the monitors are in the second part of the program, so a wish waits for it.
-fn wish(app: &AppContext, wish: ToolbarRequest) {
-    let app = app.clone();
-    late::with(Later::Rest, move |rest| (rest.grant)(&app, wish));
-}
-
 /// A button that names the settings that no mode and no slider shows, such as a fix, and takes them back.
 #[component]
-pub fn Extras(props: &AppProps) -> Html {
+fn Extras(props: &AppProps) -> Html {
     let (app, round) = (&props.app, &props.app.store().scenario);
     let Some(plain) = playground::without_extras(round) else {
         return Html::default();

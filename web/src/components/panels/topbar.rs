@@ -1,5 +1,6 @@
 //! The top of the page: the ways to the playground, the stories and everything else.
 
+use text::address::Page;
 use text::language::{title, tr_in};
 use text::tr;
 use wasm_bindgen::JsCast;
@@ -8,12 +9,11 @@ use yew::prelude::*;
 use crate::app::catalogue;
 use crate::app::context::{AppContext, AppProps};
 use crate::app::language::LanguageChoice;
-use crate::app::late::{Late, LateView};
 use crate::app::store::Open;
 use crate::app::stories;
 use crate::components::panels::places::{self, Link};
 use crate::components::stage::caption::language_of;
-use crate::pages::Page;
+use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
@@ -30,7 +30,7 @@ impl PartialEq for Props {
     }
 }
 
-/// The name of the page. The ways come with the second part of the program.
+/// The name of the page, and the ways.
 #[component]
 pub fn Topbar(props: &Props) -> Html {
     html! {
@@ -44,14 +44,14 @@ pub fn Topbar(props: &Props) -> Html {
                 </svg>
                 <span class="name">{ "Replicascope" }</span>
             </h1>
-            <Late app={props.app.clone()} view={LateView::Ways}/>
+            { after_sliding(&props.app, |app| html! { <Ways {app}/> }) }
         </header>
     }
 }
 
 /// The six places, the language, Share, and a menu with the rest.
 #[component]
-pub fn Ways(props: &AppProps) -> Html {
+fn Ways(props: &AppProps) -> Html {
     let app = &props.app;
     let is_open = use_menu();
     // When the list of stories is read, `web/js/page/offline.js` keeps the stories that the host has added to it.
@@ -77,15 +77,18 @@ pub fn Ways(props: &AppProps) -> Html {
     let tab = |place: Link| {
         let class = classes!("tab", (place == places::STORIES).then_some("stories"));
         let current = (here == Some(place)).then_some("page");
-        let href = match place == places::PLAYGROUND {
-            true => format!("#{}", stories::playground_address()),
-            false => place.address.to_owned(),
+        let starts_afresh = place == places::PLAYGROUND && here == Some(place);
+        let href = if place == places::PLAYGROUND && !starts_afresh {
+            format!("#{}", stories::playground_address())
+        } else {
+            place.address.to_owned()
         };
+        let onclick = starts_afresh.then(|| start_afresh(app));
         html! {
             if place == places::STORIES && is_one_file() {
                 <button type="button" {class} aria-haspopup="dialog">{ label(place) }</button>
             } else {
-                <a {class} {href} aria-current={current}>{ label(place) }</a>
+                <a {class} {href} {onclick} aria-current={current}>{ label(place) }</a>
             }
         }
     };
@@ -117,10 +120,21 @@ pub fn Ways(props: &AppProps) -> Html {
     }
 }
 
+/// The link alone would do nothing if the address has not followed the visitor's changes yet.
+fn start_afresh(app: &AppContext) -> Callback<MouseEvent> {
+    let app = app.clone();
+    Callback::from(move |event: MouseEvent| {
+        if !platform::opens_elsewhere(&event) {
+            event.prevent_default();
+            stories::start_afresh(&app);
+        }
+    })
+}
+
 /// The place to which the open view belongs, if it belongs to one.
 fn place_of(app: &AppContext) -> Option<Link> {
     let store = app.store();
-    Some(match Page::asked() {
+    Some(match platform::fragment().page() {
         Some(Page::Write) => places::WRITE,
         Some(_) => return None,
         None if store.scenario.is_puzzle() => places::PUZZLES,

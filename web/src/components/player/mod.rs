@@ -1,6 +1,4 @@
 //! The player, for one run or for two side by side: the main button, the time line, and more tools on request.
-//!
-//! This file has what the first seconds need. The other files are in a later part of the program.
 
 pub mod ended;
 pub mod lecture;
@@ -17,10 +15,12 @@ use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::late::{Late, LateView};
 use crate::app::store::Stopped;
 use crate::app::stories;
+use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
+use timeline::Timeline;
+use tools::PlayerTools;
 
 /// The number of places on the scrubber.
 const PLACES: u64 = 2000;
@@ -64,7 +64,7 @@ pub fn transport(app: &AppContext) -> Html {
                 <span>{ play }</span>
             </button>
             <div class="scrub">
-                <Late app={app.clone()} view={LateView::Timeline}/>
+                { after_sliding(app, |app| html! { <Timeline {app}/> }) }
                 <input
                     type="range"
                     aria-label={tr!("Moment of the run")}
@@ -77,7 +77,7 @@ pub fn transport(app: &AppContext) -> Html {
                 />
             </div>
             <span class="time" data-now-us={now.0.to_string()}>{ clock(now.0) }</span>
-            <Late app={app.clone()} view={LateView::PlayerTools}/>
+            { after_sliding(app, |app| html! { <PlayerTools {app}/> }) }
         </div>
     }
 }

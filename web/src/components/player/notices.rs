@@ -14,10 +14,6 @@ use crate::platform;
 /// The notices that hold at the cursor. Usually there are none.
 pub fn notices(app: &AppContext) -> Html {
     let store = app.store();
-    // The playground never ends, and a slider is its own way back.
-    if store.is_playground() {
-        return Html::default();
-    }
     let undo = {
         let app = app.clone();
         Callback::from(move |event: MouseEvent| {

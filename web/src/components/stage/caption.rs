@@ -8,29 +8,11 @@ use yew::prelude::*;
 
 use crate::app::context::AppContext;
 use crate::app::language;
-use crate::app::late::{Late, LateView};
+use crate::components::dialogs::terms::Prose;
 use crate::platform;
 
-/// A headline, and one or two more sentences. The narrator comes with the second part of the program.
+/// The caption of a story or of the playground: a headline, and one or two more sentences.
 pub fn caption(app: &AppContext) -> Html {
-    html! { <Late app={app.clone()} view={LateView::Narration}/> }
-}
-
-/// The caption before the narrator is loaded. Nothing can go wrong until then.
-pub fn untold(app: &AppContext) -> Html {
-    match app.store().is_playground() {
-        true => view(
-            app,
-            app.with(|run, _| playground::calm(run)),
-            None,
-            [None, None],
-        ),
-        false => Html::default(),
-    }
-}
-
-/// The caption of a story or of the playground.
-pub fn narration(app: &AppContext) -> Html {
     let store = app.store();
     if !store.is_playground() {
         let about = app.with_lit(scene::told_moment);
@@ -75,13 +57,15 @@ fn view(
     [of_headline, of_text]: [Option<String>; 2],
 ) -> Html {
     let headline = AttrValue::from(caption.headline);
+    // Looking for the glossary's terms would slow a slider down.
+    let prose = |text: AttrValue, after: AttrValue| html! { if app.player().is_sliding() { { text } } else { <Prose {text} {after}/> } };
     html! {
         <div class="caption" onclick={pauses_for_words(app)}>
             <div class="words">
                 if about == Some(ToldMoment::Earlier) { <span class="when earlier">{ tr!(context: "a sentence is about an earlier moment", "Earlier") }</span> }
                 if about == Some(ToldMoment::WholeStory) { <span class="when">{ tr!("The story") }</span> }
-                <h2 lang={of_headline}><Late app={app.clone()} view={LateView::Prose(headline.clone(), AttrValue::default())}/></h2>
-                <p lang={of_text}><Late app={app.clone()} view={LateView::Prose(caption.text.into(), headline)}/></p>
+                <h2 lang={of_headline}>{ prose(headline.clone(), AttrValue::default()) }</h2>
+                <p lang={of_text}>{ prose(caption.text.into(), headline) }</p>
             </div>
         </div>
     }

@@ -20,14 +20,16 @@ use text::tr;
 use web_sys::{Element, HtmlCanvasElement, SvggElement};
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Turning, use_turns};
-use crate::app::late::{Asked, Late, LateView};
+use crate::app::context::{AppContext, Part, Turning, use_turns};
+use crate::app::late::{Late, LateView};
 use crate::app::player::Again;
 use crate::app::store::Open;
 use crate::components::dialogs::menu::Whose;
+use crate::components::widgets::after_sliding::after_sliding;
+use crate::components::widgets::in_turn::in_turn;
 use crate::paint::{Painter, Surroundings, number, shapes};
 use crate::platform;
-pub use buttons::Buttons;
+use buttons::Buttons;
 use sight::use_sight;
 
 /// The stage at the context's cursor.
@@ -160,7 +162,7 @@ pub fn Stage(props: &Turning) -> Html {
                 for each in scene.actors() { <Stands key={Scene::key(each.place)} app={app.clone()} what={Standing::Actor(each.clone(), app.store().open == Open::Menu(each.place))}/> }
                 <g class="signs" aria-hidden="true">{ shapes(&scene.signs) }</g>
                 if !app.is_only_watched() {
-                    <g class="buttons"><Late app={app.clone()} view={LateView::Buttons(scene.clone())}/></g>
+                    <g class="buttons"><Buttons app={app.clone()} buttons={scene.buttons()}/></g>
                 }
             </svg>
             // Moving messages have an SVG of their own, so that the browser does not paint the rest again for each
@@ -170,9 +172,9 @@ pub fn Stage(props: &Turning) -> Html {
             </svg>
             <canvas class="moving" ref={canvas} aria-hidden="true"></canvas>
             if let Some((whose, at)) = open {
-                <Asked key={key_of(whose)} app={app.clone()} view={LateView::Menu(whose, at, size)}/>
+                <Late key={key_of(whose)} app={app.clone()} view={LateView::Menu(whose, at, size)}/>
             }
-            <Late app={props.app.clone()} view={LateView::TextAlternative}/>
+            { text_alternative(&props.app) }
         </div>
     }
 }
@@ -199,6 +201,10 @@ impl PartialEq for Below {
 
 /// The stage in words.
 pub fn text_alternative(app: &AppContext) -> Html {
+    after_sliding(app, |app| in_turn(&app, Part::Told, described))
+}
+
+fn described(app: &AppContext) -> Html {
     let lines = app.with(scene::text_alternative);
     html! {
         <div class="unseen" data-at-us={app.player().now().0.to_string()}>

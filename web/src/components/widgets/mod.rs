@@ -1,5 +1,6 @@
 //! Small controls that know nothing about replication.
 
+pub mod after_sliding;
 pub mod in_turn;
 pub mod slider;
 pub mod text_file;

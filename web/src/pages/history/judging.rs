@@ -14,7 +14,6 @@ use yew::prelude::*;
 use crate::app::context::AppContext;
 use crate::app::drafts::HISTORY;
 use crate::components::widgets::text_file::FileError;
-use crate::pages::EXAMPLE_ADDRESS;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 use crate::workers::requests::{ExportedRun, JudgeHistory, WorkerRequest};
@@ -145,7 +144,7 @@ impl Judging {
 
     /// Judges the example that the address names, if it names one.
     fn judge_example(&self) {
-        if let Some(name) = platform::fragment().strip_prefix(EXAMPLE_ADDRESS) {
+        if let Some(name) = platform::fragment().history_example() {
             self.judge((name.to_owned(), example(name).map(bytes_of)));
         }
     }

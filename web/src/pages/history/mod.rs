@@ -5,13 +5,16 @@ mod judging;
 use controls::judged::{
     Drawing, EXAMPLES, FILE_BYTES_MAX, Judged, JudgedOperation, Proof, VerdictRow,
 };
+use text::address::{HISTORY_EXAMPLE, Page};
+use text::language::in_english;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::app::context::AppContext;
+use crate::app::context::AppProps;
 use crate::app::drafts::TEXT_NOT_SAVED;
 use crate::components::widgets::text_file::{FileError, read_chosen};
-use crate::pages::{EXAMPLE_ADDRESS, Page};
+use crate::pages::back::way_back;
+use crate::pages::heading;
 use crate::paint::number;
 use crate::platform;
 use judging::{Judging, bytes_of, use_judging};
@@ -25,18 +28,9 @@ const EXAMPLE: &str = r#"{"initial":{"price":10}}
 /// The box shows this instead of a longer text.
 const LONG: &str = "This history is too long to show here. “Judge it” judges all of it.";
 
-/// The properties of the page.
-#[derive(PartialEq, Properties)]
-pub struct Props {
-    /// The context, whose run may be judged.
-    pub app: AppContext,
-    /// The address that leads back to the run.
-    pub back: String,
-}
-
-/// A history and its verdicts.
+/// A history and its verdicts. The run of the context can be judged, too.
 #[component]
-pub fn HistoryPage(props: &Props) -> Html {
+pub fn HistoryPage(props: &AppProps) -> Html {
     let judging = use_judging(&props.app);
     let oninput = judging.does::<InputEvent>(Judging::keep_typed);
     let onprimary = {
@@ -72,8 +66,8 @@ pub fn HistoryPage(props: &Props) -> Html {
     html! {
         <main class={classes!("history", judged.map(|_| "judged"))} id="history" tabindex="-1" lang="en">
             <div class="history-head">
-                <h2>{ Page::History.title() }</h2>
-                <nav><a class="back" href={props.back.clone()}>{ "← Back to the run" }</a></nav>
+                <h2>{ heading(Page::History) }</h2>
+                { in_english(way_back) }
             </div>
             if let Some(judged) = judged { { verdicts(judged, *judging.is_judging) } }
             <div class="given" id="given" tabindex="-1">
@@ -125,7 +119,7 @@ fn examples() -> Html {
         <details>
             <summary>{ "Examples from courses" }</summary>
             <ul class="examples">
-                for example in EXAMPLES { <li><a href={format!("#{EXAMPLE_ADDRESS}{}", example.name)}>{ example.title }</a></li> }
+                for example in EXAMPLES { <li><a href={format!("#{HISTORY_EXAMPLE}{}", example.name)}>{ example.title }</a></li> }
             </ul>
         </details>
     }

@@ -9,12 +9,14 @@ use questions::{
     DefinedTerm, Illustration, PracticeProgress, Question, QuestionAddress, QuestionSeries,
     QuestionVersion, Witness,
 };
+use text::address::Page;
 use text::language::sentences;
 use text::tr;
 use yew::prelude::*;
 
 use crate::components::panels::topbar::is_one_file;
-use crate::pages::{Back, Page};
+use crate::pages::back::way_back;
+use crate::pages::heading;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 use class::ForClass;
@@ -50,9 +52,10 @@ fn at_address() -> (PracticeProgress, Option<String>) {
         .or_else(stored)
         .unwrap_or_else(|| PracticeProgress::new(seed));
     let (usual, fragment) = (progress.address(), platform::fragment());
-    let asked = match fragment.contains('?') {
-        true => QuestionAddress::read(&fragment, seed),
-        false => Ok(usual),
+    let asked = if fragment.has_own_parts() {
+        QuestionAddress::read(fragment.as_str(), seed)
+    } else {
+        Ok(usual)
     };
     (
         keep(progress.at(*asked.as_ref().unwrap_or(&usual))),
@@ -62,7 +65,7 @@ fn at_address() -> (PracticeProgress, Option<String>) {
 
 /// The page.
 #[component]
-pub fn Practice(props: &Back) -> Html {
+pub fn Practice() -> Html {
     let state = use_state(at_address);
     let (progress, damage) = &*state;
     let address = progress.address();
@@ -70,7 +73,7 @@ pub fn Practice(props: &Back) -> Html {
     {
         let state = state.setter();
         use_listener(web_sys::window, "hashchange", move |_| {
-            if Page::asked() == Some(Page::Practice) {
+            if platform::fragment().page() == Some(Page::Practice) {
                 state.set(at_address());
             }
         });
@@ -80,8 +83,8 @@ pub fn Practice(props: &Back) -> Html {
         let list = list.clone();
         move || {
             platform::set_value(&list, &address.series.to_string());
-            if Page::asked() == Some(Page::Practice) {
-                platform::replace_fragment(&address.to_string());
+            if platform::fragment().page() == Some(Page::Practice) {
+                platform::replace_fragment(&platform::fragment().moved_to(&address.to_string()));
             }
         }
     });
@@ -132,9 +135,9 @@ pub fn Practice(props: &Back) -> Html {
     html! {
         <main class="practice" id="practice" tabindex="-1">
             <div class="practice-head">
-                <h2>{ Page::Practice.title() }</h2>
+                <h2>{ heading(Page::Practice) }</h2>
                 if answered > 0 { <p class="score">{ tr!(context: "score", "{right} of {answered} right") }</p> }
-                <nav aria-label={tr!(context: "link to the page before", "Back")}><a class="back" href={props.back.clone()}>{ tr!("← Back to the run") }</a></nav>
+                { way_back() }
             </div>
             <div class="practice-chapter">
                 <select aria-label={tr!("Chapter")} ref={list} {onchange}>

@@ -5,11 +5,13 @@ mod note;
 
 use std::cell::RefCell;
 use std::rc::Rc;
+use std::sync::Arc;
 
 use controls::links::host::HostEvent;
 use controls::puzzles::levels::{self, Grade, LEVELS};
 use controls::puzzles::{Pointed, PuzzleSession};
 use gloo_timers::callback::Interval;
+use text::address::Fragment;
 use text::language::{sentences, tr_in};
 use text::{msg, tr};
 use yew::prelude::*;
@@ -34,12 +36,15 @@ const NEXT_TO_PRESS: &str = ".puzzle :is(.hit, .reasons button, .actions > *)";
 #[component]
 pub fn Puzzle(props: &AppProps) -> Html {
     let store = props.app.store();
-    // Another address of the same puzzle has other moves.
-    let opened = use_memo((store.scenario.clone(), store.revision), |(level, _)| {
-        let mut session = PuzzleSession::new(level)?;
-        let damage = session.restore(&platform::fragment()).err();
-        Ok::<_, String>((Rc::new(RefCell::new(session)), damage))
-    });
+    // Another address of the same puzzle has other moves, and reads the scenario anew.
+    let opened = use_memo(
+        (store.scenario.clone(), Arc::as_ptr(&store.scenario)),
+        |(level, _)| {
+            let mut session = PuzzleSession::new(level)?;
+            let damage = session.restore(&platform::fragment()).err();
+            Ok::<_, String>((Rc::new(RefCell::new(session)), damage))
+        },
+    );
     let (app, damaged) = (props.app.clone(), opened.clone());
     use_effect_with(Rc::as_ptr(&opened).addr(), move |_| {
         if let Ok((session, Some(damage))) = &*damaged {
@@ -221,14 +226,17 @@ fn save(session: &PuzzleSession) {
     if stories::is_shown() {
         platform::replace_fragment(&session.saved_in(&stories::shown()));
         stories::note_address();
-        let (address, seed) = (stories::shown(), session.game().position().run.seed());
+        let (address, seed) = (
+            stories::shown().to_string(),
+            session.game().position().run.seed(),
+        );
         say(&HostEvent::Changed { address, seed });
     }
 }
 
 /// Whether an address names a level, and changes nothing in it.
-fn is_plain(address: &str, level: &str) -> bool {
-    address.split('?').next() == Some(level) && !address.contains("set=")
+fn is_plain(address: &Fragment, level: &str) -> bool {
+    address.name() == level && address.part("set").is_none()
 }
 
 /// Keeps the mark of a level. Returns all that is kept.

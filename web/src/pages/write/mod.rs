@@ -12,6 +12,7 @@ use std::sync::Arc;
 use controls::playground::is_round;
 use controls::writing::{self, EXAMPLE, EXTENSION};
 use replication::scenario::limits::FILE_BYTES;
+use text::address::Page;
 use text::tr;
 use web_sys::Element;
 use yew::prelude::*;
@@ -26,7 +27,7 @@ use crate::components::stage::Stage;
 use crate::components::stage::caption::caption;
 use crate::components::widgets::in_turn::in_turn;
 use crate::components::widgets::text_file::read_chosen;
-use crate::pages::Page;
+use crate::pages::heading;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 use editing::Editing;
@@ -99,7 +100,7 @@ pub fn Write(props: &AppProps) -> Html {
     let has_error = state.problems.iter().any(|problem| problem.is_error);
     html! {
         <main class={classes!("write", has_error.then_some("outdated"))} id={Page::Write.name()} tabindex="-1" data-figure="">
-            <h2 class="unseen" lang="en">{ Page::Write.title() }</h2>
+            <h2 class="unseen" lang="en">{ heading(Page::Write) }</h2>
             <section class="source" aria-label="The text" lang="en">
                 <div class="around-text" ref={around_field}>
                     if let Some(kind) = kind { { editing.field.view(kind, has_error) } }

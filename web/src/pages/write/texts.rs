@@ -2,12 +2,13 @@
 
 use controls::edits::Edit;
 use controls::judged::text_in;
-use controls::links::address::{Address, LinkedMoment, StorySource, Theme};
+use controls::links::address::{Address, LinkedMoment, StorySource};
 use controls::playground::{is_round, start_of};
 use controls::storage::drafts::{self, Own};
 use controls::storage::files::file_name;
 use controls::writing::{self, EXAMPLE, NamedMoment};
 use js_sys::Uint8Array;
+use text::address::Page;
 use text::language::in_english;
 
 use super::editing::Editing;
@@ -18,7 +19,6 @@ use crate::app::drafts::{
 use crate::app::store::Intent;
 use crate::app::stories;
 use crate::components::widgets::text_file::FileError;
-use crate::pages::Page;
 use crate::platform::{self, files};
 
 /// Shows the first text: that of a link, the visitor's draft, that of their run, or the example.
@@ -39,12 +39,12 @@ pub fn open_first(editing: &Editing, app: &AppContext) {
 /// Shows the text that the address has after the name of this page, if it has one.
 pub fn open_link(editing: &Editing, app: &AppContext) -> bool {
     let fragment = platform::fragment();
-    if Page::asked() != Some(Page::Write) || !fragment.contains('?') {
+    if fragment.page() != Some(Page::Write) || !fragment.has_own_parts() {
         return false;
     }
     // Otherwise a reload would bring the link's text back, in place of what the visitor has made of it.
-    platform::replace_fragment(Page::Write.name());
-    let address = Address::read(&fragment).unwrap_or_else(|why| {
+    platform::replace_fragment(&fragment.moved_to(Page::Write.name()));
+    let address = Address::read(fragment.as_str()).unwrap_or_else(|why| {
         app.complain(format!("This link is damaged. The problem: {why}."));
         Address::default()
     });
@@ -52,9 +52,6 @@ pub fn open_link(editing: &Editing, app: &AppContext) -> bool {
         return false;
     };
     adopt(editing, app, text);
-    if let Some(theme) = address.theme {
-        platform::show_dark(theme == Theme::Dark);
-    }
     if let Some(LinkedMoment::Time(at)) = address.at {
         editing.picture.go_to_written(NamedMoment::At(at));
     }
@@ -139,13 +136,13 @@ pub fn open_in_player(editing: &Editing, app: &AppContext) {
         }),
         ..Address::default()
     };
-    let packed = address.to_string();
+    let packed = address.fragment();
     let own = Own {
         title: &scenario.title,
-        address: &packed,
+        address: packed.as_str(),
         text: &text,
     };
-    let is_saved = change_stories(|kept| drafts::with_story(kept, own, &stories::shown()));
+    let is_saved = change_stories(|kept| drafts::with_story(kept, own, stories::shown().as_str()));
     // A story needs more room than its draft, so the browser may still have that.
     if is_saved {
         SCENARIO.keep("");
@@ -154,6 +151,7 @@ pub fn open_in_player(editing: &Editing, app: &AppContext) {
         // It is one more run of the same story, so the visitor can compare the two.
         app.rewrite(Ok((*scenario).clone()));
         platform::set_fragment(&stories::shown());
+        stories::note_address();
     } else {
         // Another story has an address and runs of its own. It is not read again, because that takes a while for a long text.
         let was_surveyed = app.store().shows_survey;

@@ -9,16 +9,18 @@ mod packed;
 mod run;
 mod share;
 
-use std::fmt::{self, Write};
+use std::fmt;
 
 use replication::primitives::time::SimTime;
 use replication::scenario::limits::INTEGER_MAX;
+pub use text::address::Theme;
+use text::address::{Fragment, SharedParts, decoded, encoded, refusal};
 
 use crate::store::{PanelTab, RunPicture};
 pub use changes::Patch;
 pub(crate) use packed::{pack, unpack};
 pub(crate) use run::seeded;
-pub use run::{Opened, of_run, of_whole_run, open};
+pub use run::{Opened, of_run, of_whole_run, open, open_story};
 pub use share::{Below, ShareTexts, shared};
 
 /// The longest address that is read, in bytes: longer than any that the page writes.
@@ -106,15 +108,6 @@ pub enum Play {
     Seen,
 }
 
-/// Colours.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Theme {
-    /// Dark on light.
-    Light,
-    /// Light on dark.
-    Dark,
-}
-
 /// Which version of the simulation made a link, and what it saw.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Made {
@@ -139,19 +132,25 @@ impl Address {
         if fragment.len() > MAX {
             return Err(format!("it is longer than {MAX} characters"));
         }
-        let (name, parts) = fragment.split_once('?').unwrap_or((fragment, ""));
+        let fragment = Fragment::read(fragment);
+        let SharedParts { theme, language } = fragment.shared()?;
         let mut address = Address {
-            story: StorySource::Named(decoded(name)?),
+            story: StorySource::Named(decoded(fragment.name())?),
+            theme,
+            language,
             ..Address::default()
         };
-        for part in parts.split('&').filter(|part| !part.is_empty()) {
-            let (name, value) = part.split_once('=').unwrap_or((part, ""));
-            address.take(name, value).map_err(|why| {
-                let shown: String = value.chars().take(40).collect();
-                format!("{name}={shown}: {why}")
-            })?;
+        for (name, value) in fragment.own_parts() {
+            address
+                .take(name, value)
+                .map_err(|why| refusal(name, value, &why))?;
         }
         Ok(address)
+    }
+
+    /// The address as it is written.
+    pub fn fragment(&self) -> Fragment {
+        Fragment::read(&self.to_string())
     }
 
     /// Takes one part of an address.
@@ -177,21 +176,10 @@ impl Address {
             "show" => self.picture = one_of(value, &PICTURES)?,
             "panel" => self.panel = Some(one_of(value, &TABS)?),
             "play" => self.play = one_of(value, &PLAYS)?,
-            "theme" => {
-                self.theme = match value {
-                    "auto" => None,
-                    value => Some(one_of(value, &THEMES).map_err(|why| format!("{why}, auto"))?),
-                }
-            }
             "knobs" => {
                 let pointers = text()?;
                 let pointers = pointers.split(',').filter(|pointer| !pointer.is_empty());
                 self.knobs = Some(pointers.map(str::to_owned).collect());
-            }
-            "lang" if value.is_empty() => self.language = None,
-            "lang" => {
-                scene::language::catalogues_for(value)?;
-                self.language = Some(value.to_owned());
             }
             "made" => self.made = made(value),
             "often" => self.often = Some(value.to_owned()),
@@ -224,7 +212,6 @@ const TABS: [(&str, PanelTab); 4] = [
     ("often", PanelTab::Often),
 ];
 const PLAYS: [(&str, Play); 2] = [("click", Play::Click), ("seen", Play::Seen)];
-const THEMES: [(&str, Theme); 2] = [("light", Theme::Light), ("dark", Theme::Dark)];
 
 fn one_of<T: Copy>(value: &str, all: &[(&str, T)]) -> Result<T, String> {
     let found = all.iter().find(|(name, _)| *name == value);
@@ -326,7 +313,7 @@ impl fmt::Display for Address {
             parts.push(("play", name_of(&self.play, &PLAYS).to_owned()));
         }
         if let Some(theme) = &self.theme {
-            parts.push(("theme", name_of(theme, &THEMES).to_owned()));
+            parts.push(("theme", theme.name().to_owned()));
         }
         if let Some(tag) = &self.language {
             parts.push(("lang", tag.clone()));
@@ -354,44 +341,6 @@ fn in_ms(at: SimTime) -> String {
         0 => ms.to_string(),
         us => format!("{ms}.{us:03}").trim_end_matches('0').to_owned(),
     }
-}
-
-/// What an address holds as it is. Other characters are written as bytes, `%20`.
-fn is_plain(byte: u8) -> bool {
-    byte.is_ascii_alphanumeric() || b"-_.~/:,!*'()@$;".contains(&byte)
-}
-
-fn encoded(text: &str) -> String {
-    let mut encoded = String::with_capacity(text.len());
-    for byte in text.bytes() {
-        match is_plain(byte) {
-            true => encoded.push(char::from(byte)),
-            false => _ = write!(encoded, "%{byte:02X}"),
-        }
-    }
-    // At the end of a link, a full stop is taken for that of the sentence around it.
-    if encoded.ends_with('.') {
-        encoded.truncate(encoded.len() - 1);
-        encoded.push_str("%2E");
-    }
-    encoded
-}
-
-fn decoded(text: &str) -> Result<String, String> {
-    let refused = || "a percent sign must come before two digits, as in %20".to_owned();
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut rest = text.bytes();
-    while let Some(byte) = rest.next() {
-        if byte != b'%' {
-            bytes.push(byte);
-            continue;
-        }
-        let mut digit = || char::from(rest.next()?).to_digit(16);
-        let (high, low) = (digit(), digit());
-        let byte = high.zip(low).map(|(high, low)| high * 16 + low);
-        bytes.push(byte.ok_or_else(refused)? as u8);
-    }
-    String::from_utf8(bytes).map_err(|_| refused())
 }
 
 #[cfg(test)]

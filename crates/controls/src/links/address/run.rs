@@ -48,7 +48,14 @@ pub struct Opened {
 /// # Errors
 /// As [`writing::read`].
 pub fn open(address: &Address, text: &str) -> Result<Opened, String> {
-    let story = writing::read(text)?;
+    open_story(address, writing::read(text)?)
+}
+
+/// The same for a story that has been read.
+///
+/// # Errors
+/// If the story refuses a change.
+pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> {
     let mut scenario = story.clone();
     if !address.changes.is_empty() {
         let untold = untold(&scenario).map_err(in_words)?;

@@ -1,8 +1,9 @@
 //! What somebody copies to have a run elsewhere.
 
+use text::address::encoded;
 use text::escape;
 
-use super::{Address, Patch, StorySource, ViewMode, encoded, notation, packed};
+use super::{Address, Patch, StorySource, ViewMode, notation, packed};
 use crate::knobs::TOLD_IN_SIGHT;
 
 /// The pieces of text that lead to a run, for those who copy them.
@@ -89,11 +90,8 @@ pub fn shared(address: &Address, site: &str, title: &str, below: Below) -> Share
         made: None,
         ..address.clone()
     };
-    let written = written.to_string();
-    for part in written.trim_start_matches('?').split('&') {
-        if let Some((name, value)) = part.split_once('=') {
-            add(name, value);
-        }
+    for (name, value) in written.fragment().parts() {
+        add(name, value);
     }
     let link = format!("{site}#{whole}");
     let title = escape::markup(title);

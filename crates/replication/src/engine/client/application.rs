@@ -1,15 +1,13 @@
 //! What an application adds to a client: hand-overs, its own routing, a pool, writes of what it saw, and
 //! the first values that it knows.
 //!
-//! Most clients have none of this. The engine reaches it only through [`Hooks`], so the first part of the page does not
-//! contain it.
+//! Most clients have none of this, and the engine calls it only for those that have.
 
 use super::library::Library;
 use super::{Busy, Client, ClientCtx, ClientEffect, partition_bit, pinned};
 use crate::primitives::ids::{
     Change, ClientId, KeyId, KeySet, NodeId, OpId, PartitionId, Position, Value,
 };
-use crate::primitives::late::Late;
 use crate::primitives::time::SimTime;
 use crate::protocol::Request;
 use crate::scenario::{
@@ -20,37 +18,6 @@ use crate::trace::{Action, Outcome};
 const PARTITIONS: usize = *limits::PARTITIONS.end() as usize;
 
 type Woken = Vec<(ClientId, u64)>;
-
-/// The functions of this file that the engine calls.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Hooks {
-    /// Gives an application to each client that needs one and has none yet.
-    pub equip: fn(&mut [Client], &Scenario),
-    /// Call it after a client has handled something. It completes the client's effects, and returns the clients that
-    /// get a hand-over, each with the microseconds until then.
-    pub settle: fn(&mut [Client], usize, &mut ClientCtx<'_>) -> Woken,
-    /// A step is due, and its conditions are true. Returns what the client does, unless it skips the step.
-    pub(super) prepare: fn(&mut Client, u32, Act, &mut ClientCtx<'_>) -> Option<Act>,
-    pub(super) begin: fn(&mut Client, OpId, &mut ClientCtx<'_>),
-    pub(super) end: fn(&mut Client, &Busy, Outcome, SimTime),
-}
-
-static HOOKS: Late<Hooks> = Late::new();
-
-/// Call this once all code is there.
-pub(crate) fn arrive() {
-    HOOKS.set(Hooks {
-        equip,
-        settle,
-        prepare,
-        begin,
-        end,
-    });
-}
-
-pub(crate) fn hooks() -> Option<&'static Hooks> {
-    HOOKS.get(arrive)
-}
 
 /// The state of a client's application.
 #[derive(Clone, Debug, PartialEq)]
@@ -106,6 +73,7 @@ impl Application {
     }
 }
 
+/// Gives an application to each client that needs one and has none yet.
 pub(crate) fn equip(clients: &mut [Client], scenario: &Scenario) {
     let applications = scenario.applications();
     let library = Library::of(scenario);
@@ -141,7 +109,9 @@ pub(crate) fn equip(clients: &mut [Client], scenario: &Scenario) {
     }
 }
 
-fn settle(clients: &mut [Client], acted: usize, ctx: &mut ClientCtx<'_>) -> Woken {
+/// Call it after a client has handled something. It completes the client's effects, and returns the clients that
+/// get a hand-over, each with the microseconds until then.
+pub(crate) fn settle(clients: &mut [Client], acted: usize, ctx: &mut ClientCtx<'_>) -> Woken {
     use_pool(&mut clients[acted], ctx);
     pinned::reroute(&mut clients[acted], ctx);
     if let Some(library) = library_of(&clients[acted]) {
@@ -217,7 +187,13 @@ pub(crate) fn hasten(client: &mut Client) {
     client.due = client.due.map(|_| SimTime::ZERO);
 }
 
-fn prepare(client: &mut Client, number: u32, mut act: Act, ctx: &mut ClientCtx<'_>) -> Option<Act> {
+/// A step is due, and its conditions are true. Returns what the client does, unless it skips the step.
+pub(super) fn prepare(
+    client: &mut Client,
+    number: u32,
+    mut act: Act,
+    ctx: &mut ClientCtx<'_>,
+) -> Option<Act> {
     let application = client.application.as_ref()?;
     let op = OpId {
         client: client.id,
@@ -240,7 +216,7 @@ fn prepare(client: &mut Client, number: u32, mut act: Act, ctx: &mut ClientCtx<'
     Some(act)
 }
 
-fn begin(client: &mut Client, op: OpId, ctx: &mut ClientCtx<'_>) {
+pub(super) fn begin(client: &mut Client, op: OpId, ctx: &mut ClientCtx<'_>) {
     client.own_reads = ctx.scenario.own_read_policy(op);
     if ctx.scenario.route(op).is_some() {
         // It knows where to go, so it does not wait to hear who leads.
@@ -304,7 +280,7 @@ fn checks_its_lead(settings: &Settings) -> bool {
     settings.leader_reads != LeaderReads::Local || settings.fencing.is_some()
 }
 
-fn end(client: &mut Client, busy: &Busy, outcome: Outcome, now: SimTime) {
+pub(super) fn end(client: &mut Client, busy: &Busy, outcome: Outcome, now: SimTime) {
     if let Some(library) = library_of(client) {
         library.end(client, busy, outcome);
     }

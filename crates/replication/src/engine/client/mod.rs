@@ -29,7 +29,7 @@ use crate::scenario::{
 };
 use crate::trace::{Action, Kind, Outcome};
 use crate::view::ClientView;
-use application::{Application, Hooks};
+use application::Application;
 
 /// A client, at a moment.
 #[derive(Clone, Debug, PartialEq)]
@@ -244,9 +244,8 @@ impl Client {
         *own_reads = None;
     }
 
-    /// The functions of its application, if it has one.
-    pub(super) fn hooks(&self) -> Option<&'static Hooks> {
-        self.application.as_ref().and_then(|_| application::hooks())
+    pub(super) fn has_application(&self) -> bool {
+        self.application.is_some()
     }
 
     /// Where its current read goes.
@@ -586,8 +585,8 @@ impl Client {
                 let When { saw, unanswered } = &step.when;
                 if saw.iter().all(as_seen)
                     && (self.unanswered || !unanswered)
-                    && let Some(act) = match self.hooks() {
-                        Some(hooks) => (hooks.prepare)(self, number, step.act, ctx),
+                    && let Some(act) = match self.application {
+                        Some(_) => application::prepare(self, number, step.act, ctx),
                         None => Some(step.act),
                     }
                 {
@@ -690,8 +689,8 @@ impl Client {
                 number,
             },
         );
-        if let Some(hooks) = self.hooks() {
-            (hooks.begin)(self, op, ctx);
+        if self.has_application() {
+            application::begin(self, op, ctx);
         }
         *ctx.operations += 1;
         let action = match act.deed {
@@ -813,8 +812,8 @@ impl Client {
             op: busy.op,
             outcome,
         }));
-        if let Some(hooks) = self.hooks() {
-            (hooks.end)(self, &busy, outcome, ctx.now);
+        if self.has_application() {
+            application::end(self, &busy, outcome, ctx.now);
         }
         self.spare = busy.parts;
         self.spare.clear();

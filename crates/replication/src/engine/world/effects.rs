@@ -7,7 +7,7 @@ use std::mem::{forget, take};
 
 use super::messages::{describe_reply, describe_request};
 use super::{EventKind, Packet, Step, index};
-use crate::engine::client::{Client, ClientCtx, ClientEffect};
+use crate::engine::client::{Client, ClientCtx, ClientEffect, application};
 use crate::primitives::ids::{ClientId, NodeId, Place};
 use crate::primitives::in_place;
 use crate::primitives::time::LocalTime;
@@ -17,7 +17,7 @@ use crate::trace::{DetailKind, Kind, Seq, Sink};
 
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// Lets a replica handle something, if it is up, and performs its effects.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(super) fn replica(&mut self, node: NodeId, handle: impl FnOnce(&mut R, &mut Ctx<'_, R>)) {
         let world = &mut *self.world;
         let machine = &mut world.nodes[index(node)];
@@ -144,8 +144,9 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         };
         let acting = usize::from(client.0);
         handle(&mut world.clients[acting], &mut ctx);
-        let hooks = world.clients[acting].hooks();
-        let woken = hooks.map(|hooks| (hooks.settle)(&mut world.clients, acting, &mut ctx));
+        let has_application = world.clients[acting].has_application();
+        let woken =
+            has_application.then(|| application::settle(&mut world.clients, acting, &mut ctx));
         self.perform_all_for(client);
         for &(client, after_us) in woken.as_deref().unwrap_or_default() {
             self.later(after_us, EventKind::ClientWake { client }, self.cause);

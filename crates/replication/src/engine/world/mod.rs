@@ -589,7 +589,7 @@ struct Step<'a, R: Replica, S: Sink + ?Sized> {
 }
 
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     fn happen(&mut self, what: EventKind<R>) {
         // Only the script pauses a replica.
         if self.world.scripted > 0 && self.is_paused_for(&what) {
@@ -624,7 +624,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 {
                     self.replica(
                         node,
-                        #[cfg_attr(not(feature = "parts"), inline(always))]
+                        #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
                         |replica, ctx| replica.on_message(from, message, ctx),
                     );
                 }
@@ -657,13 +657,13 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         }
     }
 
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     fn later(&mut self, after_us: u64, what: EventKind<R>, cause: Option<Seq>) {
         let at = self.world.now.after_us(after_us);
         self.world.queue.push(at, Event { cause, what });
     }
 
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     fn record(&mut self, kind: Kind) -> Seq {
         let seq = Seq(self.world.records);
         debug_assert!(self.cause < Some(seq), "a cause comes before its effect");
@@ -691,9 +691,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
 
 /// The clients, with the applications that a scenario gives them.
 fn equipped(mut clients: Vec<Client>, scenario: &Scenario) -> Vec<Client> {
-    if let Some(hooks) = application::hooks() {
-        (hooks.equip)(&mut clients, scenario);
-    }
+    application::equip(&mut clients, scenario);
     clients
 }
 

@@ -37,7 +37,7 @@ pub(super) struct Arrival<'a, R: Replica> {
 }
 
 impl<R: Replica> Arrival<'_, R> {
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(super) fn load(self, packet: Packet<R::Message>) {
         let Arrival { slot, sent, way } = self;
         let (cause, what) = (Some(sent), EventKind::Deliver { way, packet });
@@ -68,7 +68,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// When a message leaves its sender, unless it does so at once.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(super) fn wait_in_stream(
         &mut self,
         from: NodeId,
@@ -98,7 +98,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// Sends to another replica. Returns `None` if the message is lost.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(super) fn send_to_peer(
         &mut self,
         from: NodeId,
@@ -130,7 +130,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// Sends a request or a reply.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(super) fn send(
         &mut self,
         from: Place,
@@ -169,7 +169,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         }
     }
 
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     fn put_on_the_wire(
         &mut self,
         (from, to): (Place, Place),
@@ -256,7 +256,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// Draws what happens to this message alone: whether it is lost, duplicated or reordered.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     fn luck(&mut self, message: MessageKind, from: Place, to: Place, topic: Topic) -> Draw {
         if is_sure(&self.world.settings.network) && !is_leg(message) {
             // Nothing depends on this draw, and draws don't depend on each other.
@@ -270,7 +270,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// How long a message takes between two places that are next to each other, in microseconds.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(super) fn way_us(
         &mut self,
         from: Place,
@@ -290,7 +290,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// What distance and slow links add to a message's delay, in microseconds.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(super) fn far_us(
         &mut self,
         from: Place,
@@ -320,7 +320,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// Takes a message off the wire. Returns whether its receiver gets it.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(super) fn arrives(&mut self, to: Place, era: u32) -> bool {
         self.world.in_flight -= 1;
         let is_down = |node| self.world.nodes[index(node)].replica.is_none();

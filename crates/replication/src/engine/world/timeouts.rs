@@ -30,7 +30,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         timeouts.due = at;
         let turn = world.queue.turn(at);
         // Settings can make timeouts shorter, and an application looks at the clock after each of them.
-        if at >= timeouts.last && world.clients[client].hooks().is_none() {
+        if at >= timeouts.last && !world.clients[client].has_application() {
             timeouts.last = at;
             if timeouts.queued.is_some() {
                 timeouts.next = Some((turn, op, self.cause));

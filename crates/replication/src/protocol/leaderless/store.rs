@@ -56,7 +56,7 @@ pub(super) struct Made {
 
 impl Made {
     /// Forgets everything.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(super) fn clear(&mut self) {
         // Without a dot, it has made nothing.
         if self.counter > 0 {
@@ -175,7 +175,7 @@ impl Disk for Store {
         }
     }
 
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     fn renew(&mut self, _: &Structure) {
         let Store {
             held,
@@ -310,7 +310,7 @@ pub(super) fn tombstone_gone(node: NodeId, key: KeyId, deleted: &Held) -> Option
 /// Takes in a version and drops those that it covers, unless a held version covers it. Returns whether it was taken.
 ///
 /// Siblings are in the order of their dots, so that replicas with the same siblings show the same.
-#[cfg_attr(not(feature = "parts"), inline(always))]
+#[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
 pub(super) fn take_in(held: &mut Siblings, came: Held) -> bool {
     match held.as_mut_slice() {
         [] => *held = Siblings::from_buf([came]),
@@ -331,7 +331,7 @@ fn add_sibling(held: &mut Siblings, came: Held) {
 }
 
 /// As [`take_in`]. But a write that wins by arrival replaces any other, unless it comes as a repair.
-#[cfg_attr(not(feature = "parts"), inline(always))]
+#[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
 pub(super) fn take_from(held: &mut Siblings, came: Held, whose: Waiter) -> bool {
     if came.version.is_some_and(Version::wins_by_arrival) && whose.write().is_some() {
         held.retain(|other| other.version == came.version);

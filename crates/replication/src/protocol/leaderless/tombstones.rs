@@ -25,7 +25,7 @@ pub(super) fn left_us(held: &Held, now: LocalTime, settings: &Settings) -> Optio
 
 impl Leaderless {
     /// Sets the timer for the next tombstone that expires.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(super) fn plan_forgetting(&self, ctx: &mut Ctx<'_, Self>) {
         if ctx.settings.tombstone_expires_us.is_none() {
             return;

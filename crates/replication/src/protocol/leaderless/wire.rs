@@ -113,7 +113,7 @@ impl Message for Envelope {
         }
     }
 
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     fn carries(&self) -> Carries {
         let of = |about: &About| Carries {
             op: Some(about.op),

@@ -40,7 +40,6 @@ mod follower;
 mod handover;
 mod in_sync;
 mod invariants;
-mod later;
 mod leader;
 mod lease;
 mod log;
@@ -59,8 +58,6 @@ pub use crate::compat::protocol_single_leader::*;
 use disk::{DiskLog, WhatChanged};
 pub use disk::{LogChange, Logs};
 use in_sync::{Agreed, InSync};
-pub(crate) use later::arrive;
-use later::later;
 use lease::Lease;
 use log::{Entry, Row};
 use manager::Watch;
@@ -305,7 +302,7 @@ impl Replica for SingleLeader {
             )
         } else {
             Part::Replica(
-                logs.map(|(p, disk)| (later().recover)(id, p, structure, settings, disk))
+                logs.map(|(p, disk)| Group::recover(id, p, structure, settings, disk))
                     .collect(),
             )
         };
@@ -323,9 +320,7 @@ impl Replica for SingleLeader {
         let at = usize::from(envelope.partition.0);
         match &mut self.part {
             Part::Replica(groups) => groups[at].on_message(from, envelope, ctx),
-            Part::Manager(watches) => {
-                (later().manager_message)(&mut watches[at], from, envelope, ctx)
-            }
+            Part::Manager(watches) => watches[at].on_message(from, envelope, ctx),
         }
     }
 
@@ -394,12 +389,33 @@ impl Replica for SingleLeader {
     }
 
     fn on_order(&mut self, to: NodeId, forced: bool, ctx: &mut Ctx<'_, Self>) {
-        (later().on_order)(self, to, forced, ctx);
+        let elects = ctx.structure.promotion == Promotion::Majority;
+        match &mut self.part {
+            Part::Replica(groups) if !forced => {
+                groups.iter_mut().for_each(|group| group.hand_over(to, ctx));
+            }
+            Part::Replica(groups) if elects && to == self.id => {
+                groups.iter_mut().for_each(|group| group.stand(ctx));
+            }
+            // If there are several managers, one is enough.
+            Part::Manager(watches) if forced && ctx.structure.manager() == Some(self.id) => {
+                watches.iter_mut().for_each(|watch| watch.obey(to, ctx));
+            }
+            _ => {}
+        }
     }
 
     fn on_connection(&mut self, node: NodeId, is_open: bool, ctx: &mut Ctx<'_, Self>) {
-        if !is_open {
-            (later().on_closed)(self, node, ctx);
+        if is_open {
+            return;
+        }
+        match &mut self.part {
+            Part::Replica(groups) => groups
+                .iter_mut()
+                .for_each(|group| group.on_closed(node, ctx)),
+            Part::Manager(watches) => watches
+                .iter_mut()
+                .for_each(|watch| watch.on_closed(node, ctx)),
         }
     }
 
@@ -422,7 +438,7 @@ impl Replica for SingleLeader {
         let at = usize::from(p.0);
         match &mut self.part {
             Part::Replica(groups) => groups[at].on_timer(timer, ctx),
-            Part::Manager(watches) => (later().manager_timer)(&mut watches[at], timer, ctx),
+            Part::Manager(watches) => watches[at].on_timer(timer, ctx),
         }
     }
 
@@ -488,9 +504,7 @@ impl Replica for SingleLeader {
         let at = usize::from(change.partition.0);
         match &mut self.part {
             Part::Replica(groups) => groups[at].on_persisted(change.what, ctx),
-            Part::Manager(watches) => {
-                (later().manager_persisted)(&mut watches[at], change.what, ctx)
-            }
+            Part::Manager(watches) => watches[at].on_persisted(change.what, ctx),
         }
     }
 
@@ -653,14 +667,13 @@ impl Group {
 
     fn on_message(&mut self, from: NodeId, envelope: Envelope, ctx: GroupCtx<'_, '_>) {
         let Envelope { epoch, body, .. } = envelope;
-        if body.is_of_any_epoch() {
-            return (later().rare_message)(self, from, epoch, body, ctx);
-        }
-        if epoch < self.epoch {
-            return self.refuse(from, body, ctx);
-        }
-        if epoch > self.epoch && self.goes_on(ctx.structure, ctx.settings) {
-            return;
+        if !body.is_of_any_epoch() {
+            if epoch < self.epoch {
+                return self.refuse(from, body, ctx);
+            }
+            if epoch > self.epoch && self.goes_on(ctx.structure, ctx.settings) {
+                return;
+            }
         }
         let to_this_leader = self.role == Role::Leader && epoch == self.epoch;
         match body {
@@ -686,7 +699,37 @@ impl Group {
                 }
             }
             Body::Ack { upto, .. } if to_this_leader => self.count_ack(from, upto, ctx),
-            _ => (later().rare_message)(self, from, epoch, body, ctx),
+            Body::Snapshot {
+                entries, committed, ..
+            } => {
+                if self.follow(from, epoch, ctx) {
+                    self.install(entries, committed, ctx);
+                }
+            }
+            Body::Reject {
+                try_after, asks, ..
+            } if to_this_leader => self.step_back(from, try_after, asks, ctx),
+            Body::Alive(pulse, kept) if to_this_leader => {
+                if !ctx.structure.is_manager(from) {
+                    self.count_answer(from, pulse, ctx);
+                }
+                // That answer may have completed a handover. Then the in-sync set is the next leader's.
+                if self.role == Role::Leader {
+                    self.count_kept(from, kept, ctx);
+                }
+            }
+            Body::AskReadIndex(op) if to_this_leader => self.confirm_for(from, op, ctx),
+            Body::ReadIndex(op, upto) => self.take_read_index(op, upto, ctx),
+            Body::PreVoteRequest { round, last } => self.pre_vote(from, round, last, ctx),
+            Body::PreVote { round } => self.count_pre_vote(from, round, ctx),
+            Body::VoteRequest(last) => self.promise(from, epoch, last, ctx),
+            Body::Vote { last, in_sync } => self.count_vote(from, epoch, (last, in_sync), ctx),
+            Body::Appoint(in_sync) => self.accept_appointment(epoch, in_sync, ctx),
+            Body::HandOver(_) => self.stand(ctx),
+            Body::Deposed { .. } => self.hear_of_epoch(epoch, ctx),
+            Body::Inspect { round } => self.tell_how_far(from, round, ctx),
+            Body::Inspected { .. } => {}
+            Body::Ack { .. } | Body::Reject { .. } | Body::Alive(..) | Body::AskReadIndex(_) => {}
         }
     }
 
@@ -695,15 +738,37 @@ impl Group {
             Timer::Heartbeat(_) => self.beat(ctx),
             Timer::Resend(_, follower) => self.resend(follower, ctx),
             Timer::Apply(_, index) => self.ready_up_to(index, ctx),
-            _ => (later().rare_timer)(self, timer, ctx),
+            Timer::Election(_) => self.on_silence(ctx),
+            Timer::FallBack(_) => self.consider_falling_back(ctx),
+            Timer::Lease(_) => self.settle(ctx),
+            Timer::Parked(_, op) => self.give_up_on(op, ctx),
+            Timer::Silence(_) | Timer::Choose(_) => {}
         }
     }
 
     fn on_persisted(&mut self, what: WhatChanged, ctx: GroupCtx<'_, '_>) {
         match what {
             WhatChanged::Append(entries) => self.on_entries_persisted(&entries, ctx),
+            WhatChanged::Snapshot { entries, there } => {
+                self.on_entries_persisted(&entries[there as usize..], ctx)
+            }
+            WhatChanged::Promise { epoch, to } => {
+                self.epoch_on_disk = self.epoch_on_disk.max(epoch);
+                self.on_promise_persisted(epoch, to, ctx);
+            }
+            WhatChanged::Epoch(epoch) => self.epoch_on_disk = self.epoch_on_disk.max(epoch),
+            WhatChanged::InSync { asked, by } => {
+                self.in_sync = self.in_sync.max(asked);
+                match by {
+                    Some((leader, pulse)) => {
+                        self.send(leader, Body::Alive(pulse, self.in_sync), ctx)
+                    }
+                    None if self.role == Role::Leader => self.count_kept(self.id, asked, ctx),
+                    None => {}
+                }
+            }
             WhatChanged::Applied(_) | WhatChanged::Evaluated(_) => {}
-            _ => (later().rare_persisted)(self, what, ctx),
+            WhatChanged::Truncate(_) | WhatChanged::Leads(_) => {}
         }
     }
 

@@ -1,9 +1,7 @@
 //! One plain sentence for a record: for stepping, the live region and the event log.
 
-use replication::primitives::ids::OpId;
-use replication::primitives::late::Late;
 use replication::run::Run;
-use replication::trace::{Action, Kind, Record, Seq};
+use replication::trace::{Kind, Seq};
 use text::language::sentences;
 use text::tr;
 
@@ -25,28 +23,6 @@ mod vectors;
 
 pub(crate) use leaders::has_stepped_down;
 pub(crate) use messages::{kind_words, what};
-
-/// The sentences that the page's first run does not need: it has one leader, no fault and no change of a setting.
-struct Later {
-    changed: fn(&Moment<'_>, u16) -> String,
-    application: fn(&Moment<'_>, OpId, Action) -> String,
-    leaders: fn(&Moment<'_>, &Record) -> Option<String>,
-    vectors: fn(&Moment<'_>, &Record) -> Option<String>,
-    faults: fn(&Moment<'_>, &Kind) -> Option<String>,
-}
-
-static LATER: Late<Later> = Late::new();
-
-/// Call this when all code is loaded.
-pub fn arrive() {
-    LATER.set(Later {
-        changed,
-        application: applications::words,
-        leaders: leaders::words,
-        vectors: vectors::words,
-        faults: faults::words,
-    });
-}
 
 /// What happened, in one sentence. `None` if the sentence of a later record covers it.
 pub fn event_words(run: &dyn Run, index: &SceneIndex, seq: Seq) -> Option<String> {
@@ -129,10 +105,7 @@ pub(crate) fn unflushed(
 
 pub(crate) fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
     let record = moment.record(seq)?;
-    if let Some(words) = LATER
-        .get(arrive)
-        .and_then(|it| (it.vectors)(moment, record))
-    {
+    if let Some(words) = vectors::words(moment, record) {
         return Some(words);
     }
     if is_quiet(record, moment.run.records()) && !moment.refuses_vote(record) {
@@ -144,15 +117,10 @@ pub(crate) fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
             Some(unflushed(moment, *node, *as_of))
         }
         Kind::Sent { .. } | Kind::Appended { .. } => None,
-        Kind::Invoked { op, action } => {
-            let more = LATER
-                .get(arrive)
-                .map(|it| (it.application)(moment, *op, *action));
-            Some(sentences(&[
-                clients::words(moment, kind)?,
-                more.unwrap_or_default(),
-            ]))
-        }
+        Kind::Invoked { op, action } => Some(sentences(&[
+            clients::words(moment, kind)?,
+            applications::words(moment, *op, *action),
+        ])),
         Kind::Saw { .. } | Kind::Ended { .. } | Kind::Evicted { .. } | Kind::LetBack { .. } => {
             clients::words(moment, kind)
         }
@@ -179,7 +147,7 @@ pub(crate) fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
         | Kind::BackInSync { .. }
         | Kind::Standby { .. }
         | Kind::Discarded { .. }
-        | Kind::InSync { .. } => (LATER.get(arrive)?.leaders)(moment, record),
+        | Kind::InSync { .. } => leaders::words(moment, record),
         Kind::Stored { .. }
         | Kind::Served { .. }
         | Kind::Acknowledged { .. }
@@ -199,8 +167,8 @@ pub(crate) fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
         | Kind::BackedUp { .. }
         | Kind::Restored { .. }
         | Kind::NothingToRestore { .. }
-        | Kind::Ordered { .. } => (LATER.get(arrive)?.faults)(moment, kind),
-        Kind::Changed { script } => Some((LATER.get(arrive)?.changed)(moment, *script)),
+        | Kind::Ordered { .. } => faults::words(moment, kind),
+        Kind::Changed { script } => Some(changed(moment, *script)),
         Kind::Rested { since } => {
             let quiet = duration(record.at.since_us(*since));
             Some(tr!("Nothing has changed for {quiet}."))

@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use pulldown_cmark::{CodeBlockKind, Event, Tag, TagEnd};
+use text::address::Fragment;
 use text::escape;
 use text::language::STORY_TITLE;
 
@@ -93,11 +94,9 @@ impl<'a> LiveFigure<'a> {
             FigureSource::Written(_) => language.tr_in(STORY_TITLE, &self.title),
             _ => &self.title,
         };
-        let parts = self
-            .settings
-            .split('&')
-            .filter_map(|part| part.split_once('='));
-        let (changes, others): (Vec<_>, Vec<_>) = parts.partition(|(name, _)| *name == "set");
+        let address = Fragment::read(&format!("?{}", self.settings));
+        let (changes, others): (Vec<_>, Vec<_>) =
+            address.parts().partition(|(name, _)| *name == "set");
         let changes: Vec<&str> = changes.into_iter().map(|(_, change)| change).collect();
         // The element has one attribute for all changes.
         let set = changes.join(" ");

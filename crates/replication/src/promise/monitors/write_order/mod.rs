@@ -197,7 +197,7 @@ impl WriteOrder {
     }
 
     /// Looks at what happened next. Returns the client's operation that has just ended, if one has.
-    #[cfg_attr(not(feature = "parts"), inline(always))]
+    #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn observe(&mut self, what: &[Record]) -> Option<Open> {
         let seq = what[0].seq;
         match what[0].kind {

@@ -22,7 +22,7 @@ pub(crate) fn mention(document: &Json, mentioned: &mut Mentioned) -> Read<()> {
 }
 
 /// The first value of each key. Empty if the scenario names none.
-pub(super) fn by_key(scenario: &Scenario) -> Vec<Value> {
+pub(crate) fn by_key(scenario: &Scenario) -> Vec<Value> {
     if scenario.document.get("start").is_none() {
         return Vec::new();
     }

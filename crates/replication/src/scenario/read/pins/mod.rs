@@ -3,7 +3,7 @@
 //! The released types can't hold these fields, so they stay in the document. They are checked once, and the methods of
 //! [`Scenario`] in this folder read them again.
 
-mod first_values;
+pub(crate) mod first_values;
 mod names;
 mod steps;
 
@@ -16,30 +16,8 @@ pub(super) use steps::yield_to_policy;
 pub use steps::{StepLine, StepTrigger};
 
 use super::reader::{At, Read};
-use crate::primitives::ids::{NodeId, OpId, Place, Value};
-use crate::primitives::late::Late;
+use crate::primitives::ids::{NodeId, OpId, Place};
 use crate::scenario::{Intervention, Scenario, Versions, fields};
-
-/// What a run and its stage ask of these fields. The first part of the page does not have this code: see `run::later`.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Hooks {
-    pub first_values: fn(&Scenario) -> Vec<Value>,
-    step_lines: fn(&Scenario) -> Vec<StepLine<'_>>,
-}
-
-static HOOKS: Late<Hooks> = Late::new();
-
-/// Call this once all code is there. Before that, a scenario has no first values and no lines in `say`.
-pub(crate) fn arrive() {
-    HOOKS.set(Hooks {
-        first_values: first_values::by_key,
-        step_lines: steps::lines,
-    });
-}
-
-pub(crate) fn hooks() -> Option<&'static Hooks> {
-    HOOKS.get(arrive)
-}
 
 impl Scenario {
     /// Leaderless: whether each client is its own coordinator.
@@ -67,7 +45,7 @@ impl Scenario {
     /// The lines in `say`: those of the clients' steps, then those of the script.
     #[cfg_attr(not(feature = "internals"), doc(hidden))]
     pub fn step_lines(&self) -> Vec<StepLine<'_>> {
-        hooks().map_or(Vec::new(), |hooks| (hooks.step_lines)(self))
+        steps::lines(self)
     }
 
     /// Whether it has any line, in `narration` or in a `say`.

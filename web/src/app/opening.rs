@@ -1,0 +1,287 @@
+//! Opens what the page's address names. [`controls::links::visit`] says what that is.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use controls::edits::Edit;
+use controls::judged::EXAMPLE_NAMES;
+use controls::links::address::{self, Address, LinkedMoment, Play, StorySource};
+use controls::links::visit::{Visit, VisitTarget};
+use controls::{playground, writing};
+use replication::scenario::Scenario;
+use text::address::{HISTORY_EXAMPLE, PLAYGROUND, Theme};
+use text::language::{in_english, sentences};
+use text::tr;
+use yew::Callback;
+
+use crate::app::context::AppContext;
+use crate::app::store::Intent;
+use crate::app::{catalogue, language, late, links, stories};
+use crate::components::translator::in_wanted_language;
+use crate::platform;
+
+thread_local! {
+    /// The theme that the page around a figure has asked for. It is newer than that of the address.
+    static HOST_THEME: Cell<Option<Theme>> = const { Cell::new(None) };
+}
+
+/// Takes on the theme of the page around a figure.
+pub fn follow_theme(theme: Theme) {
+    HOST_THEME.set(Some(theme));
+    platform::show_dark(theme == Theme::Dark);
+}
+
+/// Takes on the theme and the language of an address whose run is open already.
+pub fn follow_shared_parts(app: &AppContext) {
+    report_damage(app, begin_visit(app));
+}
+
+/// Opens the page or the run in the address.
+pub fn open(app: &AppContext) {
+    let visit = begin_visit(app);
+    let VisitTarget::Run(address) = visit.target.clone() else {
+        return report_damage(app, visit);
+    };
+    stories::follow_lecture(app);
+    stories::note_opened();
+    if let Some(why) = &visit.damage
+        && stories::is_small()
+        && visit.fragment.name().is_empty()
+    {
+        return stories::fail(app, with_problem("This link is damaged.", why));
+    }
+    Rc::new(PendingRun {
+        app: app.clone(),
+        visit,
+        address: *address,
+    })
+    .fetch();
+}
+
+/// Reads the address, and takes on its theme and its language.
+fn begin_visit(app: &AppContext) -> Visit {
+    let asked = platform::fragment();
+    let visit = Visit::of(&asked);
+    if visit.fragment != asked {
+        platform::replace_fragment(&visit.fragment);
+    }
+    if let Some(theme) = HOST_THEME.get().or(visit.shared.theme) {
+        platform::show_dark(theme == Theme::Dark);
+    }
+    if let Some(tag) = &visit.shared.language {
+        language::follow(tag);
+        app.player().changed();
+    }
+    visit
+}
+
+/// A run that an address has asked for. Its file, the reader of its form and a catalogue may have to load first.
+struct PendingRun {
+    app: AppContext,
+    visit: Visit,
+    address: Address,
+}
+
+/// The text of a story, and what was read from it.
+struct ReadStory {
+    text: Rc<str>,
+    scenario: Result<Scenario, String>,
+    /// What looks like a mistake in it.
+    question: Option<String>,
+}
+
+impl PendingRun {
+    /// Of several runs that are on their way, only the one that was asked for last is opened.
+    fn is_wanted(&self) -> bool {
+        platform::fragment() == self.visit.fragment
+    }
+
+    fn fetch(self: Rc<Self>) {
+        let path = match &self.address.story {
+            StorySource::Text(text) => return self.read(text),
+            StorySource::Named(name) if name == PLAYGROUND => {
+                return self.read(playground::OPENING);
+            }
+            StorySource::Named(name) => catalogue::address_of(name),
+            StorySource::File(path) => path.clone(),
+        };
+        let file = path.clone();
+        let heard = Callback::from(move |bytes: Option<Vec<u8>>| {
+            if !self.is_wanted() || self.turns_to_history(bytes.as_deref()) {
+                return;
+            }
+            match bytes.as_deref().map(writing::text_of) {
+                Some(Ok(text)) => self.read(&text),
+                Some(Err(why)) => stories::fail(&self.app, format!("{path} can’t be read: {why}.")),
+                None => stories::fail(&self.app, missing_words(&self.address.story, &path)),
+            }
+        });
+        platform::read_file_bytes(&file, heard);
+    }
+
+    /// If the site has no story with this name, but the library has a history, this leads there and returns true. `file` is
+    /// what the site has answered. Some servers answer with a page if there is no such file.
+    fn turns_to_history(&self, file: Option<&[u8]>) -> bool {
+        let StorySource::Named(name) = &self.address.story else {
+            return false;
+        };
+        let is_missing = file.is_none_or(|file| file.trim_ascii_start().starts_with(b"<"));
+        if !is_missing || !EXAMPLE_NAMES.contains(&name.as_str()) {
+            return false;
+        }
+        if stories::is_small() {
+            let why = format!(
+                "“{name}” is a history, and a figure can only show a story. Link to the history instead."
+            );
+            stories::fail(&self.app, why);
+        } else {
+            let history = format!("{HISTORY_EXAMPLE}{name}");
+            platform::redirect(&self.visit.fragment.moved_to(&history));
+        }
+        true
+    }
+
+    /// The reader of the text form is large, so only a story in that form waits for it.
+    fn read(self: &Rc<Self>, text: &str) {
+        let (run, text) = (Rc::clone(self), Rc::<str>::from(writing::tidy(text)));
+        if writing::is_text_form(&text) {
+            return late::with_tools(move |tools| {
+                run.translate(ReadStory {
+                    scenario: (tools.read)(&text),
+                    question: in_english(|| (tools.question)(&text)),
+                    text: Rc::clone(&text),
+                });
+            });
+        }
+        run.translate(ReadStory {
+            scenario: Scenario::from_typed(text.as_bytes()).map_err(|why| why.to_string()),
+            question: None,
+            text,
+        });
+    }
+
+    fn translate(self: &Rc<Self>, story: ReadStory) {
+        let run = Rc::clone(self);
+        in_wanted_language(&self.app, move || {
+            if run.is_wanted() {
+                run.enter(&story);
+            }
+        });
+    }
+
+    /// Goes to the run, and to its moment. Then says what was wrong with the link, if anything was.
+    fn enter(&self, story: &ReadStory) {
+        let PendingRun {
+            app,
+            visit,
+            address,
+        } = self;
+        let scenario = story.scenario.clone();
+        let opened = match scenario.and_then(|scenario| address::open_story(address, scenario)) {
+            Ok(opened) => opened,
+            Err(why) => {
+                let refused = if stories::is_small() {
+                    "This figure can’t be opened."
+                } else {
+                    tr!("This link can’t be opened.")
+                };
+                return stories::fail(app, sentences(&[refused, &why]));
+            }
+        };
+        let at = match opened.at {
+            Some(LinkedMoment::Time(at)) => at,
+            _ => playground::start_of(&opened.scenario),
+        };
+        let action = Intent::Load(opened.scenario.clone(), Rc::clone(&story.text));
+        app.enter(Edit { action, at });
+        if app.store().name != opened.name {
+            app.rename(app.store().id, opened.name.clone());
+        }
+        if let Some(story) = &opened.told {
+            app.player().tell_like(story.clone());
+        }
+        stories::arrive(app);
+        if let Some(beside) = &opened.beside {
+            app.compare(beside.clone());
+        }
+        app.show_picture(address.picture);
+        match opened.at {
+            Some(LinkedMoment::Key) => app.key_moment(),
+            Some(LinkedMoment::Broken) => app.own_violation(),
+            Some(LinkedMoment::Time(_)) => app.light_here(),
+            None => {}
+        }
+        let (made, checked) = (address.made, app.clone());
+        let (damage, question) = (damage_words(visit), story.question.clone());
+        app.player().once_there(Callback::from(move |()| {
+            let differs = |made: address::Made| {
+                checked.with(|run, _| made.differs(&run.records()[..run.happened()]))
+            };
+            if let Some(why) = damage
+                .clone()
+                .or_else(|| made.and_then(differs))
+                .or(question.clone())
+            {
+                checked.complain(why);
+            }
+        }));
+        if let Some(link) = &address.often {
+            links::ask_for_survey(link);
+            app.toggle_survey();
+        }
+        if !stories::is_small() && !app.store().lecture {
+            app.show_panel(address.panel);
+        }
+        if address.play == Play::Seen {
+            // Where nobody sees it, time stands still.
+            app.play_alone();
+        }
+        if visit.plays && !platform::prefers_still() && !opened.scenario.is_puzzle() {
+            app.play_on();
+        }
+    }
+}
+
+/// Says that the file of a story has not come.
+fn missing_words(story: &StorySource, path: &str) -> String {
+    match story {
+        StorySource::Named(name) if !stories::is_small() => tr!(
+            "There is no story called “{name}” here, or it did not load. Check the link and your connection."
+        ),
+        _ if platform::site().starts_with("file:") => format!(
+            "A page from your disk can’t read {path}. Put both on a web server. Or go to “Write”, and open the file there."
+        ),
+        _ if stories::is_small() => format!(
+            "The story {path} did not load. Check its name, its folder and your connection."
+        ),
+        _ => tr!(
+            "The story {path} did not load, so you see another one. Check its name, its folder and your connection."
+        ),
+    }
+}
+
+/// Says what is wrong with an address that has no story to load, if anything is.
+fn report_damage(page: &AppContext, visit: Visit) {
+    if visit.damage.is_some() {
+        let app = page.clone();
+        in_wanted_language(page, move || {
+            app.complain(damage_words(&visit).unwrap_or_default())
+        });
+    }
+}
+
+fn damage_words(visit: &Visit) -> Option<String> {
+    let sentence = match visit.target {
+        VisitTarget::Page(_) => tr!("This link is damaged."),
+        VisitTarget::Run(_) if visit.fragment.name().is_empty() => tr!(
+            "This link is damaged, and its own story can’t be read. You see the first story of this site instead."
+        ),
+        VisitTarget::Run(_) => tr!("This link is damaged, so only its story opens."),
+    };
+    Some(with_problem(sentence, visit.damage.as_ref()?))
+}
+
+/// A sentence, and then the reader's error, which is English in every language.
+fn with_problem(sentence: &str, why: &str) -> String {
+    sentences(&[sentence, &format!("The problem: {why}.")])
+}

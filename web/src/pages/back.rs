@@ -1,0 +1,42 @@
+//! The way back from a page that is not a run.
+
+use text::tr;
+use yew::prelude::*;
+
+use crate::app::stories;
+use crate::platform;
+
+/// A link to where the visitor came from: a run, or another file of the site, such as a lesson. Visitors from outside get
+/// the playground.
+pub fn way_back() -> Html {
+    let link = match (stories::left_run(), referring_file()) {
+        (None, Some(href)) => {
+            html! { <a class="back" {href} onclick={go_back}>{ tr!("← Back") }</a> }
+        }
+        (run, _) => {
+            let href = format!("#{}", run.unwrap_or_else(stories::playground_address));
+            html! { <a class="back" {href}>{ tr!("← Back to the run") }</a> }
+        }
+    };
+    html! { <nav aria-label={tr!(context: "link to the page before", "Back")}>{ link }</nav> }
+}
+
+/// The other file of the site whose link has led here.
+fn referring_file() -> Option<String> {
+    let site = platform::site();
+    let folder = &site[..site.rfind('/').map_or(0, |slash| slash + 1)];
+    let referrer = platform::document()?.referrer();
+    (referrer.starts_with(folder) && referrer != site).then_some(referrer)
+}
+
+/// The browser's history also knows how far that page was scrolled. A new tab has none.
+fn go_back(click: MouseEvent) {
+    let history = web_sys::window().and_then(|window| window.history().ok());
+    if let Some(history) = history
+        && history.length().is_ok_and(|length| length > 1)
+        && !platform::opens_elsewhere(&click)
+    {
+        click.prevent_default();
+        _ = history.back();
+    }
+}
