@@ -145,8 +145,6 @@ pub struct CommonFunctions {
     draw: fn(AppContext, &LateView) -> Html,
     /// Opens the page or the run in the address.
     pub open: fn(&AppContext),
-    /// Takes on only the theme and the language of the address.
-    pub follow_shared_parts: fn(&AppContext),
     /// The change to offer for a promise that a run breaks.
     pub best_fix: fn(&Scenario, &dyn Run, PromiseId) -> Option<Fix>,
 }
@@ -173,7 +171,6 @@ static COMMON: CommonFunctions = CommonFunctions {
         _ => html! { <Translator {app}/> },
     },
     open: opening::open,
-    follow_shared_parts: opening::follow_shared_parts,
     best_fix,
 };
 

@@ -31,14 +31,25 @@ pub fn follow_theme(theme: Theme) {
     platform::show_dark(theme == Theme::Dark);
 }
 
-/// Takes on the theme and the language of an address whose run is open already.
+/// Takes on the theme and the language of the address. If they are damaged, [`open`] says so.
 pub fn follow_shared_parts(app: &AppContext) {
-    report_damage(app, begin_visit(app));
+    let shared = platform::fragment().shared().unwrap_or_default();
+    if let Some(theme) = HOST_THEME.get().or(shared.theme) {
+        platform::show_dark(theme == Theme::Dark);
+    }
+    if let Some(tag) = &shared.language {
+        language::follow(tag);
+        app.player().changed();
+    }
 }
 
 /// Opens the page or the run in the address.
 pub fn open(app: &AppContext) {
-    let visit = begin_visit(app);
+    let asked = platform::fragment();
+    let visit = Visit::of(&asked);
+    if visit.fragment != asked {
+        platform::replace_fragment(&visit.fragment);
+    }
     let VisitTarget::Run(address) = visit.target.clone() else {
         return report_damage(app, visit);
     };
@@ -56,23 +67,6 @@ pub fn open(app: &AppContext) {
         address: *address,
     })
     .fetch();
-}
-
-/// Reads the address, and takes on its theme and its language.
-fn begin_visit(app: &AppContext) -> Visit {
-    let asked = platform::fragment();
-    let visit = Visit::of(&asked);
-    if visit.fragment != asked {
-        platform::replace_fragment(&visit.fragment);
-    }
-    if let Some(theme) = HOST_THEME.get().or(visit.shared.theme) {
-        platform::show_dark(theme == Theme::Dark);
-    }
-    if let Some(tag) = &visit.shared.language {
-        language::follow(tag);
-        app.player().changed();
-    }
-    visit
 }
 
 /// A run that an address has asked for. Its file, the reader of its form and a catalogue may have to load first.
@@ -232,12 +226,15 @@ impl PendingRun {
         if !stories::is_small() && !app.store().lecture {
             app.show_panel(address.panel);
         }
-        if address.play == Play::Seen {
+        // The page writes `play=seen` for a playground that is playing. There is no first sentence to wait at.
+        let was_playing =
+            address.play == Play::Seen && app.store().is_playground() && !stories::is_small();
+        let may_play = !platform::prefers_still() && !opened.scenario.is_puzzle();
+        if (visit.plays || was_playing) && may_play {
+            app.play_on();
+        } else if address.play == Play::Seen {
             // Where nobody sees it, time stands still.
             app.play_alone();
-        }
-        if visit.plays && !platform::prefers_still() && !opened.scenario.is_puzzle() {
-            app.play_on();
         }
     }
 }
@@ -260,7 +257,7 @@ fn missing_words(story: &StorySource, path: &str) -> String {
     }
 }
 
-/// Says what is wrong with an address that has no story to load, if anything is.
+/// Says what is wrong with the address of a page, if anything is.
 fn report_damage(page: &AppContext, visit: Visit) {
     if visit.damage.is_some() {
         let app = page.clone();

@@ -86,9 +86,18 @@ pub fn use_recording(app: &AppContext) {
     });
 }
 
+/// Whether the page still waits behind the recording.
+pub fn covers_page() -> bool {
+    film().is_some()
+}
+
 /// The recording has moved on while the page was drawn behind it. If it is over, the picture stays at its broken promise.
 fn take_over(app: &AppContext, film: &SvgsvgElement) {
     app.player().seek(moment_of(film, app.player()));
+    if app.store().revision > 0 {
+        // The visitor has pressed a key already. Playing would close what that has opened.
+        return;
+    }
     let violation = app.with(|run, _| most_telling(run, run.now()));
     if violation.is_some() || !film.animations_paused() {
         app.play_on();

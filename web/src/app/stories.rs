@@ -11,8 +11,8 @@ use text::address::{self, Fragment};
 
 use crate::app::context::AppContext;
 use crate::app::drafts::tried_runs;
-use crate::app::late;
 use crate::app::store::{PanelTab, Stopped};
+use crate::app::{late, opening, recording};
 use crate::platform;
 
 /// The name under which a tab keeps the visitor's run in the playground. `web/js/manual/docs.js` reads it, too.
@@ -191,7 +191,7 @@ pub fn has_moved(app: &AppContext) -> bool {
     let is_made = store.branches.count() > 1 || store.beside.is_some();
     let is_elsewhere = app.player().now() > app.start() && store.stopped.is_none();
     let is_between_rounds = store.resumes && store.stopped == Some(Stopped::End);
-    let stands = !store.playing && !is_between_rounds;
+    let stands = !store.playing && !is_between_rounds && !recording::covers_page();
     is_shown() && stands && (is_made || is_elsewhere || platform::fragment().has_own_parts())
 }
 
@@ -208,14 +208,12 @@ pub fn start(app: &AppContext) {
     }
     note_opened();
     arrive(app);
-    if platform::fragment().parts().next().is_some() {
-        let app = app.clone();
-        late::with_common(move |common| (common.follow_shared_parts)(&app));
-    }
+    opening::follow_shared_parts(app);
 }
 
 /// Opens what the address names, once the code for that has loaded.
 pub fn open(app: &AppContext) {
+    opening::follow_shared_parts(app);
     let (app, asked) = (app.clone(), platform::fragment());
     if let Some(run) = asked.page().and_then(|_| left_run()) {
         // So the way back outlasts a reload.
@@ -238,17 +236,28 @@ pub fn open_again(app: &AppContext) {
 
 /// Opens the playground as it begins. “Back” then leads to what the visitor had made of it.
 pub fn start_afresh(app: &AppContext) {
+    let store = app.store();
+    let first = playground::opening();
+    if store.is_playground()
+        && (&store.scenario.document, store.seed) == (&first.document, first.seed)
+    {
+        // There is nothing to go back to.
+        return open_fresh_playground(app);
+    }
     let app = app.clone();
     late::with_tools(move |tools| {
         // The visitor may have gone elsewhere while that part was loading.
-        if !is_shown() || !playground::is_round(&app.store().scenario) {
-            return;
+        if is_shown() && playground::is_round(&app.store().scenario) {
+            (tools.follow)(&app);
+            push_place();
+            open_fresh_playground(&app);
         }
-        (tools.follow)(&app);
-        push_place();
-        let fresh = shown().moved_to(address::PLAYGROUND);
-        platform::replace_fragment(&fresh);
-        note_playground(&fresh);
-        open(&app);
     });
+}
+
+fn open_fresh_playground(app: &AppContext) {
+    let fresh = shown().moved_to(address::PLAYGROUND);
+    platform::replace_fragment(&fresh);
+    note_playground(&fresh);
+    open(app);
 }

@@ -48,8 +48,11 @@ test('the way back to the playground leads to the visitor’s own run, and in th
   }
   await choose(page, 'Playground');
   await expect(page.getByRole('radio', { name: 'Async' })).toBeChecked();
+  // A second press has nothing to undo.
+  await choose(page, 'Playground');
   await page.goBack();
   await expect(mode).toBeChecked();
+  expect(await page.locator('.play').textContent()).toBe('Pause');
 });
 
 test('a page leads back to the run or the lesson that the visitor came from, also after a reload', async ({ page }) => {

@@ -1,6 +1,6 @@
 //! What the page does with an address: which page or run it opens, and whether that plays.
 
-use text::address::{Fragment, PLAYGROUND, Page, SHARED_PARTS, SharedParts, SitePlace, refusal};
+use text::address::{Fragment, PLAYGROUND, Page, SHARED_PARTS, SitePlace, refusal};
 
 use super::address::{Address, StorySource};
 
@@ -18,8 +18,6 @@ pub struct Visit {
     pub fragment: Fragment,
     /// What opens.
     pub target: VisitTarget,
-    /// The language and the theme.
-    pub shared: SharedParts,
     /// Whether the run plays at once.
     pub plays: bool,
     /// What is wrong with the address. Its place opens all the same.
@@ -59,7 +57,6 @@ impl Visit {
             }
         };
         Visit {
-            shared: fragment.shared().unwrap_or_default(),
             plays: has_play || is_opening(&fragment),
             fragment,
             target,
@@ -68,9 +65,11 @@ impl Visit {
     }
 }
 
-/// Whether an address asks for the playground as it begins.
+/// Whether an address asks for the playground as it begins, and has no mistake to report.
 pub fn is_opening(fragment: &Fragment) -> bool {
-    fragment.place() == SitePlace::Playground && !fragment.has_own_parts()
+    fragment.place() == SitePlace::Playground
+        && !fragment.has_own_parts()
+        && fragment.shared().is_ok()
 }
 
 /// The run of an address. If that is damaged, this is its story alone, and the error.

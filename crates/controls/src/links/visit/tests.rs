@@ -1,5 +1,5 @@
 use questions::QuestionAddress;
-use text::address::{PLACES, Theme};
+use text::address::{PLACES, SharedParts, Theme};
 
 use super::*;
 
@@ -87,7 +87,11 @@ fn every_released_address_opens_the_same_with_each_shared_part() {
                 .with("theme", theme.map_or("", Theme::name));
             let first = visit(written.as_str());
             let language = language.map(str::to_owned);
-            assert_eq!(first.shared, SharedParts { theme, language }, "{written}");
+            assert_eq!(
+                first.fragment.shared().unwrap(),
+                SharedParts { theme, language },
+                "{written}"
+            );
             assert_eq!(
                 (&*opened(&first), first.plays),
                 (*expected, *plays),
@@ -102,8 +106,8 @@ fn every_released_address_opens_the_same_with_each_shared_part() {
             };
             for again in [first.fragment.as_str(), &rewritten].map(visit) {
                 assert_eq!(
-                    (&*opened(&again), &again.shared),
-                    (*expected, &first.shared),
+                    (&*opened(&again), &again.fragment.shared().unwrap()),
+                    (*expected, &first.fragment.shared().unwrap()),
                     "{written}"
                 );
             }
@@ -163,6 +167,9 @@ fn a_damaged_address_opens_its_place_in_its_language() {
         let damaged = visit(address);
         assert_eq!(opened(&damaged), expected);
         assert_eq!(damaged.damage.as_deref(), Some(error));
-        assert_eq!(damaged.shared.language.as_deref(), Some("es"));
+        assert_eq!(
+            damaged.fragment.shared().unwrap().language.as_deref(),
+            Some("es")
+        );
     }
 }
