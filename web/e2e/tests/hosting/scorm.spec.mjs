@@ -82,6 +82,8 @@ async function save(page, name) {
   const tag = await page.locator('html').getAttribute('lang');
   const { texts, contexts } = JSON.parse(await readFile(new URL(`../../../languages/${tag}.json`, import.meta.url), 'utf8'));
   const tr = (/** @type {string} */ text) => [texts, ...Object.values(contexts)].find((each) => text in each)[text];
+  // The bar's buttons are hidden until the story is open.
+  await expect(page.locator('.more-ways')).toBeVisible();
   await page.locator('.ways .share-it').dispatchEvent('click');
   await page.getByLabel(tr('Package for Moodle or Canvas, with a grade')).selectOption(name);
   const saving = page.waitForEvent('download');

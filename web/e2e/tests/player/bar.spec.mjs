@@ -46,6 +46,9 @@ test('the way back to the playground leads to the visitor’s own run, and in th
     await expect(mode).toBeChecked();
     await expect(page.locator('.inspector')).toHaveCount(0);
   }
+  // Leaving for Write has paused the run.
+  await page.locator('.play').click();
+  await expect(page.locator('.play')).toHaveText('Pause');
   await choose(page, 'Playground');
   await expect(page.getByRole('radio', { name: 'Async' })).toBeChecked();
   // A second press has nothing to undo.
