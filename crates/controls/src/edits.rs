@@ -303,7 +303,7 @@ pub fn go_to(store: &PageState, now: SimTime, id: u32) -> Option<Edit> {
 }
 
 /// A new run from the start, in place of this one.
-fn from_start(
+pub(crate) fn from_start(
     store: &PageState,
     now: SimTime,
     scenario: Result<Scenario, ScenarioError>,
@@ -346,6 +346,7 @@ pub fn untold(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
         ("/expect", json!({})),
     ])?;
     untold.remove_step_lines();
+    untold.about = scene::subjects_of(scenario);
     Ok(untold)
 }
 

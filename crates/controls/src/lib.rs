@@ -14,6 +14,7 @@ pub mod links;
 pub mod playback;
 pub mod playground;
 pub mod puzzles;
+pub mod reruns;
 pub mod searches;
 pub mod settings_tab;
 pub mod slider_map;

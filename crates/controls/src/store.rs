@@ -15,11 +15,11 @@ use replication::trace::Seq;
 use scene::{Branch, Branches};
 use text::{tr, trn};
 
-use crate::editing::anchor::Anchor;
+use crate::playback::anchor::Anchor;
 use crate::playback::lamps::EarlierBreaks;
 use crate::playback::speed::Speed;
 pub use crate::playback::stops::Stopped;
-use crate::playground::is_round;
+use crate::playground::{PlayedModes, is_round};
 
 /// What the visitor wants.
 #[derive(Clone)]
@@ -47,6 +47,8 @@ pub struct PageState {
     pub resumes: bool,
     /// What the earlier rounds of the playground have broken.
     pub tally: Rc<EarlierBreaks>,
+    /// What the payment has given in the modes that were played.
+    pub modes: PlayedModes,
     /// The event that the picture holds while settings change. Anything else that the visitor does lets it go.
     pub held: Option<HeldEvent>,
     /// The open tab of the panel beside the stage, if the panel is open.
@@ -196,6 +198,10 @@ pub enum Intent {
     Play(Option<SimTime>),
     /// Lets time run on and on, although the visitor has not asked for it.
     PlayOn,
+    /// Lets time run for a replay. After its result, the playground goes on only if the visitor has not paused it.
+    Replay,
+    /// The payment has been played in these modes.
+    Played(PlayedModes),
     /// Shows the run to a room, or no more.
     Lecture(bool),
     /// Shows what many runs gave, or the one run again.
@@ -287,6 +293,7 @@ impl PageState {
             flows: false,
             resumes: false,
             tally: Rc::default(),
+            modes: PlayedModes::default(),
             held: None,
             panel: None,
             picture: RunPicture::Stage,
@@ -354,10 +361,18 @@ impl PageState {
         store.revision = store.revision.wrapping_add(1);
         store.is_exam = false;
         store.held = None;
-        let asks_to_see = matches!(action, Intent::Play(_) | Intent::Focus(Some(_)));
+        let asks_to_see = matches!(
+            action,
+            Intent::Play(_) | Intent::Replay | Intent::Focus(Some(_))
+        );
         match action {
             Intent::Play(until) => store.play(until),
             Intent::PlayOn => store.play(None),
+            Intent::Replay => {
+                store.play(None);
+                (store.resumes, store.notice) = (self.resumes, self.notice.clone());
+            }
+            Intent::Played(modes) => store.modes = modes,
             Intent::Pause => {
                 store.halt();
                 // Otherwise, a story that continues by itself would soon play again.
@@ -426,6 +441,7 @@ impl PageState {
                 store.begin();
                 if goes_on {
                     (store.playing, store.resumes) = (self.playing, self.resumes);
+                    store.modes = self.modes;
                 }
             }
             Intent::Adjust {
@@ -461,6 +477,9 @@ impl PageState {
             } => {
                 store.branches = Branches::of(round, seed);
                 store.begin();
+                if notice.is_none() && store.scenario.names == self.scenario.names {
+                    store.modes = self.modes;
+                }
                 (store.tally, store.notice) = (tally, notice);
             }
             Intent::Load(scenario, written) => {
@@ -531,6 +550,7 @@ impl PageState {
 
     /// Another run becomes the current one. Messages about the last run are removed.
     fn begin(&mut self) {
+        self.modes = PlayedModes::default();
         self.playing = false;
         self.resumes = false;
         self.stopped = None;

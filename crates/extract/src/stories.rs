@@ -4,6 +4,7 @@ use std::path::Path;
 
 use controls::links::address::{self, Address};
 use controls::playground::{self, Mode, Parameter, Setup};
+use replication::promise::PromiseId;
 use replication::scenario::Scenario;
 use scene::language::{CatalogueEntry, names_of};
 use text::language::{STORY, STORY_TITLE};
@@ -25,6 +26,9 @@ pub fn texts() -> Result<Vec<CatalogueEntry>, String> {
     let most = most.turned(Parameter::Copies, most.places(Parameter::Copies)[2]);
     let most = most.applied_to(&opening).map_err(|why| why.to_string())?;
     texts.extend(words_of(&most));
+    let chat = playground::case(&opening, PromiseId::ConsistentPrefix)
+        .ok_or("the playground has no chat")?;
+    texts.extend(words_of(&chat.round));
     for folder in FOLDERS {
         for file in files_in(Path::new(folder))? {
             let found = of_story("", &read(&file)?);

@@ -38,7 +38,7 @@ pub use messages::underway::{Underway, underway};
 pub use messages::{ChipShape, Flight, LossMark, Soon, flights, flights_of, marks, position, soon};
 pub use narration::branches::{Branch, Branches, change_words, protocol_words};
 pub use narration::captions::{
-    Caption, PromiseRow, ToldMoment, caption, promise_rows, state_caption, told_moment,
+    Caption, PromiseRow, caption, harm_headline, is_introduction, promise_rows, state_caption,
     verdict_words,
 };
 pub use narration::compare::{Course, OutcomeRow, RunSummary, course, outcome_rows};
@@ -54,12 +54,14 @@ pub use picture::label::Face;
 pub use picture::shape::{Form, Shape};
 pub use picture::tone::{Hue, Tone};
 pub use query::beats::{
-    all_lines, beats, beats_of_both, first_breaks, first_of, is_about, is_pictured, is_told,
-    own_promises, own_violation, told_breaks, told_lines, told_steps,
+    all_lines, beats, beats_of_both, first_breaks, first_of, is_about, is_told, own_promises,
+    own_violation, subjects_of, told_breaks, told_lines, told_steps,
 };
 pub use query::discards::{DiscardedWrite, discarded_writes};
 pub use query::focus::stale_answers;
-pub use query::index::SceneIndex;
+pub use query::harm::{fresh_harm, harm_on_screen};
+pub use query::index::{EarlierWait, SceneIndex};
+pub use query::round::{PICTURED, is_round};
 pub use query::trip::Trip;
 pub use records::is_quiet;
 pub use stage::backups::{BackupRow, BackupStrip, backup_strip};

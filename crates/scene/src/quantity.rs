@@ -18,3 +18,8 @@ pub fn clock(us: u64) -> String {
 pub fn decimal(parts: u64, of: u64) -> String {
     text::number::decimal(parts, of).to_string()
 }
+
+/// How long somebody has waited, in whole milliseconds: "53 ms", "1.2 s".
+pub fn wait_words(us: u64) -> String {
+    duration(us.saturating_add(500) / 1000 * 1000)
+}

@@ -23,7 +23,7 @@ after(async () => {
 
 test('the playground starts by itself, and shows Alice’s missing payment on her screen', async () => {
   await page.open(site.url);
-  // The page presses the button itself, because it plays on after five seconds.
+  // The page presses the button itself, because it plays on after a few seconds.
   await page.until(() => {
     if (document.querySelector('.still') || !document.querySelector('.lamp.lit')) return false;
     /** @type {HTMLElement} */ (document.querySelector('.play')).click();
@@ -32,14 +32,14 @@ test('the playground starts by itself, and shows Alice’s missing payment on he
   assert.match(await page.ask(() => document.querySelector('.stage [data-place=c0]')?.textContent ?? ''), /wrote.*\$40.*saw.*\$100/s);
 });
 
-test('a mode and a slider change the picture at the same read', async () => {
+test('a mode plays the payment again, and a slider changes the picture', async () => {
   await page.click('.modes label', 'Leaderless');
   await page.until(() => document.querySelector('.stage .overlap'));
   await page.click('.modes label', 'Async');
   await page.until(() => document.querySelector('.lamp.lit'));
   // A click goes to the middle of the slider.
   await page.click('.dial:nth-child(2) input');
-  await page.until(() => document.querySelectorAll('.stage .slot').length === 1);
+  await page.until(() => document.querySelectorAll('.stage .slot').length === 2);
 });
 
 test('a story opens where its promise is broken, and the page names it', async () => {

@@ -10,10 +10,6 @@ use crate::app::context::{AppContext, AppProps};
 use crate::app::store::{Open, Stopped};
 use crate::platform;
 
-/// How long the playground stays at a broken promise, in milliseconds.
-const AT_VIOLATION_MS: u32 = 5_000;
-/// How long it stays after the last move of a slider, unless there is more to read.
-const AT_CHANGE_MS: u32 = 1_500;
 /// What keeps it waiting: a slider that is held, and a fix that the visitor is about to try.
 const IN_USE: &str = "input:active, .offer button:hover, .offer button:focus";
 
@@ -26,6 +22,7 @@ pub fn Flow(props: &AppProps) -> Html {
     let is_told = store.flows && store.stopped == Some(Stopped::Told);
     let waits = (is_told || store.resumes && !store.playing) && store.open == Open::Nothing;
     use_effect_with((waits, store.revision), move |(waits, _)| {
+        app.note_played_mode();
         let going_on = waits.then(|| wait(app)).flatten();
         move || drop(going_on)
     });
@@ -35,18 +32,13 @@ pub fn Flow(props: &AppProps) -> Html {
 /// Plays after a while. If a round of the playground is over and there is nothing to read, the next one begins at once.
 fn wait(app: AppContext) -> Option<Interval> {
     let store = app.store();
-    let is_over = store.resumes && app.player().over().is_some();
-    let unread_ms = || playground::unread_ms(app.player()) as u32;
-    let wait_ms = match (store.resumes, app.focus()) {
-        (true, _) if is_over => unread_ms(),
-        (true, Some(_)) => AT_VIOLATION_MS,
-        (true, None) if store.stopped == Some(Stopped::Told) => unread_ms(),
-        (true, None) => AT_CHANGE_MS.max(unread_ms()),
-        (false, _) => {
-            let caption = app.with_lit(scene::caption);
-            scene::reading_ms(&format!("{} {}", caption.headline, caption.text)) as u32
+    let wait_ms = app.with_lit(|run, index, lit| {
+        if store.resumes {
+            return playground::rest_ms(app.player(), store.stopped, lit);
         }
-    };
+        let caption = scene::caption(run, index, lit);
+        scene::reading_ms(&format!("{} {}", caption.headline, caption.text))
+    }) as u32;
     if wait_ms == 0 && store.resumes {
         go_on(&app);
         return None;

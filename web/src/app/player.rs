@@ -11,8 +11,9 @@ use std::ops::Deref;
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
-use controls::playback::clock::Clock;
 pub use controls::playback::clock::Pace;
+use controls::playback::clock::{Clock, STEP_MS};
+use controls::playback::own_promises::with_other_promises;
 use controls::playback::render_scheduler::{Drawer, Part, Turns};
 use controls::playback::speed::Speed;
 use controls::playback::stage_changes::next_change;
@@ -28,6 +29,7 @@ use scene::SceneIndex;
 use yew::Callback;
 
 use crate::app::store::Stopped;
+use crate::app::stories;
 use crate::platform;
 
 /// While the visitor scrubs, parts of the page that are read wait until the cursor rests this long, in milliseconds. It
@@ -35,8 +37,6 @@ use crate::platform;
 const SETTLED_MS: u32 = 120;
 /// The same for a slider of a setting. Its places are further apart, and each move makes a new run.
 const SLID_MS: u32 = 250;
-/// How long each step stays on the screen if the visitor prefers reduced motion, in milliseconds.
-const STILL_MS: u32 = 900;
 /// While the page looks ahead in a run, it does so for this long at once, in milliseconds, and then takes a break of this
 /// length. So it stays responsive.
 const LOOK_AHEAD_MS: (f64, u32) = (30.0, 10);
@@ -81,14 +81,18 @@ struct Wanted {
 }
 
 /// Opens a run for the screen.
-fn open(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
+pub fn open(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
     run::open(shown(scenario), seed)
 }
 
 /// The scenario for a run on the screen. From now on, names are shown as those of this story are.
 fn shown(scenario: Arc<Scenario>) -> Arc<Scenario> {
     scene::language::open(&scenario);
-    for_screen(scenario)
+    for_screen(if stories::is_small() {
+        scenario
+    } else {
+        with_other_promises(scenario)
+    })
 }
 
 /// Owns a run and moves its cursor. It is cheap to clone: all clones are the same player.
@@ -306,7 +310,7 @@ impl Player {
     }
 
     /// Moves the cursor of a run that has just come, and shows it. Until it is known that far, it is shown at its start.
-    fn arrive(&self, at: SimTime) {
+    pub fn arrive(&self, at: SimTime) {
         let weak = Rc::downgrade(&self.0);
         let is_there = self.reach(at, move || {
             if let Some(this) = weak.upgrade() {
@@ -480,7 +484,7 @@ impl Inner {
         let weak = Rc::downgrade(this);
         let next = || -> Box<dyn Any> {
             if platform::prefers_still() {
-                return Box::new(Timeout::new(STILL_MS, move || Inner::on_step(&weak)));
+                return Box::new(Timeout::new(STEP_MS, move || Inner::on_step(&weak)));
             }
             if this.again.get() == Again::Turn {
                 let (cursor, next_stop) = this.ahead();

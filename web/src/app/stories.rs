@@ -244,13 +244,22 @@ pub fn start_afresh(app: &AppContext) {
         // There is nothing to go back to.
         return open_fresh_playground(app);
     }
+    leave_round(app, open_fresh_playground);
+}
+
+/// Calls `go`, which opens another round of the playground. “Back” then leads to the one that is open now.
+pub fn leave_round(app: &AppContext, go: impl Fn(&AppContext) + 'static) {
+    if is_small() {
+        // The history belongs to the page around the figure.
+        return go(app);
+    }
     let app = app.clone();
     late::with_tools(move |tools| {
         // The visitor may have gone elsewhere while that part was loading.
         if is_shown() && playground::is_round(&app.store().scenario) {
             (tools.follow)(&app);
             push_place();
-            open_fresh_playground(&app);
+            go(&app);
         }
     });
 }

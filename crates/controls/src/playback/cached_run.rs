@@ -12,10 +12,11 @@ use replication::run::{self, End, Run};
 use replication::scenario::Scenario;
 use scene::narration::retold::{ChangedBy, retell};
 use scene::timeline::Marker;
-use scene::{RunSummary, SceneIndex};
+use scene::{EarlierWait, RunSummary, SceneIndex};
 
+use crate::playback::episode::{Episode, Finished, Replay, RunBefore};
 use crate::playback::round::{before_next_leader, is_round};
-use crate::playback::violations::most_telling;
+use crate::playback::violations::{lit_here, moment_of, violations_until};
 
 /// The page looks ahead in pieces of this many events. It looks at the clock after each piece.
 const EVENTS_AT_ONCE: u32 = 100;
@@ -42,8 +43,12 @@ pub struct CachedRun {
     markers: RefCell<Option<(Known, Rc<[Marker]>)>>,
     /// The run before the change, if this one is a changed story.
     before: Option<Before>,
-    /// In the playground: the round before the change, with its cursor at the violation that the visitor saw.
-    harmed: Option<Box<CachedRun>>,
+    /// In the playground: the round before the change, with its cursor at the result that is compared.
+    earlier: Option<Box<CachedRun>>,
+    /// The episode that was last replayed in this round, also under other settings.
+    pub episode: Option<Episode>,
+    /// Its replay, if that was in this run.
+    pub replay: Option<Replay>,
 }
 
 /// The run before a change.
@@ -67,7 +72,9 @@ impl CachedRun {
             outcome: None,
             markers: RefCell::default(),
             before: None,
-            harmed: None,
+            earlier: None,
+            episode: None,
+            replay: None,
         }
     }
 
@@ -76,13 +83,14 @@ impl CachedRun {
         let mut last = mem::replace(self, CachedRun::of(run));
         let (old, new) = (last.run.as_ref(), self.run.as_ref());
         if is_round(old.scenario()) && is_round(new.scenario()) && old.seed() == new.seed() {
+            self.episode = last.episode;
             // After several changes at one event, the round is compared with the last one that did harm there.
-            self.harmed = match most_telling(old, old.now()) {
+            self.earlier = match lit_here(old) {
                 Some(_) => {
-                    last.harmed = None;
+                    last.earlier = None;
                     Some(Box::new(last))
                 }
-                _ => last.harmed,
+                _ => last.earlier,
             };
             return;
         }
@@ -105,21 +113,67 @@ impl CachedRun {
     pub fn open_again(&mut self) {
         let run = run::open(Arc::clone(self.run.scenario()), self.run.seed());
         let last = mem::replace(self, CachedRun::of(run));
-        (self.before, self.harmed) = (last.before, last.harmed);
+        (self.before, self.earlier) = (last.before, last.earlier);
+        self.episode = last.episode;
         if let Some(before) = &mut self.before {
             before.cached.borrow_mut().open_again();
             before.compared = None;
         }
-        if let Some(harmed) = &mut self.harmed {
-            let at = harmed.run.now();
-            harmed.open_again();
-            harmed.seek(at);
+        if let Some(earlier) = &mut self.earlier {
+            let at = earlier.run.now();
+            earlier.open_again();
+            earlier.seek(at);
         }
     }
 
-    /// The round of the playground before a change, with its cursor at the violation at which the visitor made it.
-    pub fn harmed(&self) -> Option<&CachedRun> {
-        self.harmed.as_deref()
+    /// The round of the playground before a change, with its cursor at the result that is compared.
+    pub fn earlier(&self) -> Option<&CachedRun> {
+        self.earlier.as_deref()
+    }
+
+    /// Prepares the replay of an episode. If it is the last one again, it keeps its run before. `None` if the known part of
+    /// the run does not have it.
+    pub(super) fn prepare(
+        &mut self,
+        episode: Episode,
+        before: Option<RunBefore>,
+    ) -> Option<Replay> {
+        let (start, end) = episode.span(self.run.as_ref())?;
+        let again = self.replay.filter(|last| last.episode == episode);
+        let names = match before {
+            Some(before) => self.compare_with(before, episode),
+            None => again.and_then(|last| last.names),
+        };
+        (self.episode, self.replay) = (
+            Some(episode),
+            Some(Replay {
+                episode,
+                start,
+                end,
+                names,
+            }),
+        );
+        self.replay
+    }
+
+    /// Keeps the run before a change, at the result of an episode. Returns the names of both runs if it has that episode.
+    fn compare_with(
+        &mut self,
+        RunBefore { mut run, names }: RunBefore,
+        episode: Episode,
+    ) -> Option<[&'static str; 2]> {
+        while run.ended().is_none() && episode.span(run.as_ref()).is_none() {
+            run.look_ahead(EVENTS_AT_ONCE);
+        }
+        let (_, end) = episode.span(run.as_ref())?;
+        let write = Finished::of(run.as_ref(), episode.write).filter(|write| write.is_written());
+        self.index.earlier_wait = write.map(|write| EarlierWait {
+            op: episode.write,
+            name: names[1],
+            us: write.took_us(),
+        });
+        self.earlier.insert(Box::new(CachedRun::of(run))).seek(end);
+        Some(names)
     }
 
     /// Compares this run with the story that a link has changed, so that the narration says what is different.
@@ -241,9 +295,15 @@ impl CachedRun {
     }
 
     /// The next moment at which a promise breaks that was kept until then, as far as the run is known. In a story, only
-    /// the promises that it is about count.
+    /// the promises that it is about count. The playground stops at each violation, and not only at the first.
     pub fn next_break(&self, after: SimTime) -> Option<SimTime> {
         let run = self.run.as_ref();
+        if is_round(run.scenario()) {
+            let all = run.all_violations();
+            let mut later = violations_until(run, after)..all.len();
+            let next = later.find(|number| scene::is_about(run, all[*number].promise))?;
+            return Some(moment_of(run, next));
+        }
         let mut breaks =
             scene::told_breaks(run).map(|violation| run.records()[violation.at.index()].at);
         breaks.find(|at| *at > after)

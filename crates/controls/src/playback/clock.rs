@@ -11,6 +11,8 @@ use super::stops::Stopped;
 
 /// The longest time between two moves that is played. If more time has passed, the rest is skipped.
 pub const BREAK_MS: f64 = 250.0;
+/// How long each step stays on the screen if the visitor prefers reduced motion, in milliseconds.
+pub const STEP_MS: u32 = 900;
 /// The shortest time for which a [`Pace`] holds, in milliseconds. Changes of the pace that are closer are averaged, so
 /// that the page does not wake up for each of them.
 const PACE_MS_MIN: f64 = 40.0;

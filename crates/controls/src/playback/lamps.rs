@@ -5,16 +5,11 @@ use std::sync::Arc;
 use replication::promise::{PromiseId, State};
 use replication::run::Run;
 use replication::scenario::Scenario;
-use replication::trace::Kind;
 
 use crate::playback::violations::{moment_of, most_telling, violations_until};
 
 /// The promises that always have a lamp in the playground, and in a run that is about none.
-pub const ALWAYS: [PromiseId; 3] = [
-    PromiseId::ReadYourWrites,
-    PromiseId::MonotonicReads,
-    PromiseId::ConsistentPrefix,
-];
+pub const ALWAYS: [PromiseId; 3] = scene::PICTURED;
 /// How many of the last violations are asked whether they tell something of their own.
 const RECENT: usize = 64;
 
@@ -78,7 +73,7 @@ impl EarlierBreaks {
         Some((earlier.round, earlier.seed, tally))
     }
 
-    /// The lamps at the cursor, and how many more promises are broken. `story` is the scenario before the visitor's changes.
+    /// The lamps at the cursor, and how many more promises a story has broken. `story` is the scenario before the visitor's changes.
     ///
     /// One old answer often breaks several promises, and the weakest of them says most. So the others get no lamp for it.
     pub fn lamps(&self, run: &dyn Run, story: &Scenario) -> (Vec<Lamp>, usize) {
@@ -89,7 +84,12 @@ impl EarlierBreaks {
             .filter(|lamp| lamp.count > 0)
             .partition(|lamp| shown[lamp.promise.number()] && scene::is_about(run, lamp.promise));
         let standing = standing.iter().map(|promise| self.lamp(run, *promise));
-        (standing.chain(own).collect(), more.len())
+        let more = if scene::is_round(run.scenario()) {
+            0
+        } else {
+            more.len()
+        };
+        (standing.chain(own).collect(), more)
     }
 
     /// The lamp of a promise at the cursor, whether it is shown or not.
@@ -141,23 +141,6 @@ pub fn standing(story: &Scenario) -> Vec<PromiseId> {
     });
     own.truncate(ALWAYS.len());
     if own.is_empty() { ALWAYS.into() } else { own }
-}
-
-/// The most telling violation that somebody's screen shows at the cursor. A wrong read stays there until that person does
-/// something else.
-pub fn harm_on_screen(run: &dyn Run) -> Option<usize> {
-    let (records, all) = (&run.records()[..run.happened()], run.all_violations());
-    let is_shown = |number: &usize| {
-        let since = records.get(all[*number].at.index()..).unwrap_or_default();
-        let Some(Kind::Saw { op: read, .. }) = since.first().map(|record| record.kind) else {
-            return false;
-        };
-        let mut since = since.iter();
-        !since.any(|it| matches!(it.kind, Kind::Invoked { op, .. } if op.client == read.client))
-    };
-    let so_far = violations_until(run, run.now());
-    let shown = (so_far.saturating_sub(RECENT)..so_far).filter(is_shown);
-    shown.min_by_key(|number| all[*number].promise)
 }
 
 /// The violation that a click on a lamp goes to: the last one up to the cursor, or else the next one.

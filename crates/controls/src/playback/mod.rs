@@ -2,11 +2,14 @@
 //!
 //! How much time each moment gets on the screen is decided by [`scene::timeline::Pacing`].
 
+pub mod anchor;
 pub mod cached_run;
 pub mod clock;
 pub mod diagram_range;
+pub mod episode;
 pub mod lamps;
 pub mod marks;
+pub mod own_promises;
 pub mod paint_plan;
 pub mod render_scheduler;
 pub(crate) mod round;

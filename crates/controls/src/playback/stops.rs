@@ -3,10 +3,12 @@
 /// Why playing stopped by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stopped {
-    /// The first promise of the run was broken.
+    /// A promise was broken.
     Violation,
     /// The story says something new.
     Told,
+    /// The playground shows a result that breaks no promise: that of a replay, or of a read that the visitor has asked for.
+    Result,
     /// Time has reached the moment at which it had to stop.
     There,
     /// Nothing is left to play.

@@ -27,6 +27,17 @@ pub fn most_telling(run: &dyn Run, at: SimTime) -> Option<usize> {
     })
 }
 
+/// The violation that lights up by itself at the cursor: the most telling one, if the run is about its promise.
+pub fn lit_here(run: &dyn Run) -> Option<usize> {
+    own_at(run, run.now())
+}
+
+/// The same at any moment.
+pub fn own_at(run: &dyn Run, at: SimTime) -> Option<usize> {
+    most_telling(run, at)
+        .filter(|number| scene::is_about(run, run.all_violations()[*number].promise))
+}
+
 /// The violation to describe at the cursor: the highlighted one, or else the newest. Promises that the run is about come
 /// first.
 pub fn told(run: &dyn Run, lit: Option<usize>) -> Option<usize> {

@@ -14,8 +14,10 @@ use scene::{Course, SceneIndex};
 
 use crate::playback::cached_run::{CachedRun, Known};
 use crate::playback::clock::Pace;
+use crate::playback::episode::{Episode, RunBefore};
+use crate::playback::round::{is_round, next_asked_read};
 use crate::playback::stops::Stopped;
-use crate::playback::violations::{next_violation, previous_violation};
+use crate::playback::violations::{next_violation, own_at, previous_violation};
 
 /// How far a step looks ahead at once if nothing more is known, in microseconds.
 const STEP_US: u64 = 20_000;
@@ -56,6 +58,14 @@ impl Watched {
         self.forget_pair();
     }
 
+    /// Prepares the slow replay of an episode, and returns its start. `None` if the known part of the run does not have it.
+    pub fn replay(&self, episode: Episode, before: Option<RunBefore>) -> Option<SimTime> {
+        let replay = self.cached_mut().prepare(episode, before)?;
+        self.pacing
+            .replace(Pacing::replaying(replay.start, replay.end));
+        Some(replay.start)
+    }
+
     /// Opens both runs again, at their start, so that their words are in the language that is in use now.
     pub fn open_again(&self) {
         for cached in iter::once(&self.own).chain(&*self.beside.borrow()) {
@@ -77,6 +87,7 @@ impl Watched {
     }
 
     fn forget_pair(&self) {
+        self.cached_mut().replay = None;
         self.course.take();
         self.pacing.take();
         self.alignment.take();
@@ -250,16 +261,30 @@ impl Watched {
         own.into_iter().chain(other).min()
     }
 
-    /// The next moment at which time stops by itself, and the reason: a promise breaks, or the story says something
-    /// new. The end of the run is not included. Two runs side by side have no narrator.
+    /// The next moment at which time stops by itself, and the reason: a promise breaks, the story says something
+    /// new, or there is a result. The end of the run is not included. Two runs side by side have no narrator.
     pub fn next_stop(&self, after: SimTime) -> Option<(SimTime, Stopped)> {
-        let told = self.cached().next_told(after).filter(|_| !self.is_pair());
-        match (self.next_break(after), told) {
-            (Some(broken), told) if told.is_none_or(|told| broken <= told) => {
-                Some((broken, Stopped::Violation))
-            }
-            (_, told) => Some((told?, Stopped::Told)),
+        let cached = self.cached();
+        let run = cached.run.as_ref();
+        if let Some(replay) = cached
+            .replay
+            .filter(|replay| (replay.start..replay.end).contains(&after))
+        {
+            let why = own_at(run, replay.end).map_or(Stopped::Result, |_| Stopped::Violation);
+            return Some((replay.end, why));
         }
+        let is_alone = !self.is_pair();
+        let asked = (is_alone && is_round(run.scenario())).then(|| next_asked_read(run, after));
+        // Of several reasons at one moment, the first counts.
+        let stops = [
+            (self.next_break(after), Stopped::Violation),
+            (cached.next_told(after).filter(|_| is_alone), Stopped::Told),
+            (asked.flatten(), Stopped::Result),
+        ];
+        stops
+            .into_iter()
+            .filter_map(|(at, why)| Some((at?, why)))
+            .min_by_key(|(at, _)| *at)
     }
 
     /// How long a story runs until it stops again or ends, in milliseconds of screen time; `None` if that is not known,

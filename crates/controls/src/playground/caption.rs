@@ -1,80 +1,114 @@
-//! The sentence above the playground. It gives the rule of the mode, until the narrator of the stories has something to say.
+//! The sentence above the playground. Its headline says what happens now, and the smaller line gives the cause or the rule.
 
-use replication::primitives::ids::{Change, NodeId, Value, WriteId};
+use replication::primitives::ids::OpId;
 use replication::promise::{AnyViolation, PromiseId};
-use replication::run::Run;
-use replication::trace::{Action, Kind, Record, Seq};
-use scene::Caption;
+use replication::run::{Role, Run};
+use replication::trace::{Kind, Outcome};
 use scene::narration::news::{self, News};
-use scene::narration::retold;
-use text::language::{in_english, sentences};
+use scene::narration::{activity, retold};
+use scene::{Caption, PICTURED};
+use text::language::sentences;
 use text::tr;
 
-use super::{Mode, START, Setup};
-use crate::editing::anchor::Anchor;
-use crate::playback::violations::most_telling;
+use super::{Mode, START, Setup, chat, harm, is_guaranteed, main_episode, why_kept};
+use crate::playback::anchor::Anchor;
+use crate::playback::episode::Finished;
+use crate::playback::stops::Stopped;
+use crate::playback::violations::{lit_here, own_at};
 use crate::playback::watched::Watched;
 
-/// What to say at the cursor: what a change has done, else who is harmed, else what has happened to copies and links, else
-/// the rule. `lit` is the violation that is highlighted.
+/// How long the picture stays after the last move of a slider, unless there is more to read. In milliseconds.
+const AFTER_SLIDER_MS: f64 = 1_500.0;
+
+/// What to say at the cursor: who is harmed, else what a change has done, else what has happened to copies and links, else
+/// what people and the leader are doing. `lit` is the violation that is highlighted.
 pub fn caption(watched: &Watched, lit: Option<&AnyViolation>) -> Caption {
-    if let Some(answer) = answer(watched, lit) {
+    let news = news_of(watched);
+    let cached = watched.cached();
+    let (run, index) = (cached.run.as_ref(), &cached.index);
+    if let Some(violation) = lit.or_else(|| scene::fresh_harm(run, index)) {
+        let text = harm::cause(run, index, violation).or(news.map(|news| news.caption.headline));
+        return Caption {
+            headline: harm::headline(run, index, violation),
+            text: text.unwrap_or_default(),
+        };
+    }
+    if let Some(answer) = answer(watched, None) {
         return answer;
     }
-    let news = news_of(watched).map(|news| news.caption);
-    let is_about_done = || {
-        let english = in_english(|| news_of(watched));
-        english.is_some_and(|news| news.caption.headline.contains("“done”"))
-    };
-    watched.with(|run, index| match (lit, news) {
-        (Some(violation), news) => {
-            let text = match violation.promise {
-                PromiseId::NoSilentOverwrite => news::conflict_words(run, index),
-                _ => why_old(run, violation),
+
+    let replay = cached.replay.filter(|replay| replay.holds(run.now()));
+    let answered = answered_now(run);
+    let op = answered.or_else(|| activity::current_operation(run, index));
+    let awaited = activity::awaited(run, index).filter(|_| answered.is_none());
+    let is_asked_for = replay.is_some() || op.is_some_and(|op| op.number >= OpId::SCRIPTED);
+    let fault = match news {
+        Some(news)
+            if answered.is_none() && news.unread_ms > 0.0 || !is_asked_for && awaited.is_none() =>
+        {
+            let Caption { headline, text } = news.caption;
+            return Caption {
+                headline,
+                text: if text.is_empty() { rule(run) } else { text },
             };
-            let text = text.or(news.map(|news| news.headline));
-            Caption {
-                headline: harm(run, violation),
-                text: text.unwrap_or_default(),
-            }
         }
-        // Such a headline may have suspended the rule.
-        (None, Some(news)) if !news.text.is_empty() || is_about_done() => news,
-        (None, Some(news)) => Caption {
-            text: short_rule(Setup::of(run.scenario())),
-            ..news
-        },
-        (None, None) => calm(run),
-    })
+        news => news.map(|news| news.caption.headline),
+    };
+
+    let verdict = op
+        .filter(|_| awaited.is_none())
+        .and_then(|op| verdict(watched, op));
+    let overtaken = chat::overtaken_copies(run)
+        .pop()
+        .filter(|_| answered.is_none());
+    let overtaken = overtaken.map(|copy| run.scenario().names.node(copy));
+    let headline = overtaken
+        .map(|name| tr!("{name} has the answer, but no question."))
+        .or(awaited)
+        .or_else(|| {
+            (!is_asked_for && is_before_payment(run))
+                .then(|| tr!("Alice pays $60, and checks her balance.").to_owned())
+        })
+        .or_else(|| activity::operation_words(run, index, op?))
+        .unwrap_or_else(|| tr!("Nothing has been written yet.").to_owned());
+    Caption {
+        headline,
+        text: verdict.or(fault).unwrap_or_else(|| rule(run)),
+    }
 }
 
 /// What the visitor's change has done to the harm that they saw, while the picture holds that event.
 pub fn answer(watched: &Watched, lit: Option<&AnyViolation>) -> Option<Caption> {
     let cached = watched.cached();
-    let harmed = cached.harmed()?;
-    let (run, before) = (cached.run.as_ref(), harmed.run.as_ref());
+    let earlier = cached.earlier()?;
+    let (run, before) = (cached.run.as_ref(), earlier.run.as_ref());
     if Anchor::of(before).find(run) != Some(run.now()) {
         return None;
     }
-    let violation = &before.all_violations()[most_telling(before, before.now())?];
+    let violation = &before.all_violations()[lit_here(before)?];
     let mut answer = retold::answer(
         (run, &cached.index),
-        (before, &harmed.index),
+        (before, &earlier.index),
         violation,
         lit,
     )?;
-    let setup = Setup::of(run.scenario());
-    if setup.mode == Mode::Leaderless {
-        answer.text = sentences(&[answer.text, short_rule(setup)]);
-    }
+    let reason = answered_now(run).and_then(|read| reason(run, violation.promise, read));
+    answer.text = sentences(&[answer.text, reason.unwrap_or_default()]);
     Some(answer)
 }
 
-/// How much longer the caption has to stay until it could be read, in milliseconds.
-pub fn unread_ms(watched: &Watched) -> f64 {
-    match answer(watched, None) {
-        Some(Caption { headline, text }) => scene::reading_ms(&format!("{headline} {text}")),
-        None => news_of(watched).map_or(0.0, |news| news.unread_ms),
+/// How long the picture rests before the playground goes on by itself, in milliseconds. At a result, that is the time that
+/// its caption takes to read.
+pub fn rest_ms(watched: &Watched, stopped: Option<Stopped>, lit: Option<&AnyViolation>) -> f64 {
+    if lit.is_some() || stopped == Some(Stopped::Result) || answer(watched, None).is_some() {
+        let Caption { headline, text } = caption(watched, lit);
+        return scene::reading_ms(&format!("{headline} {text}"));
+    }
+    let unread_ms = news_of(watched).map_or(0.0, |news| news.unread_ms);
+    if stopped == Some(Stopped::Told) || watched.over().is_some() {
+        unread_ms
+    } else {
+        unread_ms.max(AFTER_SLIDER_MS)
     }
 }
 
@@ -82,163 +116,99 @@ fn news_of(watched: &Watched) -> Option<News> {
     watched.with_pacing(|pacing| watched.with(|run, index| news::news(run, index, pacing, START)))
 }
 
-/// The rule of the mode. Until the first read is answered, the subject is what Alice does.
-fn calm(run: &dyn Run) -> Caption {
-    let (round, setup) = (run.scenario(), Setup::of(run.scenario()));
+/// The read that is answered at the cursor.
+fn answered_now(run: &dyn Run) -> Option<OpId> {
+    let so_far = run.records()[..run.happened()].iter().rev();
+    so_far
+        .take_while(|record| record.at == run.now())
+        .find_map(|record| match record.kind {
+            Kind::Ended {
+                op,
+                outcome: Outcome::Answered,
+            } => Some(op),
+            _ => None,
+        })
+}
+
+/// Whether it is the bank, and no read has been answered yet.
+fn is_before_payment(run: &dyn Run) -> bool {
     let mut so_far = run.records()[..run.happened()].iter();
-    if so_far.any(|it| matches!(it.kind, Kind::Saw { .. })) || round.structure.keys > 1 {
-        return rule(setup);
-    }
-    Caption {
-        headline: tr!("Alice pays $60, and checks her balance.").to_owned(),
-        text: short_rule(setup),
-    }
+    run.scenario().structure.keys == 1
+        && !so_far.any(|record| matches!(record.kind, Kind::Saw { .. }))
 }
 
-/// The rule in one sentence, which also holds while a copy is down.
-fn short_rule(setup: Setup) -> String {
-    match setup.mode {
-        Mode::Leaderless => rule(setup).text,
-        Mode::MultiLeader => tr!("A leader says “done” without waiting for the other.").to_owned(),
-        _ => rule(setup).headline,
-    }
-}
-
-/// When a write is "done" in this mode.
-fn rule(Setup { mode, n, w, r, .. }: Setup) -> Caption {
-    let (headline, text) = match mode {
-        Mode::Async => (
-            tr!("“Done” waits for nobody."),
-            tr!("Followers get each write later."),
-        ),
-        Mode::SemiSync if w > 2 => (
-            tr!("“Done” waits for some followers."),
-            tr!("The others get the write later."),
-        ),
-        Mode::SemiSync => (
-            tr!("“Done” waits for one follower."),
-            tr!("Any others get the write later."),
-        ),
-        Mode::Sync => (
-            tr!("“Done” waits for every follower."),
-            tr!("The slowest one sets the pace."),
-        ),
-        Mode::Majority => (
-            tr!("“Done” waits for a majority."),
-            tr!("The leader counts as one of them."),
-        ),
-        Mode::MultiLeader => (
-            tr!("Each region has its own leader."),
-            tr!("Neither waits for the other."),
-        ),
-        Mode::Other => (
-            tr!("“Done” waits for a set of followers."),
-            tr!("See “More settings”."),
-        ),
-        Mode::Leaderless => {
-            let sum = w + r;
-            let (headline, text) = match sum > n {
-                true => (
-                    tr!("No leader: reads and writes share a copy."),
-                    tr!("W + R = {sum} is more than N = {n}."),
-                ),
-                false => (
-                    tr!("No leader: a read can miss a write."),
-                    tr!("W + R = {sum} is not more than N = {n}."),
-                ),
-            };
-            let headline = headline.to_owned();
-            return Caption { headline, text };
-        }
-    };
-    Caption {
-        headline: headline.to_owned(),
-        text: text.to_owned(),
-    }
-}
-
-/// Who is harmed.
-fn harm(run: &dyn Run, violation: &AnyViolation) -> String {
-    let (records, names) = (run.records(), &run.scenario().names);
-    let Kind::Saw { op, held, .. } = records[violation.at.index()].kind else {
-        return tr!("{title}.", title = violation.title);
-    };
-    let who = names.client(op.client);
-    let mut evidence = violation.evidence.iter();
-    let is_payment = evidence.any(|seq| match (records[seq.index()].kind, held.value) {
-        (Kind::Invoked { action, .. }, Value::Number(seen)) => matches!(
-            action,
-            Action::Write { change: Change::Set(Value::Number(written)), .. } if written < seen
-        ),
-        _ => false,
-    });
-    match violation.promise {
-        PromiseId::ReadYourWrites if is_payment => tr!("{who}’s payment is missing."),
-        PromiseId::MonotonicReads => tr!("For {who}, time runs backwards."),
-        PromiseId::ConsistentPrefix => tr!("{who} sees only the answer."),
-        PromiseId::Linearizable => tr!("{who} sees an old value."),
-        _ => tr!("{title}.", title = violation.title),
-    }
-}
-
-/// Why a read got an old value, in words that fit what the copies show at the cursor. `None` if no read did.
-fn why_old(run: &dyn Run, violation: &AnyViolation) -> Option<String> {
-    let answers: Vec<(Seq, NodeId)> = scene::stale_answers(run, violation).collect();
-    let &(served, copy) = answers.first()?;
-    let missed = missed_write(run, violation, served)?;
-    let so_far = &run.records()[..run.happened()];
-    let stored = |copy: NodeId| {
-        let is_it = |record: &&Record| match record.kind {
-            Kind::Appended { node, write, .. } => (node, write) == (copy, Some(missed)),
-            Kind::Stored { node, write, .. } => (node, write) == (copy, missed),
-            _ => false,
-        };
-        so_far.iter().find(is_it).map(|record| record.seq)
-    };
-    if is_lost(run, missed) {
-        return Some(tr!("The write was “done”, but then it was lost.").to_owned());
-    }
-    if answers.iter().any(|(_, other)| *other != copy) {
-        let say = match answers.iter().any(|(_, copy)| stored(*copy).is_some()) {
-            true => tr!("The copies answered before they got the write."),
-            false => tr!("No copy that answered had the write."),
-        };
-        return Some(say.to_owned());
-    }
-    let name = run.scenario().names.node(copy);
-    Some(match stored(copy) {
-        None => tr!("{name} did not have the write yet."),
-        Some(stored) if stored > served => tr!("{name} answered before it got the write."),
-        Some(_) => tr!("{name} had the write, but did not show it yet."),
-    })
-}
-
-/// The newest write in the evidence that the answer with this record should have had.
-fn missed_write(run: &dyn Run, violation: &AnyViolation, served: Seq) -> Option<WriteId> {
-    let kind = |seq: &Seq| run.records()[seq.index()].kind;
-    let Kind::Served {
-        key: read, held, ..
-    } = kind(&served)
-    else {
-        return None;
-    };
-    let writes = violation.evidence.iter().filter_map(|seq| match kind(seq) {
-        Kind::Invoked {
-            action: Action::Write { write, key, .. },
-            ..
-        } if key == read => Some(write),
-        Kind::Saw { key, held, .. } if key == read => held.write,
+/// What a right answer is worth, if it has tested a promise: it ends an episode, or follows the reader's own write.
+fn verdict(watched: &Watched, read: OpId) -> Option<String> {
+    let cached = watched.cached();
+    let run = cached.run.as_ref();
+    let ended = Finished::of(run, read)
+        .filter(|ended| ended.end <= run.now() && ended.outcome == Outcome::Answered)?;
+    let episode = [cached.episode, main_episode(run)]
+        .into_iter()
+        .flatten()
+        .find(|episode| episode.read() == Some(read));
+    let promise = episode.map_or(PromiseId::ReadYourWrites, |episode| episode.promise);
+    let mut before = run
+        .records()
+        .iter()
+        .rev()
+        .skip_while(|record| record.at > ended.start);
+    let previous = before.find_map(|record| match record.kind {
+        Kind::Ended { op, outcome } if op.client == read.client => Some(outcome),
         _ => None,
     });
-    writes.filter(|write| Some(*write) != held.write).max()
+    let is_tested =
+        promise != PromiseId::ReadYourWrites || matches!(previous, Some(Outcome::Written { .. }));
+    (is_tested && own_at(run, ended.end).is_none()).then(|| reason(run, promise, read))?
 }
 
-/// Whether a write was acknowledged, and was lost before the cursor.
-fn is_lost(run: &dyn Run, write: WriteId) -> bool {
-    let losses = run.all_violations().iter();
-    let losses = losses
-        .filter(|it| it.promise == PromiseId::NoAckedWriteLost && it.at.index() < run.happened());
-    losses.flat_map(|it| &it.evidence).any(|seq| {
-        matches!(run.records()[seq.index()].kind, Kind::Acknowledged { write: it, .. } if it == write)
-    })
+/// Why a read has kept a promise, if there is more to say than the rule.
+fn reason(run: &dyn Run, promise: PromiseId, read: OpId) -> Option<String> {
+    let (round, mode) = (run.scenario(), Setup::of(run.scenario()).mode);
+    if !PICTURED.contains(&promise) {
+        return None;
+    }
+    let is_luck = !is_guaranteed(round, promise, read.client);
+    match (mode, promise) {
+        (Mode::Leaderless, PromiseId::ReadYourWrites) => {
+            let luck = if is_luck {
+                tr!("This answer is only luck.")
+            } else {
+                ""
+            };
+            Some(sentences(&[luck, &rule(run)]))
+        }
+        _ if is_luck => {
+            Some(tr!("This answer is only luck: the next one can be wrong.").to_owned())
+        }
+        (_, PromiseId::ConsistentPrefix) => why_kept(mode, promise).map(str::to_owned),
+        _ => None,
+    }
+}
+
+/// When a write is "done" in this mode. It is empty while no leader follows that rule.
+pub fn rule(run: &dyn Run) -> String {
+    let Setup { mode, n, w, r, .. } = Setup::of(run.scenario());
+    let is_followed = || {
+        let nodes = run.nodes();
+        let mut logs = nodes
+            .iter()
+            .filter(|node| node.up)
+            .flat_map(|node| &node.logs);
+        logs.any(|log| log.role == Role::Leader && log.serving && !log.fallen_back)
+    };
+    let sum = w + r;
+    let rule = match mode {
+        Mode::Leaderless if sum > n => return tr!("W + R = {sum} is more than N = {n}."),
+        Mode::Leaderless => return tr!("W + R = {sum} is not more than N = {n}."),
+        Mode::MultiLeader => tr!("A leader says “done” without waiting for the other."),
+        _ if !is_followed() => "",
+        Mode::Async => tr!("“Done” waits for nobody."),
+        Mode::SemiSync if w > 2 => tr!("“Done” waits for some followers."),
+        Mode::SemiSync => tr!("“Done” waits for one follower."),
+        Mode::Sync => tr!("“Done” waits for every follower."),
+        Mode::Majority => tr!("“Done” waits for a majority."),
+        Mode::Other => tr!("“Done” waits for a set of followers."),
+    };
+    rule.to_owned()
 }

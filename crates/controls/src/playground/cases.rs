@@ -12,7 +12,8 @@ use scene::quantity::listed;
 use serde_json::{Value as Json, json};
 use text::tr;
 
-use super::{Mode, Parameter, Setup, opening, without_extras};
+use super::harm::overtaken_copy;
+use super::{Mode, Parameter, Setup, chat, is_guaranteed, opening, without_extras};
 use crate::playback::violations::{moment_of, most_telling};
 
 /// The mode in which each promise that has a lamp can break.
@@ -20,12 +21,10 @@ pub const WEAKEST: Mode = Mode::Async;
 
 /// With this many copies, each of two regions has a follower.
 const ROOMY: u32 = 4;
-/// The people of a case for consistent prefix, which needs two keys: a question and its answer.
-const CHAT: &str = include_str!("chat.json");
 /// How many seeds are tried for each setup.
 const SEEDS: u64 = 60;
-/// How much later Bob and Carol may look, in milliseconds. If "done" waits, each write takes longer to be seen.
-const LATER_MS: [[u64; 2]; 5] = [[0, 0], [200, 200], [200, 450], [400, 400], [400, 750]];
+/// The same for the chat, which takes three runs for each, and depends little on chance.
+const CHAT_SEEDS: usize = 12;
 
 /// A round that breaks a promise.
 pub struct BrokenRound {
@@ -78,13 +77,15 @@ fn first_case(
     may_be_itself: bool,
     setups: &[Setup],
 ) -> Option<BrokenRound> {
-    let casts = casts(&opening(), promise);
-    let is_cast = may_be_itself && round.document["shown_as"] == casts[0]["shown_as"];
+    let mut cast = opening().document;
+    if promise == PromiseId::ConsistentPrefix {
+        cast = chat::cast_in(cast);
+    }
+    let is_cast = may_be_itself && round.document["shown_as"] == cast["shown_as"];
     let as_it_is = is_cast.then(|| round.with("/script", json!([])).ok());
-    let plain = setups.iter().flat_map(|setup| {
-        let casts = casts.iter();
-        casts.filter_map(move |cast| setup.alone_in(cast.clone()).ok())
-    });
+    let plain = setups
+        .iter()
+        .filter_map(|setup| setup.alone_in(cast.clone()).ok());
     let mut tried: Vec<Json> = Vec::new();
     let found = as_it_is.flatten().into_iter().chain(plain).find_map(|it| {
         let mut document = it.document.clone();
@@ -126,29 +127,12 @@ fn difference(before: &Scenario, case: &Scenario) -> Option<String> {
     (!changes.is_empty()).then(|| tr!("To break it, {changes}.", changes = listed(&changes)))
 }
 
-/// The first round with people who can break this promise: one document for each timing that is worth a try.
-fn casts(first: &Scenario, promise: PromiseId) -> Vec<Json> {
-    if promise != PromiseId::ConsistentPrefix {
-        return vec![first.document.clone()];
-    }
-    let chat: Json = serde_json::from_str(CHAT).expect("the chat is JSON");
-    let cast = |later_ms: [u64; 2]| {
-        let mut document = first.document.clone();
-        for field in ["shown_as", "clients"] {
-            document[field] = chat[field].clone();
-        }
-        for (reader, later_ms) in (1..).zip(later_ms) {
-            let wait = &mut document["clients"][reader]["does"][0]["wait_ms"];
-            *wait = json!(wait.as_u64().unwrap_or_default() + later_ms);
-        }
-        document
-    };
-    LATER_MS.map(cast).into()
-}
-
 /// The scenario under a seed with which this promise is the main thing that goes wrong at some moment. It prefers a
 /// seed with which the cause can still be seen then.
 fn breaking(scenario: Scenario, promise: PromiseId) -> Option<Scenario> {
+    if chat::is_chat(&scenario) {
+        return overtaking(&scenario);
+    }
     let scenario = Arc::new(scenario);
     let breaks = |seed: u64| {
         let mut run = run::open(Arc::clone(&scenario), seed);
@@ -171,5 +155,21 @@ fn is_still_behind(run: &dyn Run, violation: &AnyViolation) -> bool {
     scene::stale_answers(run, violation).next().is_some_and(|(served, copy)| {
         let mut since = run.records()[served.index()..violation.at.index()].iter();
         !since.any(|record| matches!(record.kind, Kind::Applied { node, .. } | Kind::Stored { node, .. } if node == copy))
+    })
+}
+
+/// The chat under a seed with which Carol reads a copy that holds the answer without the question.
+fn overtaking(chat: &Scenario) -> Option<Scenario> {
+    let promise = PromiseId::ConsistentPrefix;
+    if is_guaranteed(chat, promise, chat::CAROL) {
+        return None;
+    }
+    (chat.seed..).take(CHAT_SEEDS).find_map(|seed| {
+        let staged = chat::staged(chat.with("/seed", json!(seed)).ok()?);
+        let mut run = run::open(Arc::new(staged.clone()), seed);
+        run.seek(SimTime(u64::MAX));
+        let first = first_of(run.as_ref(), promise)?;
+        run.seek(moment_of(run.as_ref(), first));
+        overtaken_copy(run.as_ref(), &run.all_violations()[first]).map(|_| staged)
     })
 }

@@ -6,6 +6,10 @@
 
 mod caption;
 mod cases;
+mod chat;
+mod guarantees;
+mod harm;
+mod results;
 mod rounds;
 mod setup;
 #[cfg(test)]
@@ -17,9 +21,11 @@ use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 
 pub use crate::playback::round::{START, is_round};
-pub use caption::{answer, caption, unread_ms};
+pub use caption::{answer, caption, rest_ms, rule};
 pub use cases::{BrokenRound, WEAKEST, case, case_in_weakest_mode};
-pub use rounds::{has_room, next_round};
+pub use guarantees::{is_guaranteed, why_kept};
+pub use results::{ModeResult, PlayedModes, ReadVerdict, main_episode};
+pub use rounds::{has_room, next_round, with_faults_before};
 pub use setup::{Mode, Parameter, Setup, without_extras};
 
 /// The first round, as a scenario's text.

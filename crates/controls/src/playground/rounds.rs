@@ -3,11 +3,11 @@
 use replication::primitives::ids::Place;
 use replication::primitives::time::SimTime;
 use replication::run::{LinkView, NodeView, Role, Run};
-use replication::scenario::{ProtocolKind, Scenario, ScenarioError, limits};
+use replication::scenario::{Intervention, ProtocolKind, Scenario, ScenarioError, limits};
 use serde_json::{Value as Json, json};
 use text::language::in_english;
 
-use super::{Setup, opening};
+use super::{START, Setup, opening};
 
 /// When a follower that has become leader takes over again in the next round: once it has the first write.
 const PROMOTED_MS: u64 = 2_500;
@@ -31,6 +31,33 @@ pub fn next_round(round: &Scenario, run: &dyn Run) -> Result<Scenario, ScenarioE
     next["seed"] = json!(run.seed() % limits::INTEGER_MAX + 1);
     next["script"] = json!(lasting(round, run));
     Scenario::from_document(next)
+}
+
+/// The round for a replay that ends at `end`. A copy that is down at the cursor must not seem to be up again in it. So if
+/// the visitor has acted only after that moment, the faults in force begin before the replay, as in a next round.
+///
+/// # Errors
+/// If the round refuses that script.
+pub fn with_faults_before(
+    round: &Scenario,
+    run: &dyn Run,
+    end: SimTime,
+) -> Result<Scenario, ScenarioError> {
+    let acts_within = |from: SimTime, until: SimTime| {
+        round
+            .script
+            .iter()
+            .any(|entry| (from..=until).contains(&entry.at))
+    };
+    if acts_within(START, end) || !acts_within(end, run.now()) {
+        return Ok(round.clone());
+    }
+    let mut script = lasting(round, run);
+    let kept = round.script.iter().filter(|entry| {
+        entry.at > run.now() || matches!(entry.does, Intervention::Do { .. } | Intervention::Set(_))
+    });
+    script.extend(kept.map(|entry| round.document["script"][usize::from(entry.entry)].clone()));
+    round.with("/script", json!(script))
 }
 
 /// Whether what the visitor does at a moment can play out before the round ends.

@@ -4,7 +4,7 @@ use replication::scenario::{Ack, ProtocolKind, Scenario, ScenarioError};
 use serde_json::{Value as Json, json};
 use text::{msg, tr};
 
-use super::opening;
+use super::{chat, opening};
 use crate::editing::reshape::with_script_of;
 
 /// The places of the slider for the lag, in milliseconds.
@@ -21,8 +21,9 @@ const REGIONS: [&str; 2] = [
 /// Bob's steps with many leaders. He writes at about the same time as Alice, and his last write comes just before hers. He
 /// writes eight times, so a round still ends in the colour in which the next one begins.
 const SECOND_WRITER: &str = include_str!("second-writer.json");
-/// The field of `protocol` that comes and goes with [`Mode::Majority`].
-const RAFT_ELECTION: &str = "raft_election";
+/// The flags of `protocol` that come and go with [`Mode::Majority`]. Without the second one, followers would show a write only
+/// after the next heartbeat, however short the lag is.
+const OF_MAJORITY: [&str; 2] = ["raft_election", "announce_commits"];
 
 /// When a write is "done", and who says so.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -243,6 +244,9 @@ impl Setup {
         let made = |is_fresh: bool| {
             let mut document = round.document.clone();
             document["script"] = json!([]);
+            if chat::is_chat(round) {
+                chat::unpin(&mut document);
+            }
             if is_fresh {
                 self.write_kind(&mut document);
             }
@@ -253,7 +257,7 @@ impl Setup {
             true => made(false).or_else(|_| made(true)),
             false => made(true),
         };
-        Ok(with_script_of(round, bare?))
+        Ok(with_script_of(round, chat::staged(bare?)))
     }
 
     /// Writes the settings with which this kind of replication begins.
@@ -328,11 +332,13 @@ impl Setup {
         if copies.is_some() {
             protocol["copies"] = json!(n);
         }
-        match (before.map(|it| it.mode), mode) {
-            (Some(Mode::Majority), Mode::Majority) => {}
-            (_, Mode::Majority) => protocol[RAFT_ELECTION] = json!(true),
-            (Some(Mode::Majority), _) => remove(protocol, RAFT_ELECTION),
-            _ => {}
+        for flag in OF_MAJORITY {
+            match (before.map(|before| before.mode), mode) {
+                (Some(Mode::Majority), Mode::Majority) => {}
+                (_, Mode::Majority) => protocol[flag] = json!(true),
+                (Some(Mode::Majority), _) => remove(protocol, flag),
+                _ => {}
+            }
         }
         match mode {
             Mode::Async => protocol["ack"] = json!({ "mode": "async" }),
@@ -361,11 +367,14 @@ pub fn without_extras(round: &Scenario) -> Option<Scenario> {
     let mut document = round.document.clone();
     document["script"] = json!([]);
     remove(&mut document, "backups");
+    if chat::is_chat(round) {
+        chat::unpin(&mut document);
+    }
     let plain = setup.alone_in(document).ok()?;
     let is_same = plain.settings == round.settings
         && plain.structure == round.structure
         && plain.first_options() == round.first_options();
-    (!is_same).then(|| with_script_of(round, plain))
+    (!is_same).then(|| with_script_of(round, chat::staged(plain)))
 }
 
 fn majority(n: u32) -> u32 {

@@ -3,6 +3,7 @@
 //! With `--nocapture`, the test says how many stills it has seen, and lists the exceptions.
 
 mod blame;
+mod captions;
 #[expect(dead_code, reason = "the tests of the scene use the rest")]
 #[path = "../../../scene/tests/integration/common/reading.rs"]
 mod reading;
@@ -13,7 +14,7 @@ use std::sync::Arc;
 use controls::playground::{self, Mode, Parameter, Setup};
 use reading::{faults, having, labels};
 use replication::primitives::time::SimTime;
-use replication::promise::AnyViolation;
+use replication::promise::{AnyViolation, PromiseId};
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use scene::picture::geometry::Rect;
@@ -38,7 +39,7 @@ struct Sight<'a> {
     violation: Option<&'a AnyViolation>,
 }
 
-/// The stories, the known figures, and each mode of the playground with 3, 7 and 12 copies.
+/// The stories, the known figures, and each mode of the playground with 3, 7 and 12 copies and with the chat.
 fn scenarios() -> Vec<(String, Scenario)> {
     let mut all = Vec::new();
     for folder in ["../../scenarios", "../../figures"] {
@@ -63,6 +64,12 @@ fn scenarios() -> Vec<(String, Scenario)> {
             let round = setup.in_mode(mode).applied_to(&opening).expect("valid");
             all.push((format!("{}-{copies}", mode.name()), round));
         }
+        let round = Setup::of(&opening)
+            .in_mode(mode)
+            .applied_to(&opening)
+            .expect("valid");
+        let chat = playground::case(&round, PromiseId::ConsistentPrefix);
+        all.extend(chat.map(|chat| (format!("{}-chat", mode.name()), chat.round)));
     }
     all
 }

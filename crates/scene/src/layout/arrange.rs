@@ -330,11 +330,11 @@ impl Plan {
         let Layout { metrics, cast, .. } = &self.layout;
         let region = cast.region_by_node[node];
         match cast.has_many_leaders {
-            // Many leaders wait for nobody. That is left out where it would be in the way of wires from above.
+            // Each of many leaders waits for itself. That is left out where it would be in the way of wires from above.
             true if metrics.is_compact || !self.is_wide || cast.regions > 2 || cast.is_a_pair() => {
                 0.0
             }
-            true if !cast.region_by_node[..node].contains(&region) => metrics.line,
+            true if !cast.region_by_node[..node].contains(&region) => metrics.line + metrics.slot,
             false if node == 0 && !cast.is_leaderless && !cast.is_chain => {
                 metrics.line + 1.2 * metrics.slot
             }

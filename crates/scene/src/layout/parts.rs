@@ -63,7 +63,7 @@ impl Layout {
                 } else {
                     none
                 };
-                let slots_w = 1.14 * m.slot * self.cast.replicas as f64;
+                let slots_w = 2.4 * m.small * self.cast.replicas as f64;
                 let w = wait.w.min(slots_w.max(6.5 * m.small));
                 wait.x = (seat.body.centre().x - 0.5 * w)
                     .min(wait.right() - w)

@@ -6,16 +6,16 @@ use replication::primitives::ids::KeyId;
 use replication::primitives::time::SimTime;
 use replication::promise::{AnyViolation, PromiseId, State};
 use replication::run::Run;
-use replication::trace::Kind;
+use replication::trace::{Kind, Outcome, Seq};
 use text::{tr, trn};
 
-use crate::narration::reading_time::reading_us;
 use crate::narration::state::state_words;
 use crate::phrases::full_stop;
 use crate::phrases::promises::tally;
 use crate::picture::tone::Tone;
 use crate::quantity::listed;
-use crate::query::beats::{NarrationLine, has_own_lines, is_about, lines, told_breaks};
+use crate::query::beats::{NarrationLine, is_about, lines, told_breaks};
+use crate::query::harm::fresh_harm;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
 use crate::query::trace_index::Acked;
@@ -48,73 +48,105 @@ pub struct PromiseRow {
     pub tone: Tone,
 }
 
-/// What to say at the cursor: the narration in force, or the story; and what is going on.
+/// What a caption is about.
+enum Subject<'a> {
+    /// The whole story: its summary.
+    Story,
+    /// A line of the narration.
+    Line(NarrationLine<'a>),
+    /// A violation for which the story has no line, or none that still holds.
+    Harm(&'a AnyViolation),
+    /// What is going on.
+    State,
+}
+
+/// What to say at the cursor: who is harmed, else the line of the story while the stage shows it, else what is going on.
 pub fn caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> Caption {
     let now = Moment::of(run, index);
-    let scenario = run.scenario();
-    let line = narration(&now, index, focus).map(|line| line.say);
-    let told = line.unwrap_or_else(|| text::language::told(&scenario.story));
-    if told.is_empty() {
-        // Nobody tells this run: what is seen speaks for itself.
-        return untold(&now);
+    match subject(&now, index, focus) {
+        Subject::Line(line) => of_line(&now, line.say),
+        Subject::Harm(violation) => of_harm(&now, violation),
+        Subject::State => untold(&now),
+        Subject::Story => {
+            let story = text::language::told(&run.scenario().story);
+            let has_begun = now
+                .clients()
+                .iter()
+                .any(|client| now.last_op(client.id).is_some());
+            let is_short = has_begun && run.scenario().goal.is_none();
+            of_line(
+                &now,
+                if is_short {
+                    first_sentence(story).0
+                } else {
+                    story
+                },
+            )
+        }
     }
-    let (headline, rest) = first_sentence(told);
-    // Before anything happens, the text is the story. After that, it says what happens.
-    let begun = now
-        .clients()
-        .iter()
-        .any(|client| now.last_op(client.id).is_some());
-    // If the story has no words for a broken promise, the card beside the stage says more.
-    let broken = focus
-        .into_iter()
-        .chain(told_breaks(run))
-        .find(|violation| violation.title == told);
-    let text = match (rest, broken) {
-        ("", Some(_)) => String::new(),
-        ("", _) => state_words(&now),
-        _ if line.is_none() && begun && scenario.goal.is_none() => state_words(&now),
-        (rest, _) => rest.to_owned(),
+}
+
+/// Whether the [`caption`] introduces the whole story, although the stage has changed since its start.
+pub fn is_introduction(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> bool {
+    let now = Moment::of(run, index);
+    let is_first = match subject(&now, index, focus) {
+        Subject::Story => true,
+        Subject::Line(line) => line.after == 0,
+        Subject::Harm(_) | Subject::State => false,
     };
+    is_first && now.has_changed_since(SimTime::ZERO)
+}
+
+fn of_line(now: &Moment<'_>, say: &str) -> Caption {
+    let (headline, rest) = first_sentence(say);
     Caption {
         headline: stopped(headline),
-        text,
+        text: if rest.is_empty() {
+            state_words(now)
+        } else {
+            rest.to_owned()
+        },
     }
 }
 
-/// What a [`caption`] is about, if that is not the moment on the stage.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ToldMoment {
-    /// An earlier moment. A copy, a link or a screen has changed since.
-    Earlier,
-    /// The whole story, which has begun by now.
-    WholeStory,
+fn of_harm(now: &Moment<'_>, violation: &AnyViolation) -> Caption {
+    Caption {
+        headline: harm_words(now, violation),
+        text: state_words(now),
+    }
 }
 
-/// `None` if the [`caption`] is about the moment at the cursor.
-pub fn told_moment(
-    run: &dyn Run,
-    index: &SceneIndex,
-    focus: Option<&AnyViolation>,
-) -> Option<ToldMoment> {
-    let now = Moment::of(run, index);
-    let (say, at) = match narration(&now, index, focus) {
-        Some(line) if line.after > now.happened => return None,
-        Some(line) => (line.say, line.at),
-        None => (&*run.scenario().story, SimTime::ZERO),
-    };
-    let loud = now.index.loud();
-    let so_far = loud[..loud.partition_point(|seq| seq.index() < now.happened)].iter();
-    let so_far = so_far.rev().filter_map(|seq| now.record(*seq));
-    let has_changed = so_far.take_while(|it| it.at > at).any(|it| {
-        !matches!(
-            it.kind,
-            Kind::Invoked { .. } | Kind::Sent { .. } | Kind::Delivered | Kind::Served { .. }
-        )
-    });
-    (has_changed && !say.is_empty()).then_some(match at {
-        SimTime::ZERO => ToldMoment::WholeStory,
-        _ => ToldMoment::Earlier,
-    })
+/// Who is harmed, and how, as a headline.
+pub fn harm_headline(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> String {
+    harm_words(&Moment::of(run, index), violation)
+}
+
+/// The title of a violation. Two titles of linearizability name a write by its number, which the stage does not show.
+fn harm_words(now: &Moment<'_>, violation: &AnyViolation) -> String {
+    let kind = |seq: &Seq| now.run.records()[seq.index()].kind;
+    if violation.promise == PromiseId::Linearizable
+        && let Kind::Saw { op, key, held, .. } = kind(&violation.at)
+    {
+        let (who, value) = (now.names.client(op.client), now.cited(key, held.value));
+        for seq in &violation.evidence {
+            match kind(seq) {
+                Kind::Ended {
+                    op,
+                    outcome: Outcome::Refused,
+                } if now.write_of(op) == held.write => {
+                    return tr!("{who} saw {value}, although that write was refused.");
+                }
+                Kind::Saw { held: other, .. }
+                    if other.write == held.write && other.value != held.value =>
+                {
+                    let other = now.cited(key, other.value);
+                    return tr!("{who} saw {value}, but the same write also gave {other}.");
+                }
+                _ => {}
+            }
+        }
+    }
+    stopped(&violation.title)
 }
 
 /// A sentence with its full stop.
@@ -125,38 +157,24 @@ fn stopped(sentence: &str) -> String {
     }
 }
 
-/// What is going on at the cursor, in a story or not. A broken promise comes first, in the story's words if it has any for
-/// it. It stays until something else has happened, or as long as it is lit. A story also has its first sentence at the
-/// start, and its result at the end.
+/// The same for one of two runs side by side, which have no narrator. A story only has its first sentence at the start, its
+/// words for a broken promise, and its result at the end.
 pub fn state_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> Caption {
     let now = Moment::of(run, index);
-    let is_edge =
-        |after: usize| after == 0 && now.now_us == 0 || after == usize::MAX && is_over(&now);
-    let edge = lines(&now, index).find(|line| line.at.0 == 0 && is_edge(line.after));
-    if let (None, Some(NarrationLine { say, .. })) = (focus, edge) {
-        return Caption {
-            headline: stopped(first_sentence(say).0),
-            text: state_words(&now),
-        };
-    }
-    let Some(violation) = focus.or_else(|| last_broken(&now)) else {
-        return untold(&now);
-    };
-    let at = violation.at.index() + 1;
-    let told = lines(&now, index)
-        .filter(|line| line.after == at && line.at.0 <= now.now_us)
-        .last();
-    let told = told.map_or(&*violation.title, |line| line.say);
-    if focus.is_none() && !is_over(&now) && is_past(&now, at, told) {
-        return untold(&now);
-    }
-    let (headline, rest) = first_sentence(told);
-    Caption {
-        headline: stopped(headline),
-        text: match rest {
-            "" => state_words(&now),
-            rest => rest.to_owned(),
-        },
+    match subject(&now, index, focus) {
+        Subject::Harm(violation) => of_harm(&now, violation),
+        Subject::Line(line) if now.now_us == 0 || line.after == usize::MAX => {
+            of_line(&now, first_sentence(line.say).0)
+        }
+        Subject::Line(line)
+            if run
+                .all_violations()
+                .iter()
+                .any(|violation| is_with(&now, &line, violation)) =>
+        {
+            of_line(&now, line.say)
+        }
+        Subject::Line(_) | Subject::Story | Subject::State => untold(&now),
     }
 }
 
@@ -242,41 +260,45 @@ pub fn promise_rows(run: &dyn Run, index: &SceneIndex) -> Vec<PromiseRow> {
     run.scenario().promises().map(row).collect()
 }
 
-/// The last line of the story whose moment has come, or the title of the last broken promise, whichever came later. It is
-/// empty if something else has happened since, and there was time to read the line. If a violation is lit, this is its
-/// title, unless a line of the story is about it.
-fn narration<'a>(
+/// A violation that is red comes first. Otherwise it is the last line or the last broken promise, until the stage changes.
+fn subject<'a>(
     now: &Moment<'a>,
     index: &'a SceneIndex,
     focus: Option<&'a AnyViolation>,
-) -> Option<NarrationLine<'a>> {
-    let moment_of = |violation: &AnyViolation| violation.at.index() + 1;
-    let broken = last_broken(now)
-        .map(|violation| NarrationLine::after(now, moment_of(violation), &violation.title));
-    let is_over = is_over(now);
-    let said = lines(now, index);
-    let line = said.filter(|line| {
-        line.after <= now.happened && line.at.0 <= now.now_us || line.after == usize::MAX && is_over
-    });
-    // If one record sets off several lines, the last one in the list counts. A line comes before a broken promise.
-    let line = line.max_by_key(|line| (line.after, line.at));
-    if let Some(violation) = focus
-        && line.is_none_or(|line| line.after != moment_of(violation))
-    {
-        let after = moment_of(violation);
-        return Some(NarrationLine::after(now, after, &violation.title));
+) -> Subject<'a> {
+    // If one record sets off several lines, the last one in the list counts.
+    let said = lines(now, index).filter(|line| line.has_come(now));
+    let last = said.max_by_key(|line| (line.after, line.at));
+    let holding =
+        last.filter(|line| matches!(line.after, 0 | usize::MAX) || !now.has_changed_since(line.at));
+    if let Some(violation) = focus.or_else(|| fresh_harm(now.run, index)) {
+        let own = holding.filter(|line| is_with(now, line, violation));
+        return own.map_or(Subject::Harm(violation), Subject::Line);
     }
-    let line = broken
-        .into_iter()
-        .chain(line)
-        .max_by_key(|line| line.after)?;
-    // In a told story each line stays until the next one: what is said between them would contradict it.
-    let is_told = has_own_lines(now.run, index);
-    // At the end of a run that nobody tells, what was broken last matters more than what the copies have now.
-    match !is_told && !is_over && is_past(now, line.after, line.say) {
-        true => Some(NarrationLine { say: "", ..line }),
-        false => Some(line),
+    let is_newer =
+        |violation: &&AnyViolation| last.is_none_or(|line| line.after <= violation.at.index());
+    if let Some(violation) = last_broken(now).filter(is_newer) {
+        let at = now.run.records()[violation.at.index()].at;
+        // At the end, what was broken last matters more than what the copies have now.
+        return if now.is_over() || !now.has_changed_since(at) {
+            Subject::Harm(violation)
+        } else {
+            Subject::State
+        };
     }
+    match holding {
+        Some(line) => Subject::Line(line),
+        None if last.is_none() && !now.run.scenario().story.is_empty() => Subject::Story,
+        None => Subject::State,
+    }
+}
+
+/// Whether a line is said at the moment of a violation, and so is about it.
+fn is_with(now: &Moment<'_>, line: &NarrationLine<'_>, violation: &AnyViolation) -> bool {
+    line.after > violation.at.index()
+        && now
+            .record(violation.at)
+            .is_some_and(|record| record.at == line.at)
 }
 
 /// The last promise that was broken up to the cursor. If several break at one moment, this is the first one on the screen.
@@ -284,24 +306,6 @@ fn last_broken<'a>(now: &Moment<'a>) -> Option<&'a AnyViolation> {
     told_breaks(now.run)
         .filter(|violation| violation.at.index() < now.happened)
         .max_by_key(|violation| (violation.at, Reverse(violation.promise)))
-}
-
-/// Whether the run ends at the cursor.
-fn is_over(now: &Moment<'_>) -> bool {
-    let ended = now.run.ended();
-    ended.is_some_and(|(_, at)| at.0 <= now.now_us)
-}
-
-/// Whether a line that was told after so many records is out of date: something else has happened since, and there was
-/// time to read the line.
-fn is_past(now: &Moment<'_>, at: usize, say: &str) -> bool {
-    let turns = now.index.turns();
-    let so_far = turns.partition_point(|seq| seq.index() < now.happened);
-    let has_turned = turns[..so_far].last().is_some_and(|seq| seq.index() >= at);
-    let records = now.run.records();
-    let last = at.checked_sub(1).and_then(|last| records.get(last));
-    let since_us = last.map_or(0, |record| record.at.0);
-    has_turned && now.now_us > since_us + reading_us(now.run.scenario(), say)
 }
 
 /// Abbreviations after which a sentence goes on, even with a capital letter; without their last full stop.

@@ -1,5 +1,6 @@
 //! What is said about a moment, a run, or two runs.
 
+pub mod activity;
 pub mod branches;
 pub mod captions;
 pub mod compare;

@@ -12,7 +12,7 @@ use text::{tr, trn};
 
 use crate::narration::captions::{Caption, first_sentence};
 use crate::narration::reading_time::reading_ms;
-use crate::narration::state::{cut_words, leadership_words};
+use crate::narration::state::{cut_words, disturbed_words, leadership_words};
 use crate::phrases::events::words;
 use crate::quantity::listed;
 use crate::query::index::SceneIndex;
@@ -142,11 +142,8 @@ fn passing(now: &Moment<'_>, record: &Record) -> Option<String> {
         Kind::Resumed { node } => view(node).up && !view(node).paused,
         Kind::Promoted { node, .. } | Kind::BackInSync { node, .. } => now.is_leader(node),
         Kind::Healed { from, to } => cut_links(now, from, to) == 0,
-        Kind::Slowed { .. }
-        | Kind::Skewed { .. }
-        | Kind::Restored { .. }
-        | Kind::Dropped
-        | Kind::Delayed { .. } => true,
+        Kind::Slowed { .. } | Kind::Skewed { .. } | Kind::Restored { .. } => true,
+        Kind::Dropped | Kind::Delayed { .. } => return disturbed_words(now, record),
         _ => false,
     };
     holds.then(|| words(now, record.seq))?

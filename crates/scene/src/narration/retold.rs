@@ -14,7 +14,7 @@ use crate::narration::branches::change_words;
 use crate::narration::captions::{Caption, first_sentence};
 use crate::quantity::{duration, listed};
 use crate::query::beats::{
-    NarrationLine, first_breaks, first_of, is_about, numbered, set_off, step_lines, told_breaks,
+    NarrationLine, first_breaks, first_of, is_about, numbered, set_off, step_lines,
 };
 use crate::query::index::{Line, SceneIndex};
 use crate::query::moment::Moment;
@@ -204,8 +204,12 @@ fn end(
 ) -> Option<String> {
     let was_broken =
         |promise: &PromiseId| first_breaks(before.run).any(|it| it.promise == *promise);
-    // What the story was never about would only confuse.
-    let broken = told_breaks(now.run).map(|first| first.promise);
+    // A system that was never meant to be linearizable is not, with or without the change.
+    let broken = first_breaks(now.run).map(|first| first.promise);
+    let is_news = |promise: &PromiseId| {
+        *promise != PromiseId::Linearizable && now.run.scenario().goal.is_none()
+    };
+    let broken = broken.filter(|promise| is_about(now.run, *promise) || is_news(promise));
     let (still, more): (Vec<_>, Vec<_>) = broken.partition(was_broken);
     let kept = saved(now.run, before.run);
     let first = match (by, kept.is_empty()) {

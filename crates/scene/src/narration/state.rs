@@ -3,19 +3,18 @@
 use replication::primitives::ids::{Held, KeyId, NodeId, Place, Places, WriteId};
 use replication::run::{NodeView, Role};
 use replication::scenario::Promotion;
-use replication::trace::{Kept, Kind, Outcome};
+use replication::trace::{Kept, Kind, Outcome, Record};
 use text::language::sentences;
 use text::{tr, trn};
 
 use crate::layout::draws_proxy;
-use crate::phrases::events::words;
+use crate::narration::activity;
 use crate::phrases::places::{ahead, cut_off, cuts, places};
 use crate::phrases::{added, full_stop};
 use crate::quantity::{duration, listed, moment};
 use crate::query::moment::Moment;
 use crate::query::trace_index::Acked;
 use crate::stage::notes::health::lease_over;
-use crate::stage::notes::queues::is_locked;
 use crate::stage::notes::timers::notices_crash;
 
 /// How long a recent event still counts as what is going on, in microseconds.
@@ -34,19 +33,31 @@ pub(crate) fn state_words(now: &Moment<'_>) -> String {
     if let Some(words) = urgent.iter().find_map(|words| words(now)) {
         return words;
     }
-    let trouble = trouble_words(now);
-    let ordinary = waiting_words(now).unwrap_or_else(|| match now.index.last_acked(now.happened) {
+    let trouble = trouble_words(now).unwrap_or_default();
+    if let Some((waits, acks)) = activity::wait(now) {
+        let value = acks
+            .write
+            .map(|write| now.cited_write(write))
+            .unwrap_or_default();
+        let need = acks.need;
+        let rule = trn!(
+            need,
+            "The write of {value} needs {need} copy.",
+            "The write of {value} needs {need} copies."
+        );
+        return sentences(&[waits, rule, trouble]);
+    }
+    let has_begun = now
+        .clients()
+        .iter()
+        .any(|client| now.last_op(client.id).is_some());
+    let ordinary = match now.index.last_acked(now.happened) {
+        _ if let Some(operation) = activity::single_operation(now) => operation,
         Some(acked) => progress_words(now, acked),
-        None if now
-            .clients()
-            .iter()
-            .any(|client| now.last_op(client.id).is_some()) =>
-        {
-            tr!("No write is “done” yet.").to_owned()
-        }
+        None if has_begun => tr!("No write is “done” yet.").to_owned(),
         None => tr!("Nothing has been written yet.").to_owned(),
-    });
-    sentences(&[trouble.unwrap_or_default(), ordinary])
+    };
+    sentences(&[trouble, ordinary])
 }
 
 /// What has just happened and can't be seen for long.
@@ -71,10 +82,10 @@ fn news_words(now: &Moment<'_>) -> Option<String> {
     match record.kind {
         Kind::Conflict {
             node: at,
-            key,
             there,
             came,
             kept,
+            ..
         } => {
             let (won, lost) = match kept {
                 Kept::There | Kept::Refused => (there, came),
@@ -83,28 +94,25 @@ fn news_words(now: &Moment<'_>) -> Option<String> {
                 Kept::Both => return None,
                 Kept::Merged => {
                     return Some(tr!(
-                        "At {replica} #{one} and #{other} of {key} have met and are merged: neither had seen the other, and both count.",
+                        "{replica} has merged {one} and {other}. Neither writer had seen the other’s write, and both count.",
                         replica = node(at),
-                        one = there.0,
-                        other = came.0,
-                        key = now.names.key(key)
+                        one = now.cited_write(there),
+                        other = now.cited_write(came),
                     ));
                 }
             };
-            Some(tr!(
-                "At {replica} #{one} and #{other} of {key} have met, and neither had seen the other: #{won} wins, and #{lost} is {fate}.",
-                replica = node(at),
-                one = there.0,
-                other = came.0,
-                key = now.names.key(key),
-                won = won.0,
-                lost = lost.0,
-                fate = match kept {
-                    Kept::Refused => tr!(context: "in “write #3 is …”", "refused").to_owned(),
-                    _ =>
-                        tr!(context: "in “write #3 is …”", "dropped{although}", although = told_done(now, lost)),
-                }
-            ))
+            let fate = match kept {
+                Kept::Refused => tr!("The other write is refused.").to_owned(),
+                _ => tr!(
+                    "The other write is dropped{although}.",
+                    although = told_done(now, lost)
+                ),
+            };
+            let (won, lost) = (now.cited_write(won), now.cited_write(lost));
+            Some(sentences(&[
+                tr!("A conflict: {won} wins over {lost}."),
+                fate,
+            ]))
         }
         Kind::Restored { node, as_of } if record.cause.is_some() => {
             Some(crate::phrases::events::unflushed(now, node, as_of))
@@ -121,22 +129,32 @@ fn news_words(now: &Moment<'_>) -> Option<String> {
         Kind::Ended { op, outcome } => {
             let name = now.names.client(op.client);
             if outcome == Outcome::Unknown {
-                let number = now.write_of(op)?.0;
+                let value = now.cited_write(now.write_of(op)?);
                 return Some(tr!(
-                    "{name} got no answer for #{number}. Perhaps the write is stored, or will be stored later."
+                    "{name} got no answer for {value}. Perhaps the write is stored, or will be stored later."
                 ));
             }
             Some(tr!(
                 "{name} is told that the position is lost: no replica still has what {name} saw."
             ))
         }
-        Kind::Dropped | Kind::Delayed { .. } => words(now, record.seq),
+        Kind::Dropped | Kind::Delayed { .. } => disturbed_words(now, record),
         Kind::Installed { node: at, .. } => Some(tr!(
             "{who} has installed a snapshot, since the log no longer reaches back to where it was.",
             who = node(at)
         )),
         _ => None,
     }
+}
+
+/// That somebody has dropped a message, or held it up.
+pub(super) fn disturbed_words(now: &Moment<'_>, record: &Record) -> Option<String> {
+    let (_, message) = now.message(record.cause?)?;
+    let (from, to) = (now.place(message.from), now.place(message.to));
+    Some(match record.kind {
+        Kind::Dropped => tr!("A message from {from} to {to} was dropped."),
+        _ => tr!("A message from {from} to {to} was held up."),
+    })
 }
 
 /// ", although Alice heard “done”", if a client heard it.
@@ -184,7 +202,7 @@ fn sibling_words(now: &Moment<'_>) -> Option<String> {
     let most = now.replicas().max_by_key(|node| node.siblings.len())?;
     let (key, _) = most.siblings.first()?;
     let all: Vec<Held> = Moment::all_held(&most.held, &most.siblings, *key).collect();
-    let words: Vec<String> = all.iter().map(|held| now.held(*held)).collect();
+    let words: Vec<String> = all.iter().map(|held| now.cited(*key, held.value)).collect();
     let many = [
         tr!(context: "before “versions”", "Two"),
         tr!(context: "before “versions”", "Three"),
@@ -235,7 +253,7 @@ fn parted_words(now: &Moment<'_>) -> Option<String> {
         }
         let parts: Vec<String> = shown
             .iter()
-            .map(|(held, names)| tr!(context: "a value in some regions", "{value} in {regions}", value = now.held(*held), regions = listed(names)))
+            .map(|(held, names)| tr!(context: "a value in some regions", "{value} in {regions}", value = now.cited(key, held.value), regions = listed(names)))
             .collect();
         Some(tr!(
             "The value of {key} is {values}: the copies have not all heard of each other’s writes yet.",
@@ -264,9 +282,9 @@ fn trouble_words(now: &Moment<'_>) -> Option<String> {
     if let Some((node, hint)) = hints.last() {
         let home = now.names.node(hint.home);
         return Some(tr!(
-            "{who} keeps a hint for {home}: #{number}.",
+            "{who} keeps a hint for {home}: {value}.",
             who = name(node),
-            number = hint.write.0
+            value = now.cited_write(hint.write)
         ));
     }
     if let Some(client) = now.clients().iter().find(|client| client.evicted != 0) {
@@ -325,10 +343,10 @@ fn diverged_words(now: &Moment<'_>) -> Option<String> {
         })?;
         Some(tr!(
             "{write} has become {value} at {replica} and {other_value} at {other_replica}: the replicas no longer agree on {key}, and nothing tells them.",
-            write = now.number(own.write?),
-            value = now.value(own.value),
+            write = now.requested(own.write?),
+            value = now.cited(key, own.value),
             replica = now.names.node(leader.id),
-            other_value = now.value(held(other)?.value),
+            other_value = now.cited(key, held(other)?.value),
             other_replica = now.names.node(other.id),
             key = now.names.key(key)
         ))
@@ -434,38 +452,6 @@ fn is_unseen(now: &Moment<'_>, node: NodeId) -> bool {
     now.structure.proxy() == Some(node) && !draws_proxy(now.run.scenario())
 }
 
-fn waiting_words(now: &Moment<'_>) -> Option<String> {
-    let waits = |node: &&NodeView| node.up;
-    let waiting = now.nodes().iter().filter(waits).flat_map(|node| {
-        // A write behind a lock has no copies to count. It is the write with the lock that waits for them.
-        let unlocked = node
-            .waiting
-            .iter()
-            .filter(move |it| !is_locked(now, node, it));
-        unlocked.map(move |waiting| match is_unseen(now, node.id) {
-            true => (now.names.client(waiting.op.client), waiting),
-            false => (now.worker(node.id, waiting.op), waiting),
-        })
-    });
-    let (name, waiting) = waiting
-        .filter(|(_, waiting)| waiting.write.is_some())
-        .max_by_key(|(_, waiting)| waiting.write)?;
-    let write = waiting.write?;
-    // If one copy is enough, the write only waits for the disk.
-    if waiting.need < 2 {
-        return None;
-    }
-    Some(trn!(
-        waiting.have,
-        "{name} can’t say “done” yet: {have} copy has #{number}, and it needs {need} copies.",
-        "{name} can’t say “done” yet: {have} copies have #{number}, and it needs {need} copies.",
-        name = as_subject(name),
-        have = waiting.have,
-        number = write.0,
-        need = waiting.need
-    ))
-}
-
 /// How many replicas have the last acknowledged write.
 fn progress_words(now: &Moment<'_>, acked: &Acked) -> String {
     let by = match now.is_leader(acked.by) {
@@ -475,10 +461,10 @@ fn progress_words(now: &Moment<'_>, acked: &Acked) -> String {
         true => tr!("The leader").to_owned(),
         false => as_subject(now.names.node(acked.by)),
     };
-    let number = acked.write.0;
+    let value = now.cited_write(acked.write);
     let said = match now.run.scenario().clients_coordinate() || is_unseen(now, acked.by) {
-        true => tr!("#{number} is “done”."),
-        false => tr!("{who} said “done” for #{number}.", who = by),
+        true => tr!("The write of {value} is “done”."),
+        false => tr!("{who} said “done” for {value}.", who = by),
     };
     let Some(key) = now.index.write(acked.write).map(|facts| facts.key) else {
         return said;
@@ -499,6 +485,11 @@ fn progress_words(now: &Moment<'_>, acked: &Acked) -> String {
         .filter(|node| copies.contains(&node.id) && !node.up)
         .map(|node| now.names.node(node.id))
         .collect();
+    let shows_later = |node: &NodeView| {
+        let mut kept = now.kept(node, key);
+        now.covers(node, key, Some(acked.version))
+            && kept.all(|held| held.write != Some(acked.write))
+    };
     let rest = match (holders.len(), lacking.len()) {
         _ if let Some(surfaced) = now.surfaced(key, acked) => {
             // A number at the start would run into that of the write before it.
@@ -511,10 +502,10 @@ fn progress_words(now: &Moment<'_>, acked: &Acked) -> String {
                     all = copies.len()
                 ),
             };
-            let number = surfaced.write.0;
-            tr!("The later write #{number} is on {some_copies}, but it was never acknowledged.")
+            let value = now.cited_write(surfaced.write);
+            tr!("The later write of {value} is on {some_copies}, but it was never acknowledged.")
         }
-        (_, 0) if now.replaced(key, acked) > 0 => {
+        (_, 0) if now.replicas().any(shows_later) => {
             tr!("All copies have it, or what came after it.").to_owned()
         }
         (_, 0) if down.len() == copies.len() => {

@@ -4,22 +4,16 @@ use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::promise::{AnyViolation, Promise, PromiseId};
 use replication::run::Run;
-use replication::scenario::{Narration, NarrationEvent, Scenario, StepTrigger};
+use replication::scenario::{Expect, Narration, NarrationEvent, Scenario, StepTrigger};
 use replication::trace::{Kind, Seq};
 use text::language;
 
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
+use crate::query::round;
 
 /// Something this close to another moment is seen with it, so it gets no stop of its own. In microseconds.
 const NEAR_US: u64 = 200_000;
-
-/// The promises that have a picture of their own on a person's screen, the most telling first.
-pub(crate) const PICTURED: [PromiseId; 3] = [
-    PromiseId::ReadYourWrites,
-    PromiseId::MonotonicReads,
-    PromiseId::ConsistentPrefix,
-];
 
 /// The key moments of a run, as far as it is known: the start, each new line of the narration, the first violation of
 /// each promise that the story is about, and the end. If there is no narration, as after a visitor's change, the list
@@ -100,6 +94,15 @@ impl<'a> NarrationLine<'a> {
             .and_then(|last| now.run.records().get(last));
         let at = last.map_or(SimTime::ZERO, |record| record.at);
         NarrationLine { after, at, say }
+    }
+
+    /// Whether it is said at the cursor, or was said before.
+    pub fn has_come(&self, now: &Moment<'_>) -> bool {
+        if self.after == usize::MAX {
+            now.is_over()
+        } else {
+            self.after <= now.happened && self.at.0 <= now.now_us
+        }
     }
 }
 
@@ -197,9 +200,8 @@ pub fn own_violation(run: &dyn Run) -> Option<usize> {
     own_promises(run.scenario()).find_map(|promise| first_of(run, promise))
 }
 
-/// Whether a run is about a promise: its story mentions it or expects a verdict on it. Without a story, a run is
-/// about all promises. If the visitor has changed a story, any other promise may break because of that, so it counts too. Only
-/// linearizability does not: a system that was never meant to keep it breaks it with and without the change.
+/// Whether a run is about a promise: its story mentions it or expects a verdict on it. Without a story, a run is about all
+/// promises. Only these turn the picture red, because a story does not blame a system for a promise that it never made.
 pub fn is_about(run: &dyn Run, promise: PromiseId) -> bool {
     let scenario = run.scenario();
     let Some(promise) = promise.standard() else {
@@ -208,15 +210,22 @@ pub fn is_about(run: &dyn Run, promise: PromiseId) -> bool {
     if let Some(goal) = &scenario.goal {
         return goal.keep.contains(&promise) || scenario.expect.broken.contains(&promise);
     }
-    scenario.about.is_empty()
-        || scenario.about.contains(&promise)
-        || promise != Promise::Linearizable && !scenario.is_narrated()
+    if round::is_round(scenario) {
+        return round::is_about(scenario, promise.into());
+    }
+    let subjects = subjects_of(scenario);
+    subjects.is_empty() || subjects.contains(&promise)
 }
 
-/// Whether an operation that breaks this promise is red. A story does not blame a system for a stronger promise that it is not
-/// about.
-pub fn is_pictured(run: &dyn Run, promise: PromiseId) -> bool {
-    PICTURED.contains(&promise) || is_about(run, promise)
+/// The promises that the author of a story has named, also if only its steps have lines.
+pub fn subjects_of(story: &Scenario) -> Vec<Promise> {
+    let Expect { broken, kept, .. } = &story.expect;
+    let has_verdicts = !broken.is_empty() || !kept.is_empty();
+    if story.about.is_empty() && has_verdicts && story.is_narrated() {
+        [&broken[..], kept].concat()
+    } else {
+        story.about.clone()
+    }
 }
 
 /// Each line, with the number of earlier lines that wait for the same event. So the second of them is said at the
@@ -249,7 +258,8 @@ pub(crate) fn set_off(now: &Moment<'_>, event: NarrationEvent, number: usize) ->
     }
 }
 
-fn is_turn(kind: &Kind) -> bool {
+/// Whether a record is a fault, its end, a new setting or a new leader.
+pub(crate) fn is_turn(kind: &Kind) -> bool {
     match kind {
         Kind::Crashed { .. }
         | Kind::Restarted { .. }

@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use replication::primitives::ids::OpId;
 use replication::run::Run;
 use replication::scenario::{Scenario, StepTrigger};
 
@@ -20,12 +21,25 @@ pub(crate) type Line = (usize, String);
 #[derive(Clone, Debug, Default)]
 pub struct SceneIndex {
     pub(crate) trace: TraceIndex,
+    /// What the writer's screen compares its wait with.
+    pub earlier_wait: Option<EarlierWait>,
     /// The positions on the last stage. The next stage uses them again.
     placed: RefCell<Option<Placed>>,
     /// The narration of a changed story, and how many records it has in common with the one before the change.
     retold: (Vec<Line>, usize),
     /// The lines of the steps and of the script, and the scenario that they were read from.
     step_lines: (Vec<(StepTrigger, String)>, Option<Arc<Scenario>>),
+}
+
+/// How long a write took in the run before a change.
+#[derive(Clone, Debug)]
+pub struct EarlierWait {
+    /// The write, which has the same number in both runs.
+    pub op: OpId,
+    /// The name of that run, such as "Async".
+    pub name: &'static str,
+    /// The time until its client heard "done", in microseconds.
+    pub us: u64,
 }
 
 /// A layout, and the size of its stage.

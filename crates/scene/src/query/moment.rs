@@ -50,6 +50,11 @@ impl<'a> Moment<'a> {
         }
     }
 
+    /// Whether the run ends at the cursor.
+    pub fn is_over(&self) -> bool {
+        self.run.ended().is_some_and(|(_, at)| at.0 <= self.now_us)
+    }
+
     pub fn is_leaderless(&self) -> bool {
         self.structure.kind == ProtocolKind::Leaderless
     }

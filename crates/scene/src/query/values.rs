@@ -38,6 +38,32 @@ impl Moment<'_> {
         }
     }
 
+    /// A value of a key in a sentence. Words are in quotes.
+    pub fn cited(&self, key: KeyId, value: Value) -> String {
+        match value {
+            Value::Number(_) => self.shown(key, value),
+            Value::Absent => tr!("nothing").to_owned(),
+            _ => tr!("“{value}”", value = self.shown(key, value)),
+        }
+    }
+
+    /// A write in a sentence, by what the stage shows of it.
+    pub fn cited_write(&self, write: WriteId) -> String {
+        let value = self.written(write);
+        let Some(facts) = self.index.write(write) else {
+            return value;
+        };
+        match facts.change {
+            // A bare number would not say which of several keys it is.
+            Change::Set(Value::Number(_)) | Change::Add(_) if self.structure.keys > 1 => {
+                let value = tr!("{name}: {value}", name = self.names.key(facts.key));
+                tr!("“{value}”")
+            }
+            Change::Set(Value::Number(_)) | Change::Add(_) | Change::Call(_) => value,
+            _ => tr!("“{value}”"),
+        }
+    }
+
     /// Whether a value is a set that is too long to be listed.
     pub fn is_counted(&self, value: Value) -> bool {
         let (count, chars) = (value.items().iter()).fold((0, 0), |(count, chars), item| {

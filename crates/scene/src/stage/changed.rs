@@ -9,15 +9,12 @@ use replication::scenario::Conflicts;
 use replication::trace::Kind;
 use text::tr;
 
-use super::exchange::Exchange;
-use super::pen::Style;
 use super::picture::{Actor, Wire};
 use super::signs::{Signs, Urgency, Wish};
 use super::{Context, screen};
-use crate::picture::geometry::{Point, Rect};
-use crate::picture::label::{Face, TextAnchor, width};
+use crate::picture::geometry::Point;
+use crate::query::exchange::Exchange;
 use crate::query::moment::Moment;
-use crate::query::values::hue_class;
 
 /// What a copy has answered for a key.
 type Answer = (NodeId, KeyId, Held);
@@ -203,23 +200,20 @@ pub(super) fn draw_tags(
     wires: &mut [Wire],
     signs: &mut Signs<'_>,
 ) {
-    let m = &context.layout.metrics;
     let bodies = Vec::from_iter(nodes.iter().map(|node| node.rect));
-    for (node, (text, write), is_bad) in &context.changes.tags {
+    for (node, value, is_bad) in &context.changes.tags {
         let Some(body) = bodies.get(usize::from(node.0)).copied() else {
             continue;
         };
         let was = tr!(context: "before a copy’s earlier value", "was");
-        let word_w = signs.pen.tag_size(was).0;
-        let value_w = (width(text, Face::Title, m.small) + m.small).min(9.0 * m.small);
-        let (w, h) = (word_w + value_w + 3.0, m.line + 4.0);
+        let size = signs.pen.value_tag_size(was, &value.0);
         let wish = Wish {
             at: &[body],
             towards: Point::new(body.x, body.y),
             rivals: &bodies,
             urgency: Urgency::High,
         };
-        let Some(spot) = signs.take(&wish, &[(w, h)]) else {
+        let Some(spot) = signs.take(&wish, &[size]) else {
             let its = |wire: &&mut Wire| [wire.from, wire.to].contains(&Place::Node(*node));
             for wire in wires.iter_mut().filter(its) {
                 wire.line.class = wire
@@ -231,16 +225,7 @@ pub(super) fn draw_tags(
             }
             continue;
         };
-        let (pen, at, hue) = (&mut signs.pen, spot.at, hue_class(*write));
         let tone = if *is_bad { "t-bad" } else { "t-muted" };
-        pen.tether(tone, &spot);
-        pen.rect(&format!("tag-body of-past {tone}"), at, 0.5 * h);
-        let word = Rect { w: word_w, ..at };
-        pen.note(&format!("tag {tone}"), word, TextAnchor::Middle, was);
-        let pill = Rect::new(word.right(), at.y + 3.0, value_w, h - 6.0);
-        pen.rect(&format!("pill of-past {hue}"), pill, 0.5 * pill.h);
-        let class = format!("noted on-hue {hue}");
-        let style = Style(Face::Title, m.small, &class);
-        pen.text(style, pill, TextAnchor::Middle, text);
+        signs.pen.value_tag(("of-past", tone), &spot, was, value);
     }
 }

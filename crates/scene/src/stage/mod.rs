@@ -9,7 +9,6 @@ mod buttons;
 mod cells;
 mod changed;
 mod cuts;
-mod exchange;
 pub(crate) mod notes;
 mod pen;
 pub(crate) mod people;
@@ -19,6 +18,8 @@ mod replicas;
 mod screen;
 mod signs;
 mod spoken;
+mod stopwatch;
+mod two_reads;
 mod waits;
 mod wires;
 
@@ -28,11 +29,12 @@ use replication::run::Run;
 use crate::layout::{Cast, Layout};
 use crate::picture::geometry::Rect;
 use crate::picture::label::{Face, TextAnchor};
+use crate::query::exchange::Exchange;
 use crate::query::focus::Focus;
-use crate::query::index::SceneIndex;
+use crate::query::harm::fresh_harm;
+use crate::query::index::{EarlierWait, SceneIndex};
 use crate::query::moment::Moment;
 use changed::Changes;
-use exchange::Exchange;
 use pen::{Pen, Style};
 use quorums::Quorums;
 use signs::{Price, Signs};
@@ -81,8 +83,10 @@ struct Context<'a> {
     now: &'a Moment<'a>,
     layout: &'a Layout,
     focus: Focus,
-    /// The violation in focus.
+    /// The violation whose victim has a red screen: the one in focus, or else the one that has just happened.
     violation: Option<&'a AnyViolation>,
+    /// How long a write took before the visitor's change.
+    earlier_wait: Option<&'a EarlierWait>,
     /// Whether nothing may show that a promise is broken.
     is_exam: bool,
     /// Whether it is the stage of a puzzle.
@@ -124,7 +128,8 @@ fn drawn(
         layout: &layout,
         quorums: Quorums::of(now, &focus),
         focus,
-        violation,
+        violation: violation.or_else(|| fresh_harm(run, index)),
+        earlier_wait: index.earlier_wait.as_ref(),
         is_exam,
         is_board,
         last: last.collect(),
@@ -198,6 +203,7 @@ fn draw_mechanisms(
     notes::draw_handovers(context, &handovers, ground, signs);
     quorums::draw(context, nodes, ground, signs);
     changed::draw_tags(context, nodes, wires, signs);
+    two_reads::draw_tags(context, wires, signs);
     notes::draw(context, [nodes, people], &handovers, signs);
     cuts::draw_tags(context, wires, signs);
 }

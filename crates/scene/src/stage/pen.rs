@@ -1,10 +1,12 @@
 //! Draws the small parts that everything on the stage is made of.
 
+use super::screen::Shown;
 use super::signs::Spot;
 use crate::layout::Sizes;
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::label::{Face, TextAnchor, fit, lines, width};
 use crate::picture::shape::{Form, Shape};
+use crate::query::values::hue_class;
 
 /// Shapes that are being drawn, from the bottom up.
 pub(super) struct Pen<'a> {
@@ -124,6 +126,35 @@ impl<'a> Pen<'a> {
     pub fn tag_size(&self, text: &str) -> (f64, f64) {
         let Sizes { small, line, .. } = *self.m;
         (width(text, Face::Plain, small) + 0.8 * small, 0.92 * line)
+    }
+
+    /// A word and a value in one outline. `subject` and `tone` are its classes.
+    pub fn value_tag(
+        &mut self,
+        (subject, tone): (&str, &str),
+        spot: &Spot,
+        word: &str,
+        (text, write): &Shown,
+    ) {
+        let (at, hue) = (spot.at, hue_class(*write));
+        self.tether(tone, spot);
+        self.rect(&format!("tag-body {subject} {tone}"), at, 0.5 * at.h);
+        let left = Rect {
+            w: self.tag_size(word).0,
+            ..at
+        };
+        self.note(&format!("tag {tone}"), left, TextAnchor::Middle, word);
+        let pill = Rect::new(left.right(), at.y + 3.0, at.w - left.w - 3.0, at.h - 6.0);
+        self.rect(&format!("pill {subject} {hue}"), pill, 0.5 * pill.h);
+        let style = Style(Face::Title, self.m.small, &format!("noted on-hue {hue}"));
+        self.text(style, pill, TextAnchor::Middle, text);
+    }
+
+    /// The size of such a tag.
+    pub fn value_tag_size(&self, word: &str, value: &str) -> (f64, f64) {
+        let Sizes { small, line, .. } = *self.m;
+        let value_w = (width(value, Face::Title, small) + small).min(9.0 * small);
+        (self.tag_size(word).0 + value_w + 3.0, line + 4.0)
     }
 
     /// The line from a sign to what it belongs to, if it needs one.

@@ -7,12 +7,12 @@ use text::tr;
 
 use super::Context;
 use super::changed::Changes;
-use super::exchange::Exchange;
 use super::pen::{Pen, Style};
 use super::picture::Actor;
 use super::signs::{Price, Signs, Urgency, Wish};
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::label::{Face, TextAnchor, width};
+use crate::query::exchange::Exchange;
 use crate::query::focus::Focus;
 use crate::query::moment::Moment;
 use crate::query::values::hue_class;
@@ -31,7 +31,7 @@ pub(super) struct Quorums {
 
 impl Quorums {
     /// The last write and the last read. If a read is in focus, that read and the last write that was done before it. If it
-    /// goes back behind another read, that write need not be done.
+    /// goes back behind another read, that write need not be done. It is a write to the key whose value was too old.
     pub fn of(now: &Moment<'_>, focus: &Focus) -> Quorums {
         if !now.is_leaderless() {
             return Quorums::default();
@@ -39,6 +39,13 @@ impl Quorums {
         let mut evidence = focus.evidence.iter().filter_map(|seq| now.record(*seq));
         let went_back =
             evidence.any(|it| matches!(it.kind, Kind::Saw { op, .. } if Some(op) != focus.op));
+        let stale_key = focus
+            .evidence
+            .iter()
+            .find_map(|seq| match now.record(*seq)?.kind {
+                Kind::Served { op, key, .. } if Some(op) == focus.op => Some(key),
+                _ => None,
+            });
         let wrong = focus.op.and_then(|op| now.index.op(op));
         let wrong = wrong.filter(|facts| facts.invoked.index() < now.happened);
         let wrong = wrong.map(|facts| facts.invoked);
@@ -55,7 +62,10 @@ impl Quorums {
                 };
                 match facts.action {
                     Action::Read { .. } => read = read.max(Some(facts.invoked)),
-                    Action::Write { .. } if wrong.is_none_or(is_before) => {
+                    Action::Write { key, .. }
+                        if wrong.is_none_or(is_before)
+                            && stale_key.is_none_or(|stale| stale == key) =>
+                    {
                         write = write.max(Some(facts.invoked));
                     }
                     Action::Write { .. } => {}

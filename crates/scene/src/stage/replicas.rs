@@ -10,7 +10,7 @@ use super::pen::{Pen, classes};
 use super::picture::Actor;
 use super::spoken::{aria, keys_of};
 use super::waits::Wait;
-use crate::layout::Stand;
+use crate::layout::{Sizes, Stand};
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
@@ -59,8 +59,12 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
             glyphs::pause(Rect::around(at, 0.7 * m.small, 0.8 * m.small)),
         );
     }
-    let mut wait = Wait::of_leader(now, node).filter(|_| node.up && (leads || is_deposed));
-    let waits_for = wait.as_ref().map_or(String::new(), Wait::words);
+    let mut wait = (node.up && (leads || is_deposed))
+        .then(|| Wait::of_leader(now, node))
+        .flatten();
+    let waits_for = wait
+        .as_ref()
+        .map_or(String::new(), |wait| wait.words.clone());
     if let Some(wait) = wait.take_if(|_| stand.wait.h > 0.0) {
         wait.draw(&mut pen, stand.wait, body.centre().x);
     }
@@ -108,7 +112,8 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     }
 }
 
-/// A stack of discs, one for each key. Siblings share a disc side by side.
+/// A stack of discs, one for each key. Siblings share a disc side by side. A write that reads don't show yet is a hollow
+/// part of its disc.
 fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rect) {
     let (now, m) = (context.now, pen.m);
     let keys = keys_of(now, node);
@@ -120,8 +125,8 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
     let sag = |x: f64| ry * (1.0 - ((x - body.x) / rx - 1.0).powi(2)).max(0.0).sqrt();
     let mut top = None;
     for row in 0..rows {
-        let disc = side.cell(1, rows, row);
-        let mut parts = Vec::new();
+        let mut disc = side.cell(1, rows, row);
+        let (mut parts, mut unshown) = (Vec::new(), None);
         match keys.get(row) {
             None => parts.push(match node.hints.last() {
                 Some(hint) => (now.written(hint.write), Some(hint.write), false),
@@ -131,33 +136,45 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
                 parts.push((tr!("+{keys} more", keys = keys.len() - row), None, false));
             }
             Some(key) => {
+                unshown = now.unshown(node, *key).map(|write| {
+                    let shown = now.shown(*key, node.held[usize::from(key.0)].value);
+                    let (at, text) = hollow_part(m, &mut disc, now.written(write), &shown);
+                    (at, (text, Some(write), false), true)
+                });
                 for held in now.kept(node, *key) {
                     let is_lost = held.version.is_some_and(|it| now.is_left_behind(*key, it));
-                    let text = words(now, *key, held, m.small, body.w - m.gap);
+                    let text = words(now, *key, held, m.small, disc.w - m.gap);
                     parts.push((text, held.write, is_lost && !context.is_exam));
                 }
             }
         }
         let (across, down) = pen.grid_for(disc, parts.iter().map(|(text, ..)| text.as_str()));
-        for (i, (text, write, is_lost)) in parts.iter().enumerate() {
-            let at = disc.cell(across, down, i);
-            let (left, right, hue) = (at.x, at.right(), hue_class(*write));
-            top = top.or(Some(hue));
+        let has_rows = keys.len() > 1 || unshown.is_some();
+        let shown = (0..)
+            .zip(parts)
+            .map(|(i, part)| (disc.cell(across, down, i), part, false));
+        for (at, (ref text, write, is_lost), is_unshown) in unshown.into_iter().chain(shown) {
+            let (left, right, hue) = (at.x, at.right(), hue_class(write));
+            let hue = classes(
+                hue,
+                &[(keys.is_empty(), "parked"), (is_unshown, "withheld")],
+            );
+            top.get_or_insert_with(|| hue.clone());
             let (y0, y1) = (at.y + sag(left), at.y + sag(right));
             let numbers = [left, y0, rx, ry, right, y1, at.h, rx, ry, left, y0 + at.h];
             let d = path("M# #A# # 0 0 0 # #v#A# # 0 0 1 # #z", &numbers);
-            let hue = classes(hue, &[(*is_lost, "doomed"), (keys.is_empty(), "parked")]);
+            let hue = classes(&hue, &[(is_lost, "doomed")]);
             pen.path(&format!("disc {hue}"), d);
             let face = Rect {
                 y: at.y + 0.85 * ry,
                 ..at
             }
             .inset(0.25 * m.gap, 0.0);
-            if *is_lost {
+            if is_lost {
                 pen.path("hatch", glyphs::hatch(face.inset(0.0, 0.4 * ry)));
             }
             // Several rows look calm in one size of type.
-            let is_line = keys.len() > 1 && width(text, Face::Plain, m.small) <= face.w;
+            let is_line = has_rows && width(text, Face::Plain, m.small) <= face.w;
             let h = if is_line {
                 face.h.min(1.11 * m.name)
             } else {
@@ -172,8 +189,28 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
     }
     let numbers = [body.x, side.y, rx, ry, body.w, rx, ry, -body.w];
     let lid = path("M# #a# # 0 0 0 # 0a# # 0 0 0 # 0z", &numbers);
-    let top = classes(top.unwrap_or_default(), &[(keys.is_empty(), "parked")]);
+    let top = top.unwrap_or_default();
     pen.path(&format!("lid {top}"), lid);
+}
+
+/// Takes the room for an unshown write from a disc: its upper half, or else its left end. Returns that room, and the write's
+/// text if it fits beside the value that is `shown`.
+fn hollow_part(m: &Sizes, disc: &mut Rect, text: String, shown: &str) -> (Rect, String) {
+    let whole = *disc;
+    let [needed, other] =
+        [&*text, shown].map(|text| width(text, Face::Title, m.small) + 0.6 * m.gap);
+    if whole.h >= 2.4 * m.small && needed.max(other) <= whole.w {
+        *disc = whole.cell(1, 2, 1);
+        return (whole.cell(1, 2, 0), text);
+    }
+    let spare = whole.w - needed - other;
+    let (w, text) = if spare >= 0.0 {
+        (needed + 0.5 * spare, text)
+    } else {
+        (0.9 * m.small, String::new())
+    };
+    (disc.x, disc.w) = (whole.x + w, whole.w - w);
+    (Rect { w, ..whole }, text)
 }
 
 /// A value on a disc. If there are several keys, it has its key's name as far as there is room.
@@ -218,7 +255,7 @@ fn captions(
         taken
     };
     let cell_lines = take(rows.len() as f64);
-    let wait_lines = take(wait.as_ref().map_or(0.0, Wait::lines));
+    let wait_lines = take(if wait.is_some() { 2.0 } else { 0.0 });
     let h = name_h + (cell_lines + wait_lines) * m.line;
     let (anchor, mut y) = match stand.is_beside {
         true => (TextAnchor::Start, room.centre().y - 0.5 * h),

@@ -1,6 +1,7 @@
 //! A person's screen: what became of their last operation, and the promise that it broke.
 //!
-//! It depends only on the run at the cursor, so it stays until the next thing happens to that person.
+//! It depends only on the run at the cursor, so it stays until the next thing happens to that person. A wrong read is red
+//! while the headline is about it, and grey after that.
 
 use replication::primitives::ids::{Held, KeyId, Value, WriteId};
 use replication::promise::{AnyViolation, PromiseId};
@@ -8,14 +9,14 @@ use replication::run::ClientView;
 use replication::trace::{Action, Kind, Outcome};
 use text::tr;
 
-use super::Context;
-use super::exchange::Exchange;
 use super::pen::{Pen, Style};
-use crate::picture::geometry::{Point, Rect, path};
+use super::{Context, stopwatch};
+use crate::picture::geometry::{Point, Rect};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
-use crate::query::beats::{PICTURED, is_pictured};
+use crate::query::exchange::Exchange;
 use crate::query::moment::Moment;
+use crate::query::round::is_round;
 use crate::query::values::hue_class;
 
 /// The most keys of a read that a screen shows.
@@ -24,39 +25,23 @@ const KEYS_MAX: usize = 6;
 /// A value in words, with the write that gives it its colour.
 pub(super) type Shown = (String, Option<WriteId>);
 
-/// The violation that an operation has suffered: the one in focus, or else the most telling one.
+/// The violation for which an operation is red.
 pub(super) fn harm<'a>(context: &Context<'a>, last: &Exchange) -> Option<&'a AnyViolation> {
     let now = context.now;
-    if context.is_exam {
-        return None;
-    }
-    let is_its = |violation: &&AnyViolation| {
-        let kind = now.record(violation.at).map(|record| record.kind);
-        violation.at.index() < now.happened
-            && match last.write() {
-                Some(write) => context.focus.lost == Some(write),
-                None => matches!(kind, Some(Kind::Saw { op, .. }) if op == last.op),
-            }
+    let violation = context.violation.filter(|_| !context.is_exam)?;
+    let is_its = match last.write() {
+        Some(write) => context.focus.lost == Some(write),
+        None => now.wrong_read(violation) == Some(last.op),
     };
-    let in_focus = context.violation.filter(is_its);
-    if in_focus.is_some() || last.write().is_some() {
-        return in_focus;
-    }
-    let ended = now.index.op(last.op)?.ended;
-    let all = now.run.all_violations();
-    let since = &all[all.partition_point(|violation| violation.at < last.invoked)..];
-    let during = since
-        .iter()
-        .take_while(|it| ended.is_none_or(|(ended, _)| it.at <= ended));
-    let mut best: Option<&AnyViolation> = None;
-    let rank = |it: &AnyViolation| (!PICTURED.contains(&it.promise), it.promise);
-    let is_told = |it: &&AnyViolation| is_pictured(now.run, it.promise);
-    for violation in during.filter(is_its).filter(is_told) {
-        best = best
-            .filter(|best| rank(best) <= rank(violation))
-            .or(Some(violation));
-    }
-    best
+    (is_its && violation.at.index() < now.happened).then_some(violation)
+}
+
+/// The words for two reads of one person.
+pub(super) fn first_and_then() -> [&'static str; 2] {
+    [
+        tr!(context: "before a value that was read", "first"),
+        tr!(context: "before a value that was read", "then"),
+    ]
 }
 
 /// Draws a client's screen.
@@ -76,6 +61,9 @@ pub(super) fn draw(
         format!("screen harmed {}", it.promise.name())
     });
     pen.rect(&class, at, 1.2 * m.gap);
+    let wrong = if harm.is_some() { "t-bad" } else { "t-muted" };
+    let earlier = now.harm_of(last.invoked).filter(|_| !context.is_exam);
+    let harm = harm.or(earlier.map(|number| &now.run.all_violations()[number]));
     let inside = at.inset(0.7 * m.gap, 0.5 * m.gap);
     let head = Rect {
         h: m.line,
@@ -93,8 +81,8 @@ pub(super) fn draw(
         (Some(Outcome::Unknown), _) => ("t-warn", tr!("no answer")),
     };
     let (tone, status) = match harm {
-        Some(_) if is_write => ("t-bad", tr!("saved, but lost")),
-        Some(violation) => ("t-bad", tr(violation.promise.title())),
+        Some(_) if is_write => (wrong, tr!("saved, but lost")),
+        Some(violation) => (wrong, tr(violation.promise.title())),
         None => (tone, status),
     };
     let is_roomy = width(status, Face::Title, m.small) <= head.w;
@@ -109,7 +97,7 @@ pub(super) fn draw(
     // The name of a promise alone does not say that it is broken.
     if harm.is_some() && width(status, face, m.small) + 2.0 * m.small <= head.w {
         let at = Point::new(head.x + 0.4 * m.small, head.centre().y);
-        pen.path("broken", glyphs::cross(at, 0.3 * m.small));
+        pen.path(&format!("broken {wrong}"), glyphs::cross(at, 0.3 * m.small));
     }
     let keys = match last.action {
         Action::Write { write, .. } => {
@@ -120,7 +108,9 @@ pub(super) fn draw(
                 now.requested(write)
             };
             let is_long = width(&text, Face::Plain, m.small) > 0.7 * body.w;
-            let at = if is_long {
+            let at = if is_round(now.run.scenario()) {
+                stopwatch::draw(context, pen, body, &last)
+            } else if is_long {
                 body
             } else {
                 body.inset(0.08 * body.w, 0.12 * body.h)
@@ -137,6 +127,10 @@ pub(super) fn draw(
         let all = Moment::all_held(&client.seen, &client.siblings, key);
         all.map(|held| shown(now, key, held)).collect()
     };
+    let above_price = harm
+        .is_none()
+        .then(|| stopwatch::draw_below_read(context, pen, body, &last));
+    let body = above_price.flatten().unwrap_or(body);
     let (upper, lower) = (body.cell(1, 2, 0), body.cell(1, 2, 1));
     match harm.and_then(|violation| Harm::of(now, violation, &last)) {
         Some(Harm::OwnWrite(key, wrote)) => {
@@ -153,17 +147,21 @@ pub(super) fn draw(
                 &seen(key),
             );
         }
-        Some(Harm::WentBack(key, before)) => went_back(pen, body, before, &seen(key)),
+        Some(Harm::WentBack(key, before)) => {
+            let [first, then] = first_and_then();
+            row(pen, upper, first, &[before]);
+            row(pen, lower, then, &seen(key));
+        }
         Some(Harm::Gap { missing, shown }) => {
             let gap = upper.inset(0.0, 0.15 * m.gap);
-            pen.rect("gap", gap, 0.8 * m.gap);
+            pen.rect(&format!("gap {wrong}"), gap, 0.8 * m.gap);
             let words = tr!("{key} missing", key = now.names.key(missing));
-            pen.note("t-bad", gap, TextAnchor::Middle, &words);
+            pen.note(wrong, gap, TextAnchor::Middle, &words);
             row(pen, lower, "", &seen(shown));
         }
         Some(Harm::Old(key)) => {
             pen.note(
-                "t-bad",
+                wrong,
                 Rect { h: m.line, ..body },
                 TextAnchor::Middle,
                 tr!("old value"),
@@ -275,50 +273,6 @@ pub(super) fn shown(now: &Moment<'_>, key: KeyId, held: Held) -> Shown {
         value => now.shown(key, value),
     };
     (text, held.write)
-}
-
-/// The newer value, an arrow that turns back, and the older value.
-fn went_back(pen: &mut Pen<'_>, body: Rect, before: Shown, after: &[Shown]) {
-    let m = pen.m;
-    let arrow_w = 0.2 * body.w;
-    let half = 0.5 * (body.w - arrow_w);
-    let is_short = |(text, _): &Shown| width(text, Face::Title, m.small) + m.gap <= half;
-    let (newer, arrow, older) = if is_short(&before) && after.iter().all(is_short) {
-        let line = body.inset(0.0, 0.16 * body.h);
-        let part = |x: f64, w: f64| Rect::new(line.x + x, line.y, w, line.h);
-        (
-            part(0.0, half),
-            part(half, arrow_w),
-            part(half + arrow_w, half),
-        )
-    } else {
-        let values = Rect {
-            w: body.w - arrow_w,
-            ..body
-        };
-        let arrow = Rect::new(values.right(), body.y, arrow_w, body.h);
-        (values.cell(1, 2, 0), arrow, values.cell(1, 2, 1))
-    };
-    row(pen, newer, "", &[before]);
-    row(pen, older, "", after);
-    let (at, r) = (arrow.centre(), 0.2 * arrow_w);
-    let (left, tip) = (at.x - 1.6 * r, 0.8 * r);
-    let numbers = [
-        at.x - r,
-        at.y - r,
-        at.x + 0.5 * r,
-        r,
-        r,
-        2.0 * r,
-        left,
-        tip,
-        -tip,
-        -tip,
-        tip,
-        tip,
-        tip,
-    ];
-    pen.path("back", path("M# #H#a# # 0 0 1 0 #H#m# #l# #l# #", &numbers));
 }
 
 /// Values side by side, after a word.

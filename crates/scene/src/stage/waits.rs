@@ -1,144 +1,116 @@
-//! What a write waits for before it is "done": a slot for each acknowledgement, which fills when that arrives.
+//! What a write waits for before it is "done": W slots. Each names its copy, and fills when that has acknowledged.
 
-use replication::primitives::ids::{ClientId, PartitionId};
+use replication::primitives::ids::ClientId;
 use replication::run::NodeView;
 use replication::scenario::Ack;
-use text::tr;
+use text::{tr, trn};
 
 use super::Context;
-use super::pen::{Pen, Style};
+use super::pen::{Pen, Style, classes};
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::query::moment::Moment;
+use crate::query::waits::{AckSlot, Acks};
 
 /// The slots of a write.
 pub(super) struct Wait {
-    /// How many are filled.
-    have: u8,
-    /// How many there are.
-    need: u8,
-    /// What they are called, if there are any.
-    whom: Whom,
+    slots: Vec<NamedSlot>,
+    /// "waits for a majority".
+    pub words: String,
+    /// The same for a narrow place.
+    short: String,
 }
 
-/// How to say whom a write waits for.
-#[derive(Clone, Copy)]
-enum Whom {
-    Number,
-    All,
-    Majority,
+struct NamedSlot {
+    /// Whom it stands for, the longest form first.
+    names: [String; 2],
+    is_filled: bool,
 }
 
 impl Wait {
-    /// The followers that a leader waits for. The slots stay filled by the last write until the next one comes.
+    /// The copies that a leader waits for. The slots stay filled by the last write until the next one sets off.
     pub fn of_leader(now: &Moment<'_>, node: &NodeView) -> Option<Wait> {
-        if now.has_many_leaders() {
-            // With one order for all, the leaders wait for the one that sets it.
-            return (!now.has_logs()).then(|| Wait::new(0, 0, Whom::Number));
-        }
-        // The head of a chain waits for nobody, and does not say "done".
-        let log = now
-            .log_of(node, PartitionId(0))
-            .filter(|_| !now.run.scenario().is_chain())?;
-        let followers = now.structure.nodes - 1;
-        let (need, whom) = match now.run.settings().ack {
-            Ack::Async => (0, Whom::Number),
-            Ack::SemiSync { .. } if log.fallen_back => (0, Whom::Number),
-            Ack::SemiSync { k, .. } => (k, Whom::Number),
-            Ack::Sync => (followers, Whom::All),
-            Ack::Quorum => (now.structure.nodes / 2, Whom::Majority),
-            Ack::Standbys { count, .. } => (count, Whom::Number),
-            Ack::InSync { .. } if now.options().ack_leader_alone => (0, Whom::Number),
-            Ack::InSync { min, .. } => {
-                let members = now.in_sync_members().count_ones() as u8;
-                (members.max(min).saturating_sub(1), Whom::Number)
-            }
-        };
-        let waiting = node.waiting.iter().rfind(|waiting| waiting.write.is_some());
-        let last = now.index.last_acked(now.happened);
-        let have = match waiting {
-            // The leader counts itself, once the write is on its own disk.
-            Some(waiting) => {
-                let is_on_disk = node.logs.iter().all(|log| log.persisted == log.length);
-                waiting.have.saturating_sub(is_on_disk.into())
-            }
-            None if last.is_some_and(|acked| acked.by == node.id) => need,
-            None => 0,
-        };
-        Some(Wait::new(have, need, whom))
+        Some(Wait::new(now, &Acks::at_leader(now, node)?))
     }
 
     /// Without a leader: the copies that a client's write waits for. The last writer keeps its slots, in a puzzle
-    /// only until it reads.
-    /// Before the first write, the first client has them.
+    /// only until it reads. Before the first write, the first client has them.
     pub fn of_writer(context: &Context<'_>, client: ClientId) -> Option<Wait> {
-        let usual = context.now.run.settings().w;
+        let now = context.now;
         let own = context.last[usize::from(client.0)];
-        let under_way = own.filter(|it| it.write().is_some() && it.ended.is_none());
-        match under_way.or(context.quorums.last_write) {
-            _ if !context.now.is_leaderless() => None,
-            Some(_) if context.is_board && own.is_some_and(|it| it.write().is_none()) => None,
-            Some(write) => (write.op.client == client)
-                .then(|| Wait::new(write.have(), write.need.unwrap_or(usual), Whom::Number)),
-            None => (client.0 == 0).then(|| Wait::new(0, usual, Whom::Number)),
+        let under_way = own.filter(|last| last.write().is_some() && last.ended.is_none());
+        let write = under_way.or(context.quorums.last_write);
+        let has_slots = match write {
+            Some(_) if context.is_board && own.is_some_and(|last| last.write().is_none()) => false,
+            Some(write) => write.op.client == client,
+            None => client.0 == 0,
+        };
+        (has_slots && now.is_leaderless())
+            .then(|| Wait::new(now, &Acks::without_leader(now, write.as_ref())))
+    }
+
+    fn new(now: &Moment<'_>, acks: &Acks) -> Wait {
+        let named = |AckSlot { copy, is_filled }| {
+            let names = match copy.map(|copy| now.names.node(copy)) {
+                Some(name) => [name.to_owned(), abbreviated(name)],
+                None => [
+                    tr!(context: "a slot that any copy can fill", "any").to_owned(),
+                    "?".to_owned(),
+                ],
+            };
+            NamedSlot { names, is_filled }
+        };
+        let need = acks.need;
+        let words = match acks.leader {
+            Some(_) if need == 1 => tr!("waits for itself").to_owned(),
+            Some(_) if now.run.settings().ack == Ack::Quorum => {
+                tr!("waits for a majority").to_owned()
+            }
+            _ => trn!(need, "waits for {need} copy", "waits for {need} copies"),
+        };
+        Wait {
+            slots: acks.slots().into_iter().map(named).collect(),
+            words,
+            short: tr!(context: "a number of copies", "waits for {need}"),
         }
-    }
-
-    fn new(have: u8, need: u8, whom: Whom) -> Wait {
-        Wait { have, need, whom }
-    }
-
-    /// "waits for a majority".
-    pub fn words(&self) -> String {
-        match (self.need, self.whom) {
-            (0, _) => tr!("waits for nobody").to_owned(),
-            (need, Whom::Number) => tr!(context: "a number of copies", "waits for {need}"),
-            (need, Whom::All) => tr!("waits for all {need}"),
-            (_, Whom::Majority) => tr!("waits for a majority").to_owned(),
-        }
-    }
-
-    /// How many lines of notes it takes.
-    pub fn lines(&self) -> f64 {
-        if self.need == 0 { 1.0 } else { 2.0 }
     }
 
     /// Draws the slots at the lower edge of `within`, as near to `x` as they fit, and the words above them.
     pub fn draw(&self, pen: &mut Pen<'_>, within: Rect, x: f64) {
         let m = pen.m;
-        let need = f64::from(self.need);
         let near = |w: f64| (x - 0.5 * w).min(within.right() - w).max(within.x);
-        let step = (1.14 * m.slot).min(within.w / need.max(1.0));
-        let step = step.min((within.h - 1.1 * m.small).max(m.line).min(within.h));
-        for slot in 0..self.need {
-            let x = near(need * step) + (f64::from(slot) + 0.5) * step;
-            let (at, r) = (Point::new(x, within.bottom() - 0.5 * step), 0.43 * step);
-            if slot < self.have {
-                pen.circle("slot filled", at, r);
-                pen.path("check", glyphs::check(at, r));
-            } else {
-                pen.circle("slot", at, r);
-            }
-        }
-        let above = within.h - if self.need == 0 { 0.0 } else { step };
-        let h = above.min(m.line);
-        let words = self.words();
-        let short = match (self.need, self.whom) {
-            (0, _) => tr!("no wait").to_owned(),
-            // A bare number would only repeat what the slots show.
-            (_, Whom::Number) => String::new(),
-            (need, Whom::All) => tr!(context: "a number of copies", "all {need}"),
-            (_, Whom::Majority) => tr!("majority").to_owned(),
+        let is_crowded = within.w < 1.3 * m.small * self.slots.len() as f64;
+        let rows = if is_crowded && within.h >= 2.4 * m.small {
+            2
+        } else {
+            1
         };
+        let columns = self.slots.len().div_ceil(rows);
+        let row_h = ((within.h - 1.1 * m.small) / rows as f64)
+            .max(m.line)
+            .min(1.14 * m.slot.max(m.line));
+        let h = (rows as f64 * row_h).min(within.h);
+        let widths = self
+            .slots
+            .iter()
+            .map(|slot| width(&slot.names[0], Face::Title, m.small));
+        let step = widths.fold(2.0 * m.small, f64::max) + 1.5 * m.small;
+        let w = (columns as f64 * step).min(within.w);
+        let all = Rect::new(near(w), within.bottom() - h, w, h);
+        for (place, slot) in self.slots.iter().enumerate() {
+            slot.draw(pen, all.cell(columns, rows, place).grown(-0.1 * m.small));
+        }
+
+        let h = (within.h - h).min(m.line);
         for (face, words) in [
-            (Face::Title, &words),
-            (Face::Plain, &words),
-            (Face::Plain, &short),
+            (Face::Title, &self.words),
+            (Face::Plain, &self.words),
+            (Face::Plain, &self.short),
         ] {
             let w = width(words, face, m.small) + 1.0;
-            if w <= within.w && h >= m.small && !words.is_empty() {
-                let line = Rect::new(near(w), within.y + above - h, w, h);
+            if w <= within.w && h >= m.small {
+                let line = Rect::new(near(w), all.y - h, w, h);
                 pen.text(
                     Style(face, m.small, "t-muted wait"),
                     line,
@@ -148,5 +120,42 @@ impl Wait {
                 break;
             }
         }
+    }
+}
+
+impl NamedSlot {
+    /// If there is no room for both, the name counts more than the check mark.
+    fn draw(&self, pen: &mut Pen<'_>, at: Rect) {
+        let size = pen.m.small;
+        let filled = [(self.is_filled, "filled")];
+        pen.rect(&classes("slot", &filled), at, 0.5 * at.h.min(at.w));
+        let mut names = self
+            .names
+            .iter()
+            .map(|name| (name.as_str(), width(name, Face::Title, size) + 0.1));
+        let (name, name_w) = names.find(|(_, w)| *w <= at.w).unwrap_or_default();
+        let has_check = self.is_filled && (name.is_empty() || name_w + 1.25 * size <= at.w);
+        let check_w = if has_check { size.min(at.w) } else { 0.0 };
+        let left = at.centre().x - 0.5 * (check_w + name_w);
+        if has_check {
+            let middle = Point::new(left + 0.45 * check_w, at.centre().y);
+            pen.path("check", glyphs::check(middle, 0.7 * check_w));
+        }
+        let style = Style(Face::Title, size, &classes("slot-name", &filled));
+        pen.text(
+            style,
+            Rect::new(left + check_w, at.y, name_w, at.h),
+            TextAnchor::Middle,
+            name,
+        );
+    }
+}
+
+/// The number of "F11" or "Oslo 2", or else the first letters of a name.
+fn abbreviated(name: &str) -> String {
+    let stem = name.trim_end_matches(|letter: char| letter.is_ascii_digit());
+    match &name[stem.len()..] {
+        "" => name.chars().take(3).collect(),
+        number => number.to_owned(),
     }
 }

@@ -7,7 +7,7 @@ use replication::trace::MessageKind;
 
 use super::pen::classes;
 use super::picture::Wire;
-use super::{Context, notes, screen};
+use super::{Context, notes, screen, two_reads};
 use crate::picture::shape::Shape;
 use crate::query::values::hue_class;
 use crate::records::is_chatter;
@@ -82,6 +82,9 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
                 it.heard.iter().for_each(|copy| join(hub, copy, why));
             }
         }
+    }
+    if let Some([first, _]) = two_reads::ways(context) {
+        join(first.asker, Place::Node(first.copy), Use::Read);
     }
     let proxy = now.structure.proxy().map(Place::Node);
     let hidden = proxy.filter(|proxy| layout.body(*proxy).is_none());

@@ -1,6 +1,7 @@
 //! The time line: its markers, its strip, its pacing, and stepping from event to event.
 
 mod alignment;
+mod before_after;
 mod operations;
 mod pacing;
 mod scale;

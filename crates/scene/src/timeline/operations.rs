@@ -3,7 +3,7 @@
 use std::cell::OnceCell;
 use std::ops::Range;
 
-use replication::primitives::ids::{Change, ClientId, Held, KeyId, Value, WriteId};
+use replication::primitives::ids::{Change, ClientId, Held, KeyId, OpId, Value, WriteId};
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::trace::{Action, Kind, Outcome, Record};
@@ -41,6 +41,8 @@ pub(super) struct BarLook {
     pub kind: BarKind,
     pub hue: Option<Hue>,
     words: String,
+    /// What a read has seen, without the verb.
+    values: Option<String>,
     /// What follows the words, even if they are cut short.
     sign: &'static str,
     /// How wide a bar has to be for the whole label, in pixels.
@@ -88,7 +90,22 @@ pub(super) fn near<'a>(
     ops
 }
 
-impl LaneOp<'_> {
+impl<'a> LaneOp<'a> {
+    /// An operation of the run with this number, by that run's own clock. `None` unless it has ended.
+    pub fn of(source: &StripSource<'a>, number: usize, op: OpId) -> Option<Self> {
+        let (run, index) = source.runs[number];
+        let facts = index.trace.op(op)?;
+        let [from_us, until_us] =
+            [facts.invoked, facts.ended?.0].map(|seq| run.records()[seq.index()].at.0);
+        Some(LaneOp {
+            run: number,
+            facts,
+            from_us,
+            until_us,
+            look: OnceCell::new(),
+        })
+    }
+
     /// What it looks like. It names its keys only if it then fits into `width_max` pixels.
     pub fn look(&self, source: &StripSource<'_>, width_max: f64) -> &BarLook {
         self.look.get_or_init(|| self.find_look(source, width_max))
@@ -112,7 +129,9 @@ impl LaneOp<'_> {
             (_, Action::Write { write, key, change }) => {
                 writes(&now, write, change, names_keys.then_some(key))
             }
-            (Some(Outcome::Answered), _) => reads(&now, &seen, names_keys),
+            (Some(Outcome::Answered), _) => {
+                tr!(context: "what a person gets", "reads {values}", values = values_read(&now, &seen, names_keys))
+            }
             _ => tr!("no answer").to_owned(),
         };
         let needs = |words: &str| label_width(words) + label_width(sign) + PADDING;
@@ -129,6 +148,7 @@ impl LaneOp<'_> {
             hue: write.map(Hue::of),
             width: needs(&words),
             words,
+            values: (!seen.is_empty()).then(|| values_read(&now, &seen, false)),
             sign,
         }
     }
@@ -172,11 +192,15 @@ impl LaneOp<'_> {
 }
 
 impl BarLook {
-    /// Its label, for a bar of this width.
+    /// Its label, for a bar of this width. A narrow read keeps its values, and loses its verb.
     pub fn label(&self, bar_width: f64) -> String {
         // Rounding must not cut a label that has the width that it asked for.
         let room = bar_width + 0.01 - PADDING - label_width(self.sign);
-        fit(&self.words, Face::Title, STRIP_TYPE, room) + self.sign
+        let values = self
+            .values
+            .as_ref()
+            .filter(|_| label_width(&self.words) > room);
+        fit(values.unwrap_or(&self.words), Face::Title, STRIP_TYPE, room) + self.sign
     }
 }
 
@@ -199,8 +223,8 @@ fn writes(now: &Moment<'_>, write: WriteId, change: Change, key: Option<KeyId>) 
     }
 }
 
-/// "reads $100", or with keys "reads x = 1, y = 0".
-fn reads(now: &Moment<'_>, seen: &[(KeyId, Held)], names_keys: bool) -> String {
+/// "$100", or with keys "x = 1, y = 0".
+fn values_read(now: &Moment<'_>, seen: &[(KeyId, Held)], names_keys: bool) -> String {
     let value = |(key, held): &(KeyId, Held)| match names_keys {
         true => tr!(
             "{key} = {value}",
@@ -212,9 +236,8 @@ fn reads(now: &Moment<'_>, seen: &[(KeyId, Held)], names_keys: bool) -> String {
     };
     let values: Vec<String> = seen.iter().map(value).collect();
     // A single value may be a list with commas.
-    let values = joined(&values, &|one, next| match names_keys {
+    joined(&values, &|one, next| match names_keys {
         true => tr!("{one}, {next}"),
         false => tr!("{one} / {next}"),
-    });
-    tr!(context: "what a person gets", "reads {values}")
+    })
 }

@@ -7,6 +7,7 @@
 //! The result is a piecewise linear function. It only reads records, and each of them once.
 
 use std::collections::VecDeque;
+use std::ops::Range;
 
 use replication::primitives::ids::Place;
 use replication::primitives::time::SimTime;
@@ -24,6 +25,8 @@ const HOP_MS_MIN: f64 = 500.0;
 const HOP_MS_MAX: f64 = 1200.0;
 /// Between these limits a hop is shown four times slower than it is, so that a slow link looks slow.
 const HOP_MS_PER_US: f64 = 0.004;
+/// How many times longer a hop takes in a replay.
+const REPLAY_SLOWDOWN: f64 = 1.8;
 /// The most time for a stretch without hops, in milliseconds.
 const SILENCE_MS_MAX: f64 = 500.0;
 /// The pace of a short silence, of a busy run, and of what is not known yet: half of real time.
@@ -50,6 +53,8 @@ pub struct Pacing {
     read: Vec<(usize, Option<Record>)>,
     /// Where the cursor is at each moment of the second run.
     alignment: Alignment,
+    /// The stretch that is replayed slowly, in microseconds.
+    replayed_us: Range<u64>,
 }
 
 /// A stretch of constant pace, by its end.
@@ -83,6 +88,14 @@ impl Pacing {
         }
     }
 
+    /// A pacing that gives the hops between two moments more time. It has not read the records yet.
+    pub fn replaying(from: SimTime, until: SimTime) -> Self {
+        Pacing {
+            replayed_us: from.0..until.0,
+            ..Pacing::default()
+        }
+    }
+
     /// Where the cursor is at a moment of the run with this number.
     pub(super) fn cursor(&self, run: usize, at: SimTime) -> SimTime {
         match run {
@@ -97,7 +110,10 @@ impl Pacing {
             last.is_none() || run.records().get(count - 1) == last.as_ref()
         };
         if runs.len() != self.read.len() || !runs.iter().zip(&self.read).all(is_same) {
-            *self = Pacing::aligned(std::mem::take(&mut self.alignment));
+            *self = Pacing {
+                replayed_us: self.replayed_us.clone(),
+                ..Pacing::aligned(std::mem::take(&mut self.alignment))
+            };
             self.read.resize(runs.len(), (0, None));
         }
         let (count, last) = self.settled;
@@ -190,7 +206,10 @@ impl Pacing {
         let oldest_us = is_full.then(|| self.recent_us.pop_front()).flatten();
         let is_busy = oldest_us.is_some_and(|oldest_us| sent_us - oldest_us < BUSY_US);
         let length_us = (end_us - sent_us) as f64;
-        let wanted_ms = (flight_us as f64 * HOP_MS_PER_US).clamp(HOP_MS_MIN, HOP_MS_MAX);
+        let mut wanted_ms = (flight_us as f64 * HOP_MS_PER_US).clamp(HOP_MS_MIN, HOP_MS_MAX);
+        if self.replayed_us.contains(&sent_us) {
+            wanted_ms *= REPLAY_SLOWDOWN;
+        }
         let hop = Hop {
             end_us,
             ms_per_us: match is_busy {

@@ -17,7 +17,7 @@ pub(super) type LeastWidth = (u64, u64, f64);
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Scale {
     /// Its corners, in order: milliseconds of screen time, and pixels.
-    corners: Vec<(f64, f64)>,
+    pub(super) corners: Vec<(f64, f64)>,
 }
 
 /// A span of a run, and the widths that its parts ask for.

@@ -28,7 +28,7 @@ const LANES_MAX: usize = 4;
 const MARKS_HEIGHT: f64 = 16.0;
 const LANE_HEIGHT: f64 = 17.0;
 /// The least room between two bars of a lane, and after a name, in pixels.
-const GAP: f64 = 4.0;
+pub(super) const GAP: f64 = 4.0;
 /// The share of the strip's width that a margin has, and the limits for that, in pixels.
 const MARGIN: (f64, f64, f64) = (0.07, 20.0, 80.0);
 /// The share of the strip's width that names may have.
@@ -65,8 +65,10 @@ pub struct Strip {
     pub right: f64,
     /// Where moments are.
     pub scale: Scale,
+    /// Whether its second lane is the run before a change, in which the cursor has no place.
+    pub is_before_and_after: bool,
     /// The places of the cursor for which it is good, in microseconds.
-    held_us: Range<u64>,
+    pub(super) held_us: Range<u64>,
 }
 
 /// The operations of a person, or of a run.
@@ -140,7 +142,7 @@ impl BarKind {
 impl Strip {
     /// The strip around a place of the cursor, for a size in pixels. If it is too low for a lane, it is only a scale.
     pub fn around(source: &StripSource<'_>, cursor: SimTime, size: (f64, f64)) -> Strip {
-        let lanes_max = LANES_MAX.min(((size.1 - MARKS_HEIGHT) / LANE_HEIGHT) as usize);
+        let lanes_max = lanes_in(size.1);
         let mut lanes = all_lanes(source, cursor, size.0 < NARROW);
         let calm_us = keep_busiest(&mut lanes, lanes_max, cursor.0);
         let named = |(name, _): &NearLane<'_>| width(name, Face::Plain, STRIP_TYPE) + 2.0 * GAP;
@@ -173,6 +175,11 @@ impl Strip {
     pub fn holds(&self, cursor: SimTime) -> bool {
         self.held_us.contains(&cursor.0)
     }
+}
+
+/// How many lanes a strip of this height has room for.
+pub(super) fn lanes_in(height: f64) -> usize {
+    LANES_MAX.min(((height - MARKS_HEIGHT) / LANE_HEIGHT) as usize)
 }
 
 /// A lane for each person, or for each of two runs.
@@ -329,6 +336,7 @@ impl WindowChoice<'_> {
             left,
             right,
             scale,
+            is_before_and_after: false,
             held_us: 0..0,
         }
     }

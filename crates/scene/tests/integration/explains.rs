@@ -6,7 +6,7 @@ use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use scene::picture::geometry::Rect;
 use scene::stage::{Actor, Stage, for_exam};
-use scene::{Form, ToldMoment, draws_proxy, stage, told_moment};
+use scene::{Form, caption, draws_proxy, is_introduction, stage};
 
 const DESK: (f64, f64) = (1440.0, 590.0);
 
@@ -58,11 +58,11 @@ fn slots(actor: &Actor) -> (usize, usize) {
 #[test]
 fn each_mode_has_its_own_wait_at_rest() {
     for (mode, nodes, need, words) in [
-        ("async", 3, 0, "waits for nobody"),
-        ("semi_sync", 3, 1, "waits for 1"),
-        ("sync", 3, 2, "waits for all 2"),
-        ("quorum", 3, 1, "waits for a majority"),
-        ("quorum", 7, 3, "waits for a majority"),
+        ("async", 3, 1, "waits for itself"),
+        ("semi_sync", 3, 2, "waits for 2 copies"),
+        ("sync", 3, 3, "waits for 3 copies"),
+        ("quorum", 3, 2, "waits for a majority"),
+        ("quorum", 7, 4, "waits for a majority"),
     ] {
         for size in [DESK, (390.0, 400.0), (700.0, 300.0)] {
             for (ms, filled) in [(0, 0), (9000, need)] {
@@ -77,7 +77,7 @@ fn each_mode_has_its_own_wait_at_rest() {
 #[test]
 fn slots_fill_one_by_one_and_the_write_is_saved_only_when_all_are_full() {
     let is_leaderless = |watched: &Watched| watched.run().scenario().structure.proxy().is_some();
-    for mut watched in [led("sync", 4), leaderless(5, (3, 2), "")] {
+    for mut watched in [led("sync", 3), leaderless(5, (3, 2), "")] {
         let mut seen = Vec::new();
         for ms in 11..1500 {
             watched.seek_ms(ms);
@@ -206,8 +206,15 @@ fn each_of_the_three_violations_has_its_own_picture_without_being_in_focus() {
         (
             "vanishing-comment",
             Promise::MonotonicReads,
-            "back",
-            &["Alice", "Monotonic reads", "Great photo!", "empty"],
+            "pill",
+            &[
+                "Alice",
+                "Monotonic reads",
+                "first",
+                "Great photo!",
+                "then",
+                "empty",
+            ],
         ),
         (
             "answer-before-question",
@@ -228,7 +235,7 @@ fn each_of_the_three_violations_has_its_own_picture_without_being_in_focus() {
         let exam = for_exam(watched.run(), &watched.index, DESK, asked);
         for group in exam.groups() {
             assert!(!has(group.class, "bad"), "{story}");
-            for class in ["bad", "t-bad", "harmed", "halo", "gap", "back"] {
+            for class in ["bad", "t-bad", "harmed", "halo", "gap", "broken", "of-read"] {
                 assert!(having(&group.shapes, class).is_empty(), "{story}: {class}");
             }
         }
@@ -305,22 +312,27 @@ fn the_playground_has_few_words_in_few_sizes_that_can_be_read() {
 }
 
 #[test]
-fn a_sentence_says_if_it_is_about_another_moment() {
+fn a_sentence_goes_when_the_stage_has_changed() {
     let story = shipped().into_iter().find(|it| it.0 == "double-transfer");
     let mut watched = Watched::of(story.expect("a story").1);
     let mut about = |ms| {
         watched.seek_ms(ms);
-        told_moment(watched.run(), &watched.index, None)
+        let (run, index) = (watched.run(), &watched.index);
+        (
+            caption(run, index, None).headline,
+            is_introduction(run, index, None),
+        )
     };
     // The read is wrong at 1189.956 ms, and the follower has the write 40 ms later.
     assert_eq!(
         [0, 900, 1190, 1500].map(&mut about),
         [
-            None,
-            Some(ToldMoment::WholeStory),
-            None,
-            Some(ToldMoment::Earlier)
+            ("Alice puts $100 into her account.", false),
+            ("Alice puts $100 into her account.", true),
+            ("Her payment is missing.", false),
+            ("Alice’s own write was missing.", false)
         ]
+        .map(|(headline, is_first)| (headline.to_owned(), is_first))
     );
 }
 

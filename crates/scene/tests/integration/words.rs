@@ -237,10 +237,10 @@ fn the_caption_agrees_with_the_notes_about_a_crash_and_a_lock() {
     check(
         all.join("\n"),
         expect![[r#"
-        The manager has noticed the crash.
-        The followers have noticed the crash.
-        The manager has not noticed yet, or is asking the other replicas which writes they have.
-        L can’t say “done” yet: 1 copy has #1, and it needs 2 copies."#]],
+            The manager has noticed the crash.
+            The followers have noticed the crash.
+            The manager has not noticed yet, or is asking the other replicas which writes they have.
+            The write of 1 needs 2 copies. F1 is paused: new messages wait."#]],
     );
 }
 
@@ -258,14 +258,14 @@ fn a_write_without_an_answer_that_stands_is_told_beside_the_last_that_was_acknow
         note("sync-one-dead-follower", 60_000),
         expect![[r#"
             12A: #1 is the last “done” write; #3 is not “done”, and is on 2 of 3 copies
-            L can’t say “done” yet: 2 copies have #3, and it needs 3 copies."#]],
+            The leader waits for F2. The write of “14C” needs 3 copies."#]],
     );
     // Once somebody has seen the write, nobody may be shown anything older.
     check(
         note("failed-but-there", 7_700),
         expect![[r#"
             paid: #2, never “done”, but seen, on 3 of 3 copies
-            The later write #2 is on all copies, but it was never acknowledged."#]],
+        "#]],
     );
     check(
         note("the-lost-done", 1_500),
@@ -284,7 +284,7 @@ fn a_write_without_an_answer_that_stands_is_told_beside_the_last_that_was_acknow
         note("trap-two-writes", 1_050),
         expect![[r#"
             Alice: #1, “done”, on 3 of 5 copies; 2 have a newer one
-        "#]],
+            The write of “Bob” needs 3 copies."#]],
     );
 }
 
@@ -356,7 +356,7 @@ fn a_violation_has_the_words_that_its_story_has_for_it() {
 }
 
 #[test]
-fn of_two_runs_each_keeps_what_it_says_of_a_broken_promise() {
+fn of_two_runs_each_names_its_harm_while_the_screen_is_red() {
     let mut shipped = shipped().into_iter();
     let story = shipped.find(|(file, _)| file.contains("double-transfer"));
     let mut watched = Watched::of(story.expect("the story is shipped").1);
@@ -364,9 +364,9 @@ fn of_two_runs_each_keeps_what_it_says_of_a_broken_promise() {
         watched.seek_ms(ms);
         state_caption(watched.run(), &watched.index, None).headline
     };
-    assert_eq!(said(1_100), "The leader said “done” for #2.");
-    assert_eq!(said(1_300), "Her payment is missing.");
-    assert_eq!(said(3_000), "Her payment is missing.");
+    assert_eq!(said(1_100), "The leader said “done” for $40.");
+    assert_eq!(said(1_190), "Her payment is missing.");
+    assert_eq!(said(1_300), "Alice’s own write was missing.");
 }
 
 #[test]
@@ -427,7 +427,7 @@ fn a_violation_that_is_lit_is_what_is_told_unless_a_line_tells_of_it() {
 }
 
 #[test]
-fn what_was_told_makes_room_once_something_else_has_turned_and_it_could_be_read() {
+fn a_line_makes_room_once_the_stage_has_changed() {
     let told = r#"{
         "version": 1, "title": "Three writes",
         "protocol": { "kind": "single_leader", "nodes": 2, "ack": { "mode": "async" } },
@@ -459,9 +459,9 @@ fn what_was_told_makes_room_once_something_else_has_turned_and_it_could_be_read(
         expect![[r#"
             0: Watch.
             100: Alice has her “done”.
-            300: Alice has her “done”.
-            500: Alice has her “done”.
-            3000: Alice has her “done”.
+            300: The leader said “done” for 1.
+            500: The leader said “done” for 2.
+            3000: The leader said “done” for 2.
             60000: That was it.
         "#]],
     );
@@ -481,12 +481,12 @@ fn without_narration_the_state_is_told() {
     check(
         said,
         expect![[r#"
-            0: No write is “done” yet.
-            10: No write is “done” yet.
-            200: The leader said “done” for #1. F1 and F2 do not have it yet.
-            990: The leader said “done” for #2. F1 and F2 do not have it yet.
-            1100: The leader said “done” for #2. F1 and F2 do not have it yet.
-            2000: 
+            0: Alice writes 100.
+            10: Alice writes 100.
+            200: The leader said “done” for 100. F1 and F2 do not have it yet.
+            990: The leader said “done” for 40. F1 and F2 do not have it yet.
+            1100: The leader said “done” for 40. F1 and F2 do not have it yet.
+            2000: Bob sees 40.
         "#]],
     );
 }
@@ -796,15 +796,15 @@ fn what_is_going_on_is_told_first() {
         said,
         expect![[r#"
             900: Virginia and Tokyo are cut off from each other; each goes on saying “done” for what reaches it.
-            1450: The value of title is Blue (#2) in Virginia and Red (#3) in Tokyo: the copies have not all heard of each other’s writes yet.
-            2300: Two versions of title stand side by side: Blue (#2) and Red (#3).
-            300: D keeps a hint for C: #1. #1 is “done”. C does not have it yet.
-            600: D keeps a hint for C: #2. #2 is “done”. C does not have it yet.
-            1500: #2 is “done”. All copies have it and show it.
-            800: F1’s clock is 200 ms behind. The leader said “done” for #4. All copies have it and show it.
+            1450: The value of title is “Blue” in Virginia and “Red” in Tokyo: the copies have not all heard of each other’s writes yet.
+            2300: Two versions of title stand side by side: “Blue” and “Red”.
+            300: D keeps a hint for C: “milk”. The write of “milk” is “done”. C does not have it yet.
+            600: D keeps a hint for C: “eggs”. The write of “eggs” is “done”. C does not have it yet.
+            1500: The write of “eggs” is “done”. All copies have it and show it.
+            800: F1’s clock is 200 ms behind. Bob sees 4 and 3.
             1100: us-east and us-west are cut off from each other.
             2000: L does not know it yet, and believes that it still leads in epoch 1.
-            2900: 
+            2900: Nobody leads: F2 has been down for 100 ms. The manager has not noticed yet, or is asking the other replicas which writes they have.
         "#]],
     );
 }

@@ -69,7 +69,7 @@ const ORDERS: &[Order] = &[
             &["store"],
             &["texts", "searches", "settings_tab"],
             &["edits", "writing"],
-            &["links", "fix_list"],
+            &["links", "fix_list", "reruns"],
             &["survey", "storage", "puzzles"],
             &["slider_map"],
         ],

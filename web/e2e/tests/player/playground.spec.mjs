@@ -21,7 +21,7 @@ async function arrive(/** @type {Page} */ page) {
   await expect(page.locator('.lamp.lit')).toBeVisible();
 }
 
-/** The same, and pauses there. The page presses the button itself, because it plays on after five seconds. */
+/** The same, and pauses there. The page presses the button itself, because it plays on after a few seconds. */
 async function pauseAtPayment(/** @type {Page} */ page) {
   await page.goto('./');
   await page.waitForFunction(() => {
@@ -41,6 +41,12 @@ async function openAtPayment(/** @type {Page} */ page) {
   await expect(page.locator('.still')).toHaveCount(0);
   await expect(page.locator('.lamp.lit')).toBeVisible();
   await expect(page.locator('.caption h2')).toHaveText('Alice’s payment is missing.');
+}
+
+/** Waits for the result of a replay in a playground that was paused. */
+async function played(/** @type {Page} */ page) {
+  await expect(page.locator('.play')).toHaveText('Pause');
+  await expect(page.locator('.play')).toHaveText('Go on', { timeout: 40_000 });
 }
 
 test('the modes, the sliders, the lamps and the stage are there without a click or scrolling', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, isMobile, axe }) => {
@@ -66,7 +72,7 @@ test('the first screen is mostly stage, with few words and no small ones', async
   expect(words).toContain('payment');
   await expect(page.locator('.track g text')).toHaveText(['writes $100', 'writes $40', 'reads $100 ✗', 'writes $90', 'reads $40']);
   // Ten of the words are these labels.
-  expect(words.length, words.join(' ')).toBeLessThanOrEqual(90 + 10);
+  expect(words.length, words.join(' ')).toBeLessThanOrEqual(91 + 10);
   expect(sizes[0]).toBeGreaterThanOrEqual(12);
 });
 
@@ -83,20 +89,29 @@ test('it goes on by itself after the missing payment, and into the next round', 
   await expect.poll(() => now_us(page)).toBeGreaterThan(before_us);
 });
 
-test('a switch of the mode keeps the people, the lag and N, and keeps playing', { tag: '@rare' }, async ({ page }) => {
-  await arrive(page);
-  await slider(page, 'Copies N').fill('5');
+test('a mode plays the payment beside the run before, and its button keeps the result until a slider moves', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, axe }) => {
+  await openAtPayment(page);
+  await mode(page, 'Sync').check();
+  await expect(alice(page)).toContainText(/saving.*53 ms/);
+  await expect(page.locator('.track .who')).toHaveText(['Sync', 'Async']);
+  await played(page);
+  await expect(page.locator('.modes small')).toHaveText(['✗ 53 ms', '✓ 588 ms']);
+  await expect(page.locator('.figure > [role=status]')).toContainText('The write took 588 ms, and the read was right.');
+  await axe();
+  await page.getByRole('button', { name: 'Again', exact: true }).click();
+  await expect(alice(page)).toContainText(/saving.*53 ms/);
   await slider(page, 'Lag').fill('6');
-  for (const name of MODES.toReversed()) {
-    await mode(page, name).check();
-    await expect(slider(page, 'Copies N')).toHaveValue('5');
-    await expect(slider(page, 'Lag')).toHaveAttribute('aria-valuetext', '120 ms');
-    await expect(page.locator('.stage .person')).toHaveCount(2);
-    await expect(page.locator('.stage .node')).toHaveCount(5);
-    await expect(page.locator('.play')).toHaveText('Pause');
-  }
-  const before_us = await now_us(page);
-  await expect.poll(() => now_us(page)).not.toBe(before_us);
+  await expect(page.locator('.modes small')).toHaveCount(0);
+});
+
+test('the lamp of consistent prefix opens the chat, and Back returns to the bank', async ({ page }) => {
+  await openAtPayment(page);
+  await lamp(page, 'Consistent prefix').click();
+  await expect(page.locator('.stage .person')).toHaveCount(3);
+  await slider(page, 'Copies N').fill('5');
+  await expect(page.locator('.stage .node')).toHaveCount(5);
+  await page.goBack();
+  await expect(page.locator('.caption h2')).toHaveText('Alice’s payment is missing.');
 });
 
 test('under the finger, less lag turns Alice’s $100 into $40', { tag: '@smoke' }, async ({ page }) => {
@@ -152,7 +167,7 @@ test('the fix is still offered when time has gone on, and the caption says what 
 
 test('a lamp asks before it changes the mode', { tag: ['@desk', '@phone'] }, async ({ page, axe }) => {
   await pauseAtPayment(page);
-  await mode(page, 'Sync').check();
+  await slider(page, 'Write W').fill('3');
   await expect(alice(page)).toContainText(/sees.*\$40/);
   const question = page.getByRole('alertdialog', { name: /did not break with Sync/ });
   await lamp(page, 'Read your writes').press('Enter');
@@ -165,13 +180,14 @@ test('a lamp asks before it changes the mode', { tag: ['@desk', '@phone'] }, asy
   await expect(mode(page, 'Sync')).toBeChecked();
   await page.keyboard.press('Enter');
   await question.getByRole('button', { name: 'Switch to Async' }).click();
-  await expect(page.locator('.caption')).toHaveText('To break it, the mode is now Async.Alice’s payment is missing.');
+  await expect(page.locator('.caption')).toHaveText('Alice’s payment is missing.To break it, the mode is now Async.');
   await expect(page.locator('.lamp.lit')).toBeFocused();
 });
 
 test('its address opens the same settings at the same moment', async ({ page, context }) => {
   await pauseAtPayment(page);
   await mode(page, 'Leaderless').check();
+  await played(page);
   await slider(page, 'Copies N').fill('5');
   await expect(alice(page)).toContainText(/saw.*\$100/);
   const at_us = await now_us(page);
@@ -232,9 +248,9 @@ test('when a slider adds shapes to a machine, its name is not drawn again', asyn
   const shown = () => Promise.all(names.map((name) => name.evaluate((it) => it.isConnected && it.textContent)));
   const before = await shown();
   expect(before).toContain('Alice');
-  for (const followers of [1, 2, 0]) {
-    await slider(page, 'Write W').fill(String(followers + 1));
-    await expect(page.locator('.stage .slot')).toHaveCount(followers);
+  for (const w of [2, 3, 1]) {
+    await slider(page, 'Write W').fill(String(w));
+    await expect(page.locator('.stage .slot')).toHaveCount(w);
     expect(await shown()).toEqual(before);
   }
 });

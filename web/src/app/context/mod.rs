@@ -4,6 +4,7 @@
 
 mod courses;
 mod playground;
+mod replays;
 mod writing;
 
 use std::sync::Arc;
@@ -13,7 +14,7 @@ use controls::fix_list::InForce;
 use controls::knobs::KnobChange;
 pub use controls::playback::render_scheduler::Part;
 use controls::playback::speed::Speed;
-use controls::playback::violations::{moment_of, most_telling, told};
+use controls::playback::violations::{lit_here, moment_of, told};
 use controls::searches::fixes::{Job, WorkProgress};
 use replication::fixes::{self, Fix};
 use replication::primitives::time::SimTime;
@@ -29,7 +30,6 @@ use crate::app::player::{Player, PlayerEvents};
 use crate::app::store::{Intent, Open, PageState, PanelTab, RunPicture, SharedState, Stopped};
 use crate::app::stories;
 use crate::workers::fixes::FixWorker;
-pub use playground::ToolbarRequest;
 
 const CHOOSE_FIRST: &str =
     text::msg!("Choose first what to compare with: the lecture view then shows both.");
@@ -233,7 +233,7 @@ impl AppContext {
     /// The same, even if it is not shown because of an exam.
     pub fn chosen(&self) -> Option<usize> {
         let stopped = self.stopped == Some(Stopped::Violation);
-        let here = || self.with(|run, _| most_telling(run, run.now()));
+        let here = || self.with(|run, _| lit_here(run));
         self.store.focus.or_else(|| stopped.then(here).flatten())
     }
 
@@ -439,7 +439,7 @@ impl AppContext {
     pub fn light_here(&self) {
         let app = self.clone();
         self.player.once_there(Callback::from(move |()| {
-            let here = app.with(|run, _| most_telling(run, run.now()));
+            let here = app.with(|run, _| lit_here(run));
             if here.is_some() {
                 app.store.dispatch(Intent::Focus(here));
             }
@@ -545,7 +545,7 @@ impl AppContext {
         self.search.look(look)
     }
 
-    /// Runs the run of the search with the fix of this number, or without any. The picture keeps its event.
+    /// Runs the run of the search with the fix of this number, or without any.
     pub fn try_fix(&self, number: Option<usize>) {
         let (store, now) = (self.store(), self.player.now());
         let edited = self.found(|job| match number {
@@ -553,7 +553,7 @@ impl AppContext {
             None => job.taking_back(store, now),
         });
         if let Some(edited) = edited.flatten() {
-            self.edit_holding(edited, None);
+            self.apply_fix(edited);
             // A story goes back to its first run, at the moment at which it was left.
             if number.is_none() && !self.store.is_playground() {
                 self.light_here();
@@ -572,9 +572,9 @@ impl AppContext {
         }
     }
 
-    /// The same run with one change, at the same event: the same seed, and the same interventions.
+    /// The same run with one change: the same seed, and the same interventions.
     pub fn run_with(&self, fix: &Fix) {
-        self.edit_holding(edits::run_with(&self.store, self.player.now(), fix), None);
+        self.apply_fix(edits::run_with(&self.store, self.player.now(), fix));
     }
 
     /// Runs the same scenario under another seed, from 0. `typed` is the visitor's text.

@@ -2,43 +2,30 @@
 
 use std::sync::Arc;
 
-use controls::editing::anchor::Anchor;
 use controls::edits::{self, Edit, Edited};
-use controls::playback::lamps::{EarlierBreaks, violation_of};
-use controls::playback::violations::{moment_of, most_telling};
+use controls::playback::anchor::Anchor;
+use controls::playback::lamps::EarlierBreaks;
+use controls::playback::violations::{lit_here, moment_of};
 use controls::playback::watched::Watched;
-use controls::playground::{self, BrokenRound, Mode, Parameter, START, Setup};
+use controls::playground::{self, Parameter, START, Setup};
 use controls::store::HeldEvent;
 use replication::primitives::time::SimTime;
-use replication::promise::PromiseId;
 use replication::scenario::{Scenario, ScenarioError};
 use yew::Callback;
 
 use super::AppContext;
-use crate::app::store::{Intent, Open, PanelTab, Stopped};
+use crate::app::store::{Intent, Stopped};
 
 /// A run with more records takes too long to be made again for each move of a slider.
 const LIVE_RECORDS_MAX: usize = 20_000;
 
-/// What the visitor asks of the playground's toolbar.
-#[derive(Clone, Copy)]
-pub enum ToolbarRequest {
-    /// Another mode.
-    Mode(Mode),
-    /// Another place of a slider.
-    Turn(Parameter, u32),
-}
-
 impl AppContext {
-    /// Changes the mode or a slider. The picture keeps its event.
-    pub fn grant(&self, wish: ToolbarRequest) {
+    /// Moves a slider of the toolbar. The picture keeps its event.
+    pub fn turn(&self, dial: Parameter, place: u32) {
         let before = Setup::of(&self.store.scenario);
-        let (setup, slider) = match wish {
-            ToolbarRequest::Mode(mode) => (before.in_mode(mode), None),
-            ToolbarRequest::Turn(dial, place) => (before.turned(dial, place), Some(dial.name())),
-        };
+        let setup = before.turned(dial, place);
         if setup != before {
-            self.adjust(setup.applied_to(&self.store.scenario), slider);
+            self.adjust(setup.applied_to(&self.store.scenario), Some(dial.name()));
         }
     }
 
@@ -85,7 +72,7 @@ impl AppContext {
         }
         let app = self.clone();
         self.player.once_there(Callback::from(move |()| {
-            let here = app.with(|run, _| most_telling(run, run.now()));
+            let here = app.with(|run, _| lit_here(run));
             if let Some(number) = here.filter(|_| !app.store.playing) {
                 app.store.dispatch(Intent::Light(number));
             }
@@ -116,44 +103,6 @@ impl AppContext {
         }
     }
 
-    /// Goes to a moment at which a promise breaks: in this run, in an earlier round, or else in a round of the playground that
-    /// is set up for it. If that needs another mode, the lamp asks first.
-    pub fn show_promise(&self, promise: PromiseId) {
-        self.pause();
-        if let Some(number) = self.with(|run, _| violation_of(run, promise)) {
-            return self.show_violation(number);
-        }
-        if !self.store.is_playground() {
-            // The story stays open, and the panel says what the promise means.
-            return self.show_panel(Some(PanelTab::Why));
-        }
-        if let Some((round, seed, tally)) = self.store.tally.back_to(promise) {
-            self.enter_round(seed, round, tally, None);
-            return self.first_violation_of(promise);
-        }
-        match playground::case(&self.store.scenario, promise) {
-            Some(case) => self.enter_case(case, promise),
-            None => self.show(Open::Lamp(promise)),
-        }
-    }
-
-    /// Goes to a round in another mode, in which a promise breaks.
-    pub fn show_promise_in_weakest_mode(&self, promise: PromiseId) {
-        match playground::case_in_weakest_mode(&self.store.scenario, promise) {
-            Some(case) => self.enter_case(case, promise),
-            None => self.close(),
-        }
-    }
-
-    fn enter_case(&self, case: BrokenRound, promise: PromiseId) {
-        let tally = match case.notice {
-            Some(_) => EarlierBreaks::default(),
-            None => self.with(|run, _| self.store.tally.with(&self.store.scenario, run)),
-        };
-        self.enter_round(case.round.seed, Arc::new(case.round), tally, case.notice);
-        self.first_violation_of(promise);
-    }
-
     /// Goes back to a violation that is still on somebody's screen. If the playground was going, it will go on by itself.
     pub fn return_to_violation(&self, number: usize) {
         if self.focus() != Some(number) {
@@ -162,7 +111,7 @@ impl AppContext {
         }
     }
 
-    fn enter_round(
+    pub(super) fn enter_round(
         &self,
         seed: u64,
         round: Arc<Scenario>,

@@ -8,9 +8,9 @@ mod world;
 
 use std::sync::Arc;
 
-use controls::editing::anchor::Anchor;
 use controls::edits::{self, NEW_RUN};
 use controls::links::visit::REAL_SYSTEMS;
+use controls::playback::anchor::Anchor;
 use controls::store::HeldEvent;
 use controls::survey::{Lab, Unfolded, name_of};
 use replication::promise::Promise;

@@ -1,8 +1,10 @@
 //! A lamp for each of the playground's or the story's promises, and for others once they break.
 
 use controls::playback::lamps::{ALWAYS, Lamp, violation_of};
-use controls::playground::{Setup, WEAKEST};
+use controls::playground::{Setup, WEAKEST, is_guaranteed, why_kept};
+use replication::primitives::ids::ClientId;
 use replication::promise::PromiseId;
+use text::language::sentences;
 use text::{tr, trn};
 use yew::prelude::*;
 
@@ -21,6 +23,11 @@ pub fn lamps(app: &AppContext) -> Html {
     }
     let (lamps, more) = app.with(|run, _| store.tally.lamps(run, story));
     let lit = app.with_lit(|_, _, lit| lit.map(|violation| violation.promise));
+    let is_luck = |promise| {
+        let mut people = (0..store.scenario.clients.len() as u8).map(ClientId);
+        store.is_playground()
+            && !people.all(|reader| is_guaranteed(&store.scenario, promise, reader))
+    };
     let view = |lamp: Lamp| {
         let (promise, count) = (lamp.promise, lamp.count);
         let (class, sign, state) = match (count, lamp.is_tested) {
@@ -28,6 +35,11 @@ pub fn lamps(app: &AppContext) -> Html {
                 "unknown",
                 "–",
                 tr!(context: "a promise", "not tested yet").to_owned(),
+            ),
+            (0, true) if is_luck(promise) => (
+                "lucky",
+                "(✓)",
+                tr!(context: "a promise", "kept, but only by luck").to_owned(),
             ),
             (0, true) => ("kept", "✓", tr!(context: "a promise", "kept").to_owned()),
 
@@ -38,7 +50,7 @@ pub fn lamps(app: &AppContext) -> Html {
             ),
         };
         let does = match count {
-            0 if store.is_playground() => tr!("Show how it breaks"),
+            _ if store.is_playground() => tr!("Show how it breaks"),
             0 if app.with(|run, _| violation_of(run, promise)).is_none() => {
                 tr!("Show all promises")
             }
@@ -50,7 +62,7 @@ pub fn lamps(app: &AppContext) -> Html {
                 type="button"
                 data-promise={promise.name()}
                 class={classes!("lamp", class, (lit == Some(promise)).then_some("lit"))}
-                title={format!("{}\n{does}", tr(promise.meaning()))}
+                title={format!("{}\n{}", tr(promise.meaning()), tr!("{state}. {does}"))}
                 onclick={app.does(move |app| app.show_promise(promise))}
             >
                 <i aria-hidden="true">{ sign }</i>
@@ -100,13 +112,15 @@ fn LampQuestion(props: &QuestionProps) -> Html {
             to_lamp();
         }
     });
-    let (title, mode) = (
-        tr(promise.title()),
-        Setup::of(&app.store().scenario).mode.name(),
-    );
+    let mode = Setup::of(&app.store().scenario).mode;
+    let (title, why, mode) = (tr(promise.title()), why_kept(mode, promise), mode.name());
+    let question = sentences(&[
+        why.unwrap_or_default(),
+        &tr!("“{title}” did not break with {mode}. Try another mode?"),
+    ]);
     html! {
         <div class="lamp-question" role="alertdialog" aria-labelledby="lamp-question" {onkeydown}>
-            <p id="lamp-question">{ tr!("“{title}” did not break with {mode}. Try another mode?") }</p>
+            <p id="lamp-question">{ question }</p>
             <button type="button" class="primary" onclick={switch}>{ tr!("Switch to {mode}", mode = WEAKEST.name()) }</button>
             <button type="button" onclick={stay}>{ tr!("Stay with {mode}") }</button>
         </div>

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use controls::playback::lamps::harm_on_screen;
 use gloo_timers::callback::Timeout;
 use replication::fixes::Fix;
 use replication::promise::PromiseId;
@@ -33,10 +32,10 @@ pub fn Offer(props: &AppProps) -> Html {
     let app = &use_turns(&props.app, Part::Said);
     let store = app.store();
     let lingers = store.is_playground() && !app.is_exam;
-    let harm = app.with(|run, _| {
+    let harm = app.with(|run, index| {
         let number = app
             .focus()
-            .or_else(|| lingers.then(|| harm_on_screen(run))?)?;
+            .or_else(|| lingers.then(|| scene::harm_on_screen(run, index))?)?;
         Some((number, run.all_violations().get(number)?.promise))
     });
     // In an exercise, the fix is the answer. And once all fixes are listed, one list is enough.

@@ -1,11 +1,11 @@
 //! The controls that are always in sight: the playground's modes and sliders, or the settings that a story is about.
 
 use controls::knobs::change_name;
-use controls::playground::{self, Mode, Parameter, Setup};
+use controls::playground::{self, Mode, Parameter, ReadVerdict, Setup};
 use text::tr;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, AppProps, ToolbarRequest};
+use crate::app::context::{AppContext, AppProps};
 use crate::app::late::{Late, LateView};
 use crate::app::store::PanelTab;
 use crate::components::widgets::after_sliding::after_sliding;
@@ -52,17 +52,26 @@ pub fn Toolbar(props: &Props) -> Html {
     }
 }
 
+/// The modes. One that has been played shows its time and its verdict.
 fn modes(app: &AppContext, chosen: Mode) -> Html {
-    html! {
-        <div class="modes" role="radiogroup" aria-label={tr!(context: "of replication", "Mode")}>
-            for mode in Mode::ALL {
-                <label>
-                    <input type="radio" name="mode" checked={mode == chosen} onchange={app.does(move |app| app.grant(ToolbarRequest::Mode(mode)))}/>
-                    <span>{ mode.name() }</span>
-                </label>
-            }
-        </div>
-    }
+    let button = |mode: Mode| {
+        let result = app.store().modes.of(mode).filter(|_| !app.is_exam);
+        let tone = result.map(|result| match result.verdict {
+            ReadVerdict::Safe => "t-ok",
+            ReadVerdict::Lucky => "t-warn",
+            ReadVerdict::Wrong | ReadVerdict::Failed => "t-bad",
+        });
+        html! {
+            <label>
+                <input type="radio" name="mode" checked={mode == chosen} title={result.map(|result| result.sentence())} onchange={app.does(move |app| app.switch_mode(mode))}/>
+                <span>
+                    { mode.name() }
+                    if let Some(result) = result { <small class={tone} aria-hidden="true">{ result.written() }</small> }
+                </span>
+            </label>
+        }
+    };
+    html! { <div class="modes" role="radiogroup" aria-label={tr!(context: "of replication", "Mode")}>{ for Mode::ALL.map(button) }</div> }
 }
 
 fn dials(app: &AppContext, setup: Setup) -> Html {
@@ -71,7 +80,7 @@ fn dials(app: &AppContext, setup: Setup) -> Html {
         let app = app.clone();
         let oninput = Callback::from(move |event: InputEvent| {
             if let Some(place) = platform::changed(&event) {
-                app.grant(ToolbarRequest::Turn(dial, place));
+                app.turn(dial, place);
             }
         });
         html! {
@@ -98,7 +107,7 @@ fn Extras(props: &AppProps) -> Html {
         Callback::from(move |event: MouseEvent| {
             // This button disappears, so the player gets the focus.
             platform::focus_on_player(platform::around(&event, "[data-figure]"));
-            app.adjust(Ok(plain.clone()), None);
+            app.take_back(plain.clone());
         })
     };
     html! {

@@ -47,7 +47,7 @@ pub fn transport(app: &AppContext) -> Html {
     let (play, picture) = match (store.is_going(), store.stopped, player.over().is_some()) {
         (true, _, _) => (tr!(context: "button of the player", "Pause"), PAUSE),
         (false, _, true) => (tr!("Play again"), AGAIN),
-        (false, Some(Stopped::Violation), _) => {
+        (false, Some(Stopped::Violation | Stopped::Result), _) => {
             (tr!(context: "button of the player", "Go on"), PLAY)
         }
         (false, Some(Stopped::Told), _) => (tr!(context: "button of the player", "Next"), PLAY),
@@ -63,6 +63,12 @@ pub fn transport(app: &AppContext) -> Html {
                 <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={picture} fill="currentColor"/></svg>
                 <span>{ play }</span>
             </button>
+            if store.is_playground() {
+                <button type="button" class="again" title={tr!("Play the same write and read again")} onclick={app.does(AppContext::again)}>
+                    <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={AGAIN} fill="currentColor"/></svg>
+                    <span>{ tr!(context: "button of the player", "Again") }</span>
+                </button>
+            }
             <div class="scrub">
                 { after_sliding(app, |app| html! { <Timeline {app}/> }) }
                 <input

@@ -7,8 +7,8 @@ use std::rc::Rc;
 use replication::primitives::time::SimTime;
 use replication::promise::AnyViolation;
 use replication::run::Run;
+use scene::Hue;
 use scene::timeline::{Marker, Strip, StripBar, StripLane, StripSource};
-use scene::{Hue, SceneIndex};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -28,6 +28,10 @@ pub fn Timeline(props: &AppProps) -> Html {
     let redraw = use_force_update();
     let now = app.player().now();
     let strip = kept.borrow_mut().at(StripBasis::of(app, size), now);
+    let class = classes!(
+        "strip",
+        strip.is_before_and_after.then_some("before-and-after")
+    );
     let on_pointer = |is_press: bool| {
         let (app, area, kept) = (app.clone(), area.clone(), kept.clone());
         Callback::from(move |event: PointerEvent| {
@@ -50,8 +54,7 @@ pub fn Timeline(props: &AppProps) -> Html {
     let place = app.player().with_pacing(|it| strip.scale.x(it, now));
     let (x, future) = (number(place), place.max(strip.left));
     html! {
-        <div
-            class="strip"
+        <div {class}
             aria-hidden="true"
             ref={area.clone()}
             onpointerdown={on_pointer(true)}
@@ -91,14 +94,19 @@ struct StripBasis {
     size: (f64, f64),
     /// They are new objects whenever a run is replaced, or more of it is known.
     markers: Vec<Rc<[Marker]>>,
+    /// Whether the cursor is in a replay that is compared with the run before a change.
+    compares: bool,
 }
 
 impl StripBasis {
     fn of(app: &AppContext, size: (f64, f64)) -> Self {
+        let replay = app.player().cached().replay;
         StripBasis {
             app: app.clone(),
             size,
             markers: app.player().markers(),
+            compares: replay
+                .is_some_and(|replay| replay.names.is_some() && replay.holds(app.player().now())),
         }
     }
 
@@ -106,6 +114,7 @@ impl StripBasis {
         let mut markers = self.markers.iter().zip(&other.markers);
         self.app.is_of_same_intent(&other.app)
             && (self.size, self.markers.len()) == (other.size, other.markers.len())
+            && self.compares == other.compares
             && markers.all(|(one, other)| Rc::ptr_eq(one, other))
     }
 
@@ -113,22 +122,45 @@ impl StripBasis {
         let (app, player) = (&self.app, self.app.player());
         let end = SimTime(player.length_us());
         let is_shown = |run: &dyn Run, violation: &AnyViolation| {
-            !app.is_exam && (shows_all(app) || scene::is_pictured(run, violation.promise))
+            !app.is_exam && (shows_all(app) || scene::is_about(run, violation.promise))
         };
         let strip = player.with_pacing(|pacing| {
-            let of = |runs: &[(&dyn Run, &SceneIndex)]| {
-                let source = StripSource {
-                    runs,
-                    pacing,
-                    end,
-                    is_shown: &is_shown,
-                };
-                Strip::around(&source, cursor, self.size)
+            let cached = player.cached();
+            let own = (cached.run.as_ref(), &cached.index);
+            let source = StripSource {
+                runs: &[own],
+                pacing,
+                end,
+                is_shown: &is_shown,
             };
-            player.with(|run, index| {
-                let both = player.with_beside(|other, its| of(&[(run, index), (other, its)]));
-                both.unwrap_or_else(|| of(&[(run, index)]))
-            })
+            let before_and_after = || {
+                let (replay, earlier) =
+                    (cached.replay.filter(|_| self.compares)?, cached.earlier()?);
+                let runs = &[own, (earlier.run.as_ref(), &earlier.index)];
+                let ops = [replay.episode.write, replay.episode.read()?];
+                Strip::before_and_after(
+                    &StripSource { runs, ..source },
+                    ops,
+                    replay.names?,
+                    cursor,
+                    self.size,
+                )
+            };
+            let side_by_side = || {
+                player.with_beside(|other, index| {
+                    Strip::around(
+                        &StripSource {
+                            runs: &[own, (other, index)],
+                            ..source
+                        },
+                        cursor,
+                        self.size,
+                    )
+                })
+            };
+            before_and_after()
+                .or_else(side_by_side)
+                .unwrap_or_else(|| Strip::around(&source, cursor, self.size))
         });
         Rc::new(strip)
     }
@@ -147,7 +179,10 @@ struct KeptStrip {
 
 impl KeptStrip {
     /// The strip for a cursor. Its window moves only when the cursor has left it.
-    fn at(&mut self, basis: StripBasis, cursor: SimTime) -> Rc<Strip> {
+    fn at(&mut self, mut basis: StripBasis, cursor: SimTime) -> Rc<Strip> {
+        if let Some(old) = self.basis.as_ref().filter(|_| self.is_dragged) {
+            basis.compares = old.compares;
+        }
         if !self.basis.as_ref().is_some_and(|old| old.is_like(&basis)) {
             self.strip = basis.strip(self.around);
         }
@@ -179,7 +214,7 @@ fn Tracks(props: &TracksProps) -> Html {
     html! {
         <>
             <div class="tracks">{ for strip.lanes.iter().map(|each| lane(each, strip)) }</div>
-            { marks(&props.app, strip) }
+            if !strip.is_before_and_after { { marks(&props.app, strip) } }
         </>
     }
 }

@@ -1,11 +1,13 @@
 //! Tells screen readers what happens; [`controls::texts::announcements`] chooses the words.
 
-use controls::playground;
+use controls::playground::{self, ModeResult};
 use controls::texts::announcements::{Announced, Situation, broken_beside};
+use scene::Caption;
 use text::language::sentences;
 use yew::prelude::*;
 
 use crate::app::context::{Turning, use_turns};
+use crate::app::store::Stopped;
 use crate::platform;
 
 /// A live region.
@@ -25,10 +27,24 @@ pub fn Announce(props: &Turning) -> Html {
         };
         let beside = || app.player().with_beside(|run, _| broken_beside(run))?;
         let words = told.borrow_mut().words(&moment, beside);
-        match playground::answer(app.player(), lit) {
-            Some(answer) => sentences(&[words, answer.headline, answer.text]),
-            None => words,
-        }
+        let result = match app.store().stopped {
+            Some(Stopped::Result) => Some(playground::caption(app.player(), lit)),
+            _ => playground::answer(app.player(), lit),
+        };
+        let Caption { headline, text } = result.unwrap_or_default();
+        let is_payment = app.player().cached().replay.is_some_and(|replay| {
+            replay.end == run.now() && Some(replay.episode) == playground::main_episode(run)
+        });
+        let price = is_payment.then(|| ModeResult::of(run));
+        sentences(&[
+            words,
+            headline,
+            text,
+            price
+                .flatten()
+                .map(ModeResult::sentence)
+                .unwrap_or_default(),
+        ])
     });
     html! { <div class="unseen" role="status" aria-live="polite">{ words }</div> }
 }

@@ -1,8 +1,8 @@
 //! The sentence above the stage, which says what it shows.
 
 use controls::playground;
+use scene::Caption;
 use scene::language::{ENGLISH, of_story};
-use scene::{Caption, ToldMoment};
 use text::tr;
 use yew::prelude::*;
 
@@ -15,21 +15,30 @@ use crate::platform;
 pub fn caption(app: &AppContext) -> Html {
     let store = app.store();
     if !store.is_playground() {
-        let about = app.with_lit(scene::told_moment);
+        let is_introduction = app.with_lit(scene::is_introduction);
         let caption = app.with_lit(scene::caption);
         let languages = [&caption.headline, &caption.text].map(|it| language_of(app, it));
-        return view(app, caption, about, languages);
+        return view(app, caption, is_introduction, languages);
+    }
+    if app.is_exam {
+        // What happens would give the answer away.
+        let headline = app.with(|run, _| playground::rule(run));
+        return view(
+            app,
+            Caption {
+                headline,
+                ..Caption::default()
+            },
+            false,
+            [None, None],
+        );
     }
     let mut caption = app.with_lit(|_, _, lit| playground::caption(app.player(), lit));
-    // The playground has no row for notices. If a lamp has set up this round, what it has changed comes first.
-    match store.notice.clone() {
-        Some(notice) if store.branches.count() == 1 => {
-            caption.text = std::mem::replace(&mut caption.headline, notice);
-        }
-        Some(notice) => caption.text = notice,
-        None => {}
+    // The playground has no row for notices, such as what a lamp has changed.
+    if let Some(notice) = &store.notice {
+        caption.text.clone_from(notice);
     }
-    view(app, caption, None, [None, None])
+    view(app, caption, false, [None, None])
 }
 
 /// The tag of the story's language, if a text is shown as its author wrote it and the page is in another language.
@@ -49,11 +58,11 @@ pub fn language_of(app: &AppContext, shown: &str) -> Option<String> {
     written.any(|it| it.contains(shown)).then(|| tag.to_owned())
 }
 
-/// A sentence that is `about` another moment than the stage says so.
+/// An introduction says that it is about the whole story, and not about this moment.
 fn view(
     app: &AppContext,
     caption: Caption,
-    about: Option<ToldMoment>,
+    is_introduction: bool,
     [of_headline, of_text]: [Option<String>; 2],
 ) -> Html {
     let headline = AttrValue::from(caption.headline);
@@ -62,8 +71,7 @@ fn view(
     html! {
         <div class="caption" onclick={pauses_for_words(app)}>
             <div class="words">
-                if about == Some(ToldMoment::Earlier) { <span class="when earlier">{ tr!(context: "a sentence is about an earlier moment", "Earlier") }</span> }
-                if about == Some(ToldMoment::WholeStory) { <span class="when">{ tr!("The story") }</span> }
+                if is_introduction { <span class="when">{ tr!("The story") }</span> }
                 <h2 lang={of_headline}>{ prose(headline.clone(), AttrValue::default()) }</h2>
                 <p lang={of_text}>{ prose(caption.text.into(), headline) }</p>
             </div>

@@ -74,7 +74,7 @@ fn messages(are_first: bool) -> Html {
 }
 
 /// The signs of waiting, of quorums, of reads and of mechanisms: what each looks like, what it means, and its picture.
-fn signs() -> [(&'static str, &'static str, Html); 7] {
+fn signs() -> [(&'static str, &'static str, Html); 8] {
     let outline = |class: &'static str| html! { <rect {class} x="-22" y="-10" width="44" height="20" rx="7"/> };
     let slots = html! {
         <>
@@ -88,6 +88,11 @@ fn signs() -> [(&'static str, &'static str, Html); 7] {
             tr!(context: "sign on the stage", "Slots"),
             tr!("A write is “done” when all its slots are filled. Each acknowledgement fills one."),
             slots,
+        ),
+        (
+            tr!("Hollow part of a copy"),
+            tr!("The copy has this write, but reads there don’t show it yet."),
+            outline("disc withheld v2"),
         ),
         (
             tr!("Solid outline"),

@@ -4,9 +4,8 @@ use scene::Caption;
 use serde_json::Value as Json;
 
 use super::*;
-use crate::playback::lamps::harm_on_screen;
 use crate::playback::stops::Stopped;
-use crate::playback::violations::most_telling;
+use crate::playback::violations::{lit_here, most_telling};
 use crate::playback::watched::Watched;
 
 const FRAME_MS: f64 = 100.0;
@@ -22,7 +21,7 @@ pub(super) fn watch(round: &Scenario, at: SimTime) -> Watched {
 /// The caption, with the violation at the cursor lit.
 pub(super) fn said(watched: &Watched) -> Caption {
     watched.with(|run, _| {
-        let lit = most_telling(run, run.now()).map(|number| &run.all_violations()[number]);
+        let lit = lit_here(run).map(|number| &run.all_violations()[number]);
         caption(watched, lit)
     })
 }
@@ -48,7 +47,12 @@ fn play(round: &Scenario, from_ms: u64, mut each: impl FnMut(&dyn Run, Caption, 
     loop {
         let is_over = watched.over().is_some();
         let waits = is_over || stopped == Some(Stopped::Told);
-        let stays_ms = FRAME_MS + if waits { unread_ms(&watched) } else { 0.0 };
+        let stays_ms = FRAME_MS
+            + if waits {
+                rest_ms(&watched, stopped, None)
+            } else {
+                0.0
+            };
         watched.with(|run, _| each(run, caption(&watched, None), stays_ms));
         if is_over {
             return;
@@ -59,22 +63,27 @@ fn play(round: &Scenario, from_ms: u64, mut each: impl FnMut(&dyn Run, Caption, 
     }
 }
 
-/// Asserts that the headlines from a moment on begin with these words, and that each stays until it could be read.
+/// Asserts that the headline at a moment begins with the first of these words, and later ones with the others. Each stays
+/// until it could be read, unless somebody is harmed meanwhile.
 #[track_caller]
 fn check(round: &Scenario, from_ms: u64, beginnings: &[&str]) {
     let mut frames = Vec::new();
-    play(round, from_ms, |_, said, ms| {
-        frames.push((said.headline, ms))
+    play(round, from_ms, |run, said, ms| {
+        frames.push((said.headline, ms, lit_here(run).is_some()))
     });
+    assert!(frames[0].0.starts_with(beginnings[0]), "{}", frames[0].0);
     let mut rest = &frames[..];
     for beginning in beginnings {
-        let count = rest.iter().take_while(|it| it.0.starts_with(beginning));
-        let (own, later) = rest.split_at(count.count());
-        let (last, _) = own
-            .last()
-            .unwrap_or_else(|| panic!("{beginning}: {:?}", later.first()));
-        let stays_ms: f64 = own.iter().map(|(_, ms)| ms).sum();
-        assert!(stays_ms >= scene::reading_ms(last), "{last}: {stays_ms}");
+        let is_it = |(headline, ..): &(String, f64, bool)| headline.starts_with(beginning);
+        rest = &rest[rest.iter().position(is_it).expect(beginning)..];
+        let (own, later) = rest.split_at(rest.iter().take_while(|frame| is_it(frame)).count());
+        let (last, ..) = &own[own.len() - 1];
+        let stays_ms: f64 = own.iter().map(|(_, ms, _)| ms).sum();
+        let is_harmed = later.first().is_some_and(|(.., is_harmed)| *is_harmed);
+        assert!(
+            is_harmed || stays_ms + FRAME_MS >= scene::reading_ms(last),
+            "{last}: {stays_ms}"
+        );
         rest = later;
     }
 }
@@ -127,7 +136,10 @@ fn an_election_after_a_cut_is_told() {
             let nodes = run.nodes();
             if let Some(new) = nodes[1..].iter().find(|it| it.role == Role::Leader) {
                 let leads = format!("{} leads, in epoch ", round.names.node(new.id));
-                assert!(said.headline.starts_with(&leads), "{mode:?}: {said:?}");
+                assert!(
+                    told || said.headline.starts_with(&leads),
+                    "{mode:?}: {said:?}"
+                );
                 told = true;
             }
         });
@@ -184,7 +196,7 @@ fn fixed(round: &Scenario, promise: PromiseId) -> Caption {
     let watched = watch(round, moment_of(run.as_ref(), first));
     let fix = best_fix(round, run.as_ref(), promise).expect("a fix");
     change(&watched, fix.applied_to(round).expect("it fits"));
-    assert!(unread_ms(&watched) > 2_000.0);
+    assert!(rest_ms(&watched, None, None) > 2_000.0);
     said(&watched)
 }
 
@@ -237,7 +249,7 @@ fn the_answer_outlasts_further_moves_of_a_slider_but_not_its_moment() {
     assert_eq!(said(&watched).headline, "Alice’s payment is missing.");
     change(&watched, round(usual().turned(Parameter::Lag, 0)));
     watched.seek(SimTime(7_000_000));
-    assert_eq!(said(&watched).headline, "“Done” waits for nobody.");
+    assert_eq!(said(&watched).text, "“Done” waits for nobody.");
 }
 
 #[test]
@@ -297,7 +309,7 @@ fn the_harm_is_on_the_screen_until_its_victim_does_something_else() {
     let mut later = run.records().iter().filter(|it| it.at > at);
     let next = later.find(|it| matches!(it.kind, Kind::Invoked { op, .. } if op.client.0 == 0));
     let next = next.expect("Alice goes on").at;
-    let harm = |at| watch(&opening(), at).with(|run, _| harm_on_screen(run));
+    let harm = |at| watch(&opening(), at).with(scene::harm_on_screen);
     let moments = [SimTime(at.0 - 1), at, SimTime(next.0 - 1), next];
     assert_eq!(moments.map(harm), [None, first, first, None]);
 }

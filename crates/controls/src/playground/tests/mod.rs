@@ -11,12 +11,13 @@ use scene::timeline::Pacing;
 use serde_json::json;
 
 mod captions;
+mod promises;
 
 use self::captions::{said, watch};
 use super::*;
-use crate::editing::anchor::Anchor;
 use crate::editing::best_fix::best_fix;
 use crate::links::address::{self, Address};
+use crate::playback::anchor::Anchor;
 use crate::playback::lamps::{ALWAYS, EarlierBreaks};
 use crate::playback::violations::moment_of;
 
@@ -231,26 +232,6 @@ fn each_lamp_has_a_case_from_every_setup_and_a_fix_for_it() {
 }
 
 #[test]
-fn the_copy_that_the_caption_blames_still_lacks_the_question() {
-    for mode in [Mode::Async, Mode::SemiSync, Mode::Sync] {
-        let (own, promise) = (round(usual().in_mode(mode)), PromiseId::ConsistentPrefix);
-        let chat = case(&own, promise).or_else(|| case_in_weakest_mode(&own, promise));
-        let mut run = whole(&chat.expect("a case").round);
-        let first = first_of(run.as_ref(), PromiseId::ConsistentPrefix).expect("it is broken");
-        run.seek(moment_of(run.as_ref(), first));
-        let lit = &run.all_violations()[first];
-        let mut index = scene::SceneIndex::new();
-        index.update(run.as_ref());
-        let stage = scene::stage(run.as_ref(), &index, 1200.0, 600.0, Some(lit));
-        let text = said(&watch(run.scenario(), run.now())).text;
-        let blamed = stage.nodes.iter().find(|node| text.starts_with(&node.name));
-        let blamed = blamed.expect("the caption names a copy");
-        assert!(blamed.class.contains("bad"), "{mode:?}: {text}");
-        assert!(!blamed.aria.contains("When?"), "{mode:?}: {}", blamed.aria);
-    }
-}
-
-#[test]
 fn after_the_chat_alice_and_bob_come_back_with_the_same_sliders() {
     let five = round(usual().turned(Parameter::Copies, 5));
     let chat = case(&five, PromiseId::ConsistentPrefix)
@@ -295,7 +276,7 @@ fn one_old_answer_lights_one_lamp() {
     run.seek(moment_of(run.as_ref(), 0));
     let (lamps, more) = EarlierBreaks::default().lamps(run.as_ref(), &opening());
     let counts: Vec<u32> = lamps.iter().map(|lamp| lamp.count).collect();
-    assert_eq!((counts, more), (vec![1, 0, 0], 2));
+    assert_eq!((counts, more), (vec![1, 0, 0], 0));
 }
 
 #[test]

@@ -10,8 +10,8 @@ use replication::trace::{Kind, Outcome};
 use scene::Hue;
 
 use super::{Figure, changed, figures, told, turns, whole};
-use crate::editing::anchor::Anchor;
 use crate::links::address::LinkedMoment;
+use crate::playback::anchor::Anchor;
 use crate::playground;
 use Claim::{Breaks, Copies, Gets, Keeps, Waits};
 

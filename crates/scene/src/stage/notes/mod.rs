@@ -13,7 +13,6 @@ mod drawing;
 mod groups;
 pub(crate) mod health;
 mod icons;
-mod past;
 pub(crate) mod queues;
 mod sessions;
 mod storage;

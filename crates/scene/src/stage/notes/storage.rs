@@ -1,7 +1,7 @@
 //! Inside a copy: what is received, on disk or visible, what a crash took, and what a repair or a backup brought.
 
 use replication::primitives::ids::{Change, KeyId, NodeId, Value, WriteId};
-use replication::run::{LogView, NodeView, Role};
+use replication::run::NodeView;
 use replication::scenario::Repair;
 use replication::trace::{Kind, MessageKind, Record};
 use text::{tr, trn};
@@ -11,11 +11,7 @@ use super::timers::ring;
 use super::{Fate, Note, Piece};
 use crate::picture::tone::Tone;
 use crate::quantity::duration;
-use crate::query::leaders::entry_at;
 use crate::query::moment::Moment;
-
-/// A write that reaches the disk sooner than this is not worth a note, in microseconds.
-const SLOW_DISK_US: u64 = 30_000;
 
 /// The notes on what a node stores, the most urgent first.
 pub(super) fn notes(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
@@ -221,40 +217,33 @@ fn diverged(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     )
 }
 
-/// A write has arrived at a follower, but its colour does not change until reads show it.
+/// Why a copy does not show a write that it has. The write itself is drawn in the copy.
 fn on_its_way_in(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let write_at = |log: &LogView, index| entry_at(log, index)?.write;
-    let mut logs = node
-        .logs
+    let mut keys = (0..now.structure.keys).map(KeyId).filter(|_| node.up);
+    let (key, write) = keys.find_map(|key| Some((key, now.unshown(node, key)?)))?;
+    let log = now.log_of(node, now.structure.partition_of(key))?;
+    if now.options().ack_high_watermark && now.is_leader(node.id) {
+        // The note on the high watermark says more.
+        return None;
+    }
+    let entry = log.tail.iter().rfind(|entry| entry.write == Some(write))?;
+    let is_held = node
+        .waiting
         .iter()
-        .filter(|log| node.up && !log.stopped && log.role == Role::Follower);
-    logs.find_map(|log| {
-        let (icon, write, wordings) =
-            match write_at(log, log.persisted).filter(|_| log.persisted > log.applied) {
-                Some(write) => (
-                    Icon::Disk,
-                    write,
-                    [tr!("on disk, not shown yet"), tr!("not shown yet")],
-                ),
-                None => {
-                    let write = write_at(log, log.length).filter(|_| log.length > log.persisted)?;
-                    now.appended_us(node.id, write)
-                        .filter(|us| now.since_us(*us) >= SLOW_DISK_US)?;
-                    (
-                        Icon::Memory,
-                        write,
-                        [
-                            tr!("received, not on disk yet"),
-                            tr!(context: "a write", "received"),
-                        ],
-                    )
-                }
-            };
-        let note = Note::new("inside", Tone::Muted, &wordings)
-            .passing()
-            .icon(icon);
-        Some(note.with(Piece::of(now, write, Fate::Awaited)))
-    })
+        .any(|waiting| waiting.write == Some(write) && waiting.need > 1);
+    let is_disk_slow = entry.position.index > log.persisted && now.has_had_a_while(node.id, write);
+    let wordings: &[&str] = if is_held {
+        &[tr!("held until “done”"), tr!("not shown yet")]
+    } else if is_disk_slow {
+        &[
+            tr!("received, not on disk yet"),
+            tr!(context: "a write", "received"),
+        ]
+    } else {
+        &[tr!("not shown yet")]
+    };
+    let note = Note::new("inside", Tone::Muted, wordings).passing();
+    Some(note.with(Piece::of(now, write, Fate::Awaited)))
 }
 
 /// Without a leader, a copy remembers a deletion, perhaps only for a while.

@@ -22,9 +22,16 @@ pub struct Anchor {
 impl Anchor {
     /// The moment at the cursor.
     pub fn of(run: &dyn Run) -> Anchor {
-        let now = run.now();
+        Anchor::at(run, run.now())
+    }
+
+    /// Any moment that is known.
+    pub fn at(run: &dyn Run, now: SimTime) -> Anchor {
         let is_over = run.ended().is_some_and(|(_, end)| end <= now);
-        let mut before = run.records()[..run.happened()].iter().rev();
+        let records = run.records();
+        let mut before = records[..records.partition_point(|record| record.at <= now)]
+            .iter()
+            .rev();
         let last = before.find_map(|record| Some((event(record)?, record.at)));
         let last = last.filter(|_| !is_over && now > SimTime::ZERO);
         Anchor {

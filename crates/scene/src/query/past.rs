@@ -1,17 +1,18 @@
-//! Questions about the recent past that only notes ask.
+//! Questions about the recent past.
 
 use replication::primitives::ids::{NodeId, Place, WriteId};
+use replication::primitives::time::SimTime;
 use replication::trace::{Action, Kind, Record};
 
 use crate::query::moment::Moment;
 use crate::records::Message;
 
-/// How many records a note looks back.
+/// How many records these questions look back.
 const RECORDS_MAX: usize = 4_000;
 
 impl<'a> Moment<'a> {
     /// The last records before the cursor, the newest first.
-    pub(super) fn recent(&self) -> impl Iterator<Item = &'a Record> + use<'a> {
+    pub fn recent(&self) -> impl Iterator<Item = &'a Record> + use<'a> {
         self.run.records()[..self.happened]
             .iter()
             .rev()
@@ -19,7 +20,7 @@ impl<'a> Moment<'a> {
     }
 
     /// The same, back to the beginning of the newest write. A note about an event stays until somebody writes again.
-    pub(super) fn since_last_write(&self) -> impl Iterator<Item = &'a Record> + use<'a> {
+    pub fn since_last_write(&self) -> impl Iterator<Item = &'a Record> + use<'a> {
         self.recent().take_while(|record| {
             !matches!(
                 record.kind,
@@ -32,17 +33,17 @@ impl<'a> Moment<'a> {
     }
 
     /// The message that a record delivers, with its sending.
-    pub(super) fn delivered(&self, record: &Record) -> Option<(&'a Record, Message)> {
+    pub fn delivered(&self, record: &Record) -> Option<(&'a Record, Message)> {
         self.message(record.cause.filter(|_| record.kind == Kind::Delivered)?)
     }
 
     /// The message that has led to a record, with its sending.
-    pub(super) fn prompted_by(&self, record: &Record) -> Option<(&'a Record, Message)> {
+    pub fn prompted_by(&self, record: &Record) -> Option<(&'a Record, Message)> {
         self.delivered(self.record(record.cause?)?)
     }
 
     /// The last arrival of a message that passes a test.
-    pub(super) fn last_heard(
+    pub fn last_heard(
         &self,
         from: NodeId,
         to: Place,
@@ -56,18 +57,31 @@ impl<'a> Moment<'a> {
     }
 
     /// When a write reached a node's log.
-    pub(super) fn appended_us(&self, at: NodeId, of: WriteId) -> Option<u64> {
+    pub fn appended_us(&self, at: NodeId, of: WriteId) -> Option<u64> {
         let is_it = |record: &&Record| matches!(record.kind, Kind::Appended { node, write, .. } if (node, write) == (at, Some(of)));
         self.recent().find(is_it).map(|record| record.at.0)
     }
 
+    /// Whether a copy, a link or a screen has changed after a moment. A message that sets off or arrives is no change.
+    pub fn has_changed_since(&self, at: SimTime) -> bool {
+        let loud = self.index.loud();
+        let so_far = loud[..loud.partition_point(|seq| seq.index() < self.happened)].iter();
+        let so_far = so_far.rev().filter_map(|seq| self.record(*seq));
+        so_far.take_while(|record| record.at > at).any(|record| {
+            !matches!(
+                record.kind,
+                Kind::Invoked { .. } | Kind::Sent { .. } | Kind::Delivered | Kind::Served { .. }
+            )
+        })
+    }
+
     /// The time since a moment.
-    pub(super) fn since_us(&self, us: u64) -> u64 {
+    pub fn since_us(&self, us: u64) -> u64 {
         self.now_us.saturating_sub(us)
     }
 
     /// Whether a node is down or paused, or a link is cut or slow.
-    pub(super) fn has_fault(&self) -> bool {
+    pub fn has_fault(&self) -> bool {
         self.nodes().iter().any(|node| !node.up || node.paused) || !self.run.links().is_empty()
     }
 }

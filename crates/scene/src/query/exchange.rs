@@ -1,16 +1,17 @@
 //! Whom an operation has asked, and whom it has heard from, up to the cursor.
 
 use replication::primitives::ids::{KeyId, NodeId, OpId, Place, Places, WriteId};
+use replication::scenario::NodeList;
 use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
 
 use crate::query::moment::Moment;
 
 /// How many records after its beginning an operation is followed.
-const RECORDS_MAX: usize = 20_000;
+pub(super) const RECORDS_MAX: usize = 20_000;
 
 /// An operation, with the nodes that have taken part in it.
 #[derive(Clone, Copy)]
-pub(super) struct Exchange {
+pub(crate) struct Exchange {
     pub op: OpId,
     pub invoked: Seq,
     pub action: Action,
@@ -21,6 +22,8 @@ pub(super) struct Exchange {
     pub asked: Places,
     /// Without a leader: the copies whose answers counted.
     pub heard: Places,
+    /// The same, in the order of their answers.
+    pub heard_in_order: NodeList,
     /// How many answers it needs, if it waits for any or has had enough.
     pub need: Option<u8>,
 }
@@ -43,6 +46,7 @@ impl Exchange {
             end,
             asked: Places::default(),
             heard: Places::default(),
+            heard_in_order: NodeList::default(),
             need: None,
         };
         let (key, most) = match action {
@@ -118,6 +122,11 @@ impl Exchange {
                 _ => None,
             };
             if let Some(from) = from.filter(|_| u32::from(it.have()) < most) {
+                if let Place::Node(node) = from
+                    && !it.heard.contains(from)
+                {
+                    it.heard_in_order = it.heard_in_order.iter().chain([node]).collect();
+                }
                 it.heard.insert(from);
             }
         }

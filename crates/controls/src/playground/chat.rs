@@ -1,0 +1,187 @@
+//! The round for consistent prefix, which needs two keys. Alice asks a question, Bob answers it, and Carol reads both.
+//!
+//! The question is held up on its way to the copies that Carol asks, for a multiple of the lag. Chance alone would not do
+//! that, because all partitions share the delay of a link. Bob reads as soon as a copy shows the question, and Carol as soon
+//! as hers shows the answer. These times come from trial runs, so the story is the same at every place of a slider.
+
+use std::sync::{Arc, LazyLock};
+
+use replication::primitives::ids::{ClientId, NodeId, WriteId};
+use replication::primitives::time::SimTime;
+use replication::run::{self, NodeView, Run};
+use replication::scenario::{ProtocolKind, ReadPolicy, Scenario};
+use replication::trace::Kind;
+use serde_json::{Value as Json, json};
+
+use super::Setup;
+
+/// The people and the keys.
+static CHAT: LazyLock<Json> =
+    LazyLock::new(|| serde_json::from_str(include_str!("chat.json")).expect("the chat is JSON"));
+
+const ALICE: ClientId = ClientId(0);
+const BOB: ClientId = ClientId(1);
+pub(super) const CAROL: ClientId = ClientId(2);
+const QUESTION: WriteId = WriteId(1);
+const ANSWER: WriteId = WriteId(2);
+/// How many times the lag the question is held up, and for how long at most, in milliseconds.
+const HELD_LAGS: u64 = 6;
+const HELD_MAX_MS: u64 = 20_000;
+/// A trial run is made in pieces of this many events, until all copies show a write.
+const EVENTS_AT_ONCE: u32 = 50;
+
+/// Whether a round is the chat.
+pub(super) fn is_chat(round: &Scenario) -> bool {
+    round.document["shown_as"] == CHAT["shown_as"]
+        && round.clients.len() == usize::from(CAROL.0) + 1
+}
+
+/// The copies that show the answer at the cursor, and have not got the question.
+pub(super) fn overtaken_copies(run: &dyn Run) -> Vec<NodeId> {
+    let nodes = if is_chat(run.scenario()) {
+        run.nodes()
+    } else {
+        Vec::new()
+    };
+    let is_overtaken = |node: &NodeView| {
+        let mut entries = node.logs.iter().flat_map(|log| &log.tail);
+        matches!(node.held[..], [question, answer] if question.write.is_none() && answer.write.is_some())
+            && entries.all(|entry| entry.write != Some(QUESTION))
+    };
+    nodes
+        .into_iter()
+        .filter(is_overtaken)
+        .map(|node| node.id)
+        .collect()
+}
+
+/// The document of a round with the chat in place of its people.
+pub(super) fn cast_in(mut document: Json) -> Json {
+    for field in ["shown_as", "clients"] {
+        document[field] = CHAT[field].clone();
+    }
+    document
+}
+
+/// Removes all that names a copy. Call this before the copies change.
+pub(super) fn unpin(document: &mut Json) {
+    if let Some(fields) = document.as_object_mut() {
+        fields.shift_remove("deliveries");
+    }
+    for reader in [BOB, CAROL] {
+        if let Some(step) = first_step(document, reader).and_then(Json::as_object_mut) {
+            step.shift_remove("ask");
+        }
+    }
+}
+
+/// The chat with the copies and the times that fit its settings. Any other round stays as it is.
+pub(super) fn staged(round: Scenario) -> Scenario {
+    is_chat(&round)
+        .then(|| stage(&round))
+        .flatten()
+        .unwrap_or(round)
+}
+
+fn stage(chat: &Scenario) -> Option<Scenario> {
+    let chat = &with_late_question(chat)?;
+    let question = arrivals(chat, QUESTION);
+    let mut copies: Vec<NodeId> = question.iter().map(|(copy, _)| *copy).collect();
+    let asked = match (chat.structure.kind, chat.settings.reads) {
+        (ProtocolKind::Leaderless, _) => usize::from(chat.settings.r),
+        (ProtocolKind::SingleLeader, ReadPolicy::Any) => 1,
+        // The policy chooses the copy.
+        _ => 0,
+    };
+    let asked = asked.min(copies.len());
+    let chat = with_read(chat, BOB, &copies[..asked], &question)?;
+    copies.sort_unstable();
+    with_read(
+        &chat,
+        CAROL,
+        &copies[copies.len() - asked..],
+        &arrivals(&chat, ANSWER),
+    )
+}
+
+/// The chat in which the question is late at the last R copies. The first copy always gets it in time.
+fn with_late_question(chat: &Scenario) -> Option<Scenario> {
+    let (message, sender) = match chat.structure.kind {
+        ProtocolKind::SingleLeader => ("append", NodeId(0)),
+        ProtocolKind::Leaderless => ("store", chat.structure.proxy()?),
+        ProtocolKind::MultiLeader => return Some(chat.clone()),
+    };
+    let (Setup { n, r, lag_ms, .. }, names) = (Setup::of(chat), &chat.names.nodes);
+    let mut document = chat.document.clone();
+    let asked_ms = first_step(&mut document, ALICE)?["wait_ms"].as_u64()?;
+    let way_ms = document["network"]["client_ms"].as_u64().unwrap_or(0);
+    let at_ms = asked_ms + way_ms + (HELD_LAGS * u64::from(lag_ms)).min(HELD_MAX_MS);
+    let late = |copy: u32| json!({ "message": message, "from": names[usize::from(sender.0)], "to": names[copy as usize], "at_ms": at_ms });
+    document["deliveries"] = (n.saturating_sub(r).max(1)..n).map(late).collect();
+    Scenario::from_document(document).ok()
+}
+
+/// The chat in which a reader asks these copies as soon as one of them shows a write. Without copies, it waits for all.
+fn with_read(
+    chat: &Scenario,
+    reader: ClientId,
+    copies: &[NodeId],
+    arrivals: &[(NodeId, SimTime)],
+) -> Option<Scenario> {
+    let first = arrivals.iter().find(|(copy, _)| copies.contains(copy));
+    let (_, at) = first.or(arrivals.last())?;
+    let mut document = chat.document.clone();
+    let step = first_step(&mut document, reader)?;
+    step["wait_ms"] = json!(at.0.div_ceil(1000));
+    if !copies.is_empty() {
+        step["ask"] = copies
+            .iter()
+            .map(|copy| chat.names.nodes[usize::from(copy.0)].as_str())
+            .collect();
+    }
+    Scenario::from_document(document).ok()
+}
+
+fn first_step(document: &mut Json, person: ClientId) -> Option<&mut Json> {
+    document.pointer_mut(&format!("/clients/{}/does/0", person.0))
+}
+
+/// When each copy begins to show a write, in order.
+fn arrivals(chat: &Scenario, write: WriteId) -> Vec<(NodeId, SimTime)> {
+    let mut run = run::open(Arc::new(chat.clone()), chat.seed);
+    loop {
+        run.look_ahead(EVENTS_AT_ONCE);
+        let shown = shown_so_far(run.as_ref(), write);
+        if shown.len() == usize::from(chat.structure.nodes) || run.ended().is_some() {
+            return shown;
+        }
+    }
+}
+
+fn shown_so_far(run: &dyn Run, wanted: WriteId) -> Vec<(NodeId, SimTime)> {
+    let (mut shown, mut entry) = (Vec::new(), None);
+    for record in run.records() {
+        let copy = match record.kind {
+            Kind::Appended {
+                partition,
+                position,
+                write,
+                ..
+            } if write == Some(wanted) => {
+                entry = Some((partition, position));
+                continue;
+            }
+            Kind::Applied {
+                node,
+                partition,
+                position,
+            } if entry.is_some_and(|(log, place)| log == partition && place <= position) => node,
+            Kind::Stored { node, write, .. } if write == wanted => node,
+            _ => continue,
+        };
+        if shown.iter().all(|(known, _)| *known != copy) {
+            shown.push((copy, record.at));
+        }
+    }
+    shown
+}

@@ -1,0 +1,205 @@
+//! Holds the caption against its stage, at each event of every story and of each mode of the playground.
+
+use std::sync::Arc;
+
+use controls::playback::violations::lit_here;
+use controls::playback::watched::Watched;
+use controls::playground;
+use replication::primitives::time::SimTime;
+use replication::promise::AnyViolation;
+use replication::run::{self, Run};
+use replication::trace::Kind;
+use scene::stage::Actor;
+use scene::{Caption, Form, SceneIndex, Stage};
+
+use crate::reading::{has, having};
+use crate::{SIZES, scenarios};
+
+/// Of a run with much traffic, only so many events are seen, and then its stops.
+const EVENTS_MAX: usize = 250;
+
+/// The values that reads at a copy would return, as the stage writes them. Only a number keeps the name of its key.
+fn values_at(copy: &Actor) -> Vec<String> {
+    let shown = having(&copy.shapes, "value")
+        .into_iter()
+        .filter(|shape| !has(&shape.class, "withheld"));
+    shown
+        .filter_map(|shape| match &shape.form {
+            Form::Text(.., words) => match words.split_once(": ") {
+                Some((_, text)) if text.contains(char::is_alphabetic) => Some(text.to_owned()),
+                _ => Some(words.clone()),
+            },
+            _ => None,
+        })
+        .collect()
+}
+
+/// Whether a text has these words, and not only as a part of others.
+fn names(text: &str, words: &str) -> bool {
+    text.match_indices(words).any(|(at, _)| {
+        let (before, after) = (&text[..at], &text[at + words.len()..]);
+        let goes_on = after.starts_with(char::is_alphanumeric)
+            || after.trim_start().starts_with(char::is_numeric);
+        !goes_on && !before.ends_with(|sign: char| sign.is_alphanumeric() || sign == '+')
+    })
+}
+
+/// Each claim of a caption that a copy shows a value or lacks it, and whether the stage agrees.
+fn claims(said: &str, stage: &Stage, values: &[String]) -> Vec<(String, bool)> {
+    let mut claims = Vec::new();
+    // "It" is the last value that was named.
+    let mut value = None;
+    for sentence in said.split(". ") {
+        let named = values.iter().filter(|value| names(sentence, value));
+        value = named.max_by_key(|value| value.len()).or(value);
+        let Some(value) = value else { continue };
+        for copy in stage
+            .nodes
+            .iter()
+            .filter(|copy| !values_at(copy).is_empty())
+        {
+            let (name, shows) = (
+                &copy.name,
+                values_at(copy)
+                    .iter()
+                    .any(|shown| shown == value || shown.split(", ").any(|item| item == value)),
+            );
+            let lacks = names(sentence, name)
+                && ["not have it yet", "not yet at"]
+                    .iter()
+                    .any(|words| sentence.contains(words));
+            let holds = [
+                format!("{name} has {value}"),
+                format!("{name} shows {value}"),
+                format!("{name} still has {value}"),
+                format!("{value} at {name}"),
+                format!("{value} in {name}"),
+                format!("“{value}” in {name}"),
+            ];
+            let is_copy = having(&copy.shapes, "parked").is_empty();
+            if lacks
+                || holds.iter().any(|words| names(sentence, words))
+                || is_copy && sentence.contains("have it and show it")
+            {
+                claims.push((
+                    format!("{name} shows {:?}", values_at(copy)),
+                    shows != lacks,
+                ));
+            }
+        }
+    }
+    claims
+}
+
+/// Whether a headline is about the harm on a red screen: it is the title or the story's line of that violation, or one of
+/// the playground's sentences for that promise.
+fn is_about(headline: &str, victim: &Actor, (run, index): (&dyn Run, &SceneIndex)) -> bool {
+    let (who, screen) = (&victim.name, &having(&victim.shapes, "harmed")[0].class);
+    let is_theirs = |violation: &&AnyViolation| {
+        let reader = match run.records()[violation.at.index()].kind {
+            Kind::Saw { op, .. } => run.scenario().names.client(op.client),
+            _ => who,
+        };
+        violation.at.index() < run.happened()
+            && reader == who
+            && has(screen, violation.promise.name())
+    };
+    let violation = run
+        .all_violations()
+        .iter()
+        .rfind(is_theirs)
+        .expect("a red screen has a violation");
+    let at = run.records()[violation.at.index()].at;
+    let lines = scene::told_lines(run, index)
+        .into_iter()
+        .filter(|(said_at, _)| *said_at == at);
+    let of_playground = match violation.promise.name() {
+        "read_your_writes" => format!("{who}’s payment is missing."),
+        "monotonic_reads" => format!("For {who}, time runs backwards."),
+        "consistent_prefix" => format!("{who} sees only the answer."),
+        _ => scene::harm_headline(run, index, violation),
+    };
+    let mut fitting = lines
+        .map(|(_, say)| say)
+        .chain([&*violation.title, &*of_playground]);
+    fitting.any(|say| say.starts_with(headline.trim_end_matches('.')))
+}
+
+#[test]
+fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
+    let (mut wrong, mut red, mut claimed, mut lines) = (Vec::new(), 0, 0, 0);
+    for (name, scenario) in scenarios() {
+        let (seed, start) = (scenario.seed, playground::start_of(&scenario));
+        let watched = Watched::of(run::open(Arc::new(scenario), seed));
+        watched.look_ahead(&|| 0.0);
+        watched.seek(start);
+        let (mut values, mut at_line, mut stopped) = (Vec::new(), Vec::new(), None);
+        for step in 0.. {
+            watched.with(|run, index| {
+                let lit = stopped
+                    .and_then(|_| lit_here(run))
+                    .map(|number| &run.all_violations()[number]);
+                let Caption { headline, text } = if playground::is_round(run.scenario()) {
+                    playground::caption(&watched, lit)
+                } else {
+                    scene::caption(run, index, lit)
+                };
+                let said = format!("{headline} {text}");
+                let mut check = |holds: bool, what: &str| {
+                    wrong.extend(
+                        (!holds).then(|| format!("{name}@{}: {what}: {said}", run.now().0)),
+                    );
+                };
+                let stage = scene::stage(run, index, SIZES[0].0, SIZES[0].1, lit);
+                for victim in stage
+                    .people
+                    .iter()
+                    .filter(|person| !having(&person.shapes, "harmed").is_empty())
+                {
+                    check(
+                        is_about(&headline, victim, (run, index)),
+                        "a screen is red for something else",
+                    );
+                    red += 1;
+                }
+                check(!said.contains('#'), "a write has a number");
+
+                let shown: Vec<Vec<String>> = stage.nodes.iter().map(values_at).collect();
+                values.extend(shown.concat());
+                values.sort();
+                values.dedup();
+                for (what, holds) in claims(&said, &stage, &values) {
+                    check(holds, &what);
+                    claimed += 1;
+                }
+                // An author's words can name a value in any way. They hold while the copies are as they were then.
+                let is_said = |say: &str| {
+                    say.starts_with(headline.trim_end_matches('.')) && say.ends_with(&text)
+                        || say == headline
+                };
+                let line = scene::told_lines(run, index)
+                    .into_iter()
+                    .filter(|(at, say)| *at > start && *at <= run.now() && is_said(say))
+                    .max();
+                match line {
+                    Some((at, _)) if at == run.now() => at_line = shown,
+                    Some(_) => {
+                        check(shown == at_line, "the copies have changed since this line");
+                        lines += 1;
+                    }
+                    None => {}
+                }
+            });
+            if watched.over().is_some() {
+                break;
+            }
+            let next = watched
+                .next_event(watched.now())
+                .filter(|_| step < EVENTS_MAX);
+            stopped = watched.advance(next.unwrap_or(SimTime(u64::MAX)));
+        }
+    }
+    println!("{red} red screens, {claimed} claims about copies, {lines} lines after their moment");
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(red > 200 && claimed > 1000 && lines > 50);
+}
