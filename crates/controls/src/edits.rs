@@ -15,7 +15,7 @@ use text::{msg, tr, trn};
 
 use crate::editing::reshape::{delays_words, with_delays_of, with_replicas_of, with_script_of};
 use crate::knobs::{KnobChange, UNNAMED, change_name};
-use crate::playground::{is_round, start_of};
+use crate::playground::{is_round, remade_chat, start_of};
 use crate::store::{Beside, HeldEvent, Intent, NewRun, PageState, Rival};
 use crate::texts::bidi::as_written;
 
@@ -94,6 +94,8 @@ pub fn remake(
     make: &dyn Fn(&Scenario) -> Result<Scenario, ScenarioError>,
 ) -> Edited {
     let scenario = untold(&store.scenario).map_err(|refused| refused.to_string())?;
+    let make =
+        |from: &Scenario| make(from).or_else(|refused| remade_chat(from, make).ok_or(refused));
     let bare = || make(&scenario.with("/script", json!([]))?);
     let made = make(&scenario).or_else(|refused| {
         let bare = bare().map_err(|_| refused)?;

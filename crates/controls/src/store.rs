@@ -45,6 +45,8 @@ pub struct PageState {
     pub flows: bool,
     /// Whether the playground goes on by itself whenever time has stopped: the visitor has not paused it.
     pub resumes: bool,
+    /// Whether it does so only up to the result of a replay, because the visitor had paused it before that.
+    pub pauses_at_result: bool,
     /// What the earlier rounds of the playground have broken.
     pub tally: Rc<EarlierBreaks>,
     /// What the payment has given in the modes that were played.
@@ -292,6 +294,7 @@ impl PageState {
             branches: Branches::of(scenario, seed),
             flows: false,
             resumes: false,
+            pauses_at_result: false,
             tally: Rc::default(),
             modes: PlayedModes::default(),
             held: None,
@@ -370,7 +373,8 @@ impl PageState {
             Intent::PlayOn => store.play(None),
             Intent::Replay => {
                 store.play(None);
-                (store.resumes, store.notice) = (self.resumes, self.notice.clone());
+                store.pauses_at_result = !self.plays_for_ever();
+                store.notice.clone_from(&self.notice);
             }
             Intent::Played(modes) => store.modes = modes,
             Intent::Pause => {
@@ -460,7 +464,7 @@ impl PageState {
                 }
                 store.begin();
                 store.tally = Rc::default();
-                store.resumes = self.resumes;
+                store.resumes = self.plays_for_ever();
                 // Under a slider, the picture has to stand still to be compared.
                 store.playing = self.playing && held.slider.is_none();
                 store.held = (!store.playing).then_some(held);
@@ -530,6 +534,10 @@ impl PageState {
         store
     }
 
+    fn plays_for_ever(&self) -> bool {
+        self.resumes && !self.pauses_at_result
+    }
+
     fn play(&mut self, until: Option<SimTime>) {
         self.playing = true;
         self.resumes = self.is_playground();
@@ -543,6 +551,7 @@ impl PageState {
 
     /// The visitor stops time. So it must not go on by itself.
     fn halt(&mut self) {
+        self.pauses_at_result = false;
         self.playing = false;
         self.resumes = false;
         self.until = None;
@@ -550,6 +559,7 @@ impl PageState {
 
     /// Another run becomes the current one. Messages about the last run are removed.
     fn begin(&mut self) {
+        self.pauses_at_result = false;
         self.modes = PlayedModes::default();
         self.playing = false;
         self.resumes = false;

@@ -22,7 +22,7 @@ pub fn Flow(props: &AppProps) -> Html {
     let is_told = store.flows && store.stopped == Some(Stopped::Told);
     let waits = (is_told || store.resumes && !store.playing) && store.open == Open::Nothing;
     use_effect_with((waits, store.revision), move |(waits, _)| {
-        app.note_played_mode();
+        app.note_result();
         let going_on = waits.then(|| wait(app)).flatten();
         move || drop(going_on)
     });

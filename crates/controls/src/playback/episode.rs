@@ -147,7 +147,7 @@ impl Episode {
     }
 }
 
-/// An episode that is played slowly. Time stops only at its result.
+/// An episode that is played slowly. Time stops at its result.
 #[derive(Clone, Copy)]
 pub struct Replay {
     /// The episode.

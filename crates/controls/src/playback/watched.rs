@@ -17,7 +17,7 @@ use crate::playback::clock::Pace;
 use crate::playback::episode::{Episode, RunBefore};
 use crate::playback::round::{is_round, next_asked_read};
 use crate::playback::stops::Stopped;
-use crate::playback::violations::{next_violation, own_at, previous_violation};
+use crate::playback::violations::{next_violation, previous_violation};
 
 /// How far a step looks ahead at once if nothing more is known, in microseconds.
 const STEP_US: u64 = 20_000;
@@ -266,13 +266,10 @@ impl Watched {
     pub fn next_stop(&self, after: SimTime) -> Option<(SimTime, Stopped)> {
         let cached = self.cached();
         let run = cached.run.as_ref();
-        if let Some(replay) = cached
+        let replayed = cached
             .replay
-            .filter(|replay| (replay.start..replay.end).contains(&after))
-        {
-            let why = own_at(run, replay.end).map_or(Stopped::Result, |_| Stopped::Violation);
-            return Some((replay.end, why));
-        }
+            .map(|replay| replay.end)
+            .filter(|end| *end > after);
         let is_alone = !self.is_pair();
         let asked = (is_alone && is_round(run.scenario())).then(|| next_asked_read(run, after));
         // Of several reasons at one moment, the first counts.
@@ -280,6 +277,7 @@ impl Watched {
             (self.next_break(after), Stopped::Violation),
             (cached.next_told(after).filter(|_| is_alone), Stopped::Told),
             (asked.flatten(), Stopped::Result),
+            (replayed, Stopped::Result),
         ];
         stops
             .into_iter()

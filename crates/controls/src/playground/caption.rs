@@ -6,6 +6,7 @@ use replication::run::{Role, Run};
 use replication::trace::{Kind, Outcome};
 use scene::narration::news::{self, News};
 use scene::narration::{activity, retold};
+use scene::quantity::wait_words;
 use scene::{Caption, PICTURED};
 use text::language::sentences;
 use text::tr;
@@ -33,47 +34,90 @@ pub fn caption(watched: &Watched, lit: Option<&AnyViolation>) -> Caption {
             text: text.unwrap_or_default(),
         };
     }
-    if let Some(answer) = answer(watched, None) {
+    if let Some(answer) = failure(watched).or_else(|| answer(watched, None)) {
         return answer;
     }
 
     let replay = cached.replay.filter(|replay| replay.holds(run.now()));
     let answered = answered_now(run);
     let op = answered.or_else(|| activity::current_operation(run, index));
-    let awaited = activity::awaited(run, index).filter(|_| answered.is_none());
+    let waiting = activity::awaited(run, index).filter(|_| answered.is_none());
     let is_asked_for = replay.is_some() || op.is_some_and(|op| op.number >= OpId::SCRIPTED);
+    let rule = rule(run);
     let fault = match news {
-        Some(news)
-            if answered.is_none() && news.unread_ms > 0.0 || !is_asked_for && awaited.is_none() =>
-        {
-            let Caption { headline, text } = news.caption;
-            return Caption {
-                headline,
-                text: if text.is_empty() { rule(run) } else { text },
-            };
+        Some(News { caption, unread_ms }) => {
+            // Once it could be read, it moves to the smaller line, unless it needs both lines.
+            let is_brief = caption.text.is_empty() && !rule.is_empty();
+            let makes_room = is_brief || is_asked_for || waiting.is_some();
+            if !makes_room || unread_ms > 0.0 && answered.is_none() {
+                return if is_brief {
+                    Caption {
+                        text: rule,
+                        ..caption
+                    }
+                } else {
+                    caption
+                };
+            }
+            Some(caption.headline)
         }
-        news => news.map(|news| news.caption.headline),
+        None => None,
     };
 
-    let verdict = op
-        .filter(|_| awaited.is_none())
-        .and_then(|op| verdict(watched, op));
+    // While a write waits, somebody else may act. That is the newer thing.
+    let (awaited, meanwhile) = match waiting {
+        Some((write, words)) if op == Some(write) => (Some(words), None),
+        other => (None, other.map(|(_, words)| words)),
+    };
     let overtaken = chat::overtaken_copies(run)
-        .pop()
-        .filter(|_| answered.is_none());
-    let overtaken = overtaken.map(|copy| run.scenario().names.node(copy));
+        .into_iter()
+        .find(|_| answered.is_none());
+    let is_introduction = !is_asked_for && is_before_payment(run);
     let headline = overtaken
-        .map(|name| tr!("{name} has the answer, but no question."))
+        .map(|copy| {
+            tr!(
+                "{name} has the answer, but no question.",
+                name = run.scenario().names.node(copy)
+            )
+        })
         .or(awaited)
         .or_else(|| {
-            (!is_asked_for && is_before_payment(run))
-                .then(|| tr!("Alice pays $60, and checks her balance.").to_owned())
+            is_introduction.then(|| tr!("Alice pays $60, and checks her balance.").to_owned())
         })
         .or_else(|| activity::operation_words(run, index, op?))
         .unwrap_or_else(|| tr!("Nothing has been written yet.").to_owned());
+    let verdict = op.and_then(|op| verdict(watched, op));
     Caption {
         headline,
-        text: verdict.or(fault).unwrap_or_else(|| rule(run)),
+        text: verdict.or(meanwhile).or(fault).unwrap_or(rule),
+    }
+}
+
+/// The result of an episode that ends at the cursor, if its write was not "done" or its read got no answer.
+fn failure(watched: &Watched) -> Option<Caption> {
+    let cached = watched.cached();
+    let run = cached.run.as_ref();
+    let episode = cached.episode.or_else(|| main_episode(run))?;
+    let read = Finished::of(run, episode.read()?).filter(|read| read.end == run.now())?;
+    let write = Finished::of(run, episode.write)
+        .filter(|write| write.end <= run.now() && !write.is_written());
+    let of_read = activity::operation_words(run, &cached.index, episode.read()?)?;
+    let fault = news_of(watched).map(|news| news.caption.headline);
+    match write {
+        Some(write) => {
+            let (who, time) = (
+                run.scenario().names.client(episode.write.client),
+                wait_words(write.took_us()),
+            );
+            Some(Caption {
+                headline: tr!("{who} waited {time}, and got no “done”."),
+                text: fault.unwrap_or(of_read),
+            })
+        }
+        None => (read.outcome != Outcome::Answered).then(|| Caption {
+            headline: of_read,
+            text: fault.unwrap_or_default(),
+        }),
     }
 }
 
@@ -82,7 +126,7 @@ pub fn answer(watched: &Watched, lit: Option<&AnyViolation>) -> Option<Caption> 
     let cached = watched.cached();
     let earlier = cached.earlier()?;
     let (run, before) = (cached.run.as_ref(), earlier.run.as_ref());
-    if Anchor::of(before).find(run) != Some(run.now()) {
+    if Anchor::of(before).find(run) != Some(run.now()) || failure(watched).is_some() {
         return None;
     }
     let violation = &before.all_violations()[lit_here(before)?];

@@ -9,11 +9,11 @@ use std::sync::{Arc, LazyLock};
 use replication::primitives::ids::{ClientId, NodeId, WriteId};
 use replication::primitives::time::SimTime;
 use replication::run::{self, NodeView, Run};
-use replication::scenario::{ProtocolKind, ReadPolicy, Scenario};
+use replication::scenario::{ProtocolKind, ReadPolicy, Scenario, ScenarioError};
 use replication::trace::Kind;
 use serde_json::{Value as Json, json};
 
-use super::Setup;
+use super::{Setup, is_round};
 
 /// The people and the keys.
 static CHAT: LazyLock<Json> =
@@ -75,6 +75,18 @@ pub(super) fn unpin(document: &mut Json) {
     }
 }
 
+/// The chat after a change that gives its copies other names. `None` if it is another scenario, or if `make` refuses it.
+pub fn remade_chat(
+    round: &Scenario,
+    make: &dyn Fn(&Scenario) -> Result<Scenario, ScenarioError>,
+) -> Option<Scenario> {
+    let mut document = (is_round(round) && is_chat(round)).then(|| round.document.clone())?;
+    unpin(&mut document);
+    make(&Scenario::from_document(document).ok()?)
+        .ok()
+        .map(staged)
+}
+
 /// The chat with the copies and the times that fit its settings. Any other round stays as it is.
 pub(super) fn staged(round: Scenario) -> Scenario {
     is_chat(&round)
@@ -94,7 +106,13 @@ fn stage(chat: &Scenario) -> Option<Scenario> {
         _ => 0,
     };
     let asked = asked.min(copies.len());
-    let chat = with_read(chat, BOB, &copies[..asked], &question)?;
+    // One copy with the question is enough for Bob.
+    let chat = with_read(
+        chat,
+        BOB,
+        &copies[..asked],
+        if asked > 0 { &question[..1] } else { &question },
+    )?;
     copies.sort_unstable();
     with_read(
         &chat,
@@ -121,15 +139,15 @@ fn with_late_question(chat: &Scenario) -> Option<Scenario> {
     Scenario::from_document(document).ok()
 }
 
-/// The chat in which a reader asks these copies as soon as one of them shows a write. Without copies, it waits for all.
+/// The chat in which a reader asks these copies after the last of these arrivals there. Without copies, it waits for all.
 fn with_read(
     chat: &Scenario,
     reader: ClientId,
     copies: &[NodeId],
     arrivals: &[(NodeId, SimTime)],
 ) -> Option<Scenario> {
-    let first = arrivals.iter().find(|(copy, _)| copies.contains(copy));
-    let (_, at) = first.or(arrivals.last())?;
+    let last = arrivals.iter().rfind(|(copy, _)| copies.contains(copy));
+    let (_, at) = last.or(arrivals.last())?;
     let mut document = chat.document.clone();
     let step = first_step(&mut document, reader)?;
     step["wait_ms"] = json!(at.0.div_ceil(1000));

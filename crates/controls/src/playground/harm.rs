@@ -24,8 +24,10 @@ pub(super) fn cause(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation)
 /// In the chat: the blamed copy that holds the answer without the question at the cursor.
 pub(super) fn overtaken_copy(run: &dyn Run, violation: &AnyViolation) -> Option<NodeId> {
     let copies = overtaken_copies(run);
-    let mut blamed = scene::stale_answers(run, violation).map(|(_, copy)| copy);
-    blamed.find(|copy| violation.promise == PromiseId::ConsistentPrefix && copies.contains(copy))
+    let blamed = scene::stale_answers(run, violation).map(|(_, copy)| copy);
+    blamed
+        .filter(|copy| violation.promise == PromiseId::ConsistentPrefix && copies.contains(copy))
+        .min()
 }
 
 /// Who is harmed.

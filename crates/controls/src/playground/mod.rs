@@ -23,6 +23,7 @@ use replication::scenario::Scenario;
 pub use crate::playback::round::{START, is_round};
 pub use caption::{answer, caption, rest_ms, rule};
 pub use cases::{BrokenRound, WEAKEST, case, case_in_weakest_mode};
+pub use chat::remade_chat;
 pub use guarantees::{is_guaranteed, why_kept};
 pub use results::{ModeResult, PlayedModes, ReadVerdict, main_episode};
 pub use rounds::{has_room, next_round, with_faults_before};

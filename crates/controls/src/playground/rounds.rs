@@ -11,6 +11,8 @@ use super::{START, Setup, opening};
 
 /// When a follower that has become leader takes over again in the next round: once it has the first write.
 const PROMOTED_MS: u64 = 2_500;
+/// When each person then asks the leader. Otherwise their next write would go to the old one, which may be down.
+const REDIRECTED_MS: u64 = 2_700;
 /// When faults return in the next round. A failover still has time before the visitor joins.
 const FAULTS_MS: u64 = 3_000;
 /// What the visitor does needs at most this long to show its effect.
@@ -54,7 +56,9 @@ pub fn with_faults_before(
     }
     let mut script = lasting(round, run);
     let kept = round.script.iter().filter(|entry| {
-        entry.at > run.now() || matches!(entry.does, Intervention::Do { .. } | Intervention::Set(_))
+        entry.at > run.now()
+            || entry.at >= START
+                && matches!(entry.does, Intervention::Do { .. } | Intervention::Set(_))
     });
     script.extend(kept.map(|entry| round.document["script"][usize::from(entry.entry)].clone()));
     round.with("/script", json!(script))
@@ -75,6 +79,11 @@ fn lasting(round: &Scenario, run: &dyn Run) -> Vec<Json> {
     let epoch = |node: &&NodeView| node.logs.first().map(|log| log.epoch);
     if let Some(leader) = leaders.iter().max_by_key(epoch).filter(|it| it.id.0 > 0) {
         script.push(json!({ "at_ms": PROMOTED_MS, "promote": name(Place::Node(leader.id)) }));
+        let keys = &round.names.keys;
+        if *keys == opening().names.keys {
+            let read = |person| json!({ "at_ms": REDIRECTED_MS, "client": person, "read": keys, "read_policy": "leader" });
+            script.extend(round.names.clients.iter().map(read));
+        }
     }
     for node in run.nodes() {
         let name = name(Place::Node(node.id));

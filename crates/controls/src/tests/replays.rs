@@ -19,6 +19,7 @@ use crate::playback::watched::Watched;
 use crate::playground::{self, Mode, ModeResult, START, Setup};
 use crate::reruns::{Rerun, episode_at_hand};
 use crate::store::{Intent, PageState, Stopped};
+use crate::tests::shipped;
 
 const FRAME_MS: f64 = 50.0;
 
@@ -196,7 +197,7 @@ fn each_change_of_the_mode_plays_the_payment_at_once_and_rests_only_at_its_resul
             playground::rest_ms(&visitor.watched, visitor.store.stopped, lit)
         });
         assert_eq!(rest_ms, scene::reading_ms(&format!("{headline} {text}")));
-        assert!(visitor.store.resumes);
+        assert!(visitor.store.resumes && !visitor.store.pauses_at_result);
     }
 }
 
@@ -221,7 +222,6 @@ fn with_reduced_motion_the_same_sentences_come_in_steps() {
         {
             steps.push(visitor.headline());
         }
-        println!("{mode:?} {steps:#?} {result:?}");
         let mut rest = steps.iter();
         assert!(
             film.iter().all(|said| rest.any(|step| step == said)),
@@ -422,8 +422,67 @@ fn a_copy_that_the_visitor_has_crashed_is_down_in_the_replay() {
     visitor.watched.seek(SimTime(9_000_000));
     visitor.act(json!({ "crash": "F2" }));
     visitor.choose(Mode::Sync);
-    let captions = visitor.play(Visitor::caption);
-    let waits =
-        |said: &Caption| said.headline == "The leader waits for F2." && said.text == "F2 is down.";
-    assert!(captions.iter().any(waits), "{:?}", distinct(captions));
+    assert!(
+        visitor
+            .play(Visitor::caption)
+            .iter()
+            .any(|said| said.headline == "The leader waits for F2." && said.text == "F2 is down.")
+    );
+    // Bob's violation on the way gets its own stop.
+    assert_eq!(visitor.headline(), "For Bob, time runs backwards.");
+    while visitor.store.stopped == Some(Stopped::Violation) {
+        visitor.play(|_| ());
+    }
+    assert_eq!(visitor.headline(), "Alice waited 4 s, and got no “done”.");
+}
+
+#[test]
+fn after_a_failover_the_payment_goes_to_the_new_leader() {
+    for mode in [Mode::SemiSync, Mode::Majority] {
+        let mut visitor = Visitor::at_payment();
+        visitor.act(json!({ "crash": "L" }));
+        visitor.watched.seek(SimTime(12_000_000));
+        visitor.choose(mode);
+        assert_eq!(visitor.texts(&["value", "on-hue"]), ["$100"; 3]);
+        let headlines = distinct(visitor.play(Visitor::headline));
+        assert!(
+            headlines.iter().any(|said| said.contains("$40 is “done”")),
+            "{headlines:?}"
+        );
+    }
+}
+
+#[test]
+fn the_chat_takes_a_change_that_gives_its_copies_other_names() {
+    let chat =
+        playground::case(&playground::opening(), PromiseId::ConsistentPrefix).expect("a case");
+    let mut visitor = Visitor::of(chat.round);
+    let rename = |round: &Scenario| {
+        let mut document = round.document.clone();
+        document["protocol"]["names"] = json!(["X", "Y", "Z"]);
+        Scenario::from_document(document)
+    };
+    visitor.enter(edits::remake(&visitor.store, START, &rename).expect("it is taken"));
+    visitor.play(|_| ());
+    assert_eq!(
+        visitor.caption().text,
+        "It overtook the question on the way to Z."
+    );
+}
+
+#[test]
+fn a_figure_that_is_cured_lights_no_stronger_promise() {
+    let mut visitor = Visitor::of(Scenario::clone(&shipped::one("vanishing-comment")));
+    let sticky = |story: &Scenario| story.with("/reads/policy", json!("sticky"));
+    visitor.enter(edits::remake(&visitor.store, SimTime::ZERO, &sticky).expect("a valid policy"));
+    let mut headlines = Vec::new();
+    while let Some(at) = visitor.watched.violation_ahead() {
+        visitor.watched.seek(at);
+        visitor.watched.with(|run, index| {
+            assert!(lit_here(run).is_none() && scene::fresh_harm(run, index).is_none());
+            headlines.push(scene::caption(run, index, None).headline);
+        });
+    }
+    let cured = "This time, Alice’s read keeps “Monotonic reads”.";
+    assert!(headlines.iter().any(|said| said == cured), "{headlines:?}");
 }

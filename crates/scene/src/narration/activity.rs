@@ -1,8 +1,8 @@
 //! What people and leaders are doing at the cursor, in one short sentence.
 
-use replication::primitives::ids::{NodeId, OpId, Value};
+use replication::primitives::ids::{NodeId, OpId, Places, Value};
 use replication::run::Run;
-use replication::trace::{Action, Kind, Outcome};
+use replication::trace::{Action, Kind, MessageKind, Outcome};
 use text::{tr, trn};
 
 use crate::quantity::listed;
@@ -10,13 +10,18 @@ use crate::query::exchange::Exchange;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
 use crate::query::waits::Acks;
+use crate::records::Message;
 
 /// The most copies that a sentence names.
 const NAMED_MAX: usize = 3;
 
-/// Whom a write waits for, if one waits for other copies.
-pub fn awaited(run: &dyn Run, index: &SceneIndex) -> Option<String> {
-    wait(&Moment::of(run, index)).map(|(sentence, _)| sentence)
+/// A write that waits for other copies, and for whom, unless its writer has given up.
+pub fn awaited(run: &dyn Run, index: &SceneIndex) -> Option<(OpId, String)> {
+    let now = Moment::of(run, index);
+    let (sentence, acks) = wait(&now)?;
+    let open =
+        last_operations(&now).find(|last| last.ended.is_none() && last.write() == acks.write)?;
+    Some((open.op, sentence))
 }
 
 /// The newest operation that is under way, or else the last one.
@@ -74,7 +79,11 @@ pub(super) fn wait(now: &Moment<'_>) -> Option<(String, Acks)> {
         })?;
         (tr!("The leader"), acks)
     };
-    let (count, copies) = acks.awaited();
+    let (count, mut copies) = acks.awaited();
+    let is_up = |copy: &NodeId| now.nodes()[usize::from(copy.0)].up;
+    if copies.iter().filter(|copy| is_up(copy)).count() >= count {
+        copies.retain(is_up);
+    }
     let names = names_of(now, &copies);
     let sentence = match (count, &names[..]) {
         (0, _) => return None,
@@ -134,11 +143,19 @@ fn operation(now: &Moment<'_>, last: &Exchange) -> String {
                 _ => tr!("{value} is “done”, but not yet at all copies."),
             }
         }
-        (Action::Read { .. }, None) => {
-            if now.is_leaderless() || last.asked.is_empty() {
+        (Action::Read { keys }, None) => {
+            // A copy that has sent the reader on no longer counts.
+            let requests = last.records(now).iter().rev().filter_map(Message::of);
+            let requests = requests
+                .filter(|sent| sent.kind == MessageKind::Read && sent.carries.op == Some(last.op));
+            let asked: Places = requests
+                .take(keys.iter().count())
+                .map(|sent| sent.to)
+                .collect();
+            if now.is_leaderless() || asked.is_empty() {
                 return tr!("{who} asks the copies.");
             }
-            let asked: Vec<&str> = last.asked.iter().map(|copy| now.place(copy)).collect();
+            let asked: Vec<&str> = asked.iter().map(|copy| now.place(copy)).collect();
             tr!("{who} reads from {copies}.", copies = listed(&asked))
         }
         (Action::Read { keys }, Some(_)) => {

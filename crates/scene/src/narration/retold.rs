@@ -14,7 +14,7 @@ use crate::narration::branches::change_words;
 use crate::narration::captions::{Caption, first_sentence};
 use crate::quantity::{duration, listed};
 use crate::query::beats::{
-    NarrationLine, first_breaks, first_of, is_about, numbered, set_off, step_lines,
+    NarrationLine, first_breaks, first_of, is_about, numbered, set_off, step_lines, told_breaks,
 };
 use crate::query::index::{Line, SceneIndex};
 use crate::query::moment::Moment;
@@ -121,7 +121,7 @@ fn retold(
         let at = set_off(now, line.on, number).filter(|at| *at <= same)?;
         Some((at, told(&line.say).to_owned()))
     });
-    let seen = first_breaks(before.run).filter_map(|violation| seen(now, before, violation, by));
+    let seen = told_breaks(before.run).filter_map(|violation| seen(now, before, violation, by));
     let end = now.run.ended().and_then(|_| {
         let promises = end(now, before, by, others);
         promises.or_else(|| served(now, before, by))
@@ -156,12 +156,10 @@ fn seen(
     };
     let facts = now.index.op(op)?;
     let (ended, outcome) = facts.ended?;
-    let is_again = |other: &AnyViolation| {
-        let its = now.record(other.at).map(|record| record.kind);
-        let is_same_read = matches!(its, Some(Kind::Saw { op: of, .. }) if of == op);
-        is_same_read || other.promise == violation.promise && other.at <= ended
-    };
-    if now.run.all_violations().iter().any(is_again) {
+    let all = now.run.all_violations();
+    let of_read = || all.iter().filter(|other| now.wrong_read(other) == Some(op));
+    let is_again = |other: &AnyViolation| other.promise == violation.promise && other.at <= ended;
+    if all.iter().any(is_again) || of_read().any(|other| is_about(now.run, other.promise)) {
         return None;
     }
     let who = now.names.client(op.client);
@@ -180,6 +178,11 @@ fn seen(
         _ => of.quoted(value),
     };
     let say = match (found, by) {
+        // It breaks a stronger promise, so it is not simply right.
+        (Some(_), ChangedBy::Reader) if of_read().next().is_some() => tr!(
+            "This time, {who}’s read keeps “{title}”.",
+            title = tr(violation.promise.title())
+        ),
         (Some(found), ChangedBy::Reader) if found.value != held.value => tr!(
             "Now {who} sees {value}. Before your change, it was {old_value}.",
             value = shown(now, found.value),

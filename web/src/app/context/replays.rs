@@ -40,13 +40,24 @@ impl AppContext {
         self.once_known(|app| app.replay(episode_at_hand(&app.player), None));
     }
 
-    /// If time has stopped by itself after the payment, the mode's button gets its result.
-    pub fn note_played_mode(&self) {
-        if self.store.is_playground() && self.store.stopped.is_some() {
-            let modes = self.with(|run, _| self.store.modes.with(run));
-            if modes != self.store.modes {
-                self.store.dispatch(Intent::Played(modes));
-            }
+    /// Call this when time may have stopped by itself. At the end of the payment, the mode's button gets its result. At
+    /// the end of a replay, a playground that was paused is paused again.
+    pub fn note_result(&self) {
+        if !self.store.is_playground() || self.store.stopped.is_none() {
+            return;
+        }
+        let modes = self.with(|run, _| {
+            let (_, end) = playground::main_episode(run)?.span(run)?;
+            (end == run.now()).then(|| self.store.modes.with(run))
+        });
+        if let Some(modes) = modes.filter(|modes| *modes != self.store.modes) {
+            self.store.dispatch(Intent::Played(modes));
+        }
+        let replay = self.player.cached().replay;
+        if self.store.pauses_at_result
+            && replay.is_none_or(|replay| replay.end <= self.player.now())
+        {
+            self.pause();
         }
     }
 
