@@ -35,16 +35,8 @@ pub fn unfounded(sight: &Sight<'_>) -> Vec<String> {
                 found.push(format!("{} has a red wire, and has changed", copy.name));
             }
         }
-        let is_around = |it: &&Shape| {
-            it.bounds()
-                .is_some_and(|at| at.contains(copy.rect.centre()))
-        };
-        let is_lit = having(&stage.grounds, "overlap").iter().any(is_around);
-        let outline = having(&stage.grounds, "quorum write")
-            .into_iter()
-            .find(is_around);
-        let written = outline.and_then(|it| it.class.split(' ').next_back());
-        if is_lit && is_wired && !written.is_some_and(has_tag) {
+        let is_lit = !having(&copy.shapes, "overlap").is_empty();
+        if is_lit && is_wired && !has_tag("") {
             found.push(format!("{} is in both quorums, and is blamed", copy.name));
         }
         if is_ringed && shows_lost_write(sight, copy, node) {

@@ -114,12 +114,8 @@ fn for_each_still(mut look: impl FnMut(&Sight<'_>)) {
 /// The texts that a wire or an outline crosses, also if it passes behind the card of a note.
 fn crossed_by_lines(stage: &Stage) -> Vec<String> {
     let mut found = Vec::new();
-    let outlines = ["quorum", "in-sync"].map(|class| having(&stage.grounds, class));
-    let outlines: Vec<Rect> = outlines
-        .iter()
-        .flatten()
-        .filter_map(|it| it.bounds())
-        .collect();
+    let outlines = having(&stage.grounds, "in-sync").into_iter();
+    let outlines: Vec<Rect> = outlines.filter_map(scene::Shape::bounds).collect();
     let labels = labels(stage);
     for wire in &stage.wires {
         let points = Vec::from_iter((0..=100).map(|i| wire.curve.at(f64::from(i) / 100.0)));

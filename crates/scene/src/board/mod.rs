@@ -88,7 +88,7 @@ pub fn board(
     let run = position.run.as_ref();
     let mut index = SceneIndex::new();
     index.update(run);
-    let fresh = || spread::spread(Layout::of(Cast::of(run.scenario()), size.0, size.1));
+    let fresh = || spread::spread(Layout::of(Cast::of_board(run.scenario()), size.0, size.1));
     let layout = before.map_or_else(|| Rc::new(fresh()), |it| Rc::clone(&it.stage.layout));
     index.offer(&layout, size);
     let broken = first_of(run, game.puzzle().promise).filter(|_| position.is_won);

@@ -3,8 +3,6 @@
 use crate::layout::{Layout, Stand};
 use crate::picture::geometry::{Point, Rect};
 
-/// The most copies without a leader that are put in a row.
-const ROW_MAX: usize = 4;
 /// A stage that is not upright has long enough wires if it is wider than this.
 const NARROW_MAX: f64 = 800.0;
 /// How far above and below their leader two followers stand at most.
@@ -13,7 +11,11 @@ const RISE_MAX: f64 = 112.0;
 /// The layout of a board, from that of a run. It is the same, unless both the stage and the cast are small.
 pub fn spread(mut layout: Layout) -> Layout {
     let (cast, m, stage) = (layout.cast, layout.metrics, layout.stage);
-    let is_plain = cast.regions <= 1 && cast.extras == 0 && !cast.is_chain && cast.clients <= 2;
+    let is_plain = cast.regions <= 1
+        && cast.extras == 0
+        && !cast.is_chain
+        && !cast.is_leaderless
+        && cast.clients <= 2;
     let is_upright = stage.w < 1.25 * stage.h;
     if !is_plain || !is_upright && stage.w > NARROW_MAX {
         return layout;
@@ -35,23 +37,17 @@ pub fn spread(mut layout: Layout) -> Layout {
             body,
             notes: Rect::new(x - 0.5 * room, body.bottom(), room, bottom - body.bottom()),
             is_beside: false,
+            marks: Rect::default(),
             wait: Rect::new(x - 0.5 * room, body.y - 2.0 * m.gap, room, 0.0),
         }
     };
     let level = layout.nodes[0].body.centre().y;
-    let cell = (stage.w - 2.0 * m.gap) / count as f64;
-    match (cast.is_leaderless, count) {
-        (true, ..=ROW_MAX) if is_upright && w + m.gap <= cell && cast.clients == 1 => {
-            let y = (top + 0.7 * (bottom - top)).min(bottom - 0.5 * h - 4.0 * m.line);
-            for (place, stand) in layout.nodes.iter_mut().enumerate() {
-                *stand = named_below(m.gap + (place as f64 + 0.5) * cell, y, cell);
-            }
-        }
-        (false, 2) => {
+    match count {
+        2 => {
             let room = w + 3.0 * m.gap;
             layout.nodes[1] = named_below(stage.w - 0.5 * room, level, room);
         }
-        (false, 3) => {
+        3 => {
             let free = (level - top).min(bottom - level) - 0.5 * h - 2.2 * m.line;
             for (stand, side) in layout.nodes[1..].iter_mut().zip([-1.0, 1.0]) {
                 let by = level + side * free.min(RISE_MAX) - stand.body.centre().y;

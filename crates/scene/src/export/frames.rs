@@ -31,7 +31,7 @@ const WIDTH: u32 = 800;
 const STAGE_HEIGHT: u32 = 440;
 /// The usual height of the diagram: for its margins, and for each lane.
 const DIAGRAM_HEIGHT: (u32, u32) = (30, 64);
-/// The size of a slide. A larger picture of a diagram is laid out for this size and then enlarged, so its type grows.
+/// The size of a slide. A larger picture is laid out for this size and then enlarged, so its type grows.
 pub const SLIDE: (u32, u32) = (960, 540);
 /// The title of a text that has none.
 const UNTITLED: &str = msg!("A figure");
@@ -90,13 +90,10 @@ impl Frames {
     /// Finds the size that all these shots fit into.
     pub fn new(still: Still, shots: &[Shot], mut look: PictureStyle) -> Frames {
         look.has_words &= !look.is_exam;
-        let zoom = match (look.subject, look.size) {
-            (Subject::Diagram(_), Some((width, height))) => {
-                let by = |length: u32, usual: u32| f64::from(length) / f64::from(usual);
-                by(width, SLIDE.0).min(by(height, SLIDE.1)).max(1.0)
-            }
-            _ => 1.0,
-        };
+        let zoom = look.size.map_or(1.0, |(width, height)| {
+            let by = |length: u32, usual: u32| f64::from(length) / f64::from(usual);
+            by(width, SLIDE.0).min(by(height, SLIDE.1)).max(1.0)
+        });
         let shrunk = |length: u32| (f64::from(length) / zoom) as u32;
         let mut frames = Frames {
             still,

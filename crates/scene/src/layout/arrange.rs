@@ -15,6 +15,8 @@ pub(super) fn at(cast: Cast, metrics: Sizes, stage: Rect, is_wide: bool) -> (Lay
     let rows = cast.keys.clamp(1, ROWS_MAX) as f64;
     let (w, least_w) = if cast.is_wordy {
         (164.0, 6.0)
+    } else if cast.is_leaderless && cast.replicas > LINE_MAX {
+        (112.0, 2.85)
     } else {
         (112.0, 3.5)
     };
@@ -43,9 +45,13 @@ pub(super) fn at(cast: Cast, metrics: Sizes, stage: Rect, is_wide: bool) -> (Lay
         is_wide,
         fits: true,
     };
-    match cast.regions > 1 {
-        true => plan.in_regions(),
-        false => plan.in_one_place(),
+    let area = plan.below_bars();
+    if cast.regions > 1 {
+        plan.in_regions(area);
+    } else if cast.is_leaderless {
+        plan.in_rows(area);
+    } else {
+        plan.around_leader();
     }
     plan.settle();
     (plan.layout, plan.fits)
@@ -63,23 +69,116 @@ struct Plan {
 }
 
 impl Plan {
-    /// The people, then the leader or the proxy, then the other copies.
-    fn in_one_place(&mut self) {
+    /// Takes the room for the bars of W and R, and returns the rest of the stage.
+    fn below_bars(&mut self) -> Rect {
+        let Layout {
+            cast,
+            metrics: m,
+            stage,
+            ..
+        } = self.layout;
+        if !cast.has_bars {
+            return stage;
+        }
+        // On a low stage, they are in the corner beside the people, if those leave room.
+        let is_flat = is_low(stage) && m.is_tight;
+        let is_in_corner =
+            is_flat && cast.regions <= 1 && cast.clients <= 2 && stage.w >= 52.0 * m.small;
+        let w = (stage.w - 1.6 * m.gap).min(if is_in_corner { 25.5 } else { 62.0 } * m.small);
+        let lines = if is_flat { 2.7 } else { 3.2 } + f64::from(w < m.bars_beside_w());
+        self.layout.bars = Rect::new(0.5 * (stage.w - w), 0.4 * m.gap, w, lines * m.line + m.gap);
+        if is_in_corner {
+            self.layout.bars.x = stage.w - w - 0.8 * m.gap;
+            return stage;
+        }
+        let y = self.layout.bars.bottom();
+        Rect {
+            y,
+            h: stage.h - y,
+            ..stage
+        }
+    }
+
+    /// Without a leader: the people, the proxy if it is drawn, and the copies with their marks, from top to bottom.
+    fn in_rows(&mut self, area: Rect) {
+        let (cast, m) = (self.layout.cast, self.layout.metrics);
+        let widest = (170.0 * cast.replicas as f64).max(400.0 * cast.clients.max(2) as f64)
+            * m.scale.max(1.0);
+        let mut area = Rect::around(area.centre(), area.w.min(widest), area.h).grown(-0.8 * m.gap);
+        let (mut rest, bars) = (area, self.layout.bars);
+        if bars.overlaps(area) {
+            rest.w = bars.x - area.x;
+        }
+        self.seat(&mut rest, Edge::Top, &Vec::from_iter(0..cast.clients));
+        (area.y, area.h) = (rest.y, rest.h);
+
+        let columns = ((area.w / (self.least.x / (1.0 - 2.0 * self.row_air()))) as usize)
+            .clamp(1, cast.replicas);
+        let rows = cast.replicas.div_ceil(columns) as f64;
+        let lines = if m.is_compact {
+            3.0
+        } else if m.is_tight {
+            4.5
+        } else {
+            6.0
+        };
+        let wires_h = lines * (1.0 + 0.4 * cast.extras as f64) * m.line;
+        let body_h = self
+            .size
+            .y
+            .min(0.75 * area.w / columns as f64)
+            .max(self.least.y + 1.0);
+        let h = (rows * (m.gap + body_h + m.name_h() + self.marks_h())).min(area.h - wires_h);
+        area.h -= h;
+        self.grid(
+            Rect {
+                y: area.bottom(),
+                h,
+                ..area
+            },
+            &Vec::from_iter(0..cast.replicas),
+            false,
+        );
+        let proxy = Rect::around(area.centre().moved(0.0, 0.2 * m.line), area.w, 2.5 * m.line);
+        self.grid(
+            proxy,
+            &Vec::from_iter(cast.replicas..cast.replicas + cast.extras),
+            false,
+        );
+    }
+
+    /// The share of its cell that a copy without a leader leaves free on each side. A crowd on a phone has none to spare.
+    fn row_air(&self) -> f64 {
+        if self.layout.cast.replicas > 10 && is_phone(self.layout.stage.w) {
+            0.0
+        } else {
+            0.05
+        }
+    }
+
+    /// The height of a copy's two marks. Where height is scarce, they are side by side.
+    fn marks_h(&self) -> f64 {
+        let Layout {
+            cast,
+            metrics: m,
+            stage,
+            ..
+        } = self.layout;
+        let is_scarce = m.is_tight && (is_low(stage) || cast.regions > 1 || cast.replicas <= 5);
+        m.line * if is_scarce { 1.0 } else { 2.0 }
+    }
+
+    /// The people, then the leader, then the other copies.
+    fn around_leader(&mut self) {
         let (cast, m, stage) = (self.layout.cast, self.layout.metrics, self.layout.stage);
         let nodes: Vec<usize> = (0..cast.replicas + cast.extras).collect();
         let people: Vec<usize> = (0..cast.clients).collect();
         let is_wide = self.is_wide;
         let mut area = stage.grown(-0.8 * m.gap);
-        let row_max = if cast.is_wordy && cast.is_leaderless {
-            4
-        } else {
-            LINE_MAX
-        };
-        if is_phone(stage.w) && cast.replicas > row_max && self.beside_a_column(area) {
+        if is_phone(stage.w) && cast.replicas > LINE_MAX && self.beside_a_column(area) {
             return;
         }
-        let is_plain =
-            !cast.is_leaderless && !cast.is_chain && cast.extras == 0 && cast.clients <= 2;
+        let is_plain = !cast.is_chain && cast.extras == 0 && cast.clients <= 2;
         if is_plain
             && is_low(stage)
             && m.is_tight
@@ -97,11 +196,8 @@ impl Plan {
             self.seat(&mut area, Edge::Top, upper);
             self.seat(&mut area, Edge::Bottom, lower);
         }
-        let (copies, extras) = nodes.split_at(cast.replicas);
-        let (first, copies, managers) = match cast.is_leaderless {
-            true => (extras, copies, &[][..]),
-            false => (&copies[..1], &copies[1..], extras),
-        };
+        let (copies, managers) = nodes.split_at(cast.replicas);
+        let (first, copies) = copies.split_at(1);
         if cast.is_chain {
             // The chain is a row, with the manager below it.
             let h = 3.0 * m.line;
@@ -117,36 +213,23 @@ impl Plan {
             );
             return self.grid(area, &nodes[..cast.replicas], false);
         }
-        if first.is_empty() && !is_wide {
-            // On a low stage, all people are above the row, and their wires need the room.
-            area.y += if is_low(stage) { m.line } else { 0.0 };
-            return self.grid(area.inset(m.gap, 2.0 * m.line), copies, false);
-        }
         // Not `clamp`: see `docs/adr/0004-the-size-of-the-page.md`.
         let between = |w: f64, least: f64, most: f64| w.max(least * m.small).min(most * m.small);
-        // The copies are at the far end, with room for their notes and for the names of quorums.
-        let notes_w = match (is_wide, cast.is_leaderless) {
-            (true, true) => between(0.16 * stage.w, 10.5, 17.0),
-            (true, false) => between(0.1 * stage.w, 6.0, 12.0),
-            (false, _) => 5.5 * m.small,
+        // The copies are at the far end, with room for their notes.
+        let notes_w = if is_wide {
+            between(0.1 * stage.w, 6.0, 12.0)
+        } else {
+            5.5 * m.small
         };
         let is_one_column = copies.len() <= LINE_MAX || self.holds_a_column(area, copies.len());
         let columns = if is_one_column { 1.0 } else { 2.0 };
         let far_w = (columns * (self.size.x + notes_w.max(self.name_w()))).min(0.56 * area.w);
         let far = Rect::new(area.right() - far_w, area.y, far_w, area.h);
-        let air = if cast.is_leaderless { 0.6 * m.gap } else { 0.0 };
-        self.grid(far.inset(0.0, air), copies, true);
+        self.grid(far, copies, true);
         area.w -= far_w;
-        let first_w = match cast.is_leaderless && m.is_compact {
-            true => 8.0 * m.small,
-            false => self.size.x.max(10.8 * m.small),
-        };
-        let wires = if is_wide && !first.is_empty() {
-            2.0
-        } else {
-            1.0
-        };
-        let spare = area.w - if first.is_empty() { 0.0 } else { first_w };
+        let first_w = self.size.x.max(10.8 * m.small);
+        let wires = if is_wide { 2.0 } else { 1.0 };
+        let spare = area.w - first_w;
         self.fits &= spare >= wires * if is_wide { 110.0 } else { 50.0 } * m.scale;
         self.fits &= m.is_tight || !is_wide || spare >= 0.3 * stage.w;
         let x = area.x
@@ -173,34 +256,20 @@ impl Plan {
     /// whether there is room for that.
     fn beside_a_column(&mut self, mut area: Rect) -> bool {
         let (cast, m) = (self.layout.cast, self.layout.metrics);
-        let copies: Vec<usize> = (usize::from(!cast.is_leaderless)..cast.replicas).collect();
+        let copies: Vec<usize> = (1..cast.replicas).collect();
         let people: Vec<usize> = (0..cast.clients).collect();
         if cast.extras > 0
             || cast.clients > 2
             || cast.is_chain
-            || (cast.is_wordy && !cast.is_leaderless)
+            || cast.is_wordy
             || !self.holds_a_column(area, copies.len())
         {
             return false;
         }
-        // The names of quorums are beside the column.
-        let names_w = if cast.is_leaderless {
-            4.4 * m.small
-        } else {
-            0.0
-        };
-        let w = if cast.is_wordy { 12.0 } else { 7.6 } * m.small + self.name_w();
-        let column = Rect::new(area.right() - w - names_w, area.y, w, area.h);
+        let w = 7.6 * m.small + self.name_w();
+        let column = Rect::new(area.right() - w, area.y, w, area.h);
         self.grid(column, &copies, true);
         area.w = column.x - area.x;
-        if cast.is_leaderless {
-            for (client, edge) in people.into_iter().zip([Edge::Top, Edge::Bottom]) {
-                let seat = seats::tower(&m, area, edge);
-                self.fits &= seat.is_some() && area.w > 14.0 * m.small;
-                self.layout.people[client] = seat.unwrap_or_default();
-            }
-            return true;
-        }
         area.w = area.w.min(18.0 * m.small);
         let (upper, lower) = people.split_at(cast.clients.div_ceil(2));
         self.seat(&mut area, Edge::Top, upper);
@@ -231,8 +300,8 @@ impl Plan {
     }
 
     /// Regions around the middle of the stage, clockwise. Each has its people on the outside.
-    fn in_regions(&mut self) {
-        let (cast, m, stage) = (self.layout.cast, self.layout.metrics, self.layout.stage);
+    fn in_regions(&mut self, stage: Rect) {
+        let (cast, m) = (self.layout.cast, self.layout.metrics);
         let is_wide = self.is_wide;
         let (columns, rows) = (2, cast.regions.div_ceil(2));
         let air = Point::new(
@@ -355,22 +424,20 @@ impl Plan {
     fn room(&self, cell: Rect, node: usize, is_beside: bool) -> Rect {
         let m = &self.layout.metrics;
         if is_beside {
-            let is_lettered = self.layout.cast.is_leaderless
-                && is_phone(self.layout.stage.w)
-                && self.layout.cast.extras == 0;
             let w = cell.w
                 - (0.4 * cell.w)
-                    .min(if is_lettered { 2.8 } else { 5.0 } * m.small)
+                    .min(5.0 * m.small)
                     .max(self.name_w().min(0.55 * cell.w));
-            // The outlines of two quorums pass between neighbours.
-            let air = if self.layout.cast.is_leaderless
-                && (!m.is_tight || self.layout.cast.replicas <= LINE_MAX)
-            {
-                1.0
-            } else {
-                0.6
-            };
-            return Rect { w, ..cell }.inset(0.0, air * m.gap);
+            return Rect { w, ..cell }.inset(0.0, 0.6 * m.gap);
+        }
+        if self.layout.cast.is_leaderless && node < self.layout.cast.replicas {
+            let h = cell.h - m.gap - m.name_h() - self.marks_h();
+            return Rect {
+                y: cell.y + m.gap,
+                h,
+                ..cell
+            }
+            .inset(self.row_air() * cell.w, 0.0);
         }
         let (above, below) = match node < self.layout.cast.replicas {
             true => (self.wait_h(node) + 2.0 * m.gap, m.name_h() + m.line),
@@ -418,7 +485,7 @@ impl Plan {
                 body,
                 notes: cell,
                 is_beside,
-                wait: Rect::default(),
+                ..Stand::default()
             };
         }
     }
@@ -427,11 +494,17 @@ impl Plan {
     fn settle(&mut self) {
         let (cast, m) = (self.layout.cast, self.layout.metrics);
         self.fits &= self.size.x >= self.least.x && self.size.y >= self.least.y;
-        let flattest = if cast.is_wordy { 3.2 } else { 1.7 };
+        let flattest = if cast.is_wordy {
+            3.2
+        } else if cast.is_leaderless {
+            2.1
+        } else {
+            1.7
+        };
         let w = self.size.x.min(flattest * self.size.y).max(self.least.x);
         let h = self.size.y.min(0.85 * w).max(self.least.y);
         for node in 0..self.layout.nodes.len() {
-            let wait_h = self.wait_h(node);
+            let (wait_h, marks_h) = (self.wait_h(node), self.marks_h());
             let stand = &mut self.layout.nodes[node];
             let (room, cell) = (stand.body, stand.notes);
             let mut body = match node < cast.replicas {
@@ -452,6 +525,9 @@ impl Plan {
                 stand.notes =
                     Rect::new(cell.x, body.bottom(), cell.w, cell.bottom() - body.bottom());
                 stand.wait = Rect::new(cell.x, body.y - 2.0 * m.gap - wait_h, cell.w, wait_h);
+            }
+            if cast.is_leaderless && node < cast.replicas {
+                stand.marks = Rect::new(body.x, body.bottom() + m.name_h(), body.w, marks_h);
             }
             stand.body = body;
         }

@@ -23,6 +23,8 @@ pub struct Cast {
     pub replica_name_chars: usize,
     /// Whether no replica leads.
     pub is_leaderless: bool,
+    /// Whether the bars of W and R are drawn.
+    pub has_bars: bool,
     /// Whether each region has a leader, its first node.
     pub has_many_leaders: bool,
     /// Whether the replicas form a chain.
@@ -60,6 +62,7 @@ impl Cast {
             name_chars: longest(&names.clients),
             replica_name_chars: longest(&names.nodes[..usize::from(structure.nodes)]),
             is_leaderless: structure.kind == ProtocolKind::Leaderless,
+            has_bars: structure.kind == ProtocolKind::Leaderless,
             has_many_leaders: structure.kind == ProtocolKind::MultiLeader,
             is_chain: scenario.is_chain(),
             keys: usize::from(structure.keys),
@@ -82,6 +85,14 @@ impl Cast {
             *to = region.0;
         }
         cast
+    }
+
+    /// The cast of a puzzle. The bars would give its answer away.
+    pub fn of_board(scenario: &Scenario) -> Cast {
+        Cast {
+            has_bars: false,
+            ..Cast::of(scenario)
+        }
     }
 
     /// Whether there are just two leaders, each alone in its region.

@@ -43,6 +43,8 @@ pub struct Layout {
     pub people: Vec<Seat>,
     /// The background of each region, if there are several.
     pub grounds: Vec<Rect>,
+    /// Without a leader: the room for the bars of W and R, above everything else.
+    pub bars: Rect,
     /// The routes that were asked for so far, by the numbers of both ends.
     routes: RefCell<Vec<Option<Curve>>>,
 }
@@ -58,6 +60,8 @@ pub struct Stand {
     pub is_beside: bool,
     /// The room above it for what it waits for. Only the first leaders have any.
     pub wait: Rect,
+    /// Without a leader: the room for its two marks, below its name.
+    pub marks: Rect,
 }
 
 /// Where a client is.
@@ -100,14 +104,7 @@ impl Layout {
         };
         loop {
             let sizes = Sizes::at(level, stage.w, cast.replicas > LINE_MAX);
-            // On a low stage, so many copies without a leader have room only in a row.
-            let is_row = is_low(stage)
-                && cast.is_leaderless
-                && cast.replicas > 6
-                && cast.extras == 0
-                && cast.regions <= 1
-                && stage.h < 36.0 * cast.replicas as f64 + 40.0;
-            let is_wide = stage.w >= 1.25 * stage.h && !is_phone(stage.w) && !is_row;
+            let is_wide = stage.w >= 1.25 * stage.h && !is_phone(stage.w);
             // Before the type shrinks, a crowd on a low stage tries a row in place of a column.
             let has_row = is_wide && is_low(stage) && sizes.is_compact && cast.regions <= 1;
             for has_column in [is_wide, false].into_iter().take(1 + usize::from(has_row)) {

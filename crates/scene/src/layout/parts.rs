@@ -27,7 +27,7 @@ impl Layout {
         Point::new(letters * self.metrics.small, self.metrics.chip_r)
     }
 
-    /// The body of somebody who is drawn, its label, its slots, its cells or its screen, and its buttons. What it lacks is empty.
+    /// The body of somebody who is drawn, its label, its slots, its cells or its screen, and its marks or its buttons. What it lacks is empty.
     pub(crate) fn parts(&self, place: Place) -> [Rect; 5] {
         let (m, none) = (&self.metrics, Rect::default());
         match place {
@@ -37,6 +37,7 @@ impl Layout {
                     wait,
                     notes,
                     is_beside,
+                    marks,
                 } = self.nodes[usize::from(node.0)];
                 let w = wait.w.min(10.4 * m.small);
                 let wait = Rect::around(wait.centre(), w, wait.h);
@@ -54,7 +55,7 @@ impl Layout {
                         h,
                     ),
                 };
-                [body, label, wait, cells.within(notes), none]
+                [body, label, wait, cells.within(notes), marks]
             }
             Place::Client(client) => {
                 let seat = self.people[usize::from(client.0)];

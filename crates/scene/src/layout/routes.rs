@@ -73,11 +73,6 @@ impl Layout {
             }
             true if dx == 0.0 => middle,
             true => Point::new(middle.x.min(end.x - 0.5 * end.w), b.y),
-            false
-                if self.grounds.is_empty() && self.cast.is_leaderless && self.cast.extras == 0 =>
-            {
-                Point::new(b.x, middle.y)
-            }
             false => middle,
         };
         #[rustfmt::skip]
@@ -208,6 +203,7 @@ impl Layout {
             let name = Rect::new(ground.x, ground.y, 8.0 * m.small, m.line + m.gap);
             all.push((name, name));
         }
+        all.push((self.bars, self.bars));
         // A person's wire crosses the leader's wires only if it has to. On a phone, one to a follower always has to.
         let is_avoidable = |leader: &Place| (*leader == to) == is_phone(self.stage.w);
         if let (Place::Client(_), Some(leader)) = (from, self.only_leader().filter(is_avoidable)) {

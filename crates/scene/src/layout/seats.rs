@@ -78,18 +78,11 @@ pub(super) fn along(
         // Two people in a band face each other, so that their wires run down the middle.
         let faces_left = edge == Edge::Right || (!is_column && columns == 2 && i % 2 == 1);
         let mut seat = card(m, at, figure_w, (edge, faces_left), cast.is_leaderless);
-        let wait_h = m.line + m.slot;
-        if is_column && cast.replicas > LINE_MAX && cell.h >= card_h + 2.0 * wait_h {
-            // The wires of a crowd need all the room beside the figure.
-            seat.wait = Rect::new(at.x, at.y - wait_h - 0.5 * m.gap, at.w, wait_h);
-        } else if is_column && columns == 1 {
-            // Beside the inner column there are only wires, so many slots can reach out there.
-            seat.wait.w += 90.0 * m.scale;
-            seat.wait.x -= if edge == Edge::Right {
-                90.0 * m.scale
-            } else {
-                0.0
-            };
+        if !is_column {
+            // The slots reach from the figure to the edge of the cell.
+            let spare = cell.right() - at.right() - 0.25 * m.gap;
+            seat.wait.w += spare;
+            seat.wait.x -= if faces_left { spare } else { 0.0 };
         }
         seats.push(seat);
     }
@@ -130,30 +123,6 @@ fn card(
         buttons: Rect::new(screen_x, at.bottom() - m.button_h, screen_w, m.button_h),
         wait: Rect::new(figure_x, at.y + wait_y, figure_w, wait_h),
     }
-}
-
-/// Everything one above the other in the upper or the lower half of a narrow area, with the figure towards its middle.
-/// `None` if there is no room for that.
-pub(super) fn tower(m: &Sizes, area: Rect, edge: Edge) -> Option<Seat> {
-    let (w, across, mut used) = (area.w.min(12.4 * m.small), 2.0 * m.person_r, 0.0);
-    let heights = [m.line + m.slot, m.screen_h, m.button_h, m.name_h(), across];
-    let [wait, screen, buttons, name, body] = heights.map(|h| {
-        let y = if edge == Edge::Top {
-            area.y + used
-        } else {
-            area.bottom() - used - h
-        };
-        used += h + 0.5 * m.gap;
-        Rect::new(area.x, y, w, h)
-    });
-    let body = Rect::around(body.centre(), across, across);
-    (2.0 * used < area.h).then_some(Seat {
-        body,
-        name,
-        screen,
-        buttons,
-        wait,
-    })
 }
 
 /// In a crowded band, the figure takes the place of the buttons. Its menu offers the same.

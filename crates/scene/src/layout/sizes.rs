@@ -90,6 +90,11 @@ impl Sizes {
         }
     }
 
+    /// The least width at which the bars of W and R have their verdict beside them, and not above.
+    pub fn bars_beside_w(&self) -> f64 {
+        46.0 * self.small
+    }
+
     /// The height of a line with a name.
     pub fn name_h(&self) -> f64 {
         1.4 * self.name

@@ -44,6 +44,8 @@ pub struct Flight {
     pub half_width: f64,
     /// Half its height.
     pub half_height: f64,
+    /// Whether it is only a dot in its colour, because it is one of a crowd.
+    pub is_dot: bool,
     /// Whether it is part of the violation in focus.
     pub bad: bool,
     /// What a screen reader says: "Write 7, from Leader to F2".
@@ -151,6 +153,9 @@ impl Flight {
     pub fn shapes(&self, r: f64) -> Vec<Shape> {
         let (w, h) = (self.half_width, self.half_height);
         let middle = Point::default();
+        if self.is_dot {
+            return vec![Shape::new("body", Form::Circle(middle, w))];
+        }
         let body = Rect::around(middle, 2.0 * w, 2.0 * h);
         let mut shapes = Vec::new();
         let behind = |by: f64, round: f64| {

@@ -172,6 +172,7 @@ fn flight(shape: ChipShape, text: &str) -> Flight {
         text_size: TEXT_SIZE,
         half_width,
         half_height,
+        is_dot: false,
         bad: false,
         aria: String::new(),
     }

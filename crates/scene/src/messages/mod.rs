@@ -13,6 +13,7 @@ use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::promise::AnyViolation;
 use replication::run::Run;
+use replication::scenario::Does;
 use replication::trace::{Kind, MessageKind, Record, Seq};
 use text::language::joined;
 use text::tr;
@@ -36,6 +37,11 @@ const TEXT_MAX: f64 = 8.0;
 
 /// The same for a text that would only just not fit. It is better whole.
 const WHOLE_MAX: f64 = 10.0;
+
+/// Among more copies than this, a message that goes to or from each of them is a dot.
+const WRITTEN_OUT_MAX: usize = 5;
+/// How much smaller than a chip that is.
+const DOT: f64 = 0.62;
 
 /// A cross where a message was lost, for a short while of model time.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -226,10 +232,20 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
     let room = (wire.from.distance(wire.to) - 2.0 * m.chip_r).min(2.0 * TEXT_MAX * m.small);
     let is_whole = width(&text, Face::Title, m.small) <= WHOLE_MAX * m.small;
     let room = room.max(if is_whole { WHOLE_MAX } else { TEXT_MAX } * m.small);
-    let text = fit(&text, Face::Title, m.small, room);
-    let (half_width, half_height) = half_size(shape, &text, m.chip_r, m.small);
-    // Heartbeats are too small to cover anything.
-    let depth = if is_chatter(message.kind, moment.asks_for_lag()) {
+    let is_dot = is_dot(moment, focus, (seq, &message), shape);
+    let text = if is_dot {
+        String::new()
+    } else {
+        fit(&text, Face::Title, m.small, room)
+    };
+    let (half_width, half_height) = half_size(
+        shape,
+        &text,
+        if is_dot { DOT * m.chip_r } else { m.chip_r },
+        m.small,
+    );
+    // Heartbeats and dots are too small to cover anything.
+    let depth = if is_dot || is_chatter(message.kind, moment.asks_for_lag()) {
         0
     } else {
         3
@@ -253,8 +269,36 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
         text_size: m.small,
         half_width,
         half_height,
+        is_dot,
         bad,
     })
+}
+
+/// Whether a message is one of a crowd. The first one in the evidence of the violation in focus is the one that matters.
+fn is_dot(
+    moment: &Moment<'_>,
+    focus: &Focus,
+    (seq, message): (Seq, &Message),
+    shape: ChipShape,
+) -> bool {
+    let is_one_of_many = matches!(
+        shape,
+        ChipShape::Replicate | ChipShape::AckCheck | ChipShape::Repair
+    ) || matches!(message.kind, MessageKind::Fetch | MessageKind::Fetched);
+    let matters = || {
+        focus
+            .evidence
+            .iter()
+            .find(|sent| moment.in_flight().contains(sent))
+            == Some(&seq)
+    };
+    // Without a leader, each person who never rests keeps a wire to every copy busy.
+    let people = moment.run.scenario().clients.iter();
+    let busy = people
+        .filter(|person| moment.is_leaderless() && matches!(person.does, Does::Random { .. }));
+    usize::from(moment.structure.nodes) * busy.count().max(1) > WRITTEN_OUT_MAX
+        && is_one_of_many
+        && !matters()
 }
 
 fn shape(message: &Message, asks: bool) -> ChipShape {

@@ -52,9 +52,6 @@ const ICON_R: f64 = 9.5;
 /// Where along a wire its button is tried.
 const ALONG: [f64; 7] = [0.5, 0.62, 0.38, 0.74, 0.26, 0.84, 0.16];
 
-/// The same for the wire between a person and a copy. Near the copy, the wires of all people are together.
-const NEAR_COPY: [f64; 4] = [0.86, 0.74, 0.62, 0.5];
-
 impl Stage {
     /// The buttons, in the order in which the keyboard reaches them. A button that would cover another one is left
     /// out, because the menus offer the same.
@@ -139,21 +136,9 @@ impl Stage {
         let name = |node: NodeId| &self.nodes[usize::from(node.0)].name;
         for wire in self.wires.iter().filter(|wire| wire.stands) {
             let is_direct = wire.link == (wire.from, wire.to);
-            let (node, other, along) = match (wire.from, wire.to) {
-                (Place::Node(one), Place::Node(other)) => (one, Some(other), &ALONG[..]),
-                (Place::Node(copy), Place::Client(ClientId(0))) if !is_direct => {
-                    // Above a row of copies, the name of the write quorum needs that place.
-                    let is_beside = self.layout.nodes[usize::from(copy.0)].is_beside;
-                    (
-                        copy,
-                        None,
-                        if is_beside {
-                            &NEAR_COPY[..]
-                        } else {
-                            &ALONG[..]
-                        },
-                    )
-                }
+            let (node, other) = match (wire.from, wire.to) {
+                (Place::Node(one), Place::Node(other)) => (one, Some(other)),
+                (Place::Node(copy), Place::Client(ClientId(0))) if !is_direct => (copy, None),
                 _ => continue,
             };
             let (press, aria) = match (wire.is_cut, other) {
@@ -182,7 +167,7 @@ impl Stage {
                     tr!("Heal the links of {replica}", replica = name(node)),
                 ),
             };
-            let mut places = along.iter().map(|t| wire.curve.at(1.0 - t));
+            let mut places = ALONG.iter().map(|t| wire.curve.at(1.0 - t));
             _ = places.any(|at| self.add_icon(&mut all, &texts, press, at, &aria));
         }
         all

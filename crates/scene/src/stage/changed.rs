@@ -1,6 +1,6 @@
 //! The copies that have changed since an operation was there.
 //!
-//! Wires and outlines belong to an operation, and values to the cursor. So the marks of an operation go when one of its
+//! Wires and marks belong to an operation, and values to the cursor. So the marks of an operation go when one of its
 //! copies changes or crashes. Only at the end of the operation, and while its violation is in focus, they stay. Then a tag at the
 //! copy says what it was.
 
@@ -24,8 +24,6 @@ type Answer = (NodeId, KeyId, Held);
 pub(super) struct Changes {
     /// The operations whose marks are no longer drawn.
     gone: Vec<OpId>,
-    /// The copies that have changed since they answered the read whose quorum is drawn.
-    pub since_read: Places,
     /// The copies that get a tag: what each was, and whether it is to blame for that.
     tags: Vec<(NodeId, screen::Shown, bool)>,
 }
@@ -82,9 +80,6 @@ impl Changes {
                 firsts.push((*node, *key, *held));
             }
         }
-        if context.quorums.read.is_some_and(|it| it.op == read.op) {
-            self.since_read = changed;
-        }
         let is_harmed = screen::harm(context, read).is_some();
         if !is_in_focus && read.is_past(now) && (!changed.is_empty() || is_any_down(now, all)) {
             return self.gone.push(read.op);
@@ -106,8 +101,7 @@ impl Changes {
         let Some(write) = it.write() else { return };
         let is_held = |read: &Exchange| context.focus.op == Some(read.op) || !read.is_past(now);
         let read = context.quorums.read.filter(is_held);
-        let explains = context.quorums.share_a_key()
-            && read.is_some_and(|read| screen::harm(context, &read).is_some());
+        let explains = read.is_some_and(|read| screen::harm(context, &read).is_some());
         if !explains && it.is_past(now) && is_any_down(now, it.heard) {
             return self.gone.push(it.op);
         }

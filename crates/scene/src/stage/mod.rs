@@ -13,6 +13,7 @@ pub(crate) mod notes;
 mod pen;
 pub(crate) mod people;
 mod picture;
+mod quorum_bars;
 mod quorums;
 mod replicas;
 mod screen;
@@ -106,7 +107,8 @@ fn drawn(
     is_board: bool,
 ) -> Stage {
     let now = &Moment::of(run, index);
-    let layout = index.layout(Cast::of(run.scenario()), (width, height));
+    let cast = if is_board { Cast::of_board } else { Cast::of };
+    let layout = index.layout(cast(run.scenario()), (width, height));
     let focus = Focus::on(run, violation);
     // Where time has stopped for a violation, its victim's screen shows it, even if that person has gone on.
     let is_now = violation
@@ -195,13 +197,13 @@ fn draw_mechanisms(
 ) {
     // What has a fixed place comes first. The rest asks for room, the most urgent first.
     signs.mind(wires);
+    quorum_bars::draw(context, &mut signs.pen);
     notes::outline_in_sync_set(context.now, nodes, ground, signs);
     arrows::draw(context, wires, signs);
     notes::chain::draw_arrows(context.now, wires, signs);
     cuts::draw_crosses(context, wires, signs);
     let handovers = notes::handovers(context.now);
     notes::draw_handovers(context, &handovers, ground, signs);
-    quorums::draw(context, nodes, ground, signs);
     changed::draw_tags(context, nodes, wires, signs);
     two_reads::draw_tags(context, wires, signs);
     notes::draw(context, [nodes, people], &handovers, signs);

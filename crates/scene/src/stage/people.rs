@@ -45,7 +45,18 @@ pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
     );
     screen::draw(context, &mut pen, client, harm);
     if let Some(wait) = Wait::of_writer(context, client.id) {
-        wait.draw(&mut pen, seat.wait, at.x);
+        // The slots may use the room of a neighbour who has none.
+        let idle = now
+            .clients()
+            .iter()
+            .filter(|other| Wait::of_writer(context, other.id).is_none());
+        let mut rooms = idle.map(|other| layout.people[usize::from(other.id.0)].wait);
+        let beside = rooms.find(|room| room.y == seat.wait.y && room.gap(seat.wait) < m.gap);
+        wait.draw(
+            &mut pen,
+            seat.wait.joined(beside.unwrap_or(seat.wait)),
+            at.x,
+        );
     }
     if let Some(violation) = harm {
         let more = tr!(

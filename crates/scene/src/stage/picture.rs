@@ -19,7 +19,7 @@ pub struct Stage {
     pub height: f64,
     /// Half the height of a chip.
     pub chip_radius: f64,
-    /// The backgrounds of regions, and the outlines of quorums.
+    /// The backgrounds of regions, and the outlines of an in-sync set.
     pub grounds: Vec<Shape>,
     /// Lines between things.
     pub wires: Vec<Wire>,
@@ -27,7 +27,7 @@ pub struct Stage {
     pub nodes: Vec<Actor>,
     /// Clients, by number.
     pub people: Vec<Actor>,
-    /// What no wire may cross out: the names of regions and quorums, cuts, and what is said of wires.
+    /// What no wire may cross out: the names of regions, the bars of W and R, cuts, and what is said of wires.
     pub signs: Vec<Shape>,
     /// The positions of everything, for messages and buttons.
     pub(crate) layout: Rc<Layout>,

@@ -1,21 +1,19 @@
-//! The quorums of a leaderless system: an outline around the copies that acknowledged the last write, a dashed one
-//! around those that the last read heard from, and a light on the copies that are in both.
+//! The quorums of a leaderless system. Under each copy are two marks: it has stored the write, and it has answered the
+//! read. A copy with both is lit.
 
-use replication::primitives::ids::{NodeId, Place};
-use replication::trace::{Action, Kind, Seq};
+use replication::primitives::ids::{KeyId, NodeId, Place};
+use replication::trace::{Action, Kind};
 use text::tr;
 
 use super::Context;
 use super::changed::Changes;
-use super::pen::{Pen, Style};
-use super::picture::Actor;
-use super::signs::{Price, Signs, Urgency, Wish};
-use crate::picture::geometry::{Point, Rect, path};
+use super::pen::{Pen, Style, classes};
+use crate::picture::geometry::Rect;
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::query::exchange::Exchange;
 use crate::query::focus::Focus;
 use crate::query::moment::Moment;
-use crate::query::values::hue_class;
+use crate::query::trace_index::OpFacts;
 
 /// How many operations of each client are searched for the last write and the last read.
 const OPS_BACK_MAX: usize = 200;
@@ -30,7 +28,9 @@ pub(super) struct Quorums {
 }
 
 impl Quorums {
-    /// The last write and the last read. If a read is in focus, that read and the last write that was done before it. If it
+    /// The last read and the last write to a key that it asks for, until the next write sets off.
+    ///
+    /// If a read is in focus, that read and the last write that was done before it. If it
     /// goes back behind another read, that write need not be done. It is a write to the key whose value was too old.
     pub fn of(now: &Moment<'_>, focus: &Focus) -> Quorums {
         if !now.is_leaderless() {
@@ -48,35 +48,37 @@ impl Quorums {
             });
         let wrong = focus.op.and_then(|op| now.index.op(op));
         let wrong = wrong.filter(|facts| facts.invoked.index() < now.happened);
-        let wrong = wrong.map(|facts| facts.invoked);
-        let (mut write, mut read): (Option<Seq>, Option<Seq>) = (None, None);
-        for client in now.clients() {
-            for facts in now
-                .index
-                .ops_back(client.id, now.happened)
-                .take(OPS_BACK_MAX)
-            {
-                let is_before = |read| match went_back {
-                    true => facts.invoked < read,
-                    false => facts.ended.is_some_and(|(ended, _)| ended < read),
-                };
-                match facts.action {
-                    Action::Read { .. } => read = read.max(Some(facts.invoked)),
-                    Action::Write { key, .. }
-                        if wrong.is_none_or(is_before)
-                            && stale_key.is_none_or(|stale| stale == key) =>
-                    {
-                        write = write.max(Some(facts.invoked));
-                    }
-                    Action::Write { .. } => {}
-                }
+        let newest = |is_wanted: &dyn Fn(&OpFacts) -> bool| {
+            let each = now.clients().iter().filter_map(|client| {
+                now.index
+                    .ops_back(client.id, now.happened)
+                    .take(OPS_BACK_MAX)
+                    .find(|facts| is_wanted(facts))
+            });
+            each.max_by_key(|facts| facts.invoked)
+        };
+        let ends_before =
+            |one: &OpFacts, other: &OpFacts| one.ended.is_some_and(|(end, _)| end < other.invoked);
+        let read = wrong.or_else(|| {
+            let write = newest(&|facts| key_written(facts).is_some());
+            newest(&|facts| key_written(facts).is_none())
+                .filter(|read| write.is_none_or(|write| !ends_before(read, write)))
+        });
+        let is_asked = |key: KeyId| match read.map(|read| read.action) {
+            Some(Action::Read { keys }) => {
+                stale_key.map_or(keys.contains(key), |stale| stale == key)
             }
-        }
-        let write = write.and_then(|invoked| Exchange::of(now, invoked, None));
-        let key = write.and_then(|write| Some(now.index.write(write.write()?)?.key));
-        let read = wrong
-            .or(read)
-            .and_then(|invoked| Exchange::of(now, invoked, key));
+            _ => true,
+        };
+        let write = newest(&|write| {
+            let is_before = |read: &OpFacts| {
+                ends_before(write, read) || went_back && write.invoked < read.invoked
+            };
+            key_written(write).is_some_and(is_asked) && wrong.is_none_or(is_before)
+        });
+        let read =
+            read.and_then(|read| Exchange::of(now, read.invoked, write.and_then(key_written)));
+        let write = write.and_then(|write| Exchange::of(now, write.invoked, None));
         Quorums {
             write,
             read,
@@ -89,201 +91,106 @@ impl Quorums {
         self.write.take_if(|it| changes.is_gone(it));
         self.read.take_if(|it| changes.is_gone(it));
     }
+}
 
-    /// Whether the read asks for the key of the write. Only then does an overlap mean anything.
-    pub fn share_a_key(&self) -> bool {
-        match (
-            self.write.map(|it| it.action),
-            self.read.map(|it| it.action),
-        ) {
-            (Some(Action::Write { key, .. }), Some(Action::Read { keys })) => keys.contains(key),
-            _ => false,
-        }
+fn key_written(facts: &OpFacts) -> Option<KeyId> {
+    match facts.action {
+        Action::Write { key, .. } => Some(key),
+        Action::Read { .. } => None,
     }
 }
 
-/// The most copies among which a bracket can be told from the outlines.
-const BRACKETED_MAX: usize = 7;
-
-/// Draws the outlines on the ground, and their names among the signs.
-pub(super) fn draw(
+/// Draws the marks of a copy, and its light. Returns what screen readers say of them.
+pub(super) fn draw_marks(
     context: &Context<'_>,
-    nodes: &[Actor],
-    ground: &mut Pen<'_>,
-    signs: &mut Signs<'_>,
-) {
-    let Context {
-        quorums,
-        layout,
-        now,
-        ..
-    } = context;
-    if !now.is_leaderless() {
-        return;
-    }
-    let m = &layout.metrics;
-    let nodes = &nodes[..layout.cast.replicas];
-    let first = nodes[0].rect;
-    let is_column = layout.nodes[0].is_beside && nodes.iter().all(|node| node.rect.x == first.x);
-    let is_row = !is_column && nodes.iter().all(|node| node.rect.y == first.y);
-    // An outline holds the notes of its copies too.
-    let extent = |node: &Actor| {
-        let bounds = node.shapes.iter().filter_map(|shape| shape.bounds());
-        bounds.fold(node.rect, Rect::joined)
-    };
-    let all = nodes.iter().map(extent).fold(first, Rect::joined);
-    let boxes = nodes.iter().map(|node| match extent(node) {
-        its if is_column => Rect {
-            x: all.x,
-            w: all.w,
-            ..its
+    pen: &mut Pen<'_>,
+    node: NodeId,
+) -> Vec<&'static str> {
+    let (
+        Context {
+            now,
+            quorums,
+            layout,
+            ..
         },
-        its if is_row => Rect {
-            y: all.y,
-            h: all.h,
-            ..its
-        },
-        its => its,
-    });
-    let boxes: Vec<Rect> = boxes.collect();
-    // Two outlines share the narrowest gap, so that sets without a common copy never touch.
-    let gaps = boxes.windows(2).map(|pair| match is_column {
-        true => pair[1].y - pair[0].bottom(),
-        false if is_row => pair[1].x - pair[0].right(),
-        false => m.gap,
-    });
-    let air = gaps.fold(3.0 * m.gap, f64::min).max(0.0);
-    let padded = |rect: Rect, along: f64, across: f64| match is_column {
-        true => rect.inset(-across * m.gap, -along * air),
-        false if is_row => rect.inset(-along * air, -across * m.gap),
-        false => rect.grown(along * air),
-    };
-    let has = |of: &Option<Exchange>, node: usize| {
-        of.is_some_and(|it| it.heard.contains(Place::Node(NodeId(node as u8))))
-    };
-    // Signs keep clear of every outline that there could be, so that they need not move for the next one.
-    for its in &boxes {
-        signs.avoid(padded(*its, 0.44, 1.9).grown(1.0), Price::Line);
+        m,
+    ) = (context, pen.m);
+    let (stand, place) = (&layout.nodes[usize::from(node.0)], Place::Node(node));
+    if stand.marks.h == 0.0 {
+        return Vec::new();
     }
-    let settings = now.run.settings();
-    let mut names = Vec::new();
-    for (it, is_read) in [(&quorums.write, false), (&quorums.read, true)] {
-        let Some(exchange) = it else { continue };
-        let (letter, usual, class, along, across) = match is_read {
-            true => ('R', settings.r, "read".to_owned(), 0.44, 1.9),
-            false => (
-                'W',
-                settings.w,
-                format!("write {}", hue_class(exchange.write())),
-                0.16,
-                1.2,
-            ),
-        };
-        // Neighbours share one outline.
-        let mut runs: Vec<Rect> = Vec::new();
-        for node in (0..boxes.len()).filter(|node| has(it, *node)) {
-            let rect = padded(boxes[node], along, across).within(layout.stage.grown(-2.0));
-            let follows = node > 0 && has(it, node - 1) && {
-                let (one, other) = (nodes[node - 1].rect, nodes[node].rect);
-                let regions = layout.cast.region_by_node;
-                (one.x == other.x || one.y == other.y) && regions[node - 1] == regions[node]
-            };
-            match runs.last_mut().filter(|_| follows) {
-                Some(run) => *run = run.joined(rect),
-                None => runs.push(rect),
-            }
-        }
-        let (Some(start), Some(end)) = (runs.first(), runs.last()) else {
-            continue;
-        };
-        for run in &runs {
-            ground.rect(&format!("quorum {class}"), *run, (0.4 + across) * m.gap);
-            signs.avoid(run.grown(1.0), Price::Line);
-        }
-        // A bracket joins two parts of a set whose copies are not neighbours. More of them would be a tangle.
-        let is_joined = runs.len() == 2 && (is_column || is_row) && nodes.len() <= BRACKETED_MAX;
-        let whole = if is_joined {
-            start.joined(*end)
-        } else {
-            *start
-        };
-        let out = match (is_joined, is_column, is_read) {
-            (false, ..) => 0.0,
-            (true, true, _) => 1.4 * m.gap,
-            (true, false, true) => 0.8 * m.gap,
-            (true, false, false) => -1.4 * m.gap,
-        };
-        let edge = if is_read { whole.bottom() } else { whole.y };
-        if is_joined {
-            let (a, b) = (start.centre(), end.centre());
-            let (d, line) = match is_column {
-                true => (
-                    path("M# #h#V#h#", &[whole.right(), a.y, out, b.y, -out]),
-                    Rect::new(whole.right(), a.y, out, b.y - a.y),
-                ),
-                false => (
-                    path("M# #v#H#v#", &[a.x, edge, out, b.x, -out]),
-                    Rect::spanning(Point::new(a.x, edge), Point::new(b.x, edge + out)),
-                ),
-            };
-            ground.path(&format!("bracket-of {class}"), d);
-            signs.avoid(line.grown(1.0), Price::Line);
-        }
-        let towards = match is_column {
-            true => Point::new(start.right(), start.centre().y),
-            false => Point::new(start.centre().x, edge),
-        };
-        let name = match (exchange.have(), exchange.need.unwrap_or(usual)) {
-            (have, need) if have < need => tr!("{letter}: {have} of {need}"),
-            (_, need) => format!("{letter} = {need}"),
-        };
-        names.push((name, class, runs, towards));
-    }
-    for (name, class, runs, towards) in names {
-        let wish = Wish {
-            at: &runs,
-            towards,
-            rivals: &boxes,
-            urgency: Urgency::High,
-        };
-        let fonts = [m.name, m.small];
-        let sizes = fonts.map(|font| (width(&name, Face::Title, font) + 1.0, 1.1 * font));
-        if let Some(spot) = signs.take(&wish, &sizes) {
-            signs.pen.tether(&format!("of-quorum {class}"), &spot);
-            let style = Style(
-                Face::Title,
-                fonts[spot.form],
-                &format!("quorum-name {class}"),
-            );
-            signs.pen.text(style, spot.at, TextAnchor::Middle, &name);
-        }
-    }
-    let is_in_both = |node: &usize| {
-        // If the write came after the answer, the read has not met it.
-        let is_late = (context.changes.since_read).contains(Place::Node(NodeId(*node as u8)));
-        has(&quorums.write, *node) && has(&quorums.read, *node) && quorums.share_a_key() && !is_late
+    let has_answered = quorums.read.is_some_and(|read| read.heard.contains(place));
+    // With a read's mark, the other one says how the copy was when it answered.
+    let until = quorums.read.filter(|_| has_answered).and_then(|read| {
+let mut records = read.records(now).iter();
+records.rfind(|record| matches!(record.kind, Kind::Served { node: by, op, .. } if (by, op) == (node, read.op)))
+});
+    let until = until.map_or(now.happened, |served| served.seq.index());
+    let had_stored = |until| {
+        quorums
+            .write
+            .and_then(|write| write.write())
+            .is_some_and(|write| {
+                let mut hints = now.nodes()[usize::from(node.0)].hints.iter();
+                now.index.was_stored(write, node, until) || hints.any(|hint| hint.write == write)
+            })
     };
-    for (count, node) in (0..boxes.len()).filter(is_in_both).enumerate() {
-        let lit = padded(boxes[node], 0.16, 1.2).within(layout.stage.grown(-2.0));
-        ground.rect("overlap", lit.grown(-1.2), 1.5 * m.gap);
-        // Beside a column, there is room to say what the light means.
-        let (words, towards) = (
-            tr!(context: "a copy is in two quorums", "in both"),
-            Point::new(lit.right(), lit.centre().y),
+    let has_stored = had_stored(until);
+    if has_stored && has_answered {
+        let air = (0.5 * (stand.notes.w - stand.body.w)).min(0.8 * m.gap);
+        pen.rect(
+            "overlap",
+            stand.body.joined(stand.marks).inset(-air, -0.5 * m.gap),
+            m.gap,
         );
-        let wish = Wish {
-            at: &[lit],
-            towards,
-            rivals: &boxes,
-            urgency: Urgency::Low,
-        };
-        if count == 0
-            && is_column
-            && let Some(spot) = signs.take(&wish, &[signs.pen.tag_size(words)])
-            && spot.tether.is_none()
-        {
-            signs.pen.rect("overlap-name", spot.at, 0.5 * spot.at.h);
-            signs.pen.note("t-ink", spot.at, TextAnchor::Middle, words);
-        }
     }
+
+    let (columns, rows) = if stand.marks.h > m.line {
+        (1, 2)
+    } else {
+        (2, 1)
+    };
+    let cell = |number| {
+        stand
+            .marks
+            .cell(columns, rows, number)
+            .grown(-0.08 * m.small)
+    };
+    let words = [
+        tr!(context: "mark under a copy", "stored"),
+        tr!(context: "mark under a copy", "answered"),
+    ];
+    let fits = words
+        .iter()
+        .all(|word| width(word, Face::Title, m.small) <= cell(0).w);
+    let [stored, answered] = if fits { words } else { ["W", "R"] };
+    draw_mark(pen, cell(0), "by-w", has_stored.then_some(stored));
+    draw_mark(pen, cell(1), "by-r", has_answered.then_some(answered));
+    if !has_stored && had_stored(now.happened) {
+        pen.note(
+            "t-muted",
+            cell(0),
+            TextAnchor::Middle,
+            tr!(context: "mark under a copy that got the write after its answer", "late"),
+        );
+    }
+    let said = [
+        has_stored.then(|| tr!("it has stored the write")),
+        has_answered.then(|| tr!("it has answered the read")),
+    ];
+    said.into_iter().flatten().collect()
+}
+
+fn draw_mark(pen: &mut Pen<'_>, at: Rect, side: &str, word: Option<&str>) {
+    pen.rect(
+        &classes("quorum-mark", &[(word.is_some(), side)]),
+        at,
+        0.3 * at.h,
+    );
+    pen.text(
+        Style(Face::Title, pen.m.small, "on-quorum"),
+        at,
+        TextAnchor::Middle,
+        word.unwrap_or_default(),
+    );
 }

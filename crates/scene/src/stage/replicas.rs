@@ -4,12 +4,12 @@ use replication::primitives::ids::{Held, KeyId, Place, Value};
 use replication::run::{NodeView, Role};
 use text::tr;
 
-use super::Context;
 use super::cells::{self, Cell, CellState};
 use super::pen::{Pen, classes};
 use super::picture::Actor;
-use super::spoken::{aria, keys_of};
+use super::spoken::{aria, keys_of, with_comma};
 use super::waits::Wait;
+use super::{Context, quorums};
 use crate::layout::{Sizes, Stand};
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
@@ -31,6 +31,7 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     let is_paused = node.up && node.paused;
 
     let mut pen = Pen::new(m);
+    let marked = quorums::draw_marks(context, &mut pen, node.id);
     if is_bad {
         pen.rect("halo", body.grown(0.45 * m.gap), 1.6 * m.gap);
     }
@@ -81,6 +82,9 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     let is_doomed = |(state, _): &&Cell| *state == CellState::Discarded;
     let discarded = rows.iter().flatten().flatten().filter(is_doomed).count();
     let mut aria = aria(now, node, discarded);
+    for mark in marked {
+        aria = with_comma(&aria, mark);
+    }
     if !waits_for.is_empty() {
         let more = tr!(", a write {waits_for_whom}", waits_for_whom = waits_for);
         aria = tr!("{aria}{more}");

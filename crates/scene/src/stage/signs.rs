@@ -102,6 +102,7 @@ impl<'a> Signs<'a> {
     /// Keeps signs away from these wires, and from what has no shape with bounds: crowns, buttons and borders.
     pub fn mind(&mut self, wires: &[Wire]) {
         let (layout, gap) = (self.layout, self.pen.m.gap);
+        self.reserve(layout.bars);
         for seat in &layout.people {
             self.reserve(seat.buttons);
         }

@@ -1,7 +1,7 @@
 //! Wires: which ones are shown, and which of them carry a write or a read, or are cut or slow.
 
 use replication::primitives::ids::{NodeId, Place, RegionId};
-use replication::run::LinkView;
+use replication::run::{ClientView, LinkView};
 use replication::scenario::{ProtocolKind, Topology};
 use replication::trace::MessageKind;
 
@@ -14,12 +14,6 @@ use crate::records::is_chatter;
 
 /// The most wires that are shown only because they are cut or slow.
 const ODD_WIRES_MAX: usize = 8;
-
-/// The most people who have a wire to every copy.
-const FANS_MAX: usize = 3;
-
-/// With more copies than this, only one person has.
-const FANNED_MAX: usize = 7;
 
 /// Why a wire is drawn. If there are several reasons, the last one of this list gives it its look.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -68,7 +62,7 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
     for it in last.flatten().filter(|it| !context.changes.is_gone(it)) {
         let why = match it.write() {
             None if screen::harm(context, it).is_some() => Use::Harm,
-            // Only the read whose quorum is outlined keeps its paths.
+            // Only the read whose quorum is marked keeps its paths.
             None if context.quorums.read.is_some_and(|read| read.op != it.op) => Use::Plain,
             None => Use::Read,
             Some(_) if context.quorums.write.is_some_and(|write| write.op == it.op) => Use::Write,
@@ -216,14 +210,15 @@ fn standing(context: &Context<'_>) -> Vec<(Place, Place)> {
         return pairs;
     }
     if moment.is_leaderless() && context.layout.cast.extras == 0 {
-        // Everybody may ask every copy of the region. In a crowd, only the wires of the last operations are drawn.
-        let is_crowd =
-            moment.clients().len() > FANS_MAX || structure.replicas().count() > FANNED_MAX;
-        for client in moment
-            .clients()
-            .iter()
-            .take(if is_crowd { 1 } else { FANS_MAX })
-        {
+        // Everybody may ask every copy. Only the first person of a region always has these wires, or they would be a net.
+        let region_of = |client: &ClientView| structure.region_of(Place::Client(client.id));
+        let clients = moment.clients();
+        let is_first = |client: &&ClientView| {
+            clients[..usize::from(client.id.0)]
+                .iter()
+                .all(|other| region_of(other) != region_of(client))
+        };
+        for client in clients.iter().filter(is_first) {
             let client = Place::Client(client.id);
             let is_near = |copy: &Place| structure.region_of(*copy) == structure.region_of(client);
             let copies = structure.replicas().map(Place::Node).filter(is_near);

@@ -32,7 +32,7 @@ pub(super) const GAP: f64 = 4.0;
 /// The share of the strip's width that a margin has, and the limits for that, in pixels.
 const MARGIN: (f64, f64, f64) = (0.07, 20.0, 80.0);
 /// The share of the strip's width that names may have.
-const NAMES_SHARE: f64 = 0.16;
+const NAMES_SHARE: f64 = 0.2;
 /// A bar may ask for half of the window, within these limits, in pixels.
 const BAR_WIDTH_MAX: (f64, f64) = (132.0, 220.0);
 /// What the lanes of two runs are called, and the same on a strip that is narrower than [`NARROW`] pixels.

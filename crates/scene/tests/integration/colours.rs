@@ -7,7 +7,9 @@ use scene::Hue;
 const COLOURS: &str = include_str!("../../../../web/styles/tokens.css");
 const THEMES: [&str; 2] = ["by day", "by night"];
 const WRITES: [&str; Hue::COUNT as usize] = ["write-0", "write-1", "write-2", "write-3"];
-/// The ink on each of them, and its shade for text.
+/// What fills an area of each. The colour itself is then its outline.
+const FILLS: [&str; 4] = ["write-0", "write-1-fill", "write-2", "write-3-fill"];
+/// The ink on each fill, and its shade for text.
 const INKS: [&str; 4] = [
     "write-ink",
     "light-write-ink",
@@ -137,7 +139,7 @@ fn text_can_be_read_wherever_it_is_written() {
         let everywhere = texts
             .iter()
             .flat_map(|text| surfaces.iter().map(|surface| (*text, *surface)));
-        let on_writes = INKS.into_iter().zip(WRITES);
+        let on_writes = INKS.into_iter().zip(FILLS);
         let in_shades = SHADES
             .into_iter()
             .flat_map(|shade| [(shade, "bg"), (shade, "panel")]);
@@ -197,7 +199,11 @@ fn no_write_looks_like_a_violation_a_leader_or_a_follower() {
 fn with_any_colour_vision_no_write_looks_like_harm_or_a_kept_promise() {
     in_each_theme(|theme, colour| {
         for (who, vision) in VISIONS {
-            for (write, meaning) in WRITES.iter().flat_map(|it| [(it, "bad"), (it, "ok")]) {
+            for (write, meaning) in WRITES
+                .iter()
+                .chain(&FILLS)
+                .flat_map(|it| [(it, "bad"), (it, "ok")])
+            {
                 let found = apart(colour(write), colour(meaning), vision);
                 assert!(
                     found >= 0.1,
@@ -211,13 +217,16 @@ fn with_any_colour_vision_no_write_looks_like_harm_or_a_kept_promise() {
 #[test]
 fn with_any_colour_vision_writes_differ_and_neighbours_differ_in_lightness() {
     in_each_theme(|theme, colour| {
-        for (who, vision) in VISIONS {
-            for (i, write) in WRITES.iter().enumerate() {
-                for other in &WRITES[..i] {
+        for ((who, vision), writes) in VISIONS
+            .into_iter()
+            .flat_map(|vision| [(vision, WRITES), (vision, FILLS)])
+        {
+            for (i, write) in writes.iter().enumerate() {
+                for other in &writes[..i] {
                     let found = apart(colour(write), colour(other), vision);
                     assert!(found >= 0.1, "{write}, {other} {theme}, {who}: {found:.3}");
                 }
-                let next = WRITES[(i + 1) % WRITES.len()];
+                let next = writes[(i + 1) % writes.len()];
                 let [one, other] = [write, next].map(|it| oklab(colour(it), vision)[0]);
                 let found = (one - other).abs();
                 assert!(found >= 0.15, "{write}, {next} {theme}, {who}: {found:.3}");

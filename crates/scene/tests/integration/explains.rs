@@ -4,6 +4,7 @@ use crate::common::reading::{can_be_read, has, having, texts};
 use crate::common::{Watched, shipped};
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
+use replication::trace::Kind;
 use scene::picture::geometry::Rect;
 use scene::stage::{Actor, Stage, for_exam};
 use scene::{Form, caption, draws_proxy, is_introduction, stage};
@@ -102,58 +103,97 @@ fn slots_fill_one_by_one_and_the_write_is_saved_only_when_all_are_full() {
     }
 }
 
-/// The copies inside the shapes of these classes.
-fn outlined<'a>(stage: &'a Stage, classes: &str) -> Vec<&'a str> {
-    let outlines = having(&stage.grounds, classes).into_iter();
-    let outlines: Vec<Rect> = outlines.filter_map(|shape| shape.bounds()).collect();
-    let inside = |node: &&Actor| {
-        outlines
-            .iter()
-            .any(|outline| outline.contains(node.rect.centre()))
-    };
-    stage
+/// The copies that have a shape of this class.
+fn marked<'a>(stage: &'a Stage, class: &str) -> Vec<&'a str> {
+    let marked = stage
         .nodes
         .iter()
-        .filter(inside)
-        .map(|node| node.name.as_str())
-        .collect()
+        .filter(|node| !having(&node.shapes, class).is_empty());
+    marked.map(|node| node.name.as_str()).collect()
 }
 
 #[test]
-fn quorums_hold_as_many_copies_as_they_need_and_their_overlap_is_lit() {
-    let mut apart = 0;
-    for (w, r) in (1..=5).flat_map(|w| (1..=5).map(move |r| (w, r))) {
-        // Bob reads when all copies have the write, so none changes afterwards.
-        let watched = bank_read_at(6000, &quorum_fields(5, (w, r), "")).at_ms(9000);
-        for size in [DESK, (390.0, 400.0)] {
-            let stage = look(&watched, size);
-            let (wrote, read) = (
-                outlined(&stage, "quorum write"),
-                outlined(&stage, "quorum read"),
-            );
-            assert_eq!((wrote.len(), read.len()), (w, r));
-            let both: Vec<&str> = wrote
-                .into_iter()
-                .filter(|copy| read.contains(copy))
-                .collect();
-            assert_eq!(outlined(&stage, "overlap"), both);
-            assert!(w + r <= 5 || !both.is_empty());
-            assert_eq!(
-                texts(&stage.signs, "quorum-name"),
-                [format!("W = {w}"), format!("R = {r}")]
-            );
-            let outlines = |classes| {
-                having(&stage.grounds, classes)
-                    .into_iter()
-                    .filter_map(|it| it.bounds())
-            };
-            let touch = outlines("quorum write")
-                .any(|one| outlines("quorum read").any(|other| one.overlaps(other)));
-            assert_eq!(touch, !both.is_empty(), "W = {w}, R = {r}");
-            apart += usize::from(both.is_empty());
+fn the_bars_overlap_exactly_if_w_and_r_are_more_than_n() {
+    for n in 1..=12 {
+        for (w, r) in (1..=n).flat_map(|w| (1..=n).map(move |r| (w, r))) {
+            let mut watched = leaderless(n, (w, r), "");
+            // Before the first write, during a write, and after a read.
+            for (ms, size) in [(0, DESK), (100, (390.0, 420.0)), (4000, (700.0, 271.0))] {
+                watched.seek_ms(ms);
+                let signs = look(&watched, size).signs;
+                let [write, read]: [Rect; 2] = ["quorum-bar by-w", "quorum-bar by-r"]
+                    .map(|classes| having(&signs, classes)[0].bounds().expect("a bar"));
+                let signs_of_overlap = [
+                    write.right() > read.x,
+                    having(&signs, "quorum-shared").len() == 1,
+                    having(&signs, "quorum-gap").is_empty(),
+                    texts(&signs, "quorum-sum t-ok") == ["W + R > N"],
+                ];
+                assert_eq!(
+                    signs_of_overlap,
+                    [w + r > n; 4],
+                    "N {n}, W {w}, R {r} at {ms} ms"
+                );
+                assert_eq!(having(&signs, "quorum-cell").len(), n);
+            }
         }
     }
-    assert!(apart > 0, "some quorums do not overlap");
+}
+
+#[test]
+fn the_bars_promise_nothing_for_a_sloppy_quorum_or_for_quorums_by_region() {
+    for fields in [
+        r#""protocol": { "kind": "leaderless", "nodes": 4, "copies": 3, "w": 2, "r": 2, "quorum": "sloppy" }"#,
+        r#""regions": [{ "name": "a", "nodes": 2 }, { "name": "b", "nodes": 2 }], "protocol": { "kind": "leaderless", "copies": 4, "r": 3, "write_quorum": "own_region" }"#,
+    ] {
+        let signs = look(&bank(fields).at_ms(0), DESK).signs;
+        assert_eq!(texts(&signs, "quorum-sum t-muted"), ["W + R > N"]);
+        assert!(having(&signs, "quorum-shared").is_empty());
+    }
+}
+
+#[test]
+fn a_copy_with_both_marks_is_lit_and_the_read_finds_the_write_exactly_if_there_is_one() {
+    let mut missed = 0;
+    for (r, read_ms) in (1..=5).flat_map(|r| [1800, 1900, 2050].map(|ms| (r, ms))) {
+        let mut watched = bank_read_at(read_ms, &quorum_fields(5, (1, r), "")).at_ms(9000);
+        let answer = watched
+            .run()
+            .records()
+            .iter()
+            .find(|record| matches!(record.kind, Kind::Saw { .. }));
+        watched.run.seek(answer.expect("Bob reads").at);
+        let stage = look(&watched, DESK);
+        let (mut both, answered) = (marked(&stage, "by-w"), marked(&stage, "by-r"));
+        both.retain(|copy| answered.contains(copy));
+        assert_eq!(
+            (answered.len(), marked(&stage, "overlap")),
+            (r, both.clone())
+        );
+        assert_eq!(
+            texts(&stage.people[1].shapes, "value") == ["$40"],
+            !both.is_empty(),
+            "R {r} at {read_ms} ms"
+        );
+        missed += usize::from(both.is_empty());
+    }
+    assert!((1..15).contains(&missed), "{missed}");
+}
+
+#[test]
+fn above_five_copies_a_write_on_its_way_to_them_is_a_dot() {
+    for (nodes, text) in [(5, "$100"), (6, "")] {
+        let watched = leaderless(nodes, (2, 2), "").at_ms(100);
+        let mut flights =
+            scene::flights(watched.run(), &watched.index, &look(&watched, DESK), None);
+        flights.retain(|flight| flight.shape == scene::ChipShape::Replicate);
+        assert!(
+            flights.len() > 2
+                && flights
+                    .iter()
+                    .all(|flight| flight.text == text && flight.hue.is_some())
+        );
+    }
 }
 
 #[test]
@@ -305,7 +345,13 @@ fn the_playground_has_few_words_in_few_sizes_that_can_be_read() {
                     }
                 }
                 assert!(sizes.len() <= 3, "{sizes:?}");
-                assert!(nodes != 3 || words <= 28, "{words} words");
+                // The bars of W and R have words of their own.
+                let most = if having(&stage.signs, "quorum-card").is_empty() {
+                    28
+                } else {
+                    42
+                };
+                assert!(nodes != 3 || words <= most, "{words} words");
             }
         }
     }
@@ -337,17 +383,17 @@ fn a_sentence_goes_when_the_stage_has_changed() {
 }
 
 #[test]
-fn a_quorum_counts_while_it_fills_and_goes_when_one_of_its_copies_crashes() {
-    let names = |watched: &Watched| texts(&look(watched, DESK).signs, "quorum-name").join(", ");
+fn the_marks_of_a_write_come_one_by_one_and_go_when_one_of_its_copies_crashes() {
+    let stored = |watched: &Watched| marked(&look(watched, DESK), "by-w").len();
     let mut watched = leaderless(3, (3, 1), r#"{ "at_ms": 8000, "crash": "A" }"#);
-    let mut seen: Vec<String> = Vec::new();
+    let mut seen: Vec<usize> = Vec::new();
     for ms in (0..1500).step_by(5) {
         watched.seek_ms(ms);
-        seen.push(names(&watched));
+        seen.push(stored(&watched));
     }
     seen.dedup();
-    assert_eq!(seen[..4], ["", "W: 1 of 3", "W: 2 of 3", "W = 3"]);
-    assert!(names(&watched.at_ms(7999)).contains("W = 3"));
+    assert_eq!(seen[..4], [0, 1, 2, 3]);
+    assert_eq!(stored(&watched.at_ms(7999)), 3);
     let crashed = leaderless(3, (3, 1), r#"{ "at_ms": 8000, "crash": "A" }"#).at_ms(8001);
-    assert!(!names(&crashed).contains('W'));
+    assert_eq!(stored(&crashed), 0);
 }

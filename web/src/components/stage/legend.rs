@@ -95,16 +95,16 @@ fn signs() -> [(&'static str, &'static str, Html); 8] {
             outline("disc withheld v2"),
         ),
         (
-            tr!("Solid outline"),
-            tr!("The copies that acknowledged the last write (the write quorum, W)."),
-            outline("quorum write v2"),
+            tr!("Mark “stored”, or W"),
+            tr!("This copy has the last write. “Done” needs W such copies (the write quorum)."),
+            outline("quorum-mark by-w"),
         ),
         (
-            tr!("Dashed outline"),
+            tr!("Mark “answered”, or R"),
             tr!(
                 "The copies that answered the last read (the read quorum, R). A copy in both is lit."
             ),
-            outline("quorum read"),
+            outline("quorum-mark by-r"),
         ),
         (
             tr!("Dashed line"),

@@ -1,0 +1,222 @@
+//! W + R > N as a picture: two bars over N cells, from opposite ends. That is the worst case, so they overlap only if every
+//! read has to meet every write.
+
+use replication::primitives::ids::{KeyId, NodeId};
+use replication::scenario::{Quorum, QuorumScope};
+use replication::trace::{Kind, Outcome};
+use text::{tr, trn};
+
+use super::pen::{Pen, Style, classes};
+use super::{Context, screen};
+use crate::picture::geometry::{Point, Rect, path};
+use crate::picture::label::{Face, TextAnchor, width};
+use crate::query::exchange::Exchange;
+
+/// The sizes of the two quorums, and the number of copies.
+#[derive(Clone, Copy)]
+struct Inequality {
+    w: u8,
+    r: u8,
+    n: u8,
+    /// Why it decides nothing here, if it does not.
+    caveat: Option<&'static str>,
+}
+
+/// Draws the bars and their verdict, if the stage has room for them.
+pub(super) fn draw(context: &Context<'_>, pen: &mut Pen<'_>) {
+    let (layout, m) = (context.layout, pen.m);
+    if !layout.cast.has_bars {
+        return;
+    }
+    pen.rect("quorum-card", layout.bars, m.gap);
+    let mut bars = layout.bars.inset(m.gap, 0.5 * m.gap);
+    let [sum_at, verdict_at] = if layout.bars.w >= m.bars_beside_w() {
+        let w = 17.5 * m.small;
+        bars.w -= w + 2.0 * m.gap;
+        let both = Rect::new(
+            bars.right() + 2.0 * m.gap,
+            bars.centre().y - 1.1 * m.line,
+            w,
+            2.2 * m.line,
+        );
+        [0, 1].map(|row| both.cell(1, 2, row))
+    } else {
+        let line = Rect {
+            y: bars.y - 0.3 * m.gap,
+            h: m.line,
+            ..bars
+        };
+        (bars.y, bars.h) = (bars.y + line.h, bars.h - line.h);
+        let w = 6.6 * m.name;
+        [
+            Rect { w, ..line },
+            Rect {
+                x: line.x + w,
+                w: line.w - w,
+                ..line
+            },
+        ]
+    };
+    let inequality = Inequality::of(context);
+    inequality.draw_bars(pen, bars, context.is_exam);
+    if !context.is_exam {
+        let (tone, sum, verdict) = inequality.verdict();
+        pen.text(
+            Style(Face::Title, m.name, &format!("quorum-sum {tone}")),
+            sum_at,
+            TextAnchor::Start,
+            sum,
+        );
+        pen.note(
+            &format!("quorum-verdict {tone}"),
+            verdict_at,
+            TextAnchor::Start,
+            &verdict,
+        );
+    }
+}
+
+impl Inequality {
+    /// That of the settings. A request that has its own W or R counts while its marks are drawn.
+    fn of(context: &Context<'_>) -> Inequality {
+        let (now, settings) = (context.now, context.now.run.settings());
+        let n = now.structure.copies;
+        let changed = now.last_turn(|kind| matches!(kind, Kind::Changed { .. }));
+        let size = |request: Option<Exchange>, scope: QuorumScope, usual: u8| {
+            let request = request
+                .filter(|request| changed.is_none_or(|changed| changed.seq < request.invoked));
+            let own = request.and_then(|request| request.need);
+            own.unwrap_or_else(|| {
+                Quorum::new(scope, usual, KeyId(0), NodeId(0), now.structure).need()
+            })
+            .min(n)
+        };
+        let w = size(context.quorums.write, settings.write_quorum, settings.w);
+        let r = size(context.quorums.read, settings.read_quorum, settings.r);
+        let caveat = if settings.sloppy.is_some() {
+            Some(tr!("no promise: the quorum is sloppy"))
+        } else if [settings.write_quorum, settings.read_quorum] != [QuorumScope::All; 2] {
+            Some(tr!("but quorums count by region"))
+        } else if w + r > n && misses_open_write(context) {
+            Some(tr!("but the write was not “done”"))
+        } else {
+            None
+        };
+        Inequality { w, r, n, caveat }
+    }
+
+    /// How many cells are under both bars.
+    fn shared(&self) -> u8 {
+        (self.w + self.r).saturating_sub(self.n)
+    }
+
+    /// The class of its colour, the inequality, and what that means.
+    fn verdict(&self) -> (&'static str, &'static str, String) {
+        let count = self.shared();
+        let sum = if count > 0 {
+            "W + R > N"
+        } else {
+            "W + R ≤ N"
+        };
+        match (self.caveat, count) {
+            (Some(caveat), _) => ("t-muted", sum, caveat.to_owned()),
+            (None, 0) => (
+                "t-warn",
+                sum,
+                tr!("at worst, no copy is in both").to_owned(),
+            ),
+            (None, _) => (
+                "t-ok",
+                sum,
+                trn!(
+                    count,
+                    "at least {count} copy is in both",
+                    "at least {count} copies are in both"
+                ),
+            ),
+        }
+    }
+
+    fn draw_bars(&self, pen: &mut Pen<'_>, at: Rect, is_exam: bool) {
+        let (Inequality { w, r, n, .. }, m) = (*self, pen.m);
+        let step = at.w / f64::from(n);
+        let cells = |from: u8, count: u8| Rect {
+            x: at.x + f64::from(from) * step,
+            w: f64::from(count) * step,
+            ..at
+        };
+        match self.shared() {
+            _ if self.caveat.is_some() || is_exam => {}
+            0 => {
+                let x = cells(w, n - w - r).centre().x;
+                pen.path("quorum-gap", path("M# #v#", &[x, at.y, at.h]));
+            }
+            shared => pen.rect(
+                "quorum-shared",
+                cells(n - r, shared).inset(0.0, -0.3 * m.gap),
+                0.6 * m.gap,
+            ),
+        }
+
+        let h = 0.75 * (at.h - 2.0 * m.line);
+        for cell in 0..n {
+            let class = classes("quorum-cell", &[(cell < w, "by-w")]);
+            pen.path(
+                &class,
+                small_cylinder(cells(cell, 1).centre(), (0.6 * step).min(1.5 * m.line), h),
+            );
+        }
+        let write = [tr!("Write W = {w}"), format!("W = {w}"), "W".to_owned()];
+        let read = [tr!("Read R = {r}"), format!("R = {r}"), "R".to_owned()];
+        for (side, span, y, anchor, labels) in [
+            ("by-w", cells(0, w), at.y, TextAnchor::Start, write),
+            (
+                "by-r",
+                cells(n - r, r),
+                at.bottom() - m.line,
+                TextAnchor::End,
+                read,
+            ),
+        ] {
+            let bar = Rect {
+                y,
+                h: m.line,
+                ..span
+            }
+            .inset(0.4 * m.gap, 0.0);
+            pen.rect(&format!("quorum-bar {side}"), bar, 0.3 * bar.h);
+            let inside = bar.inset(0.4 * m.small, 0.0);
+            if let Some(label) = labels
+                .iter()
+                .find(|label| width(label, Face::Title, m.small) <= inside.w)
+            {
+                pen.text(
+                    Style(Face::Title, m.small, "on-quorum"),
+                    inside,
+                    anchor,
+                    label,
+                );
+            }
+        }
+    }
+}
+
+/// Whether a read is red for a write that was not "done" when that read began. Quorums promise nothing about such a write.
+fn misses_open_write(context: &Context<'_>) -> bool {
+    let Some((write, read)) = context.quorums.write.zip(context.quorums.read) else {
+        return false;
+    };
+    let ended = context.now.index.op(write.op).and_then(|facts| facts.ended);
+    let was_done = matches!(ended, Some((end, Outcome::Written { .. })) if end < read.invoked);
+    !was_done && screen::harm(context, &read).is_some()
+}
+
+/// The `d` of a copy in small, with the rim of its lid.
+fn small_cylinder(middle: Point, w: f64, h: f64) -> String {
+    let (rx, ry) = (0.5 * w, 0.18 * h);
+    let (x, y, side) = (middle.x - rx, middle.y - 0.5 * h + ry, h - 2.0 * ry);
+    path(
+        "M# #v#a# # 0 0 0 # 0v#a# # 0 0 0 # 0a# # 0 0 0 # 0",
+        &[x, y, side, rx, ry, w, -side, rx, ry, -w, rx, ry, w],
+    )
+}
