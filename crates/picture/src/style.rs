@@ -216,8 +216,8 @@ mod tests {
 
     #[test]
     fn every_rule_of_the_page_can_be_read() {
-        let colours =
-            ["--hue", "--hue-text", "--tone", "--plight"].map(|name| (name, "#000".to_owned()));
+        let colours = ["--hue", "--hue-fill", "--hue-text", "--tone", "--plight"]
+            .map(|name| (name, "#000".to_owned()));
         let mut styler = Styler::new(Theme::Dark);
         let root = Document::parse("<svg/>").unwrap();
         let (_, variables) = styler.values(root.root_element(), "", &PropertyValues::from(colours));
@@ -242,8 +242,8 @@ mod tests {
     #[test]
     fn a_shape_gets_its_colour_from_its_group_and_the_theme() {
         let disc = "<g class='v1'><path class='disc'/></g>";
-        assert!(styled(Theme::Light, disc).contains(r##"fill="#14969b" stroke="#ffffff""##));
-        assert!(styled(Theme::Dark, disc).contains(r##"fill="#6fe9e6" stroke="#0e1116""##));
+        assert!(styled(Theme::Light, disc).contains(r##"fill="#a3e0dc" stroke="#14969b""##));
+        assert!(styled(Theme::Dark, disc).contains(r##"fill="#6fe9e6" stroke="#6fe9e6""##));
     }
 
     #[test]

@@ -81,7 +81,7 @@ struct Wanted {
 }
 
 /// Opens a run for the screen.
-pub fn open(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
+fn open(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
     run::open(shown(scenario), seed)
 }
 

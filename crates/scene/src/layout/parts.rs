@@ -27,7 +27,8 @@ impl Layout {
         Point::new(letters * self.metrics.small, self.metrics.chip_r)
     }
 
-    /// The body of somebody who is drawn, its label, its slots, its cells or its screen, and its marks or its buttons. What it lacks is empty.
+    /// The body of somebody who is drawn, its label, its slots, its cells or its screen, and its marks or its buttons.
+    /// What it lacks is empty.
     pub(crate) fn parts(&self, place: Place) -> [Rect; 5] {
         let (m, none) = (&self.metrics, Rect::default());
         match place {

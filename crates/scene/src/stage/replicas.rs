@@ -66,7 +66,11 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     let waits_for = wait
         .as_ref()
         .map_or(String::new(), |wait| wait.words.clone());
-    if let Some(wait) = wait.take_if(|_| stand.wait.h > 0.0) {
+    if let Some(mut wait) = wait.take_if(|_| stand.wait.h > 0.0) {
+        // On a small stage, the wires of many people fan out over the ends of long words.
+        if m.is_compact && context.last.len() > 3 {
+            wait.shorten();
+        }
         wait.draw(&mut pen, stand.wait, body.centre().x);
     }
     // In a puzzle with one key, the values tell what the logs would.

@@ -50,6 +50,11 @@ impl Wait {
             .then(|| Wait::new(now, &Acks::without_leader(now, write.as_ref())))
     }
 
+    /// Keeps only the short form of its words.
+    pub fn shorten(&mut self) {
+        self.words.clone_from(&self.short);
+    }
+
     fn new(now: &Moment<'_>, acks: &Acks) -> Wait {
         let named = |AckSlot { copy, is_filled }| {
             let names = match copy.map(|copy| now.names.node(copy)) {
@@ -63,7 +68,7 @@ impl Wait {
         };
         let need = acks.need;
         let words = match acks.leader {
-            Some(_) if need == 1 => tr!("waits for itself").to_owned(),
+            Some(_) if need == 1 => tr!("waits for nobody").to_owned(),
             Some(_) if now.run.settings().ack == Ack::Quorum => {
                 tr!("waits for a majority").to_owned()
             }
@@ -103,20 +108,11 @@ impl Wait {
         }
 
         let h = (within.h - h).min(m.line);
-        for (face, words) in [
-            (Face::Title, &self.words),
-            (Face::Plain, &self.words),
-            (Face::Plain, &self.short),
-        ] {
-            let w = width(words, face, m.small) + 1.0;
+        for words in [&self.words, &self.short] {
+            let w = width(words, Face::Plain, m.small) + 1.0;
             if w <= within.w && h >= m.small {
                 let line = Rect::new(near(w), all.y - h, w, h);
-                pen.text(
-                    Style(face, m.small, "t-muted wait"),
-                    line,
-                    TextAnchor::Middle,
-                    words,
-                );
+                pen.note("t-muted wait", line, TextAnchor::Middle, words);
                 break;
             }
         }

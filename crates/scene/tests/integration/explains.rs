@@ -59,7 +59,7 @@ fn slots(actor: &Actor) -> (usize, usize) {
 #[test]
 fn each_mode_has_its_own_wait_at_rest() {
     for (mode, nodes, need, words) in [
-        ("async", 3, 1, "waits for itself"),
+        ("async", 3, 1, "waits for nobody"),
         ("semi_sync", 3, 2, "waits for 2 copies"),
         ("sync", 3, 3, "waits for 3 copies"),
         ("quorum", 3, 2, "waits for a majority"),

@@ -394,5 +394,5 @@ fn a_leader_says_what_it_has_not_sent_yet() {
         "{}",
         leader.aria
     );
-    assert_eq!(texts(&leader.shapes, "tag"), ["1 write not sent"]);
+    assert_eq!(texts(&leader.shapes, "tag"), ["1 unsent"]);
 }

@@ -42,7 +42,8 @@ test('a tap on the map moves the sliders, and only other settings renew it', { t
   await page.locator('.lamp', { hasText: 'Read your writes' }).click();
   await expect(page.locator('.offer button').first()).toBeVisible();
   await filled(page);
-  expect((await census(page)).words.length).toBeLessThanOrEqual(190);
+  // After a replay, the time line may have an operation more or less.
+  expect((await census(page)).words.length).toBeLessThanOrEqual(195);
   await page.getByRole('button', { name: 'Close the panel' }).click();
   await expect.poll(() => page.workers().filter((worker) => worker.url().endsWith('/worker.js')).length).toBe(0);
 });

@@ -172,7 +172,7 @@ test('a message on the wire: dropped where it is clicked, held up from the menu 
   const way = (await write.getAttribute('data-way')).replace(/\d+$/, '');
   const { x, y, width, height } = await write.locator('.body').boundingBox();
   await page.mouse.click(x + width / 2, y + height / 2);
-  await expect(menu(page)).toContainText(/The message with #\d+ from L to F[12] is due in \d+ ms\./);
+  await expect(menu(page)).toContainText(/A message from L to F[12] is due in \d+ ms\./);
   await axe();
   await menu(page).getByRole('button', { name: 'Drop it' }).click();
   const { drop } = await lastEntry(page);
@@ -192,7 +192,7 @@ test('a message on the wire: dropped where it is clicked, held up from the menu 
   const due_ms = Number((await group.innerText()).match(/(\d+) ms/)[1]);
   await group.getByRole('button', { name: 'Delay it by 200 ms' }).click();
   expect(await lastEntry(page)).toEqual({ delay: drop, by_ms: 200 });
-  await expect(page.locator('.caption h2')).toHaveText(/was held up: it is due at [\d.]+ m?s\.$/);
+  await expect(page.locator('.caption h2')).toHaveText(/was held up\.$/);
   // The message does not move, and arrives 200 ms later than without the delay.
   const box = () => page.locator(`.chip[data-way^="${way}"]`).boundingBox();
   const stood = await box();

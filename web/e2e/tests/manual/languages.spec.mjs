@@ -114,7 +114,7 @@ test.describe('who chooses', () => {
     await expect(list.locator('optgroup[label^="Traducido por un modelo"] :checked')).toHaveText('Español');
     await list.selectOption('English');
     await expect(page.locator('.topbar .story')).toHaveText('The double transfer');
-    await expect(page.locator('.scene').first()).toContainText('waits for itself');
+    await expect(page.locator('.scene').first()).toContainText('waits for nobody');
     await expect(page.locator('html')).toHaveAttribute('lang', 'en');
   });
 

@@ -7,13 +7,15 @@ use controls::playback::episode::{Episode, RunBefore};
 use controls::playback::lamps::{EarlierBreaks, violation_of};
 use controls::playground::{self, BrokenRound, Mode};
 use controls::reruns::{Rerun, episode_at_hand};
+use controls::texts::bidi::for_screen;
 use replication::promise::PromiseId;
+use replication::run;
 use replication::scenario::Scenario;
 use yew::Callback;
 
 use super::AppContext;
 use crate::app::store::{Intent, Open, PanelTab};
-use crate::app::{player, stories};
+use crate::app::stories;
 
 impl AppContext {
     /// Plays the payment in another mode.
@@ -149,7 +151,7 @@ impl AppContext {
         self.enter(edit);
         self.store.dispatch(Intent::Played(modes));
         self.once_known(move |app| {
-            let run = player::open(Arc::clone(&before), app.store.seed);
+            let run = run::open(for_screen(Arc::clone(&before)), app.store.seed);
             app.replay(episode, Some(RunBefore { run, names }));
         });
     }

@@ -93,7 +93,7 @@ fn backlog(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
 }
 
 /// Whether a write that waits at this node is behind a row lock. Such a write is in no log yet.
-pub(crate) fn is_locked(now: &Moment<'_>, node: &NodeView, waiting: &Waiting) -> bool {
+fn is_locked(now: &Moment<'_>, node: &NodeView, waiting: &Waiting) -> bool {
     let mut entries = node.logs.iter().flat_map(|log| &log.tail);
     now.options().row_locks && waiting.have == 0 && entries.all(|it| it.write != waiting.write)
 }
