@@ -172,7 +172,7 @@ test('a message on the wire: dropped where it is clicked, held up from the menu 
   const way = (await write.getAttribute('data-way')).replace(/\d+$/, '');
   const { x, y, width, height } = await write.locator('.body').boundingBox();
   await page.mouse.click(x + width / 2, y + height / 2);
-  await expect(menu(page)).toContainText(/A message from L to F[12] is due in \d+ ms\./);
+  await expect(menu(page)).toContainText(/The message with #\d+ from L to F[12] is due in \d+ ms\./);
   await axe();
   await menu(page).getByRole('button', { name: 'Drop it' }).click();
   const { drop } = await lastEntry(page);
@@ -180,7 +180,7 @@ test('a message on the wire: dropped where it is clicked, held up from the menu 
   expect(drop.message).toBe('append');
   await expect(page.locator(`.chip[data-way^="${way}"]`)).toHaveCount(0);
   await expect(page.locator('.cross')).toHaveCount(1);
-  await expect(page.locator('.caption h2')).toHaveText(/^The message with #\d+ from L to F[12] was dropped\.$/);
+  await expect(page.locator('.caption h2')).toHaveText(/^A message from L to F[12] was dropped\.$/);
 
   await page.keyboard.press('u');
   await expect(page.locator(`.chip[data-way^="${way}"]`)).toHaveCount(1);
