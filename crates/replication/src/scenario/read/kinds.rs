@@ -271,7 +271,7 @@ fn ack(document: &Json, nodes: u8) -> Read<Ack> {
     let known = if has_standbys { nodes } else { NODES_MAX };
     let list: NodeList = match fields::ACK_OF.place(document) {
         Some(at) => replicas(document, &at, known, 1)?.into_iter().collect(),
-        // This is PostgreSQL's `*`: all replicas, but a leader never waits for nobody.
+        // This is PostgreSQL's `*`: all replicas, but a leader never waits for itself.
         None => (0..known).map(NodeId).collect(),
     };
     let first = fields::ACK_ANY.written(document).is_none();
