@@ -12,10 +12,12 @@ use super::axis::Window;
 use super::bands::{Band, bands};
 use super::holdings::{Holding, MadeValues, holdings};
 use super::light::place;
+use super::managers::{lane_of, shares_lane};
 use super::vectors;
 use super::view::{DiagramView, room_for_messages};
 use super::why::{Delivery, Exhibits, cast};
 use crate::quantity::moment;
+use crate::query::beats::own_promises;
 use crate::query::focus::Focus;
 use crate::query::moment::Moment;
 use crate::query::values::hue_class;
@@ -223,6 +225,23 @@ impl DiagramContents {
         all.remarks
             .retain(|it| all.places.contains(&it.place) && window.holds(it.at_us));
         all.bands = bands(now, window);
+        for band in all
+            .bands
+            .iter_mut()
+            .filter(|band| shares_lane(now, band.place))
+        {
+            band.words = tr!(
+                "{name}: {shown}",
+                name = now.place(band.place),
+                shown = band.words
+            );
+        }
+        let places = all
+            .bands
+            .iter_mut()
+            .map(|band| &mut band.place)
+            .chain(&mut all.places);
+        places.for_each(|place| *place = lane_of(now, *place));
         all
     }
 
@@ -331,7 +350,7 @@ impl DiagramContents {
             let at = now.record(violation.at).and_then(|it| place(now, it));
             let blamed = exhibits.focus.nodes.first().map(|node| Place::Node(*node));
             (
-                at.or(blamed).unwrap_or(self.places[0]),
+                lane_of(now, at.or(blamed).unwrap_or(self.places[0])),
                 now.time_of(violation.at),
             )
         });
@@ -381,6 +400,12 @@ fn messages(
     let carriers = exhibits.map(Exhibits::carriers).unwrap_or_default();
     // Vector clocks count each message.
     let has_all = view.has_all_messages || now.run.scenario().shows_clocks();
+    // Votes would bury the operations. They are the point if the run is about who leads, or if nothing else happens.
+    let subject = exhibits
+        .map(|exhibits| exhibits.violation.promise)
+        .or_else(|| own_promises(now.run.scenario()).next());
+    let is_about_election =
+        subject == Some(PromiseId::OneLeaderAtATime) || operations(now, window).is_empty();
     let mut lost = Vec::new();
     let counts = |seq: &Seq| {
         let Some((sending, message)) = now.message(*seq) else {
@@ -408,7 +433,13 @@ fn messages(
                 op.is_none_or(|op| op.ended.is_some_and(|(seq, _)| now.time_of(seq) < ends_us))
             }
             MessageKind::Ask | MessageKind::Told => true,
-            MessageKind::Inspect => is_lost,
+            MessageKind::Inspect if is_lost => true,
+            MessageKind::VoteRequest
+            | MessageKind::Vote
+            | MessageKind::Inspect
+            | MessageKind::Inspected => {
+                !is_about_election && now.index.disturbances(*seq).next().is_none()
+            }
             _ => view.is_evidence && ends_us > window.to_us,
         };
         let is_needed = has_all || carriers.iter().any(|it| it.0 == *seq);
@@ -447,7 +478,11 @@ fn operations(now: &Moment<'_>, window: Window) -> Vec<OpId> {
 }
 
 fn passage(now: &Moment<'_>, seq: Seq) -> Option<Passage> {
-    let (sending, message) = now.message(seq).filter(|(_, it)| it.from != it.to)?;
+    let (sending, message) = now.message(seq)?;
+    let (from, to) = (lane_of(now, message.from), lane_of(now, message.to));
+    if from == to {
+        return None;
+    }
     let (delivery, ends_us) = now.delivery(sending, &message);
     let write = now.write_carried(&message);
     let (mut colour, words) = look(now, &message);
@@ -460,8 +495,8 @@ fn passage(now: &Moment<'_>, seq: Seq) -> Option<Passage> {
     }
     Some(Passage {
         seq,
-        from: message.from,
-        to: message.to,
+        from,
+        to,
         during: Window::new(sending.at.0, ends_us),
         arrives: delivery == Delivery::Arrives,
         colour,

@@ -10,6 +10,7 @@ use super::bands::{Band, BandKind};
 use super::contents::{DiagramContents, LINES_MAX, LaneRemark, Passage, VALUE_MAX};
 use super::labels::{LabelRoom, WantedLabel};
 use super::light::place;
+use super::managers::lane_name;
 use super::parts::{Diagram, Slant};
 use super::plan::{CROWN, Plan, region};
 use super::things::{DiagramItem, PointerTarget};
@@ -157,7 +158,12 @@ impl<'a> Drafting<'a> {
             let leads = |it: &Band| matches!(it.kind, BandKind::Leads(_)) && it.place == lane.place;
             let is_crowned = plan.has_fixed_leaders && self.contents.bands.iter().any(leads);
             let right = plan.ends.0 - if is_crowned { CROWN * em } else { 0.0 };
-            let name = fit(now.place(lane.place), Face::Title, em, right - 0.9 * em);
+            let name = fit(
+                lane_name(now, lane.place),
+                Face::Title,
+                em,
+                right - 0.9 * em,
+            );
             let class = match lane.place {
                 Place::Client(_) => "f-title t-client",
                 Place::Node(_) => "f-title",

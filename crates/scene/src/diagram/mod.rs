@@ -16,6 +16,7 @@ mod drawn;
 mod holdings;
 mod labels;
 mod light;
+mod managers;
 mod parts;
 mod plan;
 mod things;

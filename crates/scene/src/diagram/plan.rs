@@ -9,6 +9,7 @@ use replication::primitives::ordered::sort_by_key;
 use super::axis::{Axis, Window};
 use super::bands::{Band, BandKind};
 use super::contents::DiagramContents;
+use super::managers::{lane_name, shares_lane};
 use super::parts::Lane;
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::label::{Face, width};
@@ -71,7 +72,7 @@ impl Plan {
             let is_rival = |it: &Band| it.kind == reign.kind && it.seq != reign.seq;
             reign.during.from_us > window.from_us || contents.bands.iter().any(is_rival)
         });
-        let names = places.iter().map(|it| text_w(now.place(*it)));
+        let names = places.iter().map(|it| text_w(lane_name(now, *it)));
         let regions = places
             .iter()
             .filter_map(|it| region(now, *it))
@@ -221,6 +222,7 @@ pub(super) fn all_places(now: &Moment<'_>) -> Vec<Place> {
             (side, home(*place) << 8 | u64::from(client.0))
         }
         Place::Node(node) if Some(node) == structure.proxy() => (1, 0),
+        Place::Node(_) if shares_lane(now, *place) => (2, u64::MAX),
         Place::Node(node) => (2, home(*place) << 8 | u64::from(node.0)),
     });
     places
@@ -247,7 +249,8 @@ pub(super) fn region<'a>(now: &Moment<'a>, place: Place) -> Option<(RegionId, &'
     let are_copies = regions.len() >= now.structure.nodes.into() && now.has_many_leaders()
         || regions.iter().all(|name| now.names.nodes.contains(name));
     let name = regions.get(usize::from(of.0))?;
-    (regions.len() > 1 && !are_copies).then(|| (of, text::language::name(name)))
+    (regions.len() > 1 && !are_copies && !shares_lane(now, place))
+        .then(|| (of, text::language::name(name)))
 }
 
 /// The width of bold words.

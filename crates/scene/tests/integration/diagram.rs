@@ -434,3 +434,41 @@ fn a_hand_over_is_a_line_between_two_clients_and_says_so() {
     let said = told(watched.run(), &watched.index, DiagramItem::Event(line.seq));
     assert!(said.ends_with("Web has handed over to Worker."), "{said}");
 }
+
+#[test]
+fn managers_share_a_lane_and_votes_come_on_request() {
+    let failover = |preset: &str| {
+        let document = serde_json::json!({
+         "version": 1, "title": "T", "preset": preset, "script": [{ "at_ms": 1000, "crash": "L" }], "limits": { "time_ms": 60_000 },
+         "clients": [{ "name": "Ann", "does": [{ "write": { "x": 1 } }, { "wait_ms": 50_000, "read": ["x"] }] }],
+        });
+        Watched::new(&document.to_string()).at_ms(60_000)
+    };
+    let words = |watched: &Watched, from_us, has_all_messages| {
+        let view = DiagramView {
+            window: Window::new(from_us, 49_000_000),
+            has_all_messages,
+            ..DiagramView::default()
+        };
+        let diagram = space_time(watched.run(), &watched.index, (1900.0, 700.0), view, None);
+        texts(&diagram.words(u64::MAX), "").join("|")
+    };
+    let sentinel = words(&failover("redis-sentinel"), 0, false);
+    assert!(
+        sentinel.contains("managers") && sentinel.matches("manager").count() == 1,
+        "{sentinel}"
+    );
+    assert!(sentinel.contains("you lead"), "{sentinel}");
+
+    let etcd = failover("etcd");
+    let has_votes = |from_us, has_all| words(&etcd, from_us, has_all).contains("vote");
+    // After the write, the election is all that happens.
+    assert_eq!(
+        [
+            has_votes(0, false),
+            has_votes(0, true),
+            has_votes(900_000, false)
+        ],
+        [false, true, true]
+    );
+}

@@ -7,6 +7,7 @@ use replication::trace::{Kind, MessageKind, Seq};
 use super::evidence::Exhibits;
 use super::steps::{self, PlacedStep, StepSpot};
 use crate::diagram::contents::{DiagramContents, LaneRemark};
+use crate::diagram::managers::lane_of;
 use crate::diagram::plan::Plan;
 use crate::diagram::view::evidence_span;
 use crate::diagram::{Diagram, drawn};
@@ -34,7 +35,7 @@ pub(super) fn sketch(exhibits: &Exhibits<'_>, steps: &[PlacedStep]) -> Diagram {
         contents
             .remarks
             .extend(step.spots.iter().map(|spot| LaneRemark {
-                place: spot.place,
+                place: lane_of(now, spot.place),
                 at_us: spot.at_us,
                 words: u32::to_string(&number),
                 class: if step.is_harm {
