@@ -1,6 +1,6 @@
 // The time from the move of a slider in the playground to the new picture, and how soon the map of "How often" appears.
 //
-// Prints one line of JSON.
+// Prints one line of JSON. `BEFORE_SITE` in the environment names the folder of another build, to compare with.
 import { chromium } from '@playwright/test';
 import { ARGUMENTS, executablePath } from '../tools/chromium.mjs';
 import { serve } from '../tools/server.mjs';
@@ -11,21 +11,21 @@ const MOVES = 60;
 /** The places of the sliders, whose names depend on the language. */
 const [W, R, LAG] = [1, 2, 3];
 const SLOWER = 6;
-/** How often the map is opened, and each language is chosen. */
+/** How often the map is opened, and each language or build has its turn. */
 const TURNS = 3;
 
 const site = await serve();
 const browser = await chromium.launch({ executablePath: executablePath(), args: ARGUMENTS });
-const figures = { slider: await slider(1), slower: await slider(SLOWER), map: await map(), languages: await languages() };
+const figures = { slider: await slider(1), slower: await slider(SLOWER), map: await map(), languages: await languages(), before: await against(process.env.BEFORE_SITE) };
 await browser.close();
 await site.close();
 console.log(JSON.stringify(figures));
 
 /** The playground with five copies, at Alice's first read. */
-async function paused() {
+async function paused(url = site.url) {
   // The service worker would load the whole site meanwhile, from a server on the same processor.
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, serviceWorkers: 'block' });
-  await page.goto(site.url);
+  await page.goto(url);
   await page.locator('.lamp.lit').waitFor();
   await page.getByRole('button', { name: 'Pause' }).click();
   await page.getByRole('slider', { name: 'Copies N' }).fill('5');
@@ -43,12 +43,35 @@ async function drags(page, before = async () => {}) {
   return times_ms;
 }
 
-async function slider(rate) {
-  const page = await paused();
+/** The drags on a processor that is `rate` times slower. */
+async function slowed(rate, url = site.url) {
+  const page = await paused(url);
   const cdp = await page.context().newCDPSession(page);
   await cdp.send('Emulation.setCPUThrottlingRate', { rate });
-  const times_ms = await drags(page);
+  return drags(page);
+}
+
+async function slider(rate) {
+  const times_ms = await slowed(rate);
   return { p50_ms: rank(times_ms, 50), p95_ms: rank(times_ms, 95) };
+}
+
+/** The sliders on the slow processor, against those of the build in `folder`. They take turns. */
+async function against(folder) {
+  if (!folder) return null;
+  const other = await serve({ folder });
+  const [own_ms, other_ms] = [[], []];
+  for (let turn = 0; turn < TURNS; turn += 1) {
+    other_ms.push(...(await slowed(SLOWER, other.url)));
+    own_ms.push(...(await slowed(SLOWER)));
+  }
+  await other.close();
+  return ratios(own_ms, other_ms);
+}
+
+function ratios(times_ms, others_ms) {
+  const ratio = (percent) => Number((rank(times_ms, percent) / rank(others_ms, percent)).toFixed(2));
+  return { p50_ratio: ratio(50), p95_ratio: ratio(95) };
 }
 
 /** The sliders in each shipped language, against those in English. They take turns. */
@@ -77,8 +100,7 @@ async function map() {
     with_ms.push(...(await drags(page, () => page.locator('.how-often progress').evaluate(grows))));
   }
   const median = (name) => rank(filled.map((times) => times[name]), 50);
-  const ratio = (percent) => Number((rank(with_ms, percent) / rank(without_ms, percent)).toFixed(2));
-  return { first_ms: median('first_ms'), all_ms: median('all_ms'), p50_ratio: ratio(50), p95_ratio: ratio(95) };
+  return { first_ms: median('first_ms'), all_ms: median('all_ms'), ...ratios(with_ms, without_ms) };
 }
 
 /**

@@ -9,7 +9,7 @@ use crate::project::Project;
 /// # Errors
 /// If the script fails.
 pub fn sliders(project: &Project) -> Result<Vec<Row>, String> {
-    let rows = [
+    let mut rows = vec![
         ("slider to picture, 5 copies, p50", "slider", "p50_ms", "ms"),
         ("slider to picture, 5 copies, p95", "slider", "p95_ms", "ms"),
         ("the same, 6 times slower, p95", "slower", "p95_ms", "ms"),
@@ -30,6 +30,17 @@ pub fn sliders(project: &Project) -> Result<Vec<Row>, String> {
         ("the map, 5 copies: first fields", "map", "first_ms", "ms"),
         ("the map, 5 copies: all fields", "map", "all_ms", "ms"),
     ];
+    if std::env::var_os("BEFORE_SITE").is_some() {
+        rows.extend([
+            (
+                "6 times slower, against BEFORE_SITE, p50",
+                "before",
+                "p50_ratio",
+                "times as long",
+            ),
+            ("the same, p95", "before", "p95_ratio", "times as long"),
+        ]);
+    }
     rows_of(&report(project, "web/bench/sliders.mjs")?, &rows)
 }
 
