@@ -1,4 +1,4 @@
-//! The lamps above the stage: the playground's three promises or a story's own, and others once they break.
+//! The lamps above the stage: the playground's three promises, or a story's own and others once they break.
 
 use std::sync::Arc;
 
@@ -29,8 +29,7 @@ pub struct Lamp {
 pub struct EarlierBreaks {
     counts: [u32; PromiseId::COUNT],
     tested: [bool; PromiseId::COUNT],
-    /// Whether a promise has had a lamp of its own.
-    shown: [bool; PromiseId::COUNT],
+
     /// For each promise, the last round that broke it.
     last: [Option<Earlier>; PromiseId::COUNT],
 }
@@ -48,7 +47,6 @@ impl EarlierBreaks {
     #[must_use]
     pub fn with(&self, round: &Arc<Scenario>, run: &dyn Run) -> EarlierBreaks {
         let mut tally = self.clone();
-        tally.shown = self.shown_in(run);
         for promise in PromiseId::all() {
             let (place, lamp) = (promise.number(), self.lamp(run, promise));
             (tally.counts[place], tally.tested[place]) = (lamp.count, lamp.is_tested);
@@ -73,23 +71,26 @@ impl EarlierBreaks {
         Some((earlier.round, earlier.seed, tally))
     }
 
-    /// The lamps at the cursor, and how many more promises a story has broken. `story` is the scenario before the visitor's changes.
+    /// The lamps at the cursor. `story` is the scenario before the visitor's changes.
     ///
     /// One old answer often breaks several promises, and the weakest of them says most. So the others get no lamp for it.
-    pub fn lamps(&self, run: &dyn Run, story: &Scenario) -> (Vec<Lamp>, usize) {
-        let (standing, shown) = (standing(story), self.shown_in(run));
-        let others = PromiseId::all().filter(|it| !standing.contains(it));
-        let others = others.map(|promise| self.lamp(run, promise));
-        let (own, more): (Vec<Lamp>, Vec<Lamp>) = others
-            .filter(|lamp| lamp.count > 0)
-            .partition(|lamp| shown[lamp.promise.number()] && scene::is_about(run, lamp.promise));
-        let standing = standing.iter().map(|promise| self.lamp(run, *promise));
-        let more = if scene::is_round(run.scenario()) {
-            0
-        } else {
-            more.len()
-        };
-        (standing.chain(own).collect(), more)
+    pub fn lamps(&self, run: &dyn Run, story: &Scenario) -> Vec<Lamp> {
+        let standing = standing(story);
+        let mut lamps = Vec::from_iter(standing.iter().map(|promise| self.lamp(run, *promise)));
+        if !scene::is_round(run.scenario()) {
+            let shown = Self::shown_in(run);
+            let others = PromiseId::all().filter(|promise| {
+                !standing.contains(promise)
+                    && shown[promise.number()]
+                    && scene::is_about(run, *promise)
+            });
+            lamps.extend(
+                others
+                    .map(|promise| self.lamp(run, promise))
+                    .filter(|lamp| lamp.count > 0),
+            );
+        }
+        lamps
     }
 
     /// The lamp of a promise at the cursor, whether it is shown or not.
@@ -103,8 +104,8 @@ impl EarlierBreaks {
     }
 
     /// Which promises have been the most telling one of some moment, or are what the story is about.
-    fn shown_in(&self, run: &dyn Run) -> [bool; PromiseId::COUNT] {
-        let mut shown = self.shown;
+    fn shown_in(run: &dyn Run) -> [bool; PromiseId::COUNT] {
+        let mut shown = [false; PromiseId::COUNT];
         let so_far = violations_until(run, run.now());
         let (first, last) = (0..so_far.min(RECENT), so_far.saturating_sub(RECENT)..so_far);
         let telling = |number| most_telling(run, moment_of(run, number));

@@ -77,7 +77,7 @@ pub fn caption(watched: &Watched, lit: Option<&AnyViolation>) -> Caption {
         .map(|copy| {
             tr!(
                 "{name} has the answer, but no question.",
-                name = run.scenario().names.node(copy)
+                name = scene::stage_names(run, index).node(copy)
             )
         })
         .or(awaited)

@@ -3,6 +3,7 @@
 use replication::primitives::ids::{Change, NodeId, OpId, Value, WriteId};
 use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
+use replication::scenario::Names;
 use replication::trace::{Action, Kind, Record, Seq};
 use scene::SceneIndex;
 use scene::narration::news::conflict_words;
@@ -16,9 +17,10 @@ pub(super) fn cause(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation)
     if violation.promise == PromiseId::NoSilentOverwrite {
         return conflict_words(run, index);
     }
-    let overtaken = overtaken_copy(run, violation).map(|copy| run.scenario().names.node(copy));
+    let names = scene::stage_names(run, index);
+    let overtaken = overtaken_copy(run, violation).map(|copy| names.node(copy));
     let overtaken = overtaken.map(|name| tr!("It overtook the question on the way to {name}."));
-    overtaken.or_else(|| why_old(run, violation))
+    overtaken.or_else(|| why_old(run, &names, violation))
 }
 
 /// In the chat: the blamed copy that holds the answer without the question at the cursor.
@@ -57,7 +59,7 @@ pub(super) fn headline(run: &dyn Run, index: &SceneIndex, violation: &AnyViolati
 }
 
 /// Why a read got an old value, in words that fit what the copies show at the cursor. `None` if no read did.
-fn why_old(run: &dyn Run, violation: &AnyViolation) -> Option<String> {
+fn why_old(run: &dyn Run, names: &Names, violation: &AnyViolation) -> Option<String> {
     let answers: Vec<(Seq, NodeId)> = scene::stale_answers(run, violation).collect();
     let &(served, copy) = answers.first()?;
     let missed = missed_write(run, violation, served)?;
@@ -80,7 +82,7 @@ fn why_old(run: &dyn Run, violation: &AnyViolation) -> Option<String> {
         };
         return Some(say.to_owned());
     }
-    let name = run.scenario().names.node(copy);
+    let name = names.node(copy);
     Some(match stored(copy) {
         None => tr!("{name} did not have the write yet."),
         Some(stored) if stored > served => tr!("{name} answered before it got the write."),

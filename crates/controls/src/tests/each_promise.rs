@@ -169,7 +169,7 @@ fn each_declared_promise_gets_its_lamp_its_row_and_its_words() {
         let (run, index) = (cached.run.as_ref(), &cached.index);
         assert!(scene::is_about(run, promise), "{promise:?}");
 
-        let (lamps, _) = EarlierBreaks::default().lamps(run, &scenario);
+        let lamps = EarlierBreaks::default().lamps(run, &scenario);
         assert!(
             lamps
                 .iter()

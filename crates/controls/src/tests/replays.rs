@@ -246,11 +246,11 @@ fn sync_says_whom_it_waits_for_while_its_slots_fill_and_the_leader_holds_the_wri
         distinct(frames),
         [
             "Alice writes $40. [] []",
-            "The leader waits for F1 and F2. [] [$40]",
-            "The leader waits for F1 and F2. [L] [$40]",
-            "The leader waits for F2. [L F1] [$40]",
+            "The leader waits for Follower 1 and Follower 2. [] [$40]",
+            "The leader waits for Follower 1 and Follower 2. [L] [$40]",
+            "The leader waits for Follower 2. [L F1] [$40]",
             "Alice’s $40 is “done”. [L F1 F2] []",
-            "Alice reads from F2. [L F1 F2] []",
+            "Alice reads from Follower 2. [L F1 F2] []",
         ]
     );
     assert_eq!(visitor.headline(), "Now Alice sees $40.");
@@ -426,7 +426,8 @@ fn a_copy_that_the_visitor_has_crashed_is_down_in_the_replay() {
         visitor
             .play(Visitor::caption)
             .iter()
-            .any(|said| said.headline == "The leader waits for F2." && said.text == "F2 is down.")
+            .any(|said| said.headline == "The leader waits for Follower 2."
+                && said.text == "Follower 2 is down.")
     );
     // Bob's violation on the way gets its own stop.
     assert_eq!(visitor.headline(), "For Bob, time runs backwards.");

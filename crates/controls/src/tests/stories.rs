@@ -170,7 +170,7 @@ fn a_story_has_its_own_lamps_and_tests_each_of_them() {
     {
         let mut run = run::open(story.clone(), story.seed);
         run.seek(SimTime(u64::MAX));
-        let (lamps, _) = EarlierBreaks::default().lamps(run.as_ref(), &story);
+        let lamps = EarlierBreaks::default().lamps(run.as_ref(), &story);
         assert!(lamps.iter().all(|lamp| lamp.is_tested), "{file}: {lamps:?}");
     }
 }

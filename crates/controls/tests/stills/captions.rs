@@ -47,6 +47,7 @@ fn names(text: &str, words: &str) -> bool {
 /// Each claim of a caption that a copy shows a value or lacks it, and whether the stage agrees.
 fn claims(said: &str, stage: &Stage, values: &[String]) -> Vec<(String, bool)> {
     let mut claims = Vec::new();
+    let said = said.replace("Follower ", "F").replace("Leader", "L");
     // "It" is the last value that was named.
     let mut value = None;
     for sentence in said.split(". ") {

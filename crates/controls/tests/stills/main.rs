@@ -19,11 +19,11 @@ use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use scene::picture::geometry::Rect;
 use scene::timeline::Pacing;
-use scene::{Flight, SceneIndex, Stage};
+use scene::{Flight, Form, SceneIndex, Stage};
 use trials::Random;
 
 /// The stage on a desk, on a phone, and in a figure of 700 by 480.
-const SIZES: [(f64, f64); 3] = [(1440.0, 568.0), (390.0, 420.0), (700.0, 271.0)];
+const SIZES: [(f64, f64); 3] = [(1440.0, 568.0), (390.0, 460.0), (700.0, 271.0)];
 
 /// How many random moments of each run are seen.
 const MOMENTS: usize = 6;
@@ -183,6 +183,20 @@ fn several_notes(sight: &Sight<'_>) -> Vec<String> {
     if notes.len() > 1 { notes } else { Vec::new() }
 }
 
+/// The first text that is too small.
+fn small_texts(sight: &Sight<'_>) -> Vec<String> {
+    let shapes = sight
+        .stage
+        .groups()
+        .into_iter()
+        .flat_map(|group| group.shapes);
+    let small = shapes.filter_map(|shape| match shape.form {
+        Form::Text(_, _, size, words) if size < 12.0 => Some(format!("{words:?} has {size} px")),
+        _ => None,
+    });
+    small.take(1).collect()
+}
+
 /// One kind of defect.
 struct Check {
     /// What is wrong in a still that has it.
@@ -218,6 +232,11 @@ const CHECKS: &[Check] = &[
         what: "a message covers the value of another one",
         percent_max: 6,
         find: covered_messages,
+    },
+    Check {
+        what: "a text is smaller than 12 px",
+        percent_max: 0,
+        find: small_texts,
     },
     Check {
         what: "several notes are written out",

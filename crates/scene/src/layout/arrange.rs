@@ -11,40 +11,7 @@ const ROWS_MAX: usize = 3;
 
 /// The layout at these sizes, and whether everything fits. If it `is_wide`, the people stand at the side.
 pub(super) fn at(cast: Cast, metrics: Sizes, stage: Rect, is_wide: bool) -> (Layout, bool) {
-    let m = &metrics;
-    let rows = cast.keys.clamp(1, ROWS_MAX) as f64;
-    let (w, least_w) = if cast.is_wordy {
-        (164.0, 6.0)
-    } else if cast.is_leaderless && cast.replicas > LINE_MAX {
-        (112.0, 2.85)
-    } else {
-        (112.0, 3.5)
-    };
-    // On a low stage the people have to be small, but the copies need not be.
-    let scale = m.scale.max(0.066 * m.small);
-    let is_crowd = cast.replicas > LINE_MAX && m.is_tight;
-    let least_h = match m.is_compact {
-        true => (1.45 * rows).max(2.5),
-        false if is_crowd => 1.3 * rows + 0.8,
-        false => 1.3 * rows + 1.2,
-    } * m.small;
-    let mut plan = Plan {
-        layout: Layout {
-            cast,
-            metrics,
-            stage,
-            nodes: vec![Stand::default(); cast.replicas + cast.extras],
-            people: vec![Seat::default(); cast.clients],
-            ..Layout::default()
-        },
-        size: Point::new(w * scale, ((68.0 + 16.0 * rows) * scale).max(least_h)),
-        least: Point::new(
-            (least_w * m.small).max(0.45 * w * m.scale),
-            least_h.max(if is_crowd { 0.0 } else { 46.0 * m.scale }),
-        ),
-        is_wide,
-        fits: true,
-    };
+    let mut plan = Plan::new(cast, metrics, stage, is_wide);
     let area = plan.below_bars();
     if cast.regions > 1 {
         plan.in_regions(area);
@@ -58,17 +25,55 @@ pub(super) fn at(cast: Cast, metrics: Sizes, stage: Rect, is_wide: bool) -> (Lay
 }
 
 /// A layout that is being made. Until it is settled, the body of each node is the room for that body.
-struct Plan {
-    layout: Layout,
+pub(super) struct Plan {
+    pub layout: Layout,
     /// The size of a cylinder, as far as the cells so far allow.
-    size: Point,
+    pub size: Point,
     /// The smallest cylinder whose value can be read.
-    least: Point,
+    pub least: Point,
     is_wide: bool,
-    fits: bool,
+    pub fits: bool,
 }
 
 impl Plan {
+    /// A plan in which nothing has its place yet.
+    pub fn new(cast: Cast, metrics: Sizes, stage: Rect, is_wide: bool) -> Plan {
+        let m = &metrics;
+        let rows = cast.keys.clamp(1, ROWS_MAX) as f64;
+        let (w, least_w) = if cast.is_wordy {
+            (164.0, if cast.replicas > LINE_MAX { 5.2 } else { 6.0 })
+        } else if (cast.is_leaderless || is_phone(stage.w)) && cast.replicas > LINE_MAX {
+            (112.0, 2.62)
+        } else {
+            (112.0, 3.5)
+        };
+        // On a low stage the people have to be small, but the copies need not be.
+        let scale = m.scale.max(0.066 * m.small);
+        let is_crowd = cast.replicas > LINE_MAX && m.is_tight;
+        let least_h = match m.is_compact {
+            true => (1.45 * rows).max(2.5),
+            false if is_crowd => 1.3 * rows + 0.8,
+            false => 1.3 * rows + 1.2,
+        } * m.small;
+        Plan {
+            layout: Layout {
+                cast,
+                metrics,
+                stage,
+                nodes: vec![Stand::default(); cast.replicas + cast.extras],
+                people: vec![Seat::default(); cast.clients],
+                ..Layout::default()
+            },
+            size: Point::new(w * scale, ((68.0 + 16.0 * rows) * scale).max(least_h)),
+            least: Point::new(
+                (least_w * m.small).max(0.45 * w * m.scale),
+                least_h.max(if is_crowd { 0.0 } else { 46.0 * m.scale }),
+            ),
+            is_wide,
+            fits: true,
+        }
+    }
+
     /// Takes the room for the bars of W and R, and returns the rest of the stage.
     fn below_bars(&mut self) -> Rect {
         let Layout {
@@ -77,7 +82,7 @@ impl Plan {
             stage,
             ..
         } = self.layout;
-        if !cast.has_bars {
+        if !cast.is_leaderless || cast.is_board {
             return stage;
         }
         // On a low stage, they are in the corner beside the people, if those leave room.
@@ -112,8 +117,7 @@ impl Plan {
         self.seat(&mut rest, Edge::Top, &Vec::from_iter(0..cast.clients));
         (area.y, area.h) = (rest.y, rest.h);
 
-        let columns = ((area.w / (self.least.x / (1.0 - 2.0 * self.row_air()))) as usize)
-            .clamp(1, cast.replicas);
+        let columns = self.columns(area.w, cast.replicas);
         let rows = cast.replicas.div_ceil(columns) as f64;
         let lines = if m.is_compact {
             3.0
@@ -147,12 +151,19 @@ impl Plan {
         );
     }
 
-    /// The share of its cell that a copy without a leader leaves free on each side. A crowd on a phone has none to spare.
+    /// How many of so many copies fit into a row of this width.
+    pub fn columns(&self, w: f64, count: usize) -> usize {
+        ((w * (1.0 - 2.0 * self.row_air()) / self.least.x) as usize)
+            .min(count)
+            .max(1)
+    }
+
+    /// The share of its cell that a copy in a row leaves free on each side. A crowd on a phone has none to spare.
     fn row_air(&self) -> f64 {
-        if self.layout.cast.replicas > 10 && is_phone(self.layout.stage.w) {
-            0.0
-        } else {
-            0.05
+        match self.layout.cast.replicas - usize::from(self.layout.is_top_down) {
+            12.. if is_phone(self.layout.stage.w) => 0.0,
+            10.. if is_phone(self.layout.stage.w) => 0.03,
+            _ => 0.05,
         }
     }
 
@@ -175,9 +186,6 @@ impl Plan {
         let people: Vec<usize> = (0..cast.clients).collect();
         let is_wide = self.is_wide;
         let mut area = stage.grown(-0.8 * m.gap);
-        if is_phone(stage.w) && cast.replicas > LINE_MAX && self.beside_a_column(area) {
-            return;
-        }
         let is_plain = !cast.is_chain && cast.extras == 0 && cast.clients <= 2;
         if is_plain
             && is_low(stage)
@@ -221,9 +229,14 @@ impl Plan {
         } else {
             5.5 * m.small
         };
+        let role_w = cast
+            .role_name_widths
+            .filter(|_| is_wide)
+            .map_or(0.0, |[_, follower]| (follower + 0.4) * m.name + 1.2 * m.gap);
         let is_one_column = copies.len() <= LINE_MAX || self.holds_a_column(area, copies.len());
         let columns = if is_one_column { 1.0 } else { 2.0 };
-        let far_w = (columns * (self.size.x + notes_w.max(self.name_w()))).min(0.56 * area.w);
+        let far_w =
+            (columns * (self.size.x + notes_w.max(self.name_w()).max(role_w))).min(0.56 * area.w);
         let far = Rect::new(area.right() - far_w, area.y, far_w, area.h);
         self.grid(far, copies, true);
         area.w -= far_w;
@@ -250,33 +263,6 @@ impl Plan {
     /// Whether so many copies fit one above the other.
     fn holds_a_column(&self, area: Rect, count: usize) -> bool {
         self.room(area.cell(1, count, 0), 0, true).h >= self.least.y
-    }
-
-    /// A crowd of copies on a narrow stage: one column of the whole height, so that no wire has to pass a copy. Returns
-    /// whether there is room for that.
-    fn beside_a_column(&mut self, mut area: Rect) -> bool {
-        let (cast, m) = (self.layout.cast, self.layout.metrics);
-        let copies: Vec<usize> = (1..cast.replicas).collect();
-        let people: Vec<usize> = (0..cast.clients).collect();
-        if cast.extras > 0
-            || cast.clients > 2
-            || cast.is_chain
-            || cast.is_wordy
-            || !self.holds_a_column(area, copies.len())
-        {
-            return false;
-        }
-        let w = 7.6 * m.small + self.name_w();
-        let column = Rect::new(area.right() - w, area.y, w, area.h);
-        self.grid(column, &copies, true);
-        area.w = column.x - area.x;
-        area.w = area.w.min(18.0 * m.small);
-        let (upper, lower) = people.split_at(cast.clients.div_ceil(2));
-        self.seat(&mut area, Edge::Top, upper);
-        self.seat(&mut area, Edge::Bottom, lower);
-        area.w = 10.8 * m.small;
-        self.grid(area, &[0], false);
-        true
     }
 
     /// A crowd of followers on a low stage: one row, with the leader and the people above it.
@@ -385,9 +371,13 @@ impl Plan {
         }
     }
 
-    fn seat(&mut self, area: &mut Rect, edge: Edge, people: &[usize]) {
+    pub fn seat(&mut self, area: &mut Rect, edge: Edge, people: &[usize]) {
         let Layout { metrics, cast, .. } = &self.layout;
-        let seats = seats::along(metrics, area, edge, people.len(), cast);
+        let seats = if self.layout.is_top_down && people.len() > 1 {
+            seats::below_screens(metrics, area, people.len())
+        } else {
+            seats::along(metrics, area, edge, people.len(), cast)
+        };
         self.fits &= seats.is_some();
         for (client, seat) in people.iter().zip(seats.unwrap_or_default()) {
             self.layout.people[*client] = seat;
@@ -446,6 +436,7 @@ impl Plan {
         let air = match self.layout.cast.is_chain {
             // Writes travel between the neighbours.
             true => 0.2 * cell.w,
+            false if self.layout.is_top_down => self.row_air() * cell.w,
             false => (0.115 * cell.w).min(1.2 * m.gap),
         };
         let cell = cell.inset(air, 0.0);
@@ -453,7 +444,7 @@ impl Plan {
     }
 
     /// Gives these nodes equal cells of an area. One line of them is best, because no wire has to pass a copy.
-    fn grid(&mut self, area: Rect, nodes: &[usize], is_beside: bool) {
+    pub fn grid(&mut self, area: Rect, nodes: &[usize], is_beside: bool) {
         let (Some(first), count) = (nodes.first(), nodes.len()) else {
             return;
         };
@@ -491,7 +482,7 @@ impl Plan {
     }
 
     /// Puts each body into its room, with its notes next to it.
-    fn settle(&mut self) {
+    pub fn settle(&mut self) {
         let (cast, m) = (self.layout.cast, self.layout.metrics);
         self.fits &= self.size.x >= self.least.x && self.size.y >= self.least.y;
         let flattest = if cast.is_wordy {

@@ -7,9 +7,11 @@ use replication::scenario::{
 use text::language::{is_translating, name};
 
 use crate::language::is_square;
+use crate::picture::label::{Face, width};
+use crate::query::role_names::{has_usual_names, role_name};
 
 /// What decides the positions, besides the size.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Cast {
     /// How many replicas there are.
     pub replicas: usize,
@@ -21,10 +23,12 @@ pub struct Cast {
     pub name_chars: usize,
     /// The same for replicas.
     pub replica_name_chars: usize,
+    /// The widths of "Leader" and of the last "Follower 2" in type of size 1, if the copies may be called so.
+    pub role_name_widths: Option<[f64; 2]>,
     /// Whether no replica leads.
     pub is_leaderless: bool,
-    /// Whether the bars of W and R are drawn.
-    pub has_bars: bool,
+    /// Whether it is a puzzle. The bars of W and R would give its answer away, and its messages need long wires to wait on.
+    pub is_board: bool,
     /// Whether each region has a leader, its first node.
     pub has_many_leaders: bool,
     /// Whether the replicas form a chain.
@@ -61,8 +65,11 @@ impl Cast {
             clients: scenario.clients.len(),
             name_chars: longest(&names.clients),
             replica_name_chars: longest(&names.nodes[..usize::from(structure.nodes)]),
+            role_name_widths: has_usual_names(scenario).then(|| {
+                [0, structure.nodes - 1]
+                    .map(|node| width(&role_name(NodeId(node)), Face::Title, 1.0))
+            }),
             is_leaderless: structure.kind == ProtocolKind::Leaderless,
-            has_bars: structure.kind == ProtocolKind::Leaderless,
             has_many_leaders: structure.kind == ProtocolKind::MultiLeader,
             is_chain: scenario.is_chain(),
             keys: usize::from(structure.keys),
@@ -87,10 +94,10 @@ impl Cast {
         cast
     }
 
-    /// The cast of a puzzle. The bars would give its answer away.
+    /// The cast of a puzzle.
     pub fn of_board(scenario: &Scenario) -> Cast {
         Cast {
-            has_bars: false,
+            is_board: true,
             ..Cast::of(scenario)
         }
     }

@@ -9,6 +9,7 @@ mod parts;
 mod routes;
 mod seats;
 mod sizes;
+mod top_down;
 
 use std::cell::RefCell;
 
@@ -45,6 +46,8 @@ pub struct Layout {
     pub grounds: Vec<Rect>,
     /// Without a leader: the room for the bars of W and R, above everything else.
     pub bars: Rect,
+    /// Whether the people, the leader and its followers stand from top to bottom.
+    pub is_top_down: bool,
     /// The routes that were asked for so far, by the numbers of both ends.
     routes: RefCell<Vec<Option<Curve>>>,
 }
@@ -58,7 +61,7 @@ pub struct Stand {
     pub notes: Rect,
     /// Whether that room is to the right of the body. If not, it is below.
     pub is_beside: bool,
-    /// The room above it for what it waits for. Only the first leaders have any.
+    /// The room for what it waits for. Only the first leaders have any.
     pub wait: Rect,
     /// Without a leader: the room for its two marks, below its name.
     pub marks: Rect,
@@ -94,6 +97,9 @@ impl Layout {
     /// The layout of a cast on a stage.
     pub fn of(cast: Cast, width: f64, height: f64) -> Layout {
         let stage = Rect::new(0.0, 0.0, width.max(LEAST.0), height.max(LEAST.1));
+        if let Some(layout) = top_down::layout(cast, stage) {
+            return layout;
+        }
         // Each region has only a part of the stage, and the largest sizes would leave no room for its wires.
         // Two leaders fill a desk. On a low stage, they leave room for their conflicts.
         let mut level = match (cast.regions > 1 && !is_phone(stage.w), cast.is_a_pair()) {
@@ -103,7 +109,7 @@ impl Layout {
             (true, _) => 2,
         };
         loop {
-            let sizes = Sizes::at(level, stage.w, cast.replicas > LINE_MAX);
+            let sizes = Sizes::at(level, stage.w);
             let is_wide = stage.w >= 1.25 * stage.h && !is_phone(stage.w);
             // Before the type shrinks, a crowd on a low stage tries a row in place of a column.
             let has_row = is_wide && is_low(stage) && sizes.is_compact && cast.regions <= 1;

@@ -4,13 +4,27 @@
 
 use replication::primitives::ids::{ClientId, NodeId, Place};
 
-use super::{Layout, Stand};
+use super::{Layout, Seat, Stand};
 use crate::picture::geometry::{Point, Rect};
+use crate::picture::label::TextAnchor;
 
 impl Stand {
     /// The middle of the button that crashes the node.
     pub(crate) fn switch(&self) -> Point {
         Point::new(self.body.right() - 4.0, self.body.y + 2.0)
+    }
+}
+
+impl Seat {
+    /// The end of its line at which the name stands: the one next to the circle.
+    pub(crate) fn name_anchor(&self) -> TextAnchor {
+        if self.name.x >= self.body.right() {
+            TextAnchor::Start
+        } else if self.name.right() <= self.body.x {
+            TextAnchor::End
+        } else {
+            TextAnchor::Middle
+        }
     }
 }
 
@@ -81,6 +95,17 @@ impl Layout {
         }
     }
 
+    /// The width of a copy's role as its name, if there is room for that. The followers have it all, or none does.
+    pub(crate) fn role_name_w(&self, node: NodeId) -> Option<f64> {
+        let (m, [leader, follower]) = (&self.metrics, self.cast.role_name_widths?);
+        let (width, stands) = match node.0 {
+            0 => (leader, &self.nodes[..1]),
+            _ => (follower, &self.nodes[1..self.cast.replicas]),
+        };
+        let w = (width + 0.3) * m.name;
+        stands.iter().all(|stand| w <= stand.notes.w).then_some(w)
+    }
+
     /// The name of somebody who is drawn.
     pub(super) fn label(&self, place: Place) -> Rect {
         let (m, cast) = (&self.metrics, &self.cast);
@@ -90,14 +115,20 @@ impl Layout {
             Place::Node(node) => {
                 let (stand, w) = (
                     self.nodes[usize::from(node.0)],
-                    name_w(cast.replica_name_chars),
+                    self.role_name_w(node)
+                        .unwrap_or(name_w(cast.replica_name_chars)),
                 );
                 (stand.notes, w, m.name_h(), stand.is_beside)
             }
             Place::Client(client) => {
                 let seat = self.people[usize::from(client.0)];
-                let is_beside = seat.name.x >= seat.body.right();
-                (seat.name, name_w(cast.name_chars), seat.name.h, is_beside)
+                let w = name_w(cast.name_chars).min(seat.name.w);
+                let x = match seat.name_anchor() {
+                    TextAnchor::Start => seat.name.x,
+                    TextAnchor::Middle => seat.name.centre().x - 0.5 * w,
+                    TextAnchor::End => seat.name.right() - w,
+                };
+                return Rect { x, w, ..seat.name };
             }
         };
         let at = Rect::around(room.centre(), w.min(room.w), h.min(room.h));

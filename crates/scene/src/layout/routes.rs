@@ -67,6 +67,8 @@ impl Layout {
             Place::Client(_) => false,
         };
         let fan = match is_beside {
+            true if self.is_top_down => middle,
+            false if self.is_top_down && self.is_trunk(from) => part((0.85, 0.55)),
             // On a phone, the leader's wires leave room for those of the people above and below it.
             true if self.is_trunk(from) => {
                 part((0.5, if self.cast.replicas > 4 { 0.27 } else { 0.45 }))
@@ -85,10 +87,24 @@ impl Layout {
         let detours = asides.flat_map(|by: f64| {
             [0.5, 0.9, 0.1].map(|t| part((t, t)).moved(-dy * step * by, dx * step * by))
         });
+        // From the top, wide arcs lead around the leader.
+        let arcs = [0.5, 0.7, 0.85, 1.0]
+            .into_iter()
+            .filter(|_| self.is_top_down)
+            .flat_map(|out| {
+                let x = self.stage.w
+                    * if b.x < self.stage.centre().x {
+                        0.5 - out
+                    } else {
+                        0.5 + out
+                    };
+                [0.45, 0.3, 0.15].map(|down| Point::new(x, a.y + down * dy))
+            });
         let (obstacles, chip) = (self.obstacles(from, to), self.usual_chip());
         let mut best = (f64::MAX, None);
         for (tried, bend) in [fan]
             .into_iter()
+            .chain(arcs)
             .chain(bends.map(part))
             .chain(detours)
             .enumerate()
@@ -170,7 +186,7 @@ impl Layout {
         cost
     }
 
-    /// Whether a place is the only leader on a phone, where the people's wires arrive between its own.
+    /// Whether a place is the only leader on a phone.
     fn is_trunk(&self, place: Place) -> bool {
         self.only_leader() == Some(place) && is_phone(self.stage.w)
     }
@@ -204,16 +220,20 @@ impl Layout {
             all.push((name, name));
         }
         all.push((self.bars, self.bars));
-        // A person's wire crosses the leader's wires only if it has to. On a phone, one to a follower always has to.
-        let is_avoidable = |leader: &Place| (*leader == to) == is_phone(self.stage.w);
+        // A person's wire crosses the leader's wires only if it has to. Beside a column on a phone, one to a
+        // follower always has to.
+        let is_avoidable =
+            |leader: &Place| (*leader == to) == (is_phone(self.stage.w) && !self.is_top_down);
         if let (Place::Client(_), Some(leader)) = (from, self.only_leader().filter(is_avoidable)) {
+            // The wider a wire counts, the longer the way round that is worth it.
+            let width = if self.is_top_down { 8.0 } else { 2.0 };
             let outermost = [1, self.cast.replicas - 1].map(|node| Place::Node(NodeId(node as u8)));
             let others = outermost.into_iter().filter(|other| *other != to);
             for trunk in others.filter_map(|other| self.route(leader, other)) {
                 all.extend(
                     trunk
                         .pieces(SAMPLES)
-                        .map(|it| (it.grown(2.0), it.grown(4.0))),
+                        .map(|it| (it.grown(width), it.grown(width + 2.0))),
                 );
             }
         }

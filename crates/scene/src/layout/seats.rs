@@ -24,8 +24,14 @@ pub(super) fn along(
     if count == 0 {
         return Some(seats);
     }
-    let figure_w =
-        (2.0 * m.person_r + m.gap).max(0.76 * m.small * cast.name_chars.clamp(6, 12) as f64);
+    // In a narrow region, the screen needs all the width that it can get.
+    let chars_min = if area.w < 16.0 * m.small && !cast.is_leaderless {
+        5
+    } else {
+        6
+    };
+    let figure_w = (2.0 * m.person_r + m.gap)
+        .max(0.76 * m.small * cast.name_chars.clamp(chars_min, 12) as f64);
     let least_w = if m.is_compact { 11.2 } else { 12.4 } * m.small;
     let screen_w = (if cast.is_wordy { 210.0 } else { 176.0 } * m.scale).max(least_w);
     let card_w = screen_w + figure_w + 0.5 * m.gap;
@@ -91,6 +97,37 @@ pub(super) fn along(
     // A second column stands in the way of the wires, so the buttons go first.
     let may_wrap = m.is_tight && (!is_column || m.is_compact || cast.replicas > LINE_MAX);
     (fits && (is_one_line || may_wrap)).then_some(seats)
+}
+
+/// Seats people in one row at the top of `area`, each below their screen, and takes their room away from it. The circles are
+/// near the middle, so that their wires can pass the leader on either side.
+pub(super) fn below_screens(m: &Sizes, area: &mut Rect, count: usize) -> Option<Vec<Seat>> {
+    let row = Rect {
+        h: m.screen_h + 0.6 * m.gap + 2.0 * m.person_r,
+        ..*area
+    };
+    (area.y, area.h) = (row.bottom(), area.h - row.h);
+    let seat = |place: usize| {
+        let cell = row
+            .inset(-0.7 * m.gap, 0.0)
+            .cell(count, 1, place)
+            .inset(if count == 2 { 1.0 } else { 0.2 } * m.gap, 0.0);
+        let mut seat = stack(m, cell, Edge::Top, false);
+        let inwards = if count == 2 {
+            0.14 * cell.w
+        } else {
+            0.08 * cell.w
+        };
+        seat.name.w -= inwards;
+        if place == 0 {
+            (seat.name.x, seat.body.x) = (cell.x, cell.right() - seat.body.w - inwards);
+        } else {
+            seat.name.x += inwards;
+            seat.body.x += inwards;
+        }
+        seat
+    };
+    (row.w >= 9.5 * m.small * count as f64).then(|| (0..count).map(seat).collect())
 }
 
 /// The screen above the buttons, and the figure beside both, on the side of the copies.

@@ -58,17 +58,14 @@ pub struct Sizes {
 }
 
 impl Sizes {
-    /// The sizes at a level, from 0 for the largest, on a stage of this width. A `crowd` of copies needs the room
-    /// for its wires, so its type shrinks before its gaps do.
-    pub fn at(level: usize, width: f64, crowd: bool) -> Sizes {
-        let last = if crowd { COMPACT - 1 } else { COMPACT };
-        let is_phone = is_phone(width);
-        let level = level + if is_phone { PHONE_LEVEL } else { 0 };
-        let [scale, small, name, value] = LEVELS[level.min(last)];
-        let zoom = (last..level).fold(1.0, |zoom, _| zoom * SHRINK);
-        let small = zoom * if is_phone { 11.0 } else { small };
+    /// The sizes at a level, from 0 for the largest, on a stage of this width.
+    pub fn at(level: usize, width: f64) -> Sizes {
+        let level = level + if is_phone(width) { PHONE_LEVEL } else { 0 };
+        let [scale, small, name, value] = LEVELS[level.min(COMPACT)];
+        let zoom = (COMPACT..level).fold(1.0, |zoom, _| zoom * SHRINK);
+        let small = zoom * small;
         let scale = zoom * scale;
-        let is_compact = level >= COMPACT && !crowd;
+        let is_compact = level >= COMPACT;
         let line = if is_compact { 1.3 } else { 1.5 } * small;
         Sizes {
             scale,
@@ -88,6 +85,11 @@ impl Sizes {
             slot: 26.0 * scale,
             chip_r: (12.5 * scale).max(0.86 * small),
         }
+    }
+
+    /// Whether the type is smaller than it should ever be. Only a cast that fits in no other way gets such sizes.
+    pub fn is_shrunk(&self) -> bool {
+        self.small < LEVELS[COMPACT][1]
     }
 
     /// The least width at which the bars of W and R have their verdict beside them, and not above.

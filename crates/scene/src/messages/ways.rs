@@ -22,7 +22,7 @@ const EARLIER_MAX: usize = 40;
 pub(super) fn way(layout: &Layout, message: &Message, half: Point, lane: f64) -> Option<Curve> {
     let (from, to) = layout.ends(message)?;
     let wire = layout.route(from, to)?;
-    let aside = aside(wire, half.x, layout.metrics.chip_r);
+    let aside = aside(layout, wire, half.x);
     let [start, bend, end] =
         [wire.from, wire.bend, wire.to].map(|at| at.moved(lane * aside.x, lane * aside.y));
     let way = Curve {
@@ -62,15 +62,22 @@ pub(super) fn way(layout: &Layout, message: &Message, half: Point, lane: f64) ->
     Some(way.between(first, last).within(whole))
 }
 
-/// From a wire to its second lane, for a chip of twice `half_w` by twice `r`.
-fn aside(wire: Curve, half_w: f64, r: f64) -> Point {
+/// From a wire to its second lane, for a chip that is twice `half_w` wide.
+fn aside(layout: &Layout, wire: Curve, half_w: f64) -> Point {
+    let r = layout.metrics.chip_r;
+    // Between the few steep wires of a phone, two values have room side by side.
+    let (other_w, most) = if layout.is_top_down && layout.cast.replicas <= 3 {
+        (0.7 * layout.usual_chip().x, 2.2 * ASIDE_MAX)
+    } else {
+        (r, ASIDE_MAX)
+    };
     let length = wire.from.distance(wire.to).max(1.0);
     let (dx, dy) = (
         (wire.to.x - wire.from.x) / length,
         (wire.to.y - wire.from.y) / length,
     );
-    let apart = (half_w + r) * dy.abs() + 1.9 * r * dx.abs();
-    match apart <= ASIDE_MAX * r {
+    let apart = (half_w + other_w) * dy.abs() + 1.9 * r * dx.abs();
+    match apart <= most * r {
         true => Point::new(apart * dy * dx.signum(), -apart * dx.abs()),
         // A long chip on a steep wire would be too far from it. So it stays behind.
         false => Point::new(0.0, -1.9 * r * dy.signum()),

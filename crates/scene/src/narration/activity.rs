@@ -9,15 +9,17 @@ use crate::quantity::listed;
 use crate::query::exchange::Exchange;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
+use crate::query::role_names::stage_names;
 use crate::query::waits::Acks;
 use crate::records::Message;
 
 /// The most copies that a sentence names.
-const NAMED_MAX: usize = 3;
+const NAMED_MAX: usize = 2;
 
 /// A write that waits for other copies, and for whom, unless its writer has given up.
 pub fn awaited(run: &dyn Run, index: &SceneIndex) -> Option<(OpId, String)> {
-    let now = Moment::of(run, index);
+    let names = stage_names(run, index);
+    let now = Moment::of(run, index).with_names(&names);
     let (sentence, acks) = wait(&now)?;
     let open =
         last_operations(&now).find(|last| last.ended.is_none() && last.write() == acks.write)?;
@@ -33,7 +35,8 @@ pub fn current_operation(run: &dyn Run, index: &SceneIndex) -> Option<OpId> {
 
 /// What has become of a person's last operation.
 pub fn operation_words(run: &dyn Run, index: &SceneIndex, op: OpId) -> Option<String> {
-    let now = Moment::of(run, index);
+    let names = stage_names(run, index);
+    let now = Moment::of(run, index).with_names(&names);
     let last = last_operations(&now).find(|last| last.op == op)?;
     Some(operation(&now, &last))
 }

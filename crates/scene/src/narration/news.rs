@@ -17,6 +17,7 @@ use crate::phrases::events::words;
 use crate::quantity::listed;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
+use crate::query::role_names::stage_names;
 use crate::timeline::Pacing;
 
 /// For how long an event is told, in milliseconds of screen time.
@@ -33,7 +34,8 @@ pub struct News {
 
 /// The news at the cursor; `None` if all is well. The visitor has not seen what happened before `joined`.
 pub fn news(run: &dyn Run, index: &SceneIndex, pacing: &Pacing, joined: SimTime) -> Option<News> {
-    let now = Moment::of(run, index);
+    let names = stage_names(run, index);
+    let now = Moment::of(run, index).with_names(&names);
     let age_ms = |record: &Record| match record.at >= joined {
         true => pacing.screen_ms(run.now()) - pacing.screen_ms(record.at),
         false => f64::INFINITY,

@@ -13,6 +13,7 @@ pub mod index;
 pub(crate) mod leaders;
 pub(crate) mod moment;
 pub(crate) mod past;
+pub(crate) mod role_names;
 pub(crate) mod round;
 pub(crate) mod trace_index;
 pub mod trip;

@@ -50,6 +50,11 @@ impl<'a> Moment<'a> {
         }
     }
 
+    /// The same moment, whose sentences use other names.
+    pub fn with_names(self, names: &'a Names) -> Moment<'a> {
+        Moment { names, ..self }
+    }
+
     /// Whether the run ends at the cursor.
     pub fn is_over(&self) -> bool {
         self.run.ended().is_some_and(|(_, at)| at.0 <= self.now_us)

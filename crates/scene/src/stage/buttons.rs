@@ -1,7 +1,7 @@
 //! The buttons on the stage: one click lets a person write or read, crashes or restarts a node, cuts or heals a wire.
 //!
-//! They are no part of the picture, so a recording or a saved picture has none. The page shows those with an icon only
-//! when the visitor points, taps or tabs. So they take the room that texts leave, and cover none.
+//! They are no part of the picture, so a recording or a saved picture has none. The page shows those with an icon, and
+//! those of an idle person, only when the visitor points, taps or tabs. Icons take the room that texts leave, and cover none.
 
 use replication::primitives::ids::{ClientId, NodeId, Place};
 use text::language::capital;
@@ -11,7 +11,7 @@ use super::pen::{Pen, Style};
 use super::picture::Stage;
 use crate::layout::TARGET;
 use crate::picture::geometry::{Point, Rect, path};
-use crate::picture::label::{Face, TextAnchor};
+use crate::picture::label::{Face, TextAnchor, lines};
 use crate::picture::shape::{Form, Shape};
 
 /// What a button does.
@@ -92,7 +92,11 @@ impl Stage {
                 );
                 all.push(Button {
                     press,
-                    class: "button",
+                    class: if person.is_idle {
+                        "button of-idle"
+                    } else {
+                        "button"
+                    },
                     rect,
                     shapes: pen.shapes,
                     aria,
@@ -171,6 +175,37 @@ impl Stage {
             _ = places.any(|at| self.add_icon(&mut all, &texts, press, at, &aria));
         }
         all
+    }
+
+    /// If people have no buttons: words that say how to make them act, where the last one has no screen yet.
+    pub fn invitation(&self) -> Vec<Shape> {
+        let m = &self.layout.metrics;
+        let mut pen = Pen::new(m);
+        if let Some((person, seat)) = self.people.last().zip(self.layout.people.last())
+            && person.is_idle
+            && seat.buttons.h == 0.0
+        {
+            let lines = lines(
+                tr!("Tap a person to write or read"),
+                Face::Plain,
+                m.small,
+                seat.screen.w.min(10.0 * m.small),
+            );
+            let all = Rect::around(
+                seat.screen.centre(),
+                seat.screen.w,
+                lines.len() as f64 * m.line,
+            );
+            for (row, line) in lines.iter().enumerate() {
+                pen.note(
+                    "t-muted",
+                    all.cell(1, lines.len(), row),
+                    TextAnchor::Middle,
+                    line,
+                );
+            }
+        }
+        pen.shapes
     }
 
     /// Adds a round button with an icon, if that place is free.

@@ -24,6 +24,7 @@ mod two_reads;
 mod waits;
 mod wires;
 
+use replication::primitives::ids::Place;
 use replication::promise::AnyViolation;
 use replication::run::Run;
 
@@ -35,6 +36,7 @@ use crate::query::focus::Focus;
 use crate::query::harm::fresh_harm;
 use crate::query::index::{EarlierWait, SceneIndex};
 use crate::query::moment::Moment;
+use crate::query::role_names::has_role_names;
 use changed::Changes;
 use pen::{Pen, Style};
 use quorums::Quorums;
@@ -92,10 +94,20 @@ struct Context<'a> {
     is_exam: bool,
     /// Whether it is the stage of a puzzle.
     is_board: bool,
+    /// Whether the copies are called "Leader" and "Follower 2" where there is room.
+    has_role_names: bool,
     /// The last operation of each client.
     last: Vec<Option<Exchange>>,
     quorums: Quorums,
     changes: Changes,
+}
+
+impl Context<'_> {
+    /// Whether a place is a person who has done nothing yet. In a puzzle, nobody is idle: they wait for the player.
+    fn is_idle(&self, place: Place) -> bool {
+        matches!(place, Place::Client(client) if self.last[usize::from(client.0)].is_none())
+            && !self.is_board
+    }
 }
 
 fn drawn(
@@ -134,6 +146,7 @@ fn drawn(
         earlier_wait: index.earlier_wait.as_ref(),
         is_exam,
         is_board,
+        has_role_names: has_role_names(now),
         last: last.collect(),
         changes: Changes::default(),
     };

@@ -6,13 +6,13 @@ use replication::scenario::ReadPolicy;
 use replication::trace::{Action, Outcome};
 use text::tr;
 
-use super::pen::{Pen, classes};
+use super::pen::{Pen, Style, classes};
 use super::picture::Actor;
 use super::spoken::with_comma;
 use super::waits::Wait;
 use super::{Context, screen};
 use crate::picture::glyphs;
-use crate::picture::label::TextAnchor;
+use crate::picture::label::Face;
 use crate::quantity::listed;
 use crate::query::moment::{LastOp, Moment};
 
@@ -28,21 +28,22 @@ pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
 
     let mut pen = Pen::new(m);
     let at = seat.body.centre();
-    let r = 0.5 * seat.body.w;
+    let is_idle = context.is_idle(Place::Client(client.id));
+    let r = seat.body.w * if is_idle { 0.37 } else { 0.5 };
     let (head, head_r) = glyphs::head(at, r);
     pen.circle("body", at, r);
     pen.circle("person-mark", head, head_r);
     pen.path("person-mark", glyphs::shoulders(at, r));
-    let is_beside = seat.name.x >= seat.body.right();
-    pen.name(
-        seat.name,
-        if is_beside {
-            TextAnchor::Start
-        } else {
-            TextAnchor::Middle
-        },
-        name,
-    );
+    if is_idle {
+        pen.text(
+            Style(Face::Title, m.small, "name t-muted"),
+            seat.name,
+            seat.name_anchor(),
+            name,
+        );
+    } else {
+        pen.name(seat.name, seat.name_anchor(), name);
+    }
     screen::draw(context, &mut pen, client, harm);
     if let Some(wait) = Wait::of_writer(context, client.id) {
         // The slots may use the room of a neighbour who has none.
@@ -68,9 +69,11 @@ pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
     Actor {
         place: Place::Client(client.id),
         name: name.to_owned(),
-        class: classes("person", &[(is_bad, "bad")]),
+        class: classes("person", &[(is_bad, "bad"), (is_idle, "idle")]),
         rect: seat.body,
         up: true,
+        is_idle,
+        cylinder: 0..0,
         shapes: pen.shapes,
         aria,
     }

@@ -2,6 +2,7 @@
 //!
 //! Everything has its position, so a renderer only draws and measures nothing.
 
+use std::ops::Range;
 use std::rc::Rc;
 
 use replication::primitives::ids::{ClientId, NodeId, Place};
@@ -46,6 +47,10 @@ pub struct Actor {
     pub rect: Rect,
     /// Whether it runs.
     pub up: bool,
+    /// Whether it is a person who has done nothing yet.
+    pub is_idle: bool,
+    /// Which of its shapes are a copy with its values and its crown.
+    pub cylinder: Range<usize>,
     /// Its shapes, from the bottom up.
     pub shapes: Vec<Shape>,
     /// What a screen reader says.

@@ -25,7 +25,7 @@ struct Inequality {
 /// Draws the bars and their verdict, if the stage has room for them.
 pub(super) fn draw(context: &Context<'_>, pen: &mut Pen<'_>) {
     let (layout, m) = (context.layout, pen.m);
-    if !layout.cast.has_bars {
+    if layout.bars.h == 0.0 {
         return;
     }
     pen.rect("quorum-card", layout.bars, m.gap);

@@ -15,6 +15,7 @@ use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::query::moment::Moment;
+use crate::query::role_names::role_name;
 use crate::query::values::hue_class;
 
 /// A node on the stage.
@@ -35,6 +36,7 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     if is_bad {
         pen.rect("halo", body.grown(0.45 * m.gap), 1.6 * m.gap);
     }
+    let first = pen.shapes.len();
     if is_copy {
         cylinder(context, &mut pen, node, body);
     } else {
@@ -46,6 +48,7 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
         let at = Point::new(body.centre().x, body.y - 0.12 * h);
         pen.path("crown", glyphs::crown(Rect::around(at, 1.6 * h, h)));
     }
+    let cylinder = first..pen.shapes.len();
     if !node.up {
         // The cross is on the rim, so that the value can still be read.
         let at = Point::new(body.x + 0.5 * m.gap, body.y + 0.5 * m.gap);
@@ -98,7 +101,11 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     for row in &mut rows {
         row.drain(..row.len() - cells::fitting(m.small, narrowest, row));
     }
-    let name_below = is_copy.then_some(name);
+    let role = layout
+        .role_name_w(node.id)
+        .filter(|_| context.has_role_names)
+        .map(|_| role_name(node.id));
+    let name_below = is_copy.then(|| role.as_deref().unwrap_or(name));
     captions(&mut pen, stand, name_below, wait, &rows, context.is_exam);
     let looks = [
         (!node.up, "down"),
@@ -115,6 +122,8 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
         class: classes("node", &looks),
         rect: body,
         up: node.up,
+        is_idle: false,
+        cylinder,
         shapes: pen.shapes,
         aria,
     }
@@ -177,7 +186,14 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
                 y: at.y + 0.85 * ry,
                 ..at
             }
-            .inset(0.25 * m.gap, 0.0);
+            .inset(
+                if at.w < 3.0 * m.small {
+                    0.0
+                } else {
+                    0.25 * m.gap
+                },
+                0.0,
+            );
             if is_lost {
                 pen.path("hatch", glyphs::hatch(face.inset(0.0, 0.4 * ry)));
             }
@@ -201,8 +217,8 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
     pen.path(&format!("lid {top}"), lid);
 }
 
-/// Takes the room for an unshown write from a disc: its upper half, or else its left end. Returns that room, and the write's
-/// text if it fits beside the value that is `shown`.
+/// Takes the room for an unshown write from a disc: its upper half, or else its left end or its rim. Returns that room, and
+/// the write's text if it fits beside the value that is `shown`.
 fn hollow_part(m: &Sizes, disc: &mut Rect, text: String, shown: &str) -> (Rect, String) {
     let whole = *disc;
     let [needed, other] =
@@ -210,6 +226,11 @@ fn hollow_part(m: &Sizes, disc: &mut Rect, text: String, shown: &str) -> (Rect, 
     if whole.h >= 2.4 * m.small && needed.max(other) <= whole.w {
         *disc = whole.cell(1, 2, 1);
         return (whole.cell(1, 2, 0), text);
+    }
+    if other + 0.9 * m.small > whole.w && whole.w < 4.0 * m.small {
+        let h = 0.3 * whole.h;
+        (disc.y, disc.h) = (whole.y + h, whole.h - h);
+        return (Rect { h, ..whole }, String::new());
     }
     let spare = whole.w - needed - other;
     let (w, text) = if spare >= 0.0 {

@@ -54,8 +54,7 @@ pub(super) fn draw(
     let (now, m) = (context.now, pen.m);
     let at = context.layout.people[usize::from(client.id.0)].screen;
     let Some(last) = context.last[usize::from(client.id.0)] else {
-        pen.rect("screen idle", at, 1.2 * m.gap);
-        return pen.rect("blank", at.inset(0.3 * at.w, 0.46 * at.h), 0.04 * at.h);
+        return;
     };
     let class = harm.map_or("screen".to_owned(), |it| {
         format!("screen harmed {}", it.promise.name())
@@ -64,7 +63,8 @@ pub(super) fn draw(
     let wrong = if harm.is_some() { "t-bad" } else { "t-muted" };
     let earlier = now.harm_of(last.invoked).filter(|_| !context.is_exam);
     let harm = harm.or(earlier.map(|number| &now.run.all_violations()[number]));
-    let inside = at.inset(0.7 * m.gap, 0.5 * m.gap);
+    let is_cramped = at.w < 11.0 * m.small && now.structure.keys > 1;
+    let inside = at.inset(if is_cramped { 0.1 } else { 0.7 } * m.gap, 0.5 * m.gap);
     let head = Rect {
         h: m.line,
         ..inside
@@ -305,9 +305,5 @@ fn pill(pen: &mut Pen<'_>, at: Rect, (text, write): &Shown, is_certain: bool) {
         ("pill hollow", "in-hue")
     };
     pen.rect(&format!("{body} {hue}"), at, 0.8 * m.gap);
-    pen.value(
-        &format!("value {ink} {hue}"),
-        at.inset(0.2 * m.gap, 0.0),
-        text,
-    );
+    pen.value(&format!("value {ink} {hue}"), at, text);
 }

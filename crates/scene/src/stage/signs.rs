@@ -99,12 +99,14 @@ impl<'a> Signs<'a> {
         signs
     }
 
-    /// Keeps signs away from these wires, and from what has no shape with bounds: crowns, buttons and borders.
+    /// Keeps signs away from these wires, and from what has no shape with bounds: crowns, buttons, borders, and
+    /// screens that are still to come.
     pub fn mind(&mut self, wires: &[Wire]) {
         let (layout, gap) = (self.layout, self.pen.m.gap);
         self.reserve(layout.bars);
         for seat in &layout.people {
             self.reserve(seat.buttons);
+            self.reserve(seat.screen);
         }
         for stand in &layout.nodes {
             let crown = Point::new(stand.body.centre().x, stand.body.y);

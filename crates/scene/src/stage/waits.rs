@@ -9,7 +9,7 @@ use super::Context;
 use super::pen::{Pen, Style, classes};
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::glyphs;
-use crate::picture::label::{Face, TextAnchor, width};
+use crate::picture::label::{Face, TextAnchor, lines, width};
 use crate::query::moment::Moment;
 use crate::query::waits::{AckSlot, Acks};
 
@@ -85,12 +85,13 @@ impl Wait {
     pub fn draw(&self, pen: &mut Pen<'_>, within: Rect, x: f64) {
         let m = pen.m;
         let near = |w: f64| (x - 0.5 * w).min(within.right() - w).max(within.x);
-        let is_crowded = within.w < 1.3 * m.small * self.slots.len() as f64;
-        let rows = if is_crowded && within.h >= 2.4 * m.small {
-            2
-        } else {
-            1
-        };
+        let per_row = ((within.w / (1.3 * m.small)) as usize).max(1);
+        let rows = self
+            .slots
+            .len()
+            .div_ceil(per_row)
+            .min((within.h / (1.2 * m.small)) as usize)
+            .max(1);
         let columns = self.slots.len().div_ceil(rows);
         let row_h = ((within.h - 1.1 * m.small) / rows as f64)
             .max(m.line)
@@ -107,14 +108,26 @@ impl Wait {
             slot.draw(pen, all.cell(columns, rows, place).grown(-0.1 * m.small));
         }
 
-        let h = (within.h - h).min(m.line);
-        for words in [&self.words, &self.short] {
-            let w = width(words, Face::Plain, m.small) + 1.0;
-            if w <= within.w && h >= m.small {
-                let line = Rect::new(near(w), all.y - h, w, h);
-                pen.note("t-muted wait", line, TextAnchor::Middle, words);
-                break;
-            }
+        let free_h = within.h - h;
+        let mut wordings = [&self.words, &self.short]
+            .into_iter()
+            .map(|words| lines(words, Face::Plain, m.small, within.w - 1.0));
+        let line_w = |line: &String| width(line, Face::Plain, m.small) + 1.0;
+        let fits = |lines: &Vec<String>| {
+            lines.len() <= 2
+                && (1.2 * lines.len() as f64 - 0.2) * m.small <= free_h
+                && lines.iter().all(|line| line_w(line) <= within.w)
+        };
+        let lines = wordings.find(fits).unwrap_or_default();
+        let h = free_h.min(m.line + 1.1 * m.small * (lines.len() as f64 - 1.0));
+        for (row, line) in lines.iter().enumerate() {
+            let w = line_w(line);
+            pen.note(
+                "t-muted wait",
+                Rect::new(near(w), all.y - h, w, h).cell(1, lines.len(), row),
+                TextAnchor::Middle,
+                line,
+            );
         }
     }
 }

@@ -133,7 +133,10 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
         let is_apart = now.structure.region_of(from) != now.structure.region_of(to);
         let is_cable = stands && is_apart && matches!(to, Place::Node(_));
         let looks = [
-            (why == Use::Plain && now.is_leaderless(), "quiet"),
+            (
+                why == Use::Plain && (now.is_leaderless() || context.is_idle(to)),
+                "quiet",
+            ),
             (is_cable, "cable"),
             (why == Use::Write, "write"),
             (

@@ -69,7 +69,7 @@ fn each_mode_has_its_own_wait_at_rest() {
             for (ms, filled) in [(0, 0), (9000, need)] {
                 let stage = look(&led(mode, nodes).at_ms(ms), size);
                 assert_eq!(slots(&stage.nodes[0]), (filled, need), "{mode} at {ms} ms");
-                assert_eq!(texts(&stage.nodes[0].shapes, "wait"), [words]);
+                assert_eq!(texts(&stage.nodes[0].shapes, "wait").join(" "), words);
             }
         }
     }
@@ -396,4 +396,41 @@ fn the_marks_of_a_write_come_one_by_one_and_go_when_one_of_its_copies_crashes() 
     assert_eq!(stored(&watched.at_ms(7999)), 3);
     let crashed = leaderless(3, (3, 1), r#"{ "at_ms": 8000, "crash": "A" }"#).at_ms(8001);
     assert_eq!(stored(&crashed), 0);
+}
+
+#[test]
+fn copies_are_called_by_their_roles_unless_they_have_names_or_their_leader_fails() {
+    let names = |text: &str| {
+        let scenario = text_form::read(text).expect("a story").scenario;
+        let stage = look(&Watched::of(scenario), DESK);
+        Vec::from_iter(
+            stage
+                .nodes
+                .iter()
+                .flat_map(|node| texts(&node.shapes, "name")),
+        )
+        .join(", ")
+    };
+    let usual = "leader L, followers F1, F2\nAnn writes x = 1";
+    assert_eq!(names(usual), "Leader, Follower 1, Follower 2");
+    assert_eq!(names(&format!("{usual}\nL crashes")), "L, F1, F2");
+    assert_eq!(names(&usual.replace("F2", "Lima")), "L, F1, Lima");
+}
+
+#[test]
+fn on_a_phone_people_are_above_the_leader_and_its_followers_are_in_a_row_below() {
+    for nodes in 2..=12 {
+        for size in [(390.0, 510.0), (390.0, 340.0)] {
+            let stage = look(&led("sync", nodes), size);
+            let (leader, first) = (stage.nodes[0].rect, stage.nodes[1].rect);
+            assert!(
+                stage.people[0].rect.bottom() < leader.y && leader.bottom() < first.y,
+                "{nodes} on {size:?}"
+            );
+            assert!(
+                stage.nodes[1..].iter().all(|node| node.rect.y == first.y),
+                "{nodes} on {size:?}"
+            );
+        }
+    }
 }

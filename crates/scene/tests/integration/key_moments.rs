@@ -10,12 +10,8 @@ use serde_json::Value as Json;
 use crate::common::reading::{faults, having, texts};
 use crate::common::shipped;
 
-/// The stage on a desk, on a phone and in a figure of 700 px, each with the smallest type that it may have.
-const STAGES: [(f64, f64, f64); 3] = [
-    (1440.0, 568.0, 12.0),
-    (390.0, 420.0, 11.0),
-    (700.0, 271.0, 12.0),
-];
+/// The stage on a desk, on a phone and in a figure of 700 px.
+const STAGES: [(f64, f64); 3] = [(1440.0, 568.0), (390.0, 460.0), (700.0, 271.0)];
 
 /// The stories that need more than copies, wires and screens, with the classes of the shape that shows their point.
 #[rustfmt::skip]
@@ -120,8 +116,8 @@ fn no_label_touches_another_and_none_is_clipped_or_small() {
         // In a figure, the many settings of these two leave a lower stage.
         let lower = ["five-budgets", "lag-budget"]
             .contains(&&*name)
-            .then_some((700.0, 209.0, 12.0));
-        for (width, height, least) in STAGES.into_iter().chain(lower) {
+            .then_some((700.0, 209.0));
+        for (width, height) in STAGES.into_iter().chain(lower) {
             let stage = still.stage(width, height);
             let mut its = faults(&stage);
             its.extend(covering(&still, &stage));
@@ -130,7 +126,7 @@ fn no_label_touches_another_and_none_is_clipped_or_small() {
                     continue;
                 };
                 let is_cut = words.contains('…') && !["saving…", "reading…"].contains(&&*words);
-                if size < least || is_cut {
+                if size < 12.0 || is_cut {
                     its.push(format!("{words:?} at {size} px"));
                 }
             }
@@ -152,7 +148,7 @@ fn what_decides_a_story_is_drawn_at_every_size() {
             .iter()
             .find(|(name, _)| name == story)
             .expect("a story");
-        for (width, height, _) in STAGES {
+        for (width, height) in STAGES {
             if having(&shapes(&still.stage(width, height)), classes).is_empty() {
                 missing.push(format!("{story} on {width}x{height}: {classes}"));
             }
@@ -277,7 +273,7 @@ fn each_rule_for_conflicts_and_a_pile_of_siblings_are_drawn() {
         let still = Still::of(scenario, Some(SimTime(2_000_000)));
         let words = format!("{:?}", texts(&shapes(&still.stage(1440.0, 568.0)), ""));
         assert!(words.contains(rule) && words.contains(grounds), "{words}");
-        for (width, height, _) in STAGES {
+        for (width, height) in STAGES {
             assert_eq!(faults(&still.stage(width, height)), [""; 0], "{rule}");
         }
     }

@@ -79,7 +79,8 @@ fn on_a_phone_no_leader_has_half_a_name() {
             .iter()
             .filter(|card| has(&card.class, "crowned"))
         {
-            let whole = texts(&card.shapes, "name") == [&card.name];
+            let drawn = texts(&card.shapes, "name");
+            let whole = drawn == [&card.name] || drawn == ["Leader"];
             assert!(whole, "{name}: {}", card.name);
         }
     }
@@ -394,5 +395,5 @@ fn a_leader_says_what_it_has_not_sent_yet() {
         "{}",
         leader.aria
     );
-    assert_eq!(texts(&leader.shapes, "tag"), ["1 unsent"]);
+    assert_eq!(texts(&leader.shapes, "tag"), ["1 write not sent"]);
 }

@@ -1,4 +1,4 @@
-//! A lamp for each of the playground's or the story's promises, and for others once they break.
+//! A lamp for each of the playground's or the story's promises, and in a story for others once they break.
 
 use controls::playback::lamps::{ALWAYS, Lamp, violation_of};
 use controls::playground::{Setup, WEAKEST, is_guaranteed, why_kept};
@@ -9,8 +9,7 @@ use text::{tr, trn};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::store::{Open, PanelTab};
-use crate::app::stories;
+use crate::app::store::Open;
 use crate::platform;
 
 /// The lamps at the cursor. A click on one shows how its promise breaks.
@@ -21,7 +20,7 @@ pub fn lamps(app: &AppContext) -> Html {
         // The story's own lamps would give the answer away.
         return unlit();
     }
-    let (lamps, more) = app.with(|run, _| store.tally.lamps(run, story));
+    let lamps = app.with(|run, _| store.tally.lamps(run, story));
     let lit = app.with_lit(|_, _, lit| lit.map(|violation| violation.promise));
     let is_luck = |promise| {
         let mut people = (0..store.scenario.clients.len() as u8).map(ClientId);
@@ -76,10 +75,7 @@ pub fn lamps(app: &AppContext) -> Html {
     html! {
         <>
         <div class="lamps" role="group" aria-label={tr!("Promises")}>
-            <>{ for lamps.into_iter().map(view) }</>
-            if more > 0 && !stories::is_small() {
-                <button type="button" class="lamp more" aria-label={trn!(more, "+{more} broken: show all promises", "+{more} broken: show all promises")} title={tr!("Show all promises")} onclick={app.does(|app: &AppContext| app.show_panel(Some(PanelTab::Why)))}>{ format!("+{more}") }</button>
-            }
+            { for lamps.into_iter().map(view) }
         </div>
         if let Open::Lamp(promise) = store.open { <LampQuestion key={promise.name()} app={app.clone()} {promise}/> }
         </>

@@ -1,4 +1,4 @@
-//! What a broken promise offers: its best fix as one button, and the others behind a second one.
+//! What a broken promise offers: its best fix as one button, and the panel that explains it.
 
 use std::sync::Arc;
 
@@ -97,10 +97,8 @@ pub fn Offer(props: &AppProps) -> Html {
             if let Some(fix) = &fix { { try_it(app, fix, number) } }
             // An open panel has tabs for these.
             if !stories::is_small() && store.panel.is_none() {
+                if fix.is_none() { <button type="button" onclick={open(PanelTab::Fixes)}>{ tr!("Look for a fix") }</button> }
                 <button type="button" onclick={open(PanelTab::Why)}>{ tr!("Why?") }</button>
-                <button type="button" onclick={open(PanelTab::Fixes)}>
-                    { if fix.is_some() { tr!("Other fixes") } else { tr!("Look for a fix") } }
-                </button>
             }
         </div>
     }

@@ -1,7 +1,7 @@
 //! The buttons on the stage. Each acts with one click, and lets time run.
 //!
-//! Scissors and power buttons are hidden until the visitor points, tabs or taps. A finger can't point, so its first tap
-//! only shows them.
+//! Scissors, power buttons and those of an idle person are hidden until the visitor points, tabs or taps. A finger can't
+//! point, so its first tap only shows them.
 
 use controls::editing::one_click;
 use scene::stage::Button;
@@ -43,7 +43,7 @@ pub fn Buttons(props: &Props) -> Html {
             let taps = |what| {
                 matches!(&*pointer, "touch" | "pen") && platform::around(event, what).is_some()
             };
-            is_blind.replace(!*is_tapped && taps(".icon-only"));
+            is_blind.replace(!*is_tapped && taps(".icon-only, .of-idle"));
             is_tapped.set(taps(".stage"));
         });
     }

@@ -5,6 +5,7 @@
 pub mod announce;
 mod buttons;
 pub mod caption;
+mod filling;
 pub mod legend;
 pub mod sight;
 
@@ -30,6 +31,7 @@ use crate::components::widgets::in_turn::in_turn;
 use crate::paint::{Painter, Surroundings, number, shapes};
 use crate::platform;
 use buttons::Buttons;
+use filling::use_filling;
 use sight::use_sight;
 
 /// The stage at the context's cursor.
@@ -162,7 +164,10 @@ pub fn Stage(props: &Turning) -> Html {
                 for each in scene.actors() { <Stands key={Scene::key(each.place)} app={app.clone()} what={Standing::Actor(each.clone(), app.store().open == Open::Menu(each.place))}/> }
                 <g class="signs" aria-hidden="true">{ shapes(&scene.signs) }</g>
                 if !app.is_only_watched() {
-                    <g class="buttons"><Buttons app={app.clone()} buttons={scene.buttons()}/></g>
+                    <g class="buttons">
+                        <g aria-hidden="true">{ shapes(&scene.invitation()) }</g>
+                        <Buttons app={app.clone()} buttons={scene.buttons()}/>
+                    </g>
                 }
             </svg>
             // Moving messages have an SVG of their own, so that the browser does not paint the rest again for each
@@ -239,9 +244,14 @@ impl PartialEq for StandsProps {
 
 #[component]
 fn Stands(props: &StandsProps) -> Html {
+    let copy = match &props.what {
+        Standing::Actor(actor, _) if !actor.cylinder.is_empty() => Some(actor),
+        _ => None,
+    };
+    let filling = use_filling(copy, props.app.store().playing);
     match &props.what {
         Standing::Wires(all) => wires(all, &props.app),
-        Standing::Actor(it, is_open) => actor(it, *is_open, &props.app),
+        Standing::Actor(it, is_open) => actor(it, filling, *is_open, &props.app),
     }
 }
 
@@ -282,7 +292,7 @@ fn middle_of(scene: &Scene, one: Place, other: Place) -> Option<Rect> {
 }
 
 /// A node or a person. If the visitor can act, it is a button that opens its menu.
-fn actor(actor: &Actor, open: bool, app: &AppContext) -> Html {
+fn actor(actor: &Actor, filling: Html, open: bool, app: &AppContext) -> Html {
     let (place, acts) = (actor.place, !app.is_only_watched());
     let opened = app.clone();
     let pressed = Callback::from(move |()| {
@@ -295,6 +305,7 @@ fn actor(actor: &Actor, open: bool, app: &AppContext) -> Html {
     html! {
         <g class={classes!(acts.then_some("actor"), actor.class.clone())} data-place={Scene::key(place)}>
             <g aria-hidden="true">{ shapes(&actor.shapes) }</g>
+            { filling }
             if acts { { hit(actor.rect, &actor.aria, Some(open), pressed) } }
         </g>
     }

@@ -88,11 +88,17 @@ fn check(round: &Scenario, from_ms: u64, beginnings: &[&str]) {
     }
 }
 
+/// What the stage calls a copy at first.
+fn called(round: &Scenario, copy: usize) -> String {
+    watch(round, SimTime::ZERO)
+        .with(|run, index| scene::stage_names(run, index).nodes[copy].clone())
+}
+
 #[test]
 fn the_crash_and_the_restart_of_a_follower_are_told_in_every_mode() {
     for mode in Mode::ALL {
         let round = acted(mode, &[(5_500, "crash", &[1]), (9_000, "restart", &[1])]);
-        let name = &round.names.nodes[1];
+        let name = called(&round, 1);
         let (down, up) = (format!("{name} is down."), format!("{name} starts again"));
         check(&round, 5_500, &[&down, &up]);
     }
@@ -120,7 +126,7 @@ fn the_crash_of_the_leader_is_told_and_then_the_election_also_in_the_silence_at_
 fn a_cut_and_its_end_are_told_in_every_mode() {
     for mode in Mode::ALL {
         let round = acted(mode, &[(5_500, "cut", &[1, 2]), (9_000, "heal", &[1, 2])]);
-        let names = format!("{} and {}", round.names.nodes[1], round.names.nodes[2]);
+        let names = format!("{} and {}", called(&round, 1), called(&round, 2));
         let cut = format!("{names} are cut off from each other.");
         let healed = format!("The links between {names} work again.");
         check(&round, 5_500, &[&cut, &healed]);
@@ -290,7 +296,9 @@ fn no_copy_is_said_to_lack_a_write_that_it_has() {
                     node.held[0] == held,
                 )
             });
-            let reason = text.trim_start_matches(round.names.node(copy)).to_owned();
+            let reason = text
+                .trim_start_matches(&called(&round, copy.0.into()))
+                .to_owned();
             let lacks = reason.contains("did not have") || reason.starts_with("No copy");
             assert_eq!(lacks, shows_old && !has_it, "{setup:?} {seed}: {text}");
             reasons.insert(reason);

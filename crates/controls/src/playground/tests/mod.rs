@@ -263,10 +263,10 @@ fn lamps_count_across_rounds_and_lead_back_to_the_last_one_that_broke() {
     let tally = EarlierBreaks::default().with(&first, ended.as_ref());
     let mut next = whole(&next_round(&first, ended.as_ref()).expect("a next round"));
     next.seek(START);
-    assert!(broken > 0 && tally.lamps(next.as_ref(), &opening()).0[0].count == broken);
+    assert!(broken > 0 && tally.lamps(next.as_ref(), &opening())[0].count == broken);
     let (earlier, seed, before) = tally.back_to(PromiseId::ReadYourWrites).expect("a round");
     assert_eq!((earlier, seed), (first.clone(), first.seed));
-    assert_eq!(before.lamps(ended.as_ref(), &opening()).0[0].count, broken);
+    assert_eq!(before.lamps(ended.as_ref(), &opening())[0].count, broken);
     assert!(tally.back_to(PromiseId::ConsistentPrefix).is_none());
 }
 
@@ -274,9 +274,9 @@ fn lamps_count_across_rounds_and_lead_back_to_the_last_one_that_broke() {
 fn one_old_answer_lights_one_lamp() {
     let mut run = whole(&opening());
     run.seek(moment_of(run.as_ref(), 0));
-    let (lamps, more) = EarlierBreaks::default().lamps(run.as_ref(), &opening());
+    let lamps = EarlierBreaks::default().lamps(run.as_ref(), &opening());
     let counts: Vec<u32> = lamps.iter().map(|lamp| lamp.count).collect();
-    assert_eq!((counts, more), (vec![1, 0, 0], 0));
+    assert_eq!(counts, [1, 0, 0]);
 }
 
 #[test]

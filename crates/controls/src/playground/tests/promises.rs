@@ -91,11 +91,13 @@ fn the_answer_overtakes_the_question_in_each_mode_that_allows_it() {
         watched.with(|run, index| {
             let lit = lit_here(run).map(|number| &run.all_violations()[number]);
             let stage = scene::stage(run, index, 1200.0, 600.0, lit);
+            let names = scene::stage_names(run, index);
             let blamed = stage
                 .nodes
                 .iter()
-                .find(|node| said.text.ends_with(&format!(" {}.", node.name)));
-            let blamed = blamed.expect("the caption names a copy");
+                .zip(&names.nodes)
+                .find(|(_, name)| said.text.ends_with(&format!(" {name}.")));
+            let (blamed, _) = blamed.expect("the caption names a copy");
             assert!(blamed.class.contains("bad"), "{setup:?}");
             assert!(
                 blamed.aria.contains("shows no question") && blamed.aria.contains("At 5."),
@@ -135,10 +137,15 @@ fn in_the_chat_bob_answers_at_every_place_of_every_slider() {
 }
 
 #[test]
-fn a_fourth_lamp_comes_only_with_a_conflict_or_a_lost_write() {
+fn a_conflict_and_a_lost_write_are_told_without_a_fourth_lamp() {
     let fourth = |round: &Scenario| {
-        let (lamps, _) = EarlierBreaks::default().lamps(whole(round).as_ref(), round);
-        Vec::from_iter(lamps[ALWAYS.len()..].iter().map(|lamp| lamp.promise))
+        let run = whole(round);
+        assert_eq!(
+            EarlierBreaks::default().lamps(run.as_ref(), round).len(),
+            ALWAYS.len()
+        );
+        let told = scene::told_breaks(run.as_ref()).map(|violation| violation.promise);
+        Vec::from_iter(told.filter(|promise| !ALWAYS.contains(promise)))
     };
     for mode in Mode::ALL {
         let conflict = (mode == Mode::MultiLeader).then_some(PromiseId::NoSilentOverwrite);

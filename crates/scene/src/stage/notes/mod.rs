@@ -277,6 +277,7 @@ pub(super) fn draw(
             rivals: &rivals,
             // What has always been there is not worth hiding a wire.
             urgency: match is_written {
+                true if note.tone == Tone::Warn => Urgency::Raised,
                 _ if is_object && note.since_us == 0 => Urgency::Usual,
                 true => Urgency::Raised,
                 false => Urgency::High,
