@@ -49,7 +49,9 @@ test('a story opens where its promise is broken, and the page names it', async (
 });
 
 test('a worker finds what keeps the promise', async () => {
-  await page.click('.offer button', 'Other fixes');
+  await page.click('.offer button', 'Why?');
+  await page.until(() => document.querySelector('[role=tab]'));
+  await page.click('[role=tab]', 'Fixes');
   await page.until(() => [...document.querySelectorAll('li.fix')].some((row) => /Read from the leader/.test(row.textContent ?? '')));
   await page.click('[role=tab]', 'Why');
   await page.until(() => /Alice.*“done”/s.test(document.querySelector('section.violation')?.textContent ?? ''));

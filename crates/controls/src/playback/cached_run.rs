@@ -81,6 +81,7 @@ impl CachedRun {
     /// Replaces the run. If the new one is a changed story, its narration says what is different now.
     pub fn replace(&mut self, run: Box<dyn Run>) {
         let mut last = mem::replace(self, CachedRun::of(run));
+        self.index.inherit_layout(&last.index);
         let (old, new) = (last.run.as_ref(), self.run.as_ref());
         if is_round(old.scenario()) && is_round(new.scenario()) && old.seed() == new.seed() {
             self.episode = last.episode;

@@ -512,7 +512,11 @@ impl Plan {
             } else {
                 // The body is level with its neighbours, as far as the room above and below it allows.
                 let level = cell.centre().y - 0.5 * body.h;
-                body.y = level.min(room.bottom() - body.h).max(room.y);
+                body.y = if self.layout.is_top_down {
+                    room.y
+                } else {
+                    level.min(room.bottom() - body.h).max(room.y)
+                };
                 stand.notes =
                     Rect::new(cell.x, body.bottom(), cell.w, cell.bottom() - body.bottom());
                 stand.wait = Rect::new(cell.x, body.y - 2.0 * m.gap - wait_h, cell.w, wait_h);

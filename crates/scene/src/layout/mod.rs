@@ -17,7 +17,7 @@ use replication::primitives::ids::Place;
 
 use crate::picture::geometry::{Curve, Rect};
 pub use cast::{Cast, draws_proxy};
-use sizes::is_phone;
+pub(crate) use sizes::is_phone;
 pub use sizes::{Sizes, TARGET};
 
 /// The smallest size that is laid out. A smaller stage shows only a part of this one.

@@ -128,7 +128,8 @@ impl Layout {
                     TextAnchor::Middle => seat.name.centre().x - 0.5 * w,
                     TextAnchor::End => seat.name.right() - w,
                 };
-                return Rect { x, w, ..seat.name };
+                let line = Rect::around(seat.name.centre(), w, seat.name.h.min(m.name_h()));
+                return Rect { x, ..line };
             }
         };
         let at = Rect::around(room.centre(), w.min(room.w), h.min(room.h));

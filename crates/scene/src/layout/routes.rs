@@ -66,6 +66,7 @@ impl Layout {
             Place::Node(node) => self.nodes[usize::from(node.0)].is_beside,
             Place::Client(_) => false,
         };
+        let is_of_fan = self.is_of_fan(from, to);
         let fan = match is_beside {
             true if self.is_top_down => middle,
             false if self.is_top_down && self.is_trunk(from) => part((0.85, 0.55)),
@@ -73,6 +74,8 @@ impl Layout {
             true if self.is_trunk(from) => {
                 part((0.5, if self.cast.replicas > 4 { 0.27 } else { 0.45 }))
             }
+            // Many wires leave at a flat angle, so that they all pass below the slots.
+            true if is_of_fan => part((0.75, 0.87)),
             true if dx == 0.0 => middle,
             true => Point::new(middle.x.min(end.x - 0.5 * end.w), b.y),
             false => middle,
@@ -110,7 +113,7 @@ impl Layout {
             .enumerate()
         {
             let handicap = if tried == 0 { 0.0 } else { 20.0 + tried as f64 };
-            if handicap >= best.0 {
+            if handicap >= best.0 || is_of_fan && best.1.is_some() {
                 break;
             }
             if start.contains(bend) || end.contains(bend) {
@@ -186,6 +189,24 @@ impl Layout {
         cost
     }
 
+    /// Whether a wire is one of many from the leader to a line of followers. They all have one shape, or they would cross.
+    fn is_of_fan(&self, from: Place, to: Place) -> bool {
+        let [first, _, _, .., last] = &self.nodes[1..self.cast.replicas] else {
+            return false;
+        };
+        let is_line = if self.is_top_down {
+            first.body.y == last.body.y
+        } else {
+            !is_phone(self.stage.w)
+                && self.nodes[1..self.cast.replicas]
+                    .iter()
+                    .all(|stand| stand.body.x == first.body.x)
+        };
+        is_line
+            && self.only_leader() == Some(from)
+            && matches!(to, Place::Node(node) if usize::from(node.0) < self.cast.replicas)
+    }
+
     /// Whether a place is the only leader on a phone.
     fn is_trunk(&self, place: Place) -> bool {
         self.only_leader() == Some(place) && is_phone(self.stage.w)
@@ -228,7 +249,10 @@ impl Layout {
             // The wider a wire counts, the longer the way round that is worth it.
             let width = if self.is_top_down { 8.0 } else { 2.0 };
             let outermost = [1, self.cast.replicas - 1].map(|node| Place::Node(NodeId(node as u8)));
-            let others = outermost.into_iter().filter(|other| *other != to);
+            let is_inner = to != leader && !outermost.contains(&to);
+            let others = outermost
+                .into_iter()
+                .filter(|other| *other != to && !is_inner);
             for trunk in others.filter_map(|other| self.route(leader, other)) {
                 all.extend(
                     trunk
@@ -245,6 +269,14 @@ impl Layout {
         let centre = body.centre();
         let (dx, dy) = (towards.x - centre.x, towards.y - centre.y);
         let body = body.grown(0.3 * self.metrics.gap);
+        // In a close row, a wire that ended at a corner would seem to lead to the neighbour.
+        if self.is_top_down
+            && towards.y < body.y
+            && self.is_of_fan(Place::Node(NodeId(0)), place)
+            && !self.is_trunk(place)
+        {
+            return Point::new(centre.x, body.y);
+        }
         let part = match place {
             Place::Client(_) => body.w / length(dx, dy),
             Place::Node(_) => (body.w / dx.abs()).min(body.h / dy.abs()),

@@ -104,6 +104,6 @@ impl Sizes {
 }
 
 /// Whether a stage of this width is a phone's.
-pub(super) fn is_phone(width: f64) -> bool {
+pub(crate) fn is_phone(width: f64) -> bool {
     width < PHONE_W
 }

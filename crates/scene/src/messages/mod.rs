@@ -18,7 +18,7 @@ use replication::trace::{Kind, MessageKind, Record, Seq};
 use text::language::joined;
 use text::tr;
 
-use crate::layout::Layout;
+use crate::layout::{Layout, is_phone};
 use crate::picture::geometry::Point;
 use crate::picture::label::{Face, fit, width};
 use crate::picture::tone::Hue;
@@ -232,7 +232,7 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
     let room = (wire.from.distance(wire.to) - 2.0 * m.chip_r).min(2.0 * TEXT_MAX * m.small);
     let is_whole = width(&text, Face::Title, m.small) <= WHOLE_MAX * m.small;
     let room = room.max(if is_whole { WHOLE_MAX } else { TEXT_MAX } * m.small);
-    let is_dot = is_dot(moment, focus, (seq, &message), shape);
+    let is_dot = is_dot(moment, layout, focus, (seq, &message), shape);
     let text = if is_dot {
         String::new()
     } else {
@@ -277,6 +277,7 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
 /// Whether a message is one of a crowd. The first one in the evidence of the violation in focus is the one that matters.
 fn is_dot(
     moment: &Moment<'_>,
+    layout: &Layout,
     focus: &Focus,
     (seq, message): (Seq, &Message),
     shape: ChipShape,
@@ -296,7 +297,14 @@ fn is_dot(
     let people = moment.run.scenario().clients.iter();
     let busy = people
         .filter(|person| moment.is_leaderless() && matches!(person.does, Does::Random { .. }));
-    usize::from(moment.structure.nodes) * busy.count().max(1) > WRITTEN_OUT_MAX
+    // On a phone, the wires of two people without a leader are a close net.
+    let cast = &layout.cast;
+    let is_net = cast.is_leaderless
+        && !cast.is_board
+        && cast.clients > 1
+        && is_phone(layout.stage.w)
+        && (cast.replicas > 3 || cast.is_wordy);
+    (is_net || cast.replicas * busy.count().max(1) > WRITTEN_OUT_MAX)
         && is_one_of_many
         && !matters()
 }

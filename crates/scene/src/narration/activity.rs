@@ -131,11 +131,10 @@ fn operation(now: &Moment<'_>, last: &Exchange) -> String {
             }
             let mut lacking = now.copies(key);
             let acked = now.truth(key).filter(|acked| acked.write == write);
-            let holders = acked.map(|acked| now.holders(acked));
             lacking.retain(|copy| {
-                holders
-                    .as_ref()
-                    .is_some_and(|holders| !holders.contains(copy))
+                let copy = &now.nodes()[usize::from(copy.0)];
+                acked.is_some_and(|acked| !now.covers(copy, key, Some(acked.version)))
+                    && now.unshown(copy, key) < Some(write)
             });
             match lacking.len() {
                 0 => tr!("{who}’s {value} is “done”."),

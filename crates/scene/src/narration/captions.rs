@@ -18,6 +18,7 @@ use crate::query::beats::{NarrationLine, is_about, lines, told_breaks};
 use crate::query::harm::fresh_harm;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
+use crate::query::role_names::stage_names;
 use crate::query::trace_index::Acked;
 
 /// What the page says first.
@@ -62,7 +63,8 @@ enum Subject<'a> {
 
 /// What to say at the cursor: who is harmed, else the line of the story while the stage shows it, else what is going on.
 pub fn caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> Caption {
-    let now = Moment::of(run, index);
+    let names = stage_names(run, index);
+    let now = Moment::of(run, index).with_names(&names);
     match subject(&now, index, focus) {
         Subject::Line(line) => of_line(&now, line.say),
         Subject::Harm(violation) => of_harm(&now, violation),
@@ -160,7 +162,8 @@ fn stopped(sentence: &str) -> String {
 /// The same for one of two runs side by side, which have no narrator. A story only has its first sentence at the start, its
 /// words for a broken promise, and its result at the end.
 pub fn state_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> Caption {
-    let now = Moment::of(run, index);
+    let names = stage_names(run, index);
+    let now = Moment::of(run, index).with_names(&names);
     match subject(&now, index, focus) {
         Subject::Harm(violation) => of_harm(&now, violation),
         Subject::Line(line) if now.now_us == 0 || line.after == usize::MAX => {

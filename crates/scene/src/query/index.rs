@@ -99,6 +99,11 @@ impl SceneIndex {
         self.placed = RefCell::new(Some(Placed { size, layout }));
     }
 
+    /// Takes over the positions of the run that this one replaces, so that no wire has to be routed again.
+    pub fn inherit_layout(&mut self, replaced: &SceneIndex) {
+        self.placed.clone_from(&replaced.placed);
+    }
+
     /// The positions on a stage of this size.
     pub(crate) fn layout(&self, cast: Cast, size: (f64, f64)) -> Rc<Layout> {
         let mut last = self.placed.borrow_mut();

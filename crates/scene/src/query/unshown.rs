@@ -33,7 +33,9 @@ impl Moment<'_> {
             Visible::OnAck => node.waiting.iter().any(|waiting| waiting.need > 1),
             Visible::OnCommit => log.length > log.committed,
         };
-        (waits_for_others || self.has_had_a_while(node.id, write)).then_some(write)
+        // With several keys the log is drawn, and its filled cell would contradict the copy.
+        let has_cell = self.structure.keys > 1 && log.persisted > log.applied;
+        (waits_for_others || has_cell || self.has_had_a_while(node.id, write)).then_some(write)
     }
 
     /// Whether a write has been in a copy's log for longer than a moment.

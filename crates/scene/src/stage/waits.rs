@@ -101,12 +101,10 @@ impl Wait {
             .slots
             .iter()
             .map(|slot| width(&slot.names[0], Face::Title, m.small));
-        let step = widths.fold(2.0 * m.small, f64::max) + 1.5 * m.small;
+        let widest = widths.fold(0.0, f64::max);
+        let step = widest.max(2.0 * m.small) + 1.5 * m.small;
         let w = (columns as f64 * step).min(within.w);
         let all = Rect::new(near(w), within.bottom() - h, w, h);
-        for (place, slot) in self.slots.iter().enumerate() {
-            slot.draw(pen, all.cell(columns, rows, place).grown(-0.1 * m.small));
-        }
 
         let free_h = within.h - h;
         let mut wordings = [&self.words, &self.short]
@@ -129,18 +127,28 @@ impl Wait {
                 line,
             );
         }
+        // The slots come last, because the words have an outline.
+        let is_abbreviated = widest + 0.3 * m.small > all.w / columns as f64;
+        for (place, slot) in self.slots.iter().enumerate() {
+            slot.draw(
+                pen,
+                all.cell(columns, rows, place).grown(-0.1 * m.small),
+                is_abbreviated,
+            );
+        }
     }
 }
 
 impl NamedSlot {
     /// If there is no room for both, the name counts more than the check mark.
-    fn draw(&self, pen: &mut Pen<'_>, at: Rect) {
+    fn draw(&self, pen: &mut Pen<'_>, at: Rect, is_abbreviated: bool) {
         let size = pen.m.small;
         let filled = [(self.is_filled, "filled")];
         pen.rect(&classes("slot", &filled), at, 0.5 * at.h.min(at.w));
         let mut names = self
             .names
             .iter()
+            .skip(usize::from(is_abbreviated))
             .map(|name| (name.as_str(), width(name, Face::Title, size) + 0.1));
         let (name, name_w) = names.find(|(_, w)| *w <= at.w).unwrap_or_default();
         let has_check = self.is_filled && (name.is_empty() || name_w + 1.25 * size <= at.w);

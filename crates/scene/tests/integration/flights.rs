@@ -282,7 +282,10 @@ fn what_is_dropped_leaves_a_cross_where_it_was() {
         "6 ms: L sends Ann the “done” for #1; it is dropped at 8 ms."
     );
     let caption = state_caption(watched.run(), &watched.index, None);
-    assert_eq!(caption.headline, "A message from L to Ann was dropped.");
+    assert_eq!(
+        caption.headline,
+        "A message from Leader to Ann was dropped."
+    );
 }
 
 #[test]

@@ -240,7 +240,7 @@ fn the_caption_agrees_with_the_notes_about_a_crash_and_a_lock() {
             The manager has noticed the crash.
             The followers have noticed the crash.
             The manager has not noticed yet, or is asking the other replicas which writes they have.
-            The write of 1 needs 2 copies. F1 is paused: new messages wait."#]],
+            The write of 1 needs 2 copies. Follower 1 is paused: new messages wait."#]],
     );
 }
 
@@ -258,7 +258,7 @@ fn a_write_without_an_answer_that_stands_is_told_beside_the_last_that_was_acknow
         note("sync-one-dead-follower", 60_000),
         expect![[r#"
             12A: #1 is the last “done” write; #3 is not “done”, and is on 2 of 3 copies
-            The leader waits for F2. The write of “14C” needs 3 copies."#]],
+            The leader waits for Follower 2. The write of “14C” needs 3 copies."#]],
     );
     // Once somebody has seen the write, nobody may be shown anything older.
     check(
@@ -483,9 +483,9 @@ fn without_narration_the_state_is_told() {
         expect![[r#"
             0: Alice writes 100.
             10: Alice writes 100.
-            200: The leader said “done” for 100. F1 and F2 do not have it yet.
-            990: The leader said “done” for 40. F1 and F2 do not have it yet.
-            1100: The leader said “done” for 40. F1 and F2 do not have it yet.
+            200: The leader said “done” for 100. Follower 1 and Follower 2 do not have it yet.
+            990: The leader said “done” for 40. Follower 1 and Follower 2 do not have it yet.
+            1100: The leader said “done” for 40. Follower 1 and Follower 2 do not have it yet.
             2000: Bob sees 40.
         "#]],
     );

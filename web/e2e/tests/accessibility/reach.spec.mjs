@@ -50,8 +50,10 @@ test('a whole story by keyboard alone: its violation, what would have fixed it, 
   await expect(page.locator('.play')).toHaveText('Go on');
   await expect(page.locator('.lamp.lit')).toBeVisible();
 
-  await tabTo(page, '.offer button', 'Other fixes');
+  await tabTo(page, '.offer button', 'Why?');
   await page.keyboard.press('Enter');
+  await expect(page.getByRole('tab', { name: 'Why' })).toBeFocused();
+  await page.keyboard.press('End');
   await expect(page.getByRole('tab', { name: 'Fixes' })).toBeFocused();
   await search(page);
   await tabTo(page, '.fix.kept button', 'Try');

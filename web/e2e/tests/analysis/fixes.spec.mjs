@@ -19,7 +19,8 @@ test.describe('where the promise of the opening story is broken', () => {
   });
 
   test('every change is tried on the same run: some keep the promise, some do not', { tag: '@phone' }, async ({ page, axe }) => {
-    await page.getByRole('button', { name: 'Other fixes' }).click();
+    await page.getByRole('button', { name: 'Why?' }).click();
+    await page.getByRole('tab', { name: 'Fixes' }).click();
     await expect(page.locator('.fixes h2')).toHaveText('What keeps Read your writes?');
     await search(page);
     expect((await census(page)).words.length).toBeLessThanOrEqual(190);

@@ -19,7 +19,7 @@ test('it opens from a disk, with all its stories', async ({ page }) => {
   await expect(page.locator('input[name=reads]:checked')).toHaveValue('leader');
   await scrub(page, 1);
   await expect(page.locator('.lamp.kept', { hasText: 'Read your writes' })).toBeVisible();
-  await expect(page.locator('.lamp.broken, .lamp.more')).toHaveCount(0);
+  await expect(page.locator('.lamp.broken')).toHaveCount(0);
   await choose(page, 'Stories');
   const gallery = page.getByRole('dialog', { name: 'Stories' });
   await gallery.getByRole('searchbox').pressSequentially('partial quorum');

@@ -64,9 +64,34 @@ test('the modes, the sliders, the lamps and the stage are there without a click 
   await axe();
 });
 
+test('on a phone, the offer lies in the player’s row, and makes room for the keyboard', { tag: '@phone' }, async ({ page }) => {
+  await openAtPayment(page);
+  const [offer, play] = [await page.locator('.offer .best').boundingBox(), await page.locator('.play').boundingBox()];
+  expect(offer.y).toBeCloseTo(play.y, 0);
+  await expect(page.locator('.scrub')).toHaveCSS('opacity', '0');
+  await page.locator('.play').press('Tab');
+  await expect(page.locator('.offer')).toBeHidden();
+  await expect(page.locator('.scrub')).toHaveCSS('opacity', '1');
+});
+
+test('a new value fills its copy while time runs, and a slider shows it at once', async ({ page }) => {
+  await openAtPayment(page);
+  const filled = await page.evaluateHandle(() => {
+    const values = [];
+    addEventListener('animationstart', (event) => event.animationName === 'fill-up' && values.push(/** @type {Element} */ (event.target).textContent));
+    return values;
+  });
+  await slider(page, 'Write W').fill('2');
+  await expect(page.locator('.stage [data-place=n1] .value')).toHaveText('$40');
+  expect(await filled.jsonValue()).toEqual([]);
+  await page.locator('.play').click();
+  await expect.poll(() => filled.jsonValue()).toContain('$100');
+  await expect(page.locator('.old-value')).toHaveCount(0);
+});
+
 test('the first screen is mostly stage, with few words and no small ones', async ({ page }) => {
   await pauseAtPayment(page);
-  await expect(page.getByRole('button', { name: 'Other fixes' })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Why?' })).toBeVisible();
   const { stage_percent, words, sizes } = await census(page);
   expect(stage_percent).toBeGreaterThanOrEqual(55);
   expect(words).toContain('payment');
@@ -152,7 +177,8 @@ test('one button fixes the same read, and one takes the fix back', { tag: '@phon
   await expect(alice(page)).toContainText(/sees.*\$40/);
   await page.getByRole('button', { name: /^Take back: / }).click();
   await expect(alice(page)).toContainText(/saw.*\$100/);
-  await page.getByRole('button', { name: 'Other fixes' }).click();
+  await page.getByRole('button', { name: 'Why?' }).click();
+  await page.getByRole('tab', { name: 'Fixes' }).click();
   await expect(page.getByRole('tabpanel', { name: 'Fixes' }).locator('.fix').first()).toBeInViewport();
 });
 

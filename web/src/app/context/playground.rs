@@ -66,7 +66,17 @@ impl AppContext {
         }
         self.store.dispatch(edit.action);
         let find = move |watched: &Watched| watched.with(|run, _| anchor.find(run));
-        (self.player).replace_at(self.store.scenario.clone(), self.store.seed, find);
+        let (scenario, seed) = (self.store.scenario.clone(), self.store.seed);
+        // Running time and the panel look beyond the picture.
+        if is_slid
+            && self.store.is_playground()
+            && !self.store.playing
+            && self.store.panel.is_none()
+        {
+            self.player.slide_to(scenario, seed, find);
+        } else {
+            self.player.replace_at(scenario, seed, find);
+        }
         if is_slid {
             self.player.slide();
         }

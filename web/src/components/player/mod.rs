@@ -15,7 +15,7 @@ use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::store::Stopped;
+use crate::app::store::{PanelTab, Stopped};
 use crate::app::stories;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
@@ -82,7 +82,7 @@ pub fn transport(app: &AppContext) -> Html {
                     oninput={on_scrub}
                 />
             </div>
-            <span class="time" data-now-us={now.0.to_string()}>{ clock(now.0) }</span>
+            <span class={classes!("time", (store.panel == Some(PanelTab::Settings)).then_some("of-settings"))} data-now-us={now.0.to_string()}>{ clock(now.0) }</span>
             { after_sliding(app, |app| html! { <PlayerTools {app}/> }) }
         </div>
     }

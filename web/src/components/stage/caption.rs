@@ -3,6 +3,7 @@
 use controls::playground;
 use scene::Caption;
 use scene::language::{ENGLISH, of_story};
+use scene::picture::label::{Face, width};
 use text::tr;
 use yew::prelude::*;
 
@@ -10,6 +11,9 @@ use crate::app::context::AppContext;
 use crate::app::language;
 use crate::components::dialogs::terms::Prose;
 use crate::platform;
+
+/// A headline that is wider than this, in type of size 1, gets smaller type, so that it stays in its room.
+const LONG_EM: f64 = 29.0;
 
 /// The caption of a story or of the playground: a headline, and one or two more sentences.
 pub fn caption(app: &AppContext) -> Html {
@@ -65,11 +69,12 @@ fn view(
     is_introduction: bool,
     [of_headline, of_text]: [Option<String>; 2],
 ) -> Html {
+    let is_long = width(&caption.headline, Face::Title, 1.0) > LONG_EM;
     let headline = AttrValue::from(caption.headline);
     // Looking for the glossary's terms would slow a slider down.
     let prose = |text: AttrValue, after: AttrValue| html! { if app.player().is_sliding() { { text } } else { <Prose {text} {after}/> } };
     html! {
-        <div class="caption" onclick={pauses_for_words(app)}>
+        <div class={classes!("caption", is_long.then_some("long"))} onclick={pauses_for_words(app)}>
             <div class="words">
                 if is_introduction { <span class="when">{ tr!("The story") }</span> }
                 <h2 lang={of_headline}>{ prose(headline.clone(), AttrValue::default()) }</h2>

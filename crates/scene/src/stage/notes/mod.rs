@@ -264,7 +264,10 @@ pub(super) fn draw(
     let (mut is_written, mut owners, mut subjects) = (false, Vec::new(), Vec::new());
     for (_, owner, note) in all {
         let is_object = note.sort != Sort::Remark;
+        // In a close row, a second note would stand below another copy.
+        let is_crowded = context.layout.is_top_down && context.layout.cast.replicas > 4;
         let is_wanted = is_object
+            && !(is_crowded && note.sort == Sort::Passing)
             && owners.len() < objects_max
             && !owners.contains(&owner)
             && (subjects.len() < SUBJECTS_MAX || subjects.contains(&note.subject));
