@@ -17,6 +17,9 @@ const PLACES_MAX: usize = 28;
 const THROUGH: f64 = 12.0;
 const PAST: f64 = 0.7;
 
+/// From this width on, a column of followers is so far away that their wires pass below the leader's slots.
+const FAN_W: f64 = 1000.0;
+
 impl Layout {
     /// The curve from one place to another. The way back is the same curve. `None` if one of them is not drawn.
     pub fn route(&self, from: Place, to: Place) -> Option<Curve> {
@@ -197,7 +200,7 @@ impl Layout {
         let is_line = if self.is_top_down {
             first.body.y == last.body.y
         } else {
-            !is_phone(self.stage.w)
+            self.stage.w >= FAN_W
                 && self.nodes[1..self.cast.replicas]
                     .iter()
                     .all(|stand| stand.body.x == first.body.x)

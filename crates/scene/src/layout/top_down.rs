@@ -102,6 +102,10 @@ fn at(cast: Cast, m: Sizes, stage: Rect) -> Option<Layout> {
         side_w,
         2.4 * m.small + 1.14 * slot_rows * m.line,
     );
+    leader.wait.y = leader
+        .wait
+        .y
+        .min(body.bottom() - 0.5 * m.gap - leader.wait.h);
     leader.notes = beside(body.right() + m.gap, side_w, m.name_h() + lines * m.line);
     (plan.fits && wires_h >= WIRE_LINES_MIN * m.line).then_some(plan.layout)
 }

@@ -12,6 +12,7 @@ use text::{tr, trn};
 use crate::narration::state::state_words;
 use crate::phrases::full_stop;
 use crate::phrases::promises::tally;
+use crate::picture::label::{Face, width};
 use crate::picture::tone::Tone;
 use crate::quantity::listed;
 use crate::query::beats::{NarrationLine, is_about, lines, told_breaks};
@@ -28,6 +29,15 @@ pub struct Caption {
     pub headline: String,
     /// One or two more.
     pub text: String,
+}
+
+impl Caption {
+    /// Whether the headline needs smaller type to stay in its room.
+    pub fn is_long(&self) -> bool {
+        /// The width of that room, in type of size 1.
+        const ROOM: f64 = 29.0;
+        width(&self.headline, Face::Title, 1.0) > ROOM
+    }
 }
 
 /// How a promise stands, as a row.

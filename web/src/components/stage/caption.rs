@@ -3,7 +3,6 @@
 use controls::playground;
 use scene::Caption;
 use scene::language::{ENGLISH, of_story};
-use scene::picture::label::{Face, width};
 use text::tr;
 use yew::prelude::*;
 
@@ -11,9 +10,6 @@ use crate::app::context::AppContext;
 use crate::app::language;
 use crate::components::dialogs::terms::Prose;
 use crate::platform;
-
-/// A headline that is wider than this, in type of size 1, gets smaller type, so that it stays in its room.
-const LONG_EM: f64 = 29.0;
 
 /// The caption of a story or of the playground: a headline, and one or two more sentences.
 pub fn caption(app: &AppContext) -> Html {
@@ -69,7 +65,7 @@ fn view(
     is_introduction: bool,
     [of_headline, of_text]: [Option<String>; 2],
 ) -> Html {
-    let is_long = width(&caption.headline, Face::Title, 1.0) > LONG_EM;
+    let is_long = caption.is_long();
     let headline = AttrValue::from(caption.headline);
     // Looking for the glossary's terms would slow a slider down.
     let prose = |text: AttrValue, after: AttrValue| html! { if app.player().is_sliding() { { text } } else { <Prose {text} {after}/> } };
