@@ -87,8 +87,11 @@ pub fn caption(watched: &Watched, lit: Option<&AnyViolation>) -> Caption {
         .or_else(|| activity::operation_words(run, index, op?))
         .unwrap_or_else(|| tr!("Nothing has been written yet.").to_owned());
     let verdict = op.and_then(|op| verdict(watched, op));
+    let overlap = answered
+        .filter(|_| verdict.is_some())
+        .and_then(|read| overlap(watched, read));
     Caption {
-        headline,
+        headline: overlap.map_or(headline, str::to_owned),
         text: verdict.or(meanwhile).or(fault).unwrap_or(rule),
     }
 }
@@ -137,6 +140,12 @@ pub fn answer(watched: &Watched, lit: Option<&AnyViolation>) -> Option<Caption> 
         lit,
     )?;
     let reason = answered_now(run).and_then(|read| reason(run, violation.promise, read));
+    if let Some(overlap) = answered_now(run)
+        .filter(|_| violation.promise == PromiseId::ReadYourWrites)
+        .and_then(|read| overlap(watched, read))
+    {
+        answer.text = std::mem::replace(&mut answer.headline, overlap.to_owned());
+    }
     answer.text = sentences(&[answer.text, reason.unwrap_or_default()]);
     Some(answer)
 }
@@ -204,6 +213,23 @@ fn verdict(watched: &Watched, read: OpId) -> Option<String> {
     let is_tested =
         promise != PromiseId::ReadYourWrites || matches!(previous, Some(Outcome::Written { .. }));
     (is_tested && own_at(run, ended.end).is_none()).then(|| reason(run, promise, read))?
+}
+
+/// Without a leader, the headline of a right answer after the reader's own write: whether the quorums had to meet.
+fn overlap(watched: &Watched, read: OpId) -> Option<&'static str> {
+    let cached = watched.cached();
+    let (round, promise) = (cached.run.scenario(), PromiseId::ReadYourWrites);
+    let is_its_subject = round.structure.keys == 1
+        && cached
+            .episode
+            .is_none_or(|episode| episode.promise == promise);
+    (is_its_subject && Setup::of(round).mode == Mode::Leaderless).then(|| {
+        if is_guaranteed(round, promise, read.client) {
+            tr!("Every read meets the write.")
+        } else {
+            tr!("A read can miss the write.")
+        }
+    })
 }
 
 /// Why a read has kept a promise, if there is more to say than the rule.

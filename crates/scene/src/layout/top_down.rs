@@ -10,6 +10,9 @@ use crate::picture::geometry::{Point, Rect};
 /// More people don't fit into one row, and the wires of a second row would run through the first.
 const PEOPLE_MAX: usize = 3;
 
+/// On a lower stage, as above the open panel, three rows would be too small for a finger.
+const HEIGHT_MIN: f64 = 300.0;
+
 /// The least height of the wires above and below the leader together, in lines of text.
 const WIRE_LINES_MIN: f64 = 5.0;
 
@@ -19,7 +22,12 @@ const ABOVE: f64 = 0.4;
 /// The layout, if it suits the cast and the stage is high enough.
 pub(super) fn layout(cast: Cast, stage: Rect) -> Option<Layout> {
     let has_one_leader = !cast.is_leaderless && !cast.is_chain && cast.regions <= 1;
-    if !is_phone(stage.w) || !has_one_leader || cast.is_board || cast.clients > PEOPLE_MAX {
+    if !is_phone(stage.w)
+        || stage.h < HEIGHT_MIN
+        || !has_one_leader
+        || cast.is_board
+        || cast.clients > PEOPLE_MAX
+    {
         return None;
     }
     let levels = (0..).map(|level| Sizes::at(level, stage.w));

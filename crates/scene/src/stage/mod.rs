@@ -137,12 +137,13 @@ fn drawn(
         };
         Exchange::of(now, invoked, None)
     });
+    let harm = violation.or_else(|| fresh_harm(run, index));
     let mut context = Context {
         now,
         layout: &layout,
-        quorums: Quorums::of(now, &focus),
+        quorums: Quorums::of(now, &Focus::on(run, if is_exam { violation } else { harm })),
         focus,
-        violation: violation.or_else(|| fresh_harm(run, index)),
+        violation: harm,
         earlier_wait: index.earlier_wait.as_ref(),
         is_exam,
         is_board,

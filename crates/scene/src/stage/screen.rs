@@ -90,7 +90,7 @@ pub(super) fn draw(
     let class = format!("status {tone}");
     pen.text(
         Style(face, m.small, &class),
-        head.inset(-0.4 * m.gap, 0.0),
+        Rect::around(head.centre(), at.w, head.h),
         TextAnchor::Middle,
         status,
     );

@@ -34,15 +34,15 @@ impl Wait {
         Some(Wait::new(now, &Acks::at_leader(now, node)?))
     }
 
-    /// Without a leader: the copies that a client's write waits for. The last writer keeps its slots, in a puzzle
-    /// only until it reads. Before the first write, the first client has them.
+    /// Without a leader: the copies that a client's write waits for. The last writer keeps its slots until it
+    /// reads. Before the first write, the first client has them.
     pub fn of_writer(context: &Context<'_>, client: ClientId) -> Option<Wait> {
         let now = context.now;
         let own = context.last[usize::from(client.0)];
         let under_way = own.filter(|last| last.write().is_some() && last.ended.is_none());
         let write = under_way.or(context.quorums.last_write);
         let has_slots = match write {
-            Some(_) if context.is_board && own.is_some_and(|last| last.write().is_none()) => false,
+            Some(_) if own.is_some_and(|last| last.write().is_none()) => false,
             Some(write) => write.op.client == client,
             None => client.0 == 0,
         };
@@ -128,21 +128,22 @@ impl Wait {
             );
         }
         // The slots come last, because the words have an outline.
-        let is_abbreviated = widest + 0.3 * m.small > all.w / columns as f64;
         for (place, slot) in self.slots.iter().enumerate() {
             slot.draw(
                 pen,
                 all.cell(columns, rows, place).grown(-0.1 * m.small),
-                is_abbreviated,
+                widest,
             );
         }
     }
 }
 
 impl NamedSlot {
-    /// If there is no room for both, the name counts more than the check mark.
-    fn draw(&self, pen: &mut Pen<'_>, at: Rect, is_abbreviated: bool) {
+    /// If there is no room for both, the name counts more than the check mark. All slots go by the `widest` name, so that
+    /// they look alike.
+    fn draw(&self, pen: &mut Pen<'_>, at: Rect, widest: f64) {
         let size = pen.m.small;
+        let is_abbreviated = widest + 0.1 * size > at.w;
         let filled = [(self.is_filled, "filled")];
         pen.rect(&classes("slot", &filled), at, 0.5 * at.h.min(at.w));
         let mut names = self
@@ -151,7 +152,7 @@ impl NamedSlot {
             .skip(usize::from(is_abbreviated))
             .map(|name| (name.as_str(), width(name, Face::Title, size) + 0.1));
         let (name, name_w) = names.find(|(_, w)| *w <= at.w).unwrap_or_default();
-        let has_check = self.is_filled && (name.is_empty() || name_w + 1.25 * size <= at.w);
+        let has_check = self.is_filled && (name.is_empty() || widest + 1.25 * size <= at.w);
         let check_w = if has_check { size.min(at.w) } else { 0.0 };
         let left = at.centre().x - 0.5 * (check_w + name_w);
         if has_check {

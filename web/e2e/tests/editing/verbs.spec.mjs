@@ -180,7 +180,7 @@ test('a message on the wire: dropped where it is clicked, held up from the menu 
   expect(drop.message).toBe('append');
   await expect(page.locator(`.chip[data-way^="${way}"]`)).toHaveCount(0);
   await expect(page.locator('.cross')).toHaveCount(1);
-  await expect(page.locator('.caption h2')).toHaveText(/^A message from L to F[12] was dropped\.$/);
+  await expect(page.locator('.caption h2')).toHaveText(/^A message from Leader to Follower [12] was dropped\.$/);
 
   await page.keyboard.press('u');
   await expect(page.locator(`.chip[data-way^="${way}"]`)).toHaveCount(1);

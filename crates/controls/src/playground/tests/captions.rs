@@ -321,3 +321,26 @@ fn the_harm_is_on_the_screen_until_its_victim_does_something_else() {
     let moments = [SimTime(at.0 - 1), at, SimTime(next.0 - 1), next];
     assert_eq!(moments.map(harm), [None, first, first, None]);
 }
+
+#[test]
+fn a_right_answer_without_a_leader_has_another_headline_if_the_quorums_can_miss() {
+    let headline = |w| {
+        let round = round(Setup {
+            n: 5,
+            w,
+            r: 3,
+            lag_ms: 5,
+            ..usual().in_mode(Mode::Leaderless)
+        });
+        let run = whole(&round);
+        let saw = run
+            .records()
+            .iter()
+            .find(|record| matches!(record.kind, Kind::Saw { .. }));
+        said(&watch(&round, saw.expect("a read").at)).headline
+    };
+    assert_eq!(
+        [2, 3].map(headline),
+        ["A read can miss the write.", "Every read meets the write."]
+    );
+}

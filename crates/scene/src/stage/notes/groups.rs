@@ -66,7 +66,10 @@ fn votes(now: &Moment<'_>, node: &NodeView) -> Note {
         Note::new(
             "votes",
             Tone::Leader,
-            &[tr!("asks for votes"), tr!(context: "noun", "votes")],
+            &[
+                tr!("asks for votes"),
+                tr!(context: "a replica in an election", "candidate"),
+            ],
         )
         .since(now.recent().find(|record| began(&record.kind))),
         Note::with,
