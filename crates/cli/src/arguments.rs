@@ -30,6 +30,9 @@ use crate::survey::precision::Precision;
 use formats::{AnswerFormat, CatalogueFormat, ReportFormat, RunFormat, SurveyFormat, TextOnly};
 use output::{Output, TEXT};
 pub use values::{ALL_PROMISES, Shard, TWO_LEADERS};
+
+/// The longest time for which timers go off in a search.
+pub const TIMERS_MS_MAX: u64 = 60_000;
 use values::{ExpectedNames, change, expected, seed_range, up_to};
 
 /// How many seeds `run` takes at most.
@@ -337,7 +340,7 @@ pub struct ExploreArguments {
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = up_to(FAULTS_MAX), overrides_with = "lost")]
     lost: u8,
     /// Timers go off until this time. With 0, none goes off. Not with `--elections`
-    #[arg(long, value_name = "T", default_value_t = 0, value_parser = up_to(60_000_u64), overrides_with = "timers_ms")]
+    #[arg(long, value_name = "T", default_value_t = 0, value_parser = up_to(TIMERS_MS_MAX), overrides_with = "timers_ms")]
     timers_ms: u64,
     #[arg(long, value_name = "S", help = SEED, value_parser = up_to(INTEGER_MAX))]
     seed: Option<u64>,

@@ -12,7 +12,7 @@ use serde::Serialize;
 use serde_json::Value as Json;
 
 use crate::arguments::formats::AnswerFormat;
-use crate::arguments::{ExploreArguments, TWO_LEADERS};
+use crate::arguments::{ExploreArguments, TIMERS_MS_MAX, TWO_LEADERS};
 use crate::output::{self, Audience, BAD, GOOD, Text, UNSURE};
 use crate::survey::{progress::spinner, stop_with_ctrl_c};
 use crate::{INTERRUPTED, Outcome, UNMET, changed, files, json, load, no_effect, shown, warn_of};
@@ -98,7 +98,7 @@ fn search(
     let mut entries = Vec::new();
     for sought in sought {
         let bounds = arguments.bounds(scenario.seed);
-        let search = Search::new(scenario, sought, bounds);
+        let search = Search::after_own_run(scenario, sought, bounds);
         let mut search = search.map_err(|error| format!("{}: {error}", shown(file)))?;
         let mut finish =
             |search: &mut _| finish(search, Search::advance, Search::stop_at, is_stopped);
@@ -120,7 +120,9 @@ fn search(
             save(&found, arguments, &mut outcome)?;
         }
         let untried = match search.answer() {
-            Answer::Never | Answer::Untested => untried(scenario, &bounds),
+            Answer::Never | Answer::Untested => untried(scenario, &bounds, |hinted| {
+                Search::new(scenario, sought, hinted).is_ok()
+            }),
             _ => None,
         };
         entries.push(Entry {
@@ -219,11 +221,28 @@ fn can_allocate(bytes: usize) -> bool {
 }
 
 /// What breaks most promises is a crash or, with one leader, a failover.
-fn untried(scenario: &Scenario, bounds: &Bounds) -> Option<&'static str> {
+fn untried(
+    scenario: &Scenario,
+    bounds: &Bounds,
+    is_allowed: impl Fn(Bounds) -> bool,
+) -> Option<&'static str> {
     let (structure, faults) = (&scenario.structure, bounds.faults);
     let has_failover = faults.elections > 0 || bounds.time_us > 0;
     if has_failover || structure.kind != ProtocolKind::SingleLeader && faults.crashes > 0 {
         return None;
+    }
+    let mut hinted = *bounds;
+    match (structure.kind, structure.promotion) {
+        (ProtocolKind::SingleLeader, Promotion::Majority) => hinted.faults.elections = 1,
+        (ProtocolKind::SingleLeader, Promotion::Reachable) => {
+            (hinted.faults.crashes, hinted.time_us) = (1, scenario.settings.failure_timeout_us)
+        }
+        _ => hinted.faults.crashes = 1,
+    }
+    if hinted.time_us >= 1000 * TIMERS_MS_MAX || !is_allowed(hinted) {
+        return Some(
+            "No replica failed and was replaced. A search can't try that with these settings, but a survey can.",
+        );
     }
     Some(match (faults.crashes, structure.promotion) {
         (0, _) if structure.kind != ProtocolKind::SingleLeader => {

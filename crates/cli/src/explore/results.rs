@@ -51,7 +51,10 @@ pub fn list(
         save(run, arguments, &mut outcome)?;
     }
     let notes = [
-        untried(scenario, &bounds).filter(|_| outcomes.is_complete()),
+        untried(scenario, &bounds, |hinted| {
+            OutcomeSearch::new(scenario, hinted).is_ok()
+        })
+        .filter(|_| outcomes.is_complete()),
         (arguments.output.path.is_none() && !runs.is_empty())
             .then_some("To watch a run, add --pick NUMBER -o FILE, and open FILE on the page."),
     ];

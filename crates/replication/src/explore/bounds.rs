@@ -92,6 +92,10 @@ pub enum Limit {
 pub struct Refused(String);
 
 impl Refused {
+    pub(super) fn one_seed() -> Self {
+        Refused("this puzzle has no solution with its seed, but may have one with another: chance chooses replicas here, and not the player. Name them with ask, or try another /seed".to_owned())
+    }
+
     pub(super) fn no_puzzle() -> Self {
         Refused("a game needs a scenario with /puzzle".to_owned())
     }
@@ -161,6 +165,13 @@ pub(super) fn check(
         let name = scenario.names.client(client);
         return refuse(format!(
             "a search can't have a read_policy or a pool, and {name} has one"
+        ));
+    }
+    // The run that is found names the sender and the receiver of each message.
+    let names = &scenario.names;
+    if let Some(name) = names.clients.iter().find(|name| names.nodes.contains(name)) {
+        return refuse(format!(
+            "a search can't have a client with the name of a node: give the client {name:?} another name"
         ));
     }
     let mut operations = 0;

@@ -18,7 +18,7 @@ use crate::primitives::ids::{ClientId, NodeId, OpId, Place};
 use crate::primitives::names::MessageKind;
 use crate::primitives::ordered::Ordered;
 use crate::primitives::time::SimTime;
-use crate::promise::{State, Violation};
+use crate::promise::{PromiseId, State, Violation};
 use crate::protocol::{Message, Replica};
 use crate::run::{self, Run};
 use crate::scenario::{Delivery, Names, ProtocolKind, ReadPolicy, Scenario, limits};
@@ -33,7 +33,7 @@ const GAPS_US: [u64; 9] = [40_000, 20_000, 10_000, 5_000, 2_000, 1_000, 100, 10,
 pub struct Found {
     /// The scenario, with the order of events written into it.
     pub scenario: Arc<Scenario>,
-    /// How many steps the run has in the search.
+    /// How many steps the run has in the search. The scenario's own run has 0.
     pub steps: u32,
     /// When the run has reached what was sought.
     pub at: SimTime,
@@ -79,6 +79,34 @@ pub fn replay_until<R: Replica>(
     let mut found = GAPS_US.into_iter().map(try_gap);
     let confirmed = found.find(|found| found.is_confirmed);
     confirmed.unwrap_or_else(|| try_gap(GAPS_US[0]))
+}
+
+/// The scenario's ordinary run under a seed, if that breaks a promise.
+pub fn own_run(scenario: &Scenario, promise: PromiseId, seed: u64) -> Option<Found> {
+    let mut changes = vec![("/seed", seed.into())];
+    changes.extend(watching(scenario, promise).map(|watched| ("/watch", watched)));
+    let scenario = Arc::new(scenario.with_all(changes).ok()?);
+    let mut run = run::open(Arc::clone(&scenario), seed);
+    run.seek(SimTime(u64::MAX));
+    let violation = run
+        .all_violations()
+        .iter()
+        .find(|violation| violation.promise == promise)?;
+    Some(Found {
+        scenario,
+        steps: 0,
+        at: run.records()[violation.at.index()].at,
+        is_confirmed: true,
+        violation: violation.standard(),
+    })
+}
+
+/// The `watch` with which a scenario also judges this promise; `None` if it does so already.
+fn watching(scenario: &Scenario, promise: PromiseId) -> Option<Json> {
+    let extra = scenario
+        .promises()
+        .filter(|other| other.standard().is_none());
+    (!scenario.watches(promise)).then(|| extra.chain([promise]).map(PromiseId::name).collect())
 }
 
 /// A path that need not have reached anything, as a scenario.
@@ -392,9 +420,11 @@ impl<'a> Plan<'a> {
             Some(promise) => json!({ "broken": [promise.name()] }),
             None => json!({}),
         };
-        if let Some(promise) = sought.promise().filter(|it| !original.watches(*it)) {
-            let extra = original.promises().filter(|it| it.standard().is_none());
-            document["watch"] = extra.chain([promise]).map(|it| it.name()).collect();
+        if let Some(watched) = sought
+            .promise()
+            .and_then(|promise| watching(original, promise))
+        {
+            document["watch"] = watched;
         }
         // Leaves time until nothing more happens.
         let end_ms = after_us.div_ceil(1000) + 1_000;

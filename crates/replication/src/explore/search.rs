@@ -4,7 +4,9 @@ use std::fmt::Debug;
 
 use super::bfs::{Breadth, SearchEnd};
 use super::bounds::check;
+use super::draws::has_one_seed;
 use super::ledger::{LedgerChecker, OF_ONE_KEY};
+use super::replay::own_run;
 use super::searched::with_heartbeats;
 use super::words::{Summary, harm_in};
 use super::{Bounds, Found, Limit, Refused, SearchTarget};
@@ -23,6 +25,8 @@ pub struct Search {
     bounds: Bounds,
     seeker: Box<dyn Seeker>,
     found: Option<Found>,
+    /// The scenario's ordinary run, if that breaks the promise.
+    own_run: Option<Found>,
 }
 
 /// The progress of a search.
@@ -53,7 +57,7 @@ pub enum Answer {
     Untested,
     /// The search reached a limit before it found anything.
     Stopped(Limit),
-    /// The search is not over.
+    /// The search is not over, or it has found nothing with the draws of the one seed that it could follow.
     Open,
 }
 
@@ -93,7 +97,25 @@ impl Search {
             sought,
             bounds,
             found: None,
+            own_run: None,
         })
+    }
+
+    /// As [`Search::new`], but it first runs the scenario as it is, with all that the search leaves out. If that run breaks the
+    /// promise and the search finds no other, it is the answer, with 0 [steps](Found::steps).
+    ///
+    /// # Errors
+    /// As [`Search::new`].
+    pub fn after_own_run(
+        scenario: &Scenario,
+        sought: SearchTarget,
+        bounds: Bounds,
+    ) -> Result<Self, Refused> {
+        let mut search = Search::new(scenario, sought, bounds)?;
+        search.own_run = sought
+            .promise()
+            .and_then(|promise| own_run(scenario, promise, bounds.seed));
+        Ok(search)
     }
 
     /// Explores up to `states` more states. A page can call this again and again, and draw in between.
@@ -119,6 +141,8 @@ impl Search {
     pub fn answer(&self) -> Answer {
         match (self.seeker.end(), &self.found) {
             (Some(SearchEnd::Broken(_)), Some(found)) => Answer::Broken(found.clone()),
+            (Some(_), _) if let Some(own) = &self.own_run => Answer::Broken(own.clone()),
+            (Some(SearchEnd::All), _) if has_one_seed(&self.scenario, &self.bounds) => Answer::Open,
             (Some(SearchEnd::All), _) if self.seeker.is_tested() => Answer::Never,
             (Some(SearchEnd::All), _) => Answer::Untested,
             (Some(SearchEnd::Stopped(limit)), _) => Answer::Stopped(limit),
@@ -145,7 +169,10 @@ impl Search {
 
     /// What the monitor says about the run that was found.
     fn harm(&self) -> Option<String> {
-        let (found, promise) = (self.found.as_ref()?, self.sought.promise()?);
+        let (found, promise) = (
+            self.found.as_ref().or(self.own_run.as_ref())?,
+            self.sought.promise()?,
+        );
         if promise.standard().is_some() {
             return Some(found.violation.as_ref()?.sentence.clone());
         }

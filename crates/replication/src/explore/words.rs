@@ -40,7 +40,7 @@ pub struct Summary {
     is_confirmed: bool,
 }
 
-/// How far a search has come. The first five are of a search for one run, the others of a list of results.
+/// How far a search has come. The first six are of a search for one run, the others of a list of results.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 enum End {
     Broken,
@@ -48,6 +48,7 @@ enum End {
     Untested,
     Stopped,
     Open,
+    NotWithOneSeed,
     Listing,
     Full,
     CutShort,
@@ -137,6 +138,10 @@ impl Summary {
                 limit: Some(*limit),
                 ..open
             },
+            Answer::Open if progress.is_over => Summary {
+                end: End::NotWithOneSeed,
+                ..open
+            },
             Answer::Open => open,
         }
     }
@@ -203,6 +208,12 @@ impl Summary {
                 covered,
             ),
             End::Open => (tr!("Nothing found yet with {setup}."), covered),
+            End::NotWithOneSeed => (
+                tr!(
+                    "Nothing found with {setup}: {states}. With another seed, it may still happen."
+                ),
+                self.left_out(),
+            ),
             End::Listing => (
                 tr!("More results may follow with {setup}: {states} so far."),
                 String::new(),
@@ -241,11 +252,27 @@ impl Summary {
                 "The ordinary engine does not confirm all of them. This is a mistake in Replicascope."
             ),
         };
-        sentences(&[&first, &second, doubt])
+        let faults = if self.begins_with_faults() {
+            tr!("The search leaves out the crashes, cuts and other events that this file plans.")
+        } else {
+            ""
+        };
+        sentences(&[faults, &first, &second, doubt])
+    }
+
+    /// Whether the answer is that nothing was found, and the file has faults that were not tried.
+    fn begins_with_faults(&self) -> bool {
+        matches!(
+            self.end,
+            End::Never | End::Untested | End::Stopped | End::NotWithOneSeed
+        ) && self.left_out.contains(&LeftOut::Script)
     }
 
     fn broken(&self, steps: &str) -> String {
-        let can = tr!("This can happen. The shortest run has {steps}.");
+        let can = match self.steps {
+            0 => tr!("This can happen: the file’s own run shows it.").to_owned(),
+            _ => tr!("This can happen. The shortest run has {steps}."),
+        };
         match &self.harm {
             Some(harm) => sentences(&[&can, harm]),
             // Only the command looks for two leaders.
@@ -282,7 +309,12 @@ impl Summary {
             }
             _ => what.to_string(),
         };
-        let all = Vec::from_iter(self.left_out.iter().map(named));
+        let all = Vec::from_iter(
+            self.left_out
+                .iter()
+                .filter(|what| **what != LeftOut::Script || !self.begins_with_faults())
+                .map(named),
+        );
         tr!("The search leaves out {things}.", things = listed(&all))
     }
 }

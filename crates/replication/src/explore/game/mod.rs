@@ -7,7 +7,8 @@ mod tests;
 
 use std::fmt::{self, Debug};
 
-use super::Refused;
+use super::draws::has_one_seed;
+use super::{Bounds, Refused};
 use crate::primitives::ids::{ClientId, KeyId, NodeId, PartitionId, Value};
 use crate::run::Run;
 use crate::scenario::{NodeList, Puzzle, Scenario};
@@ -113,13 +114,21 @@ impl Game {
     pub fn new(level: &Scenario) -> Result<Self, Refused> {
         let puzzle = level.puzzle().ok_or_else(Refused::no_puzzle)?;
         let mut rules = rules::of(level, &puzzle)?;
-        Ok(Game {
+        let mut game = Game {
             first: rules.turn(Vec::new()),
             later: Vec::new(),
             searched: None,
             puzzle,
             rules,
-        })
+        };
+        // "It can't be done" must hold for all draws.
+        if has_one_seed(level, &Bounds::default()) {
+            while game.look_ahead(u32::MAX) {}
+            if let Outlook::Never { .. } = game.best() {
+                return Err(Refused::one_seed());
+            }
+        }
+        Ok(game)
     }
 
     /// What it asks for.

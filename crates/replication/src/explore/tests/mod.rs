@@ -70,6 +70,8 @@ fn shortest(search: &Search) -> Option<u32> {
     match search.answer() {
         Answer::Broken(found) => Some(found.steps),
         Answer::Never => None,
+        // A search with timers has the draws of one seed.
+        Answer::Open if search.progress().is_over => None,
         other => panic!("{other:?}"),
     }
 }

@@ -7,6 +7,7 @@ use replication::explore::{Answer, Bounds, FaultBounds, Got, LeftOut, OutcomeSea
 use replication::primitives::ids::{KeyId, OpId, Value};
 use replication::promise::{PromiseId, State};
 use replication::run::{NodeView, Run};
+use replication::scenario::presets::presets;
 use replication::scenario::{Ack, ProtocolKind, ReadPolicy, Scenario};
 use replication::trace::{Kind, Outcome};
 use serde_json::{Value as Json, json};
@@ -159,10 +160,7 @@ impl Held {
                 (!found.is_confirmed)
                     .then(|| format!("the run that breaks {name} is not confirmed"))
             }
-            // If the search follows the draws of one seed, its answer says so.
-            Answer::Never | Answer::Untested
-                if !search.sentence().contains("the draws of seed") =>
-            {
+            Answer::Never | Answer::Untested => {
                 self.never += 1;
                 let breaks = |run: &&dyn Run| run.verdict_of(promise).state == State::Broken;
                 let run = runs.iter().map(AsRef::as_ref).find(breaks)?;
@@ -263,6 +261,26 @@ fn no_seed_of_a_small_scenario_contradicts_its_search() {
         held.never > 2_000 && held.broken > 300 && held.complete > 600,
         "{held:?}"
     );
+}
+
+#[test]
+fn no_seed_of_a_preset_contradicts_its_search() {
+    let mut held = Held::default();
+    // The second name is also a replica's, in one kind of system or another.
+    for (preset, name) in presets()
+        .iter()
+        .zip(["A", "L", "F1"].into_iter().cycle())
+        .flat_map(|(preset, name)| [(preset, "Ann"), (preset, name)])
+    {
+        let document = json!({
+         "version": 1, "title": "T", "preset": preset.id, "network": { "replication_lag_ms": 200 },
+         "clients": [{ "name": name, "does": [{ "write": { "x": 1 } }, { "read": ["x"] }] }],
+        });
+        let scenario = Scenario::from_document(document).expect(&preset.id);
+        held.examine(&preset.id, &scenario, FaultBounds::default());
+    }
+    assert_none(&held.wrong);
+    assert!(held.never > 100 && held.broken > 10, "{held:?}");
 }
 
 /// Here nothing is left out: a puzzle makes no exception.
