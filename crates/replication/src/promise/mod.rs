@@ -11,6 +11,7 @@
 use serde::{Deserialize, Serialize};
 
 pub use crate::compat::promise::*;
+use crate::primitives::ids::WriteId;
 pub use crate::primitives::names::Promise;
 pub use crate::primitives::promise_id::PromiseId;
 use crate::trace::{Record, Seq};
@@ -83,6 +84,9 @@ pub struct AnyViolation {
     pub title: String,
     /// One or two plain sentences, written from the evidence.
     pub sentence: String,
+    /// The writes that it harms: the one that was lost, dropped or missed by its own writer, or both tries of one that was done
+    /// twice. Empty for the other promises.
+    pub writes: Vec<WriteId>,
 }
 
 impl AnyViolation {
@@ -106,6 +110,7 @@ impl From<Violation> for AnyViolation {
             evidence: violation.evidence,
             title: violation.title,
             sentence: violation.sentence,
+            writes: Vec::new(),
         }
     }
 }
@@ -150,6 +155,14 @@ pub trait Monitor<V = Violation> {
 
     /// How often the promise was tested so far. One call of [`Monitor::observe`] tests it at most once.
     fn checked(&self) -> u32;
+
+    /// The [writes that a violation harms](AnyViolation::writes).
+    fn writes(_finding: &Self::Finding) -> Vec<WriteId>
+    where
+        Self: Sized,
+    {
+        Vec::new()
+    }
 
     /// Whether nothing in its scenario can test the promise. Then a survey leaves the monitor out.
     fn is_idle(&self) -> bool {

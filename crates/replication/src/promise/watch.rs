@@ -372,7 +372,10 @@ impl<M: Declared> Watched<M> {
             if broken.len() < kept.details_max as usize
                 || kept.details_max > 0 && broken.last().map(second) != Some(second(&seq))
             {
-                kept.keep(self.monitor.explain(&finding, case).into());
+                kept.keep(AnyViolation {
+                    writes: M::writes(&finding),
+                    ..self.monitor.explain(&finding, case).into()
+                });
             }
             self.history.broken.push(seq);
         }

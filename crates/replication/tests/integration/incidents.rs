@@ -112,7 +112,7 @@ fn of_one_leader() -> Vec<Incident> {
                 json!({
                     "reads": { "policy": "leader" },
                     "clients": [
-                        { "name": "Till", "does": [{ "wait_ms": 700, "write": { "seat": "sold" } }] },
+                        { "name": "Till", "does": [{ "write": { "seat": "free" } }, { "wait_ms": 650, "write": { "seat": "sold" } }] },
                         { "name": "Usher", "does": [
                             { "wait_ms": 900, "read": ["seat"] }, { "wait_ms": 2500, "read": ["seat"] },
                             { "wait_ms": 100, "read": ["seat"] }

@@ -5,7 +5,6 @@ use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
 use replication::scenario::ProtocolKind;
 use replication::trace::{Action, Kind, Seq};
-use text::tr;
 
 /// The selected violation, with everybody and everything that is part of it.
 #[derive(Clone, Debug, Default)]
@@ -55,23 +54,11 @@ impl Focus {
             _ => {}
         }
         let kinds = || violation.evidence.iter().filter_map(|seq| kind(*seq));
-        let is_named = |op: OpId| {
-            let writer = run.scenario().names.client(op.client);
-            // This must be the same text that the promise has made its title from.
-            violation.title == tr!("{writer}’s change was dropped, and nobody was told")
-        };
-        focus.lost = kinds().find_map(|kind| match (violation.promise, *kind) {
-            // The evidence has both writes of a conflict. Only the title says whose was dropped.
-            (
-                PromiseId::NoSilentOverwrite,
-                Kind::Invoked {
-                    op,
-                    action: Action::Write { write, .. },
-                },
-            ) if is_named(op) => Some(write),
-            (PromiseId::NoAckedWriteLost, Kind::Acknowledged { write, .. }) => Some(write),
-            _ => None,
-        });
+        let is_loss = matches!(
+            violation.promise,
+            PromiseId::NoSilentOverwrite | PromiseId::NoAckedWriteLost
+        );
+        focus.lost = violation.writes.first().copied().filter(|_| is_loss);
         // If a new leader lacks the write, other replicas may still have it.
         let is_of_leader = matches!(
             kind(violation.at),

@@ -472,3 +472,16 @@ fn managers_share_a_lane_and_votes_come_on_request() {
         [false, true, true]
     );
 }
+
+#[test]
+fn of_two_writes_by_one_client_the_one_that_was_dropped_is_crossed_out() {
+    let svg = slide(written(
+        "leaders Oslo, Lima  last write wins
+Lima has a slow clock
+Alice writes x = 1 at Oslo
+Alice writes x = 2 at Lima
+Oslo has x = 1
+expect broken conflicting writes survive",
+    ));
+    assert!(svg.contains("2 ✗") && !svg.contains("1 ✗"), "{svg}");
+}

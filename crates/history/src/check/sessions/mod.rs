@@ -31,6 +31,7 @@ use crate::{Action, History, Operation, Steps, ValueId, Verdict};
 mod circles;
 mod derived;
 mod given;
+mod overwritten;
 mod pairs;
 mod spans;
 #[cfg(test)]
@@ -93,7 +94,8 @@ pub(crate) struct Context {
     pub(crate) converges: bool,
 }
 
-/// Completes the verdict of [`judge`] with what only all keys together, or the times of one primary, can show.
+/// Completes the verdict of [`judge`] with what only a session's own order, all keys together, or the times of one primary
+/// can show.
 pub(crate) fn complete(
     history: &History,
     guarantee: Guarantee,
@@ -101,6 +103,13 @@ pub(crate) fn complete(
     context: Context,
     steps: &mut Steps,
 ) -> Option<Verdict> {
+    if guarantee == Guarantee::ReadYourWrites
+        && !context.is_explained
+        && !matches!(by_key, Some(Verdict::No(_)))
+        && let Some(lines) = overwritten::proof(history)
+    {
+        return Some(Verdict::No(lines));
+    }
     let reaches_across = guarantee.asks_writes() && history.keys.len() > 1;
     let times_may_help = context.has_one_primary && by_key == Some(Verdict::Unknown);
     if matches!(by_key, Some(Verdict::No(_))) || !(reaches_across || times_may_help) {

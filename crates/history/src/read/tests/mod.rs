@@ -393,7 +393,12 @@ fn one_primary_shows_the_order_of_writes_that_do_not_overlap() {
     };
     assert_eq!(judged(&text), Verdict::No(vec![2, 3]));
     let overlapping = text.replace("\"invoke\":2", "\"invoke\":1");
-    assert_eq!(judged(&overlapping), Verdict::Unknown);
+    // Now only the session's own order shows which write came last.
+    assert_eq!(judged(&overlapping), Verdict::No(vec![1, 2, 3]));
+    assert_ne!(
+        judged(&overlapping.replacen("\"A\"", "\"B\"", 1)).word(),
+        "no"
+    );
 }
 
 /// Spreadsheets and other programs write the same table in different ways.

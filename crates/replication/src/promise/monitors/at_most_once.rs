@@ -233,6 +233,10 @@ impl Monitor<AnyViolation> for AtMostOnce {
         self.checked
     }
 
+    fn writes(finding: &Finding) -> Vec<WriteId> {
+        finding.tries.map(|sent| sent.write).to_vec()
+    }
+
     fn explain(&self, finding: &Finding, case: &Case<'_>) -> AnyViolation {
         let [first, again] = finding.tries;
         let mut evidence = finding.promotions.clone();
@@ -245,6 +249,7 @@ impl Monitor<AnyViolation> for AtMostOnce {
             _ => tr!("the leader"),
         };
         AnyViolation {
+            writes: Self::writes(finding),
             promise: PromiseId::AtMostOnce,
             at: finding.at,
             evidence: in_order(evidence),

@@ -93,8 +93,8 @@ impl Declared for MonotonicReads {
 pub(crate) struct MonotonicReads {
     keys: usize,
     sessions: Sessions,
-    /// By client and key: what the session saw; `None` before its first read.
-    seen: Vec<Option<Seen>>,
+    /// By client and key: what the session saw.
+    seen: Vec<Seen>,
     checked: u32,
 }
 
@@ -119,7 +119,7 @@ impl MonotonicReads {
         MonotonicReads {
             keys,
             sessions: Sessions::new(clients),
-            seen: vec![None; clients * keys],
+            seen: vec![Seen::new(); clients * keys],
             checked: 0,
         }
     }
@@ -162,9 +162,10 @@ impl Monitor for MonotonicReads {
             Kind::Saw { op, key, .. } => {
                 let seen =
                     &mut self.seen[usize::from(op.client.0) * self.keys + usize::from(key.0)];
-                let looked_before = seen.is_some();
-                let lacking = look(seen.get_or_insert_default(), what);
-                let Some(open) = self.sessions.open(op).filter(|_| looked_before) else {
+                // After a read of nothing, no answer can be older.
+                let has_seen_a_write = !seen.is_empty();
+                let lacking = look(seen, what);
+                let Some(open) = self.sessions.open(op).filter(|_| has_seen_a_write) else {
                     return;
                 };
                 self.checked += 1;
@@ -292,7 +293,7 @@ mod tests {
         history.at(50).read(BOB, BALANCE, F1, first.held());
         history.at(60).read(BOB, BALANCE, L, second.held());
         let verdict = history.verdict(PROMISE);
-        assert_eq!((verdict.state, verdict.checked), (State::Kept, 3));
+        assert_eq!((verdict.state, verdict.checked), (State::Kept, 2));
     }
 
     #[test]

@@ -184,6 +184,7 @@ impl Monitor<AnyViolation> for NoStaleRefill {
             );
         }
         AnyViolation {
+            writes: Vec::new(),
             promise: PromiseId::NoStaleRefill,
             at: refill.ended,
             evidence: in_order(evidence),

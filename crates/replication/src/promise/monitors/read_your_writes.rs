@@ -3,12 +3,13 @@
 //! A read breaks it if it returns nothing that equals or supersedes the session's latest write to that key.
 //! Only writes that were acknowledged before the read began count: a write of unknown outcome promises
 //! nothing. Another client's value is fine if the protocol orders it after the session's own. Of siblings,
-//! one is enough.
+//! one is enough. A value that the session has itself overwritten is never fine, whatever the protocol's order.
 
 use text::{msg, tr};
 
-use crate::primitives::ids::{Version, WriteId};
+use crate::primitives::ids::{ClientId, Version, WriteId};
 use crate::primitives::in_place::clone_in_place;
+use crate::primitives::ordered::Ordered;
 use crate::promise::declaration::SearchRequest::{Read, Write};
 use crate::promise::declaration::{
     Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass, WRONG_ANSWER,
@@ -38,6 +39,7 @@ impl Declared for ReadYourWrites {
         details: &[
             "A write whose outcome is unknown promises nothing.",
             "Another client’s value is fine if the store orders it after the client’s own. Of siblings, one is enough.",
+            "A value that the client has itself overwritten breaks it, even if a wrong clock makes the store order that value last. Terry’s formal definition files this case under monotonic writes.",
         ],
         source: Some("Terry et al., “Session guarantees for weakly consistent replicated data” (1994)"),
         story: "double-transfer",
@@ -97,10 +99,12 @@ pub(crate) struct ReadYourWrites {
     sessions: Sessions,
     /// By client and key: the session's latest acknowledged write.
     own: Vec<Option<Own>>,
+    /// The writes that their own sessions have overwritten.
+    overwritten: Ordered<WriteId, Overwritten>,
     checked: u32,
 }
 
-clone_in_place!(ReadYourWrites: keys, sessions, own, checked);
+clone_in_place!(ReadYourWrites: keys, sessions, own, overwritten, checked);
 
 /// A session's own acknowledged write.
 #[derive(Clone, Copy, Debug)]
@@ -112,12 +116,22 @@ struct Own {
     ended: Seq,
 }
 
+/// A session's acknowledged write, after which it has written the same key again.
+#[derive(Clone, Copy, Debug)]
+struct Overwritten {
+    by: ClientId,
+    invoked: Seq,
+    ended: Seq,
+}
+
 /// A read that missed the session's own write.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Finding {
     own: Own,
     read: Seq,
     shown: Shown,
+    /// The session's earlier write, if the read shows that and the protocol counts it as newer.
+    instead: Option<Overwritten>,
 }
 
 impl ReadYourWrites {
@@ -128,6 +142,7 @@ impl ReadYourWrites {
             keys,
             sessions: Sessions::new(clients),
             own: vec![None; clients * keys],
+            overwritten: Ordered::default(),
             checked: 0,
         }
     }
@@ -164,12 +179,31 @@ impl Monitor for ReadYourWrites {
                     if own.again.is_none()
                         || latest.is_none_or(|latest| !latest.version.covers(&version))
                     {
-                        *latest = Some(own);
+                        // Version vectors keep both values, or merge them.
+                        let replaces =
+                            own.again.is_none() && !matches!(version, Version::Dotted { .. });
+                        if let Some(Own {
+                            write,
+                            invoked,
+                            ended,
+                            again: None,
+                            ..
+                        }) = latest.replace(own).filter(|_| replaces)
+                        {
+                            self.overwritten.insert(
+                                write,
+                                Overwritten {
+                                    by: op.client,
+                                    invoked,
+                                    ended,
+                                },
+                            );
+                        }
                     }
                 }
             }
             // Sessions are sequential: while a read is open, none of its session's writes is acknowledged.
-            Kind::Saw { op, key, .. } => {
+            Kind::Saw { op, key, held, .. } => {
                 let Some(open) = self.sessions.open(op) else {
                     return;
                 };
@@ -178,8 +212,14 @@ impl Monitor for ReadYourWrites {
                     return;
                 };
                 self.checked += 1;
-                if !read_value::covers(what, own.version) {
+                let is_covered = read_value::covers(what, own.version);
+                let other = held.write.filter(|write| is_covered && *write < own.write);
+                let instead = other
+                    .and_then(|write| self.overwritten.get(write).copied())
+                    .filter(|earlier| earlier.by == op.client);
+                if !is_covered || instead.is_some() {
                     found.push(Finding {
+                        instead,
                         own,
                         read: open.invoked,
                         shown: Shown::of(what),
@@ -194,10 +234,24 @@ impl Monitor for ReadYourWrites {
         self.checked
     }
 
+    fn writes(finding: &Finding) -> Vec<WriteId> {
+        vec![finding.own.write]
+    }
+
     fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
-        let Finding { own, read, shown } = *finding;
+        let Finding {
+            own,
+            read,
+            shown,
+            instead,
+        } = *finding;
         let mut evidence = vec![own.invoked, own.ended, read];
         evidence.extend(own.again.map(|again| again.seq));
+        evidence.extend(
+            instead
+                .iter()
+                .flat_map(|earlier| [earlier.invoked, earlier.ended]),
+        );
         let mut title = String::new();
         let mut sentence = String::new();
         if let Some(Record {

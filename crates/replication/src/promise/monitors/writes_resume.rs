@@ -191,6 +191,7 @@ impl Monitor<AnyViolation> for WritesResume {
             ),
         };
         AnyViolation {
+            writes: Vec::new(),
             promise: PromiseId::WritesResume,
             at: last.ended,
             evidence: in_order(evidence),

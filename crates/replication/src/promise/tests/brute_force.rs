@@ -227,7 +227,7 @@ pub fn all_done(trace: &[Record]) -> Vec<Done> {
 }
 
 /// "A read returns nothing that equals or supersedes the session's latest write to that key acknowledged
-/// before the read was invoked."
+/// before the read was invoked", or it returns an earlier one of these writes.
 fn read_your_writes(trace: &[Record]) -> Expected {
     let done = all_done(trace);
     let mut judged = Expected::default();
@@ -239,7 +239,9 @@ fn read_your_writes(trace: &[Record]) -> Expected {
             continue;
         };
         judged.checked += 1;
-        if !seen.covers(latest.version) {
+        let is_overwritten = !matches!(latest.version, Version::Dotted { .. })
+            && own.any(|earlier| seen.held[0].write == Some(earlier.write));
+        if is_overwritten || !seen.covers(latest.version) {
             judged.broken.push(Seq(seen.place as u32));
         }
     }
@@ -251,16 +253,11 @@ fn monotonic_reads(trace: &[Record]) -> Expected {
     let all = all_seen(trace);
     let mut judged = Expected::default();
     for seen in &all {
-        let mut before = all
-            .iter()
-            .filter(|other| {
-                other.op.client == seen.op.client
-                    && other.key == seen.key
-                    && other.place < seen.place
-            })
-            .peekable();
-        judged.checked += u32::from(before.peek().is_some());
+        let before = all.iter().filter(|other| {
+            other.op.client == seen.op.client && other.key == seen.key && other.place < seen.place
+        });
         let versions = before.flat_map(|before| before.held.iter().filter_map(|held| held.version));
+        judged.checked += u32::from(versions.clone().next().is_some());
         if !versions.into_iter().all(|version| seen.includes(version)) {
             judged.broken.push(Seq(seen.place as u32));
         }

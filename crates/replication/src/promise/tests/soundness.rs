@@ -42,7 +42,11 @@ pub fn flaw(
     if evidence.iter().any(|record| record.seq > violation.at) {
         return Some("something came later".to_owned());
     }
-    let again = found_again(evidence, violation, scenario);
+    let mut again = found_again(evidence, violation, scenario);
+    // A plain `Violation` does not name its writes.
+    if let Some(again) = again.as_mut().filter(|_| violation.writes.is_empty()) {
+        again.writes.clear();
+    }
     if again.as_ref() != Some(violation) {
         return Some(format!("alone it gives {again:?}"));
     }

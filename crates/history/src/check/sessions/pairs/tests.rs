@@ -36,7 +36,13 @@ fn is_kept(history: &History, guarantee: usize, order: &[&Operation]) -> bool {
                 .is_none_or(|value| covers(value, read, order[write]))
         })
     });
-    within && (across || !asks_writes)
+    let reads_overwritten = all().any(|read| {
+        let own = all()
+            .filter(|one| one.key == read.key && is_before(one, read) && one.wrote().is_some());
+        own.clone()
+            .any(|old| old.wrote() == read.saw() && own.clone().any(|new| is_before(old, new)))
+    });
+    within && !(guarantee == 0 && reads_overwritten) && (across || !asks_writes)
 }
 
 /// Gives `test` each order of the writes in which none comes before one that precedes it.

@@ -244,6 +244,10 @@ impl Monitor for NoAckedWriteLost {
         })
     }
 
+    fn writes(finding: &Finding) -> Vec<WriteId> {
+        vec![finding.acked.write]
+    }
+
     fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
         explain::violation(case, finding)
     }

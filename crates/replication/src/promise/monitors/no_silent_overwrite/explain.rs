@@ -70,8 +70,8 @@ why = why(&lost, &kept),
         at: finding.at,
         evidence: in_order(evidence),
         title: tr!(
-            "{who}’s change was dropped, and nobody was told",
-            who = lost.writer
+            "{writer}’s change was dropped, and nobody was told",
+            writer = lost.writer
         ),
         sentence: sentences(&told),
     }

@@ -544,6 +544,10 @@ impl Monitor for NoSilentOverwrite {
         self.checked
     }
 
+    fn writes(finding: &Finding) -> Vec<WriteId> {
+        vec![finding.dropped]
+    }
+
     fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
         explain::explain(finding, case)
     }
