@@ -119,7 +119,7 @@ fn the_real_systems_pay_different_prices_for_a_crash() {
     assert_eq!(lab.status(true), "0 runs");
     assert!(!lab.has_other_worlds());
     assert!(lab.lines.iter().all(|line| line.preset.is_some()));
-    let surveys = surveys(&lab, 20);
+    let surveys = surveys(&lab, 30);
     let board = scoreboard(&Vec::from_iter(&surveys), &names(&lab));
     let nones = board
         .rows

@@ -5,7 +5,7 @@
 use super::{Warning, WarningKind};
 use crate::promise::PromiseId;
 use crate::scenario::presets::Preset;
-use crate::scenario::{Ack, AckWhen, Intervention, Scenario, fields};
+use crate::scenario::{Ack, AckWhen, Intervention, LeaderReads, Promotion, Scenario, fields};
 
 /// What the scenario shows of a limit: the setting to look at, and what to know about it.
 type Limit = Option<(&'static str, String)>;
@@ -119,26 +119,36 @@ fn wait(scenario: &Scenario) -> Limit {
     (is_wait && settings.ack_when != AckWhen::Applied).then_some((pointer, said))
 }
 
+/// Consul's leases are Raft's: a leader that hears from no majority steps down, and the next one does not wait for that.
 fn old_lease(scenario: &Scenario) -> Limit {
-    (count(scenario, is_silence) > 0).then_some(())?;
-    Some((fields::FENCING.pointer, leaves_out(scenario, "consul")?))
+    let (settings, options) = (&scenario.settings, scenario.first_options());
+    let has_rafts_lease = settings.leader_reads == LeaderReads::Lease
+        && (options.raft_election || options.steps_down);
+    (has_rafts_lease && is_real_group(scenario) && count(scenario, is_silence) > 0).then_some(())?;
+    Some((
+        fields::FENCING.pointer,
+        Preset::named("consul").ok()?.leaves_out,
+    ))
 }
 
+/// Of the real systems with a majority, only Group Replication locks rows, and only it has neither Raft's rules nor leases.
 fn group_disks(scenario: &Scenario) -> Limit {
     (count(scenario, is_crash) > usize::from(scenario.structure.nodes / 2)).then_some(())?;
-    let said = leaves_out(scenario, "mysql-group-replication")?;
-    Some((fields::ACK_WHEN.pointer, said))
+    let options = scenario.first_options();
+    let is_other =
+        options.raft_election || options.steps_down || scenario.settings.fencing.is_some();
+    (is_real_group(scenario) && (options.row_locks || !is_other)).then_some(())?;
+    Some((
+        fields::ACK_WHEN.pointer,
+        Preset::named("mysql-group-replication").ok()?.leaves_out,
+    ))
 }
 
-/// What a preset leaves out, if the scenario has its protocol. Times may differ, and so may settings that it does not have.
-fn leaves_out(scenario: &Scenario, name: &str) -> Option<String> {
-    scenario.first_options().long_timeouts.then_some(())?;
-    let preset = Preset::named(name).ok()?;
-    let is_like = preset.changes.iter().all(|(pointer, value)| {
-        let own = scenario.document.pointer(pointer);
-        pointer.ends_with("_ms") || pointer == "/reads/policy" || own.is_none_or(|own| own == value)
-    });
-    is_like.then_some(preset.leaves_out)
+/// Whether a majority acknowledges writes and elects leaders, with the timeouts of a real system.
+fn is_real_group(scenario: &Scenario) -> bool {
+    scenario.settings.ack == Ack::Quorum
+        && scenario.structure.promotion == Promotion::Majority
+        && scenario.first_options().long_timeouts
 }
 
 #[cfg(test)]
@@ -188,11 +198,33 @@ mod tests {
             ("consul@3", 3, &cut, &["/protocol/fencing"]),
             ("dynamodb-strong", 3, &cut, &[]),
             (group, 3, &two, &[when]),
+            ("mysql-group-replication-eventual", 3, &two, &[when]),
             (group, 3, &crash, &[]),
             ("mongodb-majority", 3, &two, &[]),
         ] {
             let found = places(preset, json!({ "nodes": nodes }), script);
             assert_eq!(found, expected, "{preset}, {nodes}, {script}");
+        }
+        for (field, value) in [
+            "row_locks",
+            "pre_vote",
+            "announce_commits",
+            "notice_crashes",
+            "steps_down",
+        ]
+        .into_iter()
+        .flat_map(|field| [(field, true), (field, false)])
+        {
+            assert_eq!(
+                places("consul", json!({ field: value }), &cut),
+                ["/protocol/fencing"],
+                "{field}"
+            );
+            assert_eq!(
+                places(group, json!({ field: value }), &two),
+                [when],
+                "{field}"
+            );
         }
     }
 }

@@ -16,6 +16,10 @@ pub const SCORES: [&str; 4] = [
     msg!("No writes for"),
 ];
 
+/// With fewer runs than this, "none" gets no tick and there is no verdict. So many runs without harm show that it comes in
+/// fewer than one run in ten, with a confidence of 95 %.
+const RUNS_MIN: u64 = 30;
+
 /// All designs.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scoreboard {
@@ -52,7 +56,14 @@ pub struct Score {
 /// The scoreboard of these surveys, which have these names.
 pub fn scoreboard(surveys: &[&Survey], names: &[&str]) -> Scoreboard {
     let row = |survey: &&Survey| ScoreRow {
-        scores: [stale, write, lost, outage].map(|score| score(survey)),
+        scores: [stale, write, lost, outage].map(|score| {
+            let score = score(survey);
+            if score.is_none && survey.seeds.len() < RUNS_MIN {
+                Score::default()
+            } else {
+                score
+            }
+        }),
         worst: worst(survey),
     };
     let mut rows: Vec<ScoreRow> = surveys.iter().map(row).collect();
@@ -63,7 +74,7 @@ pub fn scoreboard(surveys: &[&Survey], names: &[&str]) -> Scoreboard {
             row.scores[question].bar = row.scores[question].bar / longest * 100.0;
         }
     }
-    let is_ready = surveys.iter().all(|survey| !survey.seeds.is_empty());
+    let is_ready = surveys.iter().all(|survey| survey.seeds.len() >= RUNS_MIN);
     let (headline, price) = match is_ready {
         true => (headline(&rows), price(&rows, surveys, names)),
         false => (tr!("Making the first runs…").to_owned(), None),

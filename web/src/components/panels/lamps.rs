@@ -4,6 +4,7 @@ use controls::playback::lamps::{ALWAYS, Lamp, violation_of};
 use controls::playground::{Setup, WEAKEST, is_guaranteed, why_kept};
 use replication::primitives::ids::ClientId;
 use replication::promise::PromiseId;
+use replication::warning::beyond_the_model;
 use text::language::sentences;
 use text::{tr, trn};
 use yew::prelude::*;
@@ -27,6 +28,7 @@ pub fn lamps(app: &AppContext) -> Html {
         store.is_playground()
             && !people.all(|reader| is_guaranteed(&store.scenario, promise, reader))
     };
+    let unsure = beyond_the_model(&store.scenario);
     let view = |lamp: Lamp| {
         let (promise, count) = (lamp.promise, lamp.count);
         let (class, sign, state) = match (count, lamp.is_tested) {
@@ -34,6 +36,12 @@ pub fn lamps(app: &AppContext) -> Html {
                 "unknown",
                 "–",
                 tr!(context: "a promise", "not tested yet").to_owned(),
+            ),
+            (0, true) if unsure.contains(&promise) => (
+                "lucky",
+                "?",
+                tr!(context: "a promise", "unsure: kept here, but the real system can break it")
+                    .to_owned(),
             ),
             (0, true) if is_luck(promise) => (
                 "lucky",

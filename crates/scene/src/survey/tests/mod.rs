@@ -405,9 +405,15 @@ fn the_table_says_what_is_compared() {
 
 #[test]
 fn the_headline_says_only_what_the_runs_have_shown() {
-    let (stale, fresh) = (survey(&reads_after(10), 20), survey(&reads_after(9000), 20));
-    let unread = survey(r#""does": [ { "write": { "x": 1 } } ]"#, 20);
-    let unmade = survey(&reads_after(10), 0);
+    let (stale, fresh) = (survey(&reads_after(10), 30), survey(&reads_after(9000), 30));
+    let unread = survey(r#""does": [ { "write": { "x": 1 } } ]"#, 30);
+    let unmade = survey(&reads_after(10), 29);
+    assert!(
+        scoreboard(&[&unmade], &["a"]).rows[0]
+            .scores
+            .iter()
+            .all(|score| !score.is_none)
+    );
     let said = |surveys: &[&Survey]| scoreboard(surveys, &["a", "b", "c"]).headline;
     assert!(said(&[&stale]).starts_with("This design had stale reads, but"));
     assert!(said(&[&stale, &stale]).starts_with("Each of these"));
@@ -420,7 +426,7 @@ fn the_headline_says_only_what_the_runs_have_shown() {
     // Their writes are equally fast.
     assert_eq!(board.price, "");
     let none = &board.rows[1].scores[0];
-    assert_eq!([&none.value, &none.note], ["none", "in 20 runs"]);
+    assert_eq!([&none.value, &none.note], ["none", "in 30 runs"]);
     assert_eq!(board.rows[1].worst, None);
     let (seed, promise) = board.rows[0].worst.expect("a stale read");
     assert!(stale.missed_own.seeds.seeds().contains(&seed));
