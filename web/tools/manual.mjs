@@ -24,7 +24,7 @@ const PICTURES = {
     await page.locator('button.lamp.lit').waitFor();
     await page.getByRole('button', { name: 'Pause' }).click();
     await page.getByRole('radio', { name: 'Leaderless' }).check();
-    await page.getByText('Now Alice sees $40.', { exact: true }).waitFor();
+    await page.getByText('Every read meets the write.', { exact: true }).waitFor();
     await page.getByRole('slider', { name: 'Copies N' }).fill('5');
     await page.getByRole('slider', { name: 'Write W' }).fill('3');
     await page.getByRole('slider', { name: 'Read R' }).fill('3');

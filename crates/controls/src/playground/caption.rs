@@ -140,11 +140,19 @@ pub fn answer(watched: &Watched, lit: Option<&AnyViolation>) -> Option<Caption> 
         lit,
     )?;
     let reason = answered_now(run).and_then(|read| reason(run, violation.promise, read));
-    if let Some(overlap) = answered_now(run)
-        .filter(|_| violation.promise == PromiseId::ReadYourWrites)
-        .and_then(|read| overlap(watched, read))
+    if let Some(read) = answered_now(run)
+        && violation.promise == PromiseId::ReadYourWrites
+        && let Some(overlap) = overlap(watched, read)
     {
-        answer.text = std::mem::replace(&mut answer.headline, overlap.to_owned());
+        let luck = if is_guaranteed(run.scenario(), violation.promise, read.client) {
+            ""
+        } else {
+            tr!("This answer is only luck.")
+        };
+        return Some(Caption {
+            text: sentences(&[&*answer.headline, &answer.text, luck]),
+            headline: overlap.to_owned(),
+        });
     }
     answer.text = sentences(&[answer.text, reason.unwrap_or_default()]);
     Some(answer)

@@ -189,7 +189,9 @@ fn each_change_of_the_mode_plays_the_payment_at_once_and_rests_only_at_its_resul
 
         let Caption { headline, text } = visitor.caption();
         assert!(
-            headline.contains("Alice sees $") || headline == "Alice’s payment is missing.",
+            headline.contains("Alice sees $")
+                || to == Mode::Leaderless && headline == "Every read meets the write."
+                || headline == "Alice’s payment is missing.",
             "{to:?}: {headline}"
         );
         let rest_ms = visitor.watched.with(|run, _| {

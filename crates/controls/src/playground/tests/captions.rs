@@ -214,8 +214,14 @@ fn a_fix_is_answered_in_every_mode() {
             .find_map(|promise| Some((promise, case(&own, promise)?)))
             .expect("some promise breaks");
         let Caption { headline, text } = fixed(&case.round, promise);
-        let is_other =
-            headline.starts_with("Now ") && text.starts_with("Before your change, it was $");
+        let is_other = match mode {
+            Mode::Leaderless => {
+                headline == "Every read meets the write."
+                    && text.starts_with("Now ")
+                    && text.contains("Before your change, it was $")
+            }
+            _ => headline.starts_with("Now ") && text.starts_with("Before your change, it was $"),
+        };
         assert!(
             is_other || headline.starts_with("This time, "),
             "{mode:?}: {headline} {text}"
