@@ -233,7 +233,10 @@ impl Fixes {
                 false => writeln!(text),
             }
             if tried.is_empty() {
-                writeln!(text, "  theory has nothing to offer here");
+                writeln!(
+                    text,
+                    "  none of the fixes that Replicascope knows fits this file"
+                );
             }
             tried.iter().for_each(|tried| tried.write(&mut text));
         }

@@ -35,7 +35,7 @@ pub enum InForce {
     Fix(usize),
 }
 
-/// One of the two parts of the list.
+/// One of the parts of the list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FixGroup {
     /// Its rows.
@@ -54,11 +54,11 @@ impl FixGroup {
 }
 
 impl Job {
-    /// The fixes that keep the promise, and those that do not.
+    /// The fixes that keep the promise, those that do not, and those with which this story no longer tests it.
     ///
     /// While the search goes on, rows are only added at the end, so none moves under a finger. That is why the first rows
     /// are in the order of the search, which is the order of theory. The others come when it is over, the cheapest first.
-    pub fn groups(&self) -> [FixGroup; 2] {
+    pub fn groups(&self) -> [FixGroup; 3] {
         let mut rest = self.rows();
         let mut holding: Vec<FixRow> = Vec::new();
         let verbs = Vec::from_iter(
@@ -69,7 +69,9 @@ impl Job {
         // Two fixes are alike if they cost the same, or do the same kind of thing.
         let is_alike =
             |one: &FixRow, other: &FixRow| one.gist == other.gist || verb(one) == verb(other);
-        let is_good = |row: &FixRow| row.finding == Finding::Holds && row.not_in.is_empty();
+        let is_good = |row: &FixRow| {
+            row.finding == Finding::Holds && row.not_in.is_empty() && !row.fails_every_write
+        };
         while holding.len() < HOLDING_SHOWN
             && let Some(next) = (0..rest.len())
                 .filter(|place| is_good(&rest[*place]))
@@ -85,8 +87,12 @@ impl Job {
         holding.extend(rest.drain(..helping));
         let holding = FixGroup::of(holding, HOLDING_SHOWN, WORDS_SHOWN[0]);
         let used: usize = holding.rows[..holding.shown].iter().map(words).sum();
+        let untested = FixGroup {
+            rows: rest.split_off(rest.partition_point(|row| row.finding < Finding::Untested)),
+            shown: 0,
+        };
         let failing = FixGroup::of(rest, FAILING_SHOWN, WORDS_SHOWN[1].saturating_sub(used));
-        [holding, failing]
+        [holding, failing, untested]
     }
 
     /// All rows. If the run is like no real system, a row says how a well-known one has its fix.
@@ -242,7 +248,7 @@ mod tests {
             before = shown;
         }
         assert_eq!(changes, HOLDING_SHOWN + 1);
-        let [holding, failing] = job.groups();
+        let [holding, failing, untested] = job.groups();
         assert!(holding.rows.iter().all(|it| it.finding == Finding::Holds));
         assert!(failing.rows.iter().all(|it| it.finding >= Finding::Luck));
         let first = holding.rows[..holding.shown].iter().map(|row| &row.name);
@@ -252,7 +258,10 @@ mod tests {
             "Wait until every follower shows it"
         ]));
         let all = job.work().tried().len();
-        assert_eq!(holding.rows.len() + failing.rows.len(), all);
+        assert_eq!(
+            holding.rows.len() + failing.rows.len() + untested.rows.len(),
+            all
+        );
     }
 
     #[test]

@@ -116,7 +116,7 @@ fn a_majority_in_each_region_keeps_causes_before_effects() {
 }
 
 #[test]
-fn a_search_says_that_its_clients_never_give_up() {
+fn a_client_that_gives_up_is_left_out_of_the_search_but_not_of_its_answer() {
     let file = path("gives-up.replicascope");
     let given = replicascope(
         &["explore", &file, "--promise", "monotonic_reads", "--json"],
@@ -125,7 +125,10 @@ fn a_search_says_that_its_clients_never_give_up() {
     let answers: Json = serde_json::from_str(&given.stdout).expect("JSON");
     assert_eq!(answers[0]["left_out"][0], "timeouts");
     let sentence = answers[0]["sentence"].as_str().expect("a sentence");
-    assert!(sentence.contains("a client that gives up"), "{sentence}");
+    assert!(
+        sentence.contains("the file’s own run shows it"),
+        "{sentence}"
+    );
 }
 
 #[test]
@@ -184,4 +187,86 @@ fn a_doubt_about_a_text_names_its_line_and_no_field() {
         text.replace("Oslo restarts", "Pune crashes").as_bytes(),
     );
     assert_eq!((given.exit, given.complaints()[0]), (Some(2), name));
+}
+
+#[test]
+fn a_read_that_is_withheld_is_a_cure_and_comes_before_one_that_fails_every_write() {
+    for file in ["old-leader.replicascope", "old-leader.json"] {
+        let advice = advice(file, "linearizable");
+        assert!(!advice[0].contains("100 % of the writes"), "{advice:#?}");
+        assert_says(
+            &advice,
+            "holds",
+            &["gets no value instead", "--consistency=l"],
+        );
+    }
+}
+
+#[test]
+fn everyday_cures_are_offered_for_a_text() {
+    for (file, promise, cure) in [
+        ("duplicate", "at_most_once", "enable.idempotence"),
+        ("read-only", "writes_resume", "Connect again"),
+        ("two-clocks", "read_your_writes", "Set the clocks right"),
+    ] {
+        assert_says(
+            &advice(&format!("{file}.replicascope"), promise),
+            "holds",
+            &[cure],
+        );
+    }
+}
+
+#[test]
+fn two_reads_of_nothing_prove_no_cure() {
+    let advice = advice("killed-commit.replicascope", "monotonic_reads");
+    for name in ["Always read from the same copy", "Carry a session token"] {
+        assert_says(&advice, "untested", &[name]);
+    }
+}
+
+#[test]
+fn the_search_does_not_deny_what_the_file_shows_and_gives_no_hint_that_it_refuses() {
+    let said =
+        |file, promise| replicascope(&["explore", &path(file), "--promise", promise], b"").stdout;
+    let lost = said("reboot.replicascope", "no_acked_write_lost");
+    assert!(
+        lost.starts_with("no_acked_write_lost: This can happen: the file’s own run"),
+        "{lost}"
+    );
+    let kept = said("stale-standby.replicascope", "one_leader_at_a_time");
+    assert!(
+        kept.starts_with("one_leader_at_a_time: The search leaves out the crashes")
+            && !kept.contains("--timers-ms"),
+        "{kept}"
+    );
+}
+
+#[test]
+fn the_draws_of_one_seed_leave_the_answer_open_and_make_no_puzzle() {
+    let puzzle = br#"{ "version": 1, "title": "T", "preset": "cassandra", "puzzle": { "break": "read_your_writes" },
+        "clients": [{ "name": "Ann", "does": [{ "write": { "x": 1 } }, { "read": ["x"] }] }] }"#;
+    let searched = replicascope(
+        &["explore", "-", "--promise", "read_your_writes", "--json"],
+        puzzle,
+    );
+    let answers: Json = serde_json::from_str(&searched.stdout).expect("JSON");
+    assert_eq!(answers[0]["answer"], "open");
+    let checked = replicascope(&["check", "-"], puzzle);
+    assert_ne!(checked.exit, Some(0));
+    assert!((checked.stdout + &checked.stderr).contains("no solution with its seed"));
+}
+
+#[test]
+fn a_client_that_reads_its_own_overwritten_value_has_not_read_its_write() {
+    let file = path("own-write.replicascope");
+    let history = replicascope(&["run", &file, "--history"], b"").stdout;
+    let judged = replicascope(&["history", "-", "--json"], history.as_bytes()).stdout;
+    let judged: Json = serde_json::from_str(&judged).expect("JSON");
+    assert_eq!(judged["read_your_writes"]["verdict"], "no", "{judged}");
+    assert!(
+        replicascope(&["run", &file], b"")
+            .stdout
+            .contains("BROKEN   Read your writes")
+    );
 }

@@ -1,43 +1,51 @@
 //! Whether clients got their answers. A promise is easy to keep if they get none, so verdicts have to know.
 
 use serde::{Deserialize, Serialize};
+use text::msg;
 
 use super::trial::Price;
 use crate::measure::Operations;
 use crate::primitives::ids::OpId;
 use crate::primitives::ordered::Ordered;
-use crate::promise::PromiseId;
 use crate::run::{End, Run};
 use crate::scenario::Does;
 use crate::trace::{Action, Kind, Outcome, Record};
 
-/// How many operations of a run succeeded.
+/// How many writes and reads of a run succeeded, and how many ended in a failure that their client knows of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Heard {
-    writes: u32,
-    reads: u32,
+    ok: [u32; 2],
+    failed: [u32; 2],
 }
 
 impl Heard {
     /// Of the run that makes the difference between two counts of writes and reads.
     pub fn between(before: [Operations; 2], after: [Operations; 2]) -> Self {
-        let [writes, reads] = [0, 1].map(|which| after[which].ok - before[which].ok);
-        Heard { writes, reads }
+        let more = |count: fn(Operations) -> u32| {
+            [0, 1].map(|kind| count(after[kind]) - count(before[kind]))
+        };
+        Heard {
+            ok: more(|all| all.ok),
+            failed: more(|all| all.refused + all.unknown),
+        }
     }
 
     pub fn of(price: &Price) -> Self {
-        let (writes, reads) = (price.writes.ok, price.reads.ok);
-        Heard { writes, reads }
+        Heard::between(Default::default(), [price.writes, price.reads])
     }
 
-    /// Whether a change that leaves a promise untested does so by no longer saying "done". That is a cure: the client
-    /// knows that its write is not safe. It is none if the reads that would show the harm fail too.
-    pub fn withholds_done(self, before: Heard, promise: PromiseId) -> bool {
-        let needs_no_reads = matches!(
-            promise,
-            PromiseId::NoAckedWriteLost | PromiseId::OneLeaderAtATime
-        );
-        self.writes < before.writes && (needs_no_reads || self.reads >= before.reads)
+    /// What a change withholds from a client, in words, if it turns a success into a failure. If that leaves the promise
+    /// untested, it is a cure: the wrong answer is gone, and the client knows that it has none.
+    pub fn withheld(self, before: Heard) -> Option<&'static str> {
+        let words = [
+            msg!("the client no longer hears “done”"),
+            msg!("the client gets no value instead of a wrong one"),
+        ];
+        let mut fewer = (0..2).filter(|kind| self.ok[*kind] < before.ok[*kind]);
+        let is_told = fewer
+            .clone()
+            .all(|kind| self.failed[kind] > before.failed[kind]);
+        fewer.next().filter(|_| is_told).map(|kind| words[kind])
     }
 }
 

@@ -9,13 +9,20 @@ use crate::scenario::{ClientOperation, ReadPolicy, Scenario};
 /// The lifetime that `pool_lifetime` gives a connection. It is as long as `writes_resume` allows.
 const LIFETIME_MS: u64 = 1000;
 
-/// The changes of a fix. `None` if it is no fix of this file, or makes no sense for the scenario.
-pub(super) fn changes(id: &str, scenario: &Scenario) -> Option<Vec<(String, Json)>> {
+/// The changes of a fix. `None` if it is no fix of this file, or makes no sense for the scenario. A client whose writes were
+/// `refused` stays on its replica like one with a pool.
+pub(super) fn changes(
+    id: &str,
+    scenario: &Scenario,
+    refused: &[OpId],
+) -> Option<Vec<(String, Json)>> {
     let of_pools = |name: &str, value: Json| {
         let clients = scenario.client_ids();
-        let pools = clients.filter(|client| scenario.pool(*client).is_some());
+        let pools = clients.filter(|client| {
+            scenario.pool(*client).is_some() || refused.iter().any(|op| op.client == *client)
+        });
         let change = pools.map(|it| (format!("/clients/{}/pool/{name}", it.0), value.clone()));
-        change.collect()
+        change.chain(unpinned(scenario, refused)).collect()
     };
     let changes: Vec<(String, Json)> = match id {
         "pass_token" => pass_token(scenario),
@@ -25,6 +32,19 @@ pub(super) fn changes(id: &str, scenario: &Scenario) -> Option<Vec<(String, Json
         _ => return None,
     };
     (!changes.is_empty()).then_some(changes)
+}
+
+/// The steps of the clients that were `refused`, without their `via`. From now on, their pools choose the replica.
+fn unpinned(scenario: &Scenario, refused: &[OpId]) -> Vec<(String, Json)> {
+    let steps = scenario
+        .step_ops()
+        .filter(|op| refused.iter().any(|other| other.client == op.client));
+    let without_via = |pointer: String| {
+        let mut step = scenario.document.pointer(&pointer)?.clone();
+        step.as_object_mut()?.remove("via")?;
+        Some((pointer, step))
+    };
+    steps.map(pointer_of).filter_map(without_via).collect()
 }
 
 /// Whether the applications of two scenarios with the same steps behave differently.

@@ -1,12 +1,12 @@
 //! Describes what a change did to a run.
 //!
-//! If a change leaves a promise untested, it does not keep the promise. The exception is a write that is no longer
-//! called "done". If a change keeps the promise but breaks another one, the comparison says so.
+//! If a change leaves a promise untested, it does not keep the promise. The exception is a wrong answer that has
+//! become a failure. If a change keeps the promise but breaks another one, the comparison says so.
 
 use serde::{Deserialize, Serialize};
 use text::number::count;
 use text::time::duration;
-use text::{msg, tr};
+use text::tr;
 
 use super::answers::Heard;
 use super::trial::{Price, Standing, Trial};
@@ -36,7 +36,7 @@ pub struct Comparison {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum FixEffect {
-    /// The promise is tested and kept, or its write is no longer called "done". No other promise is newly broken.
+    /// The promise is tested and kept, or its wrong answer has become a failure. No other promise is newly broken.
     Kept,
     /// The promise is tested and kept, but another promise is newly broken.
     KeptBut,
@@ -72,7 +72,7 @@ pub fn compare_for(before: &Trial, after: &Trial, promise: PromiseId) -> Compari
         FixEffect::Untested => {
             tr!(context: "said of a promise", "no longer tested: {why}", why = why_untested(&after.price))
         }
-        _ if !is_tested(standing) => format!("kept: {NO_LONGER_DONE}"),
+        _ if let Some(how) = withheld(before, after, promise) => format!("kept: {how}"),
         FixEffect::Kept | FixEffect::KeptBut => kept(standing),
     };
     if !now_broken.is_empty() {
@@ -99,20 +99,23 @@ pub fn compare_for(before: &Trial, after: &Trial, promise: PromiseId) -> Compari
 }
 
 /// How a change keeps a promise that nothing tests any more.
-pub(super) const NO_LONGER_DONE: &str = msg!("the client no longer hears “done”");
+pub(super) fn withheld(before: &Trial, after: &Trial, promise: PromiseId) -> Option<&'static str> {
+    Heard::of(&after.price)
+        .withheld(Heard::of(&before.price))
+        .filter(|_| !is_tested(after.standing(promise)))
+}
 
 /// What a change did to a promise, whatever it did to the others.
 pub(super) fn effect(before: &Trial, after: &Trial, promise: PromiseId) -> FixEffect {
     let standing = after.standing(promise);
-    let withholds = || Heard::of(&after.price).withholds_done(Heard::of(&before.price), promise);
     match standing.state {
         State::Broken => FixEffect::Broken,
-        _ if is_tested(standing) || withholds() => FixEffect::Kept,
+        _ if is_tested(standing) || withheld(before, after, promise).is_some() => FixEffect::Kept,
         _ => FixEffect::Untested,
     }
 }
 
-pub(super) fn is_tested(standing: &Standing) -> bool {
+fn is_tested(standing: &Standing) -> bool {
     standing.checked > 0 && standing.state != State::Unknown
 }
 

@@ -2,7 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
-use crate::primitives::ids::KeySet;
+use crate::primitives::ids::{ClientId, KeySet, OpId};
 use crate::scenario::limits;
 use crate::scenario::{
     Ack, AckWhen, Backlog, ClientOperation, Does, Intervention, QuorumScope, ReadPolicy,
@@ -47,7 +47,11 @@ pub(super) fn fitted(id: &str, mut changes: Changes, scenario: &Scenario) -> Opt
 }
 
 /// For fixes whose changes the data leaves open: the changes, and the number in the fix's name.
-pub(super) fn changes(id: &str, scenario: &Scenario) -> Option<(u64, Changes)> {
+pub(super) fn changes(
+    id: &str,
+    scenario: &Scenario,
+    done_twice: &[OpId],
+) -> Option<(u64, Changes)> {
     let settings = &scenario.settings;
     let timeout = |us: u64| (us / 1000).clamp(1, *limits::TIMEOUT_MS.end());
     let one =
@@ -88,7 +92,8 @@ pub(super) fn changes(id: &str, scenario: &Scenario) -> Option<(u64, Changes)> {
         }
         "read_first" => Some((0, super::siblings::read_first(scenario))),
         "together" => together(scenario),
-        "idempotency_key" => idempotency_key(scenario),
+        "idempotency_key" => idempotency_key(scenario, done_twice),
+        "right_clocks" => right_clocks(scenario),
         "working_backups" => {
             let failing = settings.backups?.failing;
             failing.then(|| (0, vec![("/backups/failing".to_owned(), json!(false))]))
@@ -248,8 +253,8 @@ fn together(scenario: &Scenario) -> Option<(u64, Changes)> {
 
 /// If a client takes a step only because of what it saw, and the step repeats an earlier one, it is a retry:
 /// both get the same idempotency key. If a client repeats a step in any case, it may really mean to do it
-/// twice.
-fn idempotency_key(scenario: &Scenario) -> Option<(u64, Changes)> {
+/// twice, unless the monitor has found that it was `done_twice`.
+fn idempotency_key(scenario: &Scenario, done_twice: &[OpId]) -> Option<(u64, Changes)> {
     let mut changes = Vec::new();
     let taken = |key: &String| scenario.names.idempotency_keys.contains(key);
     let mut keys = (1..)
@@ -261,11 +266,18 @@ fn idempotency_key(scenario: &Scenario) -> Option<(u64, Changes)> {
         };
         let mut first_of: Vec<(usize, String)> = Vec::new();
         for (place, step) in steps.iter().enumerate() {
-            let repeats =
-                matches!(step.act.deed, ClientOperation::Write(..)) && step.when != When::default();
-            let first = steps[..place]
-                .iter()
-                .position(|other| other.act.deed == step.act.deed);
+            let is_try = |step: usize| {
+                done_twice.contains(&OpId {
+                    client: ClientId(client as u8),
+                    number: step as u32,
+                })
+            };
+            let repeats = matches!(step.act.deed, ClientOperation::Write(..))
+                && step.when != When::default()
+                || is_try(place);
+            let first = (0..place).find(|other| {
+                steps[*other].act.deed == step.act.deed && (is_try(*other) || !is_try(place))
+            });
             let (true, Some(first)) = (repeats, first) else {
                 continue;
             };
@@ -287,6 +299,17 @@ fn idempotency_key(scenario: &Scenario) -> Option<(u64, Changes)> {
             give(place, &key);
         }
     }
+    (!changes.is_empty()).then_some((0, changes))
+}
+
+/// Sets every wrong clock of the script right.
+fn right_clocks(scenario: &Scenario) -> Option<(u64, Changes)> {
+    let skews = scenario
+        .script
+        .iter()
+        .filter(|entry| matches!(entry.does, Intervention::Skew { by_us, .. } if by_us != 0));
+    let changes =
+        Changes::from_iter(skews.map(|skew| (format!("/script/{}/by_ms", skew.entry), json!(0))));
     (!changes.is_empty()).then_some((0, changes))
 }
 

@@ -27,12 +27,14 @@ use std::sync::Arc;
 use serde::Serialize;
 use serde_json::Value as Json;
 use text::language::tr_with;
-use text::tr;
+use text::{msg, tr};
 
+use crate::primitives::ids::OpId;
 use crate::primitives::time::SimTime;
 use crate::promise::{Promise, PromiseId};
 use crate::run::{self, Run};
 use crate::scenario::{ProtocolKind, Scenario, ScenarioError};
+use crate::trace::{self, Kind};
 
 mod answers;
 mod applications;
@@ -112,7 +114,7 @@ pub fn candidates_for(scenario: &Scenario, promise: PromiseId) -> Vec<Fix> {
     offered(scenario, promise, None)
 }
 
-/// As [`candidates`], and also the change that depends on which reads broke the promise in this run. The run must be
+/// As [`candidates`], and also the changes that depend on which operations broke the promise in this run. The run must be
 /// known to its end.
 pub fn candidates_in(run: &dyn Run, promise: impl Into<PromiseId>) -> Vec<Fix> {
     offered(run.scenario(), promise.into(), Some(run))
@@ -120,7 +122,9 @@ pub fn candidates_in(run: &dyn Run, promise: impl Into<PromiseId>) -> Vec<Fix> {
 
 /// As [`candidates_in`]. It makes the run only if that can add a change.
 fn candidates_under(scenario: &Arc<Scenario>, seed: u64, promise: PromiseId) -> Vec<Fix> {
-    if scenario.structure.kind != ProtocolKind::SingleLeader || !one_read::is_possible(scenario) {
+    let needs_run = matches!(promise, PromiseId::AtMostOnce | PromiseId::WritesResume)
+        || one_read::is_possible(scenario);
+    if scenario.structure.kind != ProtocolKind::SingleLeader || !needs_run {
         return candidates_for(scenario, promise);
     }
     let mut run = run::open(Arc::clone(scenario), seed);
@@ -139,7 +143,12 @@ fn offered(scenario: &Scenario, promise: PromiseId, run: Option<&dyn Run>) -> Ve
     let known = known.unwrap_or_default();
     let mut results: Vec<Scenario> = Vec::new();
     let mut fixes = Vec::new();
-    for &(id, why) in promise.fixes() {
+    // A wrong clock can break any promise.
+    let clocks = (
+        "right_clocks",
+        msg!("With right clocks, a later write gets a later timestamp, and a lease ends in time."),
+    );
+    for &(id, why) in promise.fixes().iter().chain([&clocks]) {
         let entry = known.iter().find(|entry| entry["id"] == id);
         let Some(entry) = entry else { continue };
         let kinds = entry["kinds"].as_array().into_iter().flatten();
@@ -177,6 +186,7 @@ fn read(
     scenario: &Scenario,
     broken: Option<(&dyn Run, PromiseId)>,
 ) -> Option<Fix> {
+    let harmed = || broken.map_or_else(Vec::new, |(run, promise)| harmed_writes(run, promise));
     let (words, changes) = match &entry["changes"] {
         Json::Object(changes) => {
             let changes = changes.iter();
@@ -186,12 +196,14 @@ fn read(
                 computed::fitted(id, changes.collect(), scenario)?,
             )
         }
-        _ if let Some(changes) = applications::changes(id, scenario) => (String::new(), changes),
+        _ if let Some(changes) = applications::changes(id, scenario, &harmed()) => {
+            (String::new(), changes)
+        }
         _ if id == "one_read" => {
             broken.and_then(|(run, promise)| one_read::changes(run, promise))?
         }
         _ => {
-            let (number, changes) = computed::changes(id, scenario)?;
+            let (number, changes) = computed::changes(id, scenario, &harmed())?;
             (number.to_string(), changes)
         }
     };
@@ -202,6 +214,27 @@ fn read(
         why: tr(why).to_owned(),
         changes,
     })
+}
+
+/// The operations of the writes that were done twice, or that were refused for too long.
+fn harmed_writes(run: &dyn Run, promise: PromiseId) -> Vec<OpId> {
+    let violations = run
+        .all_violations()
+        .iter()
+        .filter(|violation| violation.promise == promise);
+    let evidence = violations.flat_map(|violation| &violation.evidence);
+    let harmed = evidence.filter_map(|seq| match (promise, run.records()[seq.index()].kind) {
+        (PromiseId::AtMostOnce, Kind::Invoked { op, .. })
+        | (
+            PromiseId::WritesResume,
+            Kind::Ended {
+                op,
+                outcome: trace::Outcome::Refused,
+            },
+        ) => Some(op),
+        _ => None,
+    });
+    harmed.collect()
 }
 
 /// Whether two scenarios run differently under the same seed.

@@ -19,7 +19,7 @@ use text::language::joined;
 use text::number::grouped;
 use text::{tr, trn};
 
-use super::compare::{self, FixEffect, NO_LONGER_DONE, does_less, failures};
+use super::compare::{self, FixEffect, does_less, failures};
 use super::pairs::{self, PAIRS_OFFERED};
 use super::retimed::Retimed;
 use super::sample::{Sample, sample};
@@ -229,6 +229,11 @@ impl Seeds {
 }
 
 impl Tried<'_> {
+    /// Whether no write is "done" any more in this run. Such a change comes after all others that do as well.
+    pub fn fails_every_write(&self) -> bool {
+        self.after.price.writes.ok == 0 && self.prices[0].writes.ok > 0
+    }
+
     /// How the promise fares if the change helps in this run: "kept in 1,000 of 1,000 seeds", "luck: kept on
     /// this run, broken in 163 of 1,000 seeds".
     pub fn verdict(&self) -> String {
@@ -587,7 +592,7 @@ impl FixSearch {
         let mut seeds = Seeds::default();
         for (before, after) in standings(0).zip(standings(case)) {
             let (((tested, was_broken), heard), ((is_tested, is_broken), hears)) = (before, after);
-            let is_kept = is_tested || hears.withholds_done(*heard, self.promise);
+            let is_kept = is_tested || hears.withheld(*heard).is_some();
             seeds.tried += 1;
             seeds.counted += u32::from(tested || is_broken);
             seeds.kept += u32::from(tested && is_kept && !is_broken);
@@ -690,16 +695,17 @@ impl FixSearch {
         self.system.says_of(self.fix(number))
     }
 
-    /// As [`Tried::verdict`]. It also names the timing that breaks the promise, or says that only the missing "done" keeps it.
+    /// As [`Tried::verdict`]. It also names the timing that breaks the promise, or says that only a failure keeps it.
     pub fn verdict(&self, tried: &Tried) -> String {
         match self.other_timing(tried.number) {
             Some((timing, _)) if tried.finding == Finding::Luck => {
                 tr!(context: "said of a promise", "luck: kept with this story’s timing, broken if {timing}")
             }
-            _ if tried.finding <= Finding::Unproven
-                && !compare::is_tested(tried.after.standing(self.promise)) =>
-            {
-                tried.verdict_with(Some(tr(NO_LONGER_DONE)))
+            _ if tried.finding <= Finding::Unproven => {
+                let how = self
+                    .before()
+                    .and_then(|before| compare::withheld(before, tried.after, self.promise));
+                tried.verdict_with(how.map(tr))
             }
             _ => tried.verdict(),
         }
@@ -736,8 +742,12 @@ impl FixSearch {
                 prices,
             };
             let is_lacking = finding <= Finding::Unproven && self.not_in(number).is_some();
-            // One number that sorts by the finding, then by `is_lacking`, then by the failures.
-            let rank = (finding as u64) << 33 | u64::from(is_lacking) << 32 | failed;
+            let fails_all = finding <= Finding::Unproven && tried.fails_every_write();
+            // One number that sorts by the finding, then by `fails_all`, then by `is_lacking`, then by the failures.
+            let rank = (finding as u64) << 34
+                | u64::from(fails_all) << 33
+                | u64::from(is_lacking) << 32
+                | failed;
             all.push(((rank, waited_us), tried));
         }
         sort_by_key(&mut all, |(rank, _)| *rank);

@@ -85,6 +85,7 @@ fn what_is_offered_is_valid_differs_and_is_offered_once() {
                     (&fixed.settings, &fixed.structure, &fixed.clients)
                         != (&other.settings, &other.structure, &other.clients)
                         || fixed.first_options() != other.first_options()
+                        || fixed.script != other.script
                         || fixed.document["clients"] != other.document["clients"]
                 };
                 assert!(runs_otherwise(scenario), "{place}");
@@ -398,11 +399,16 @@ fn the_words_say_what_the_trials_gave() {
     let comparison = compare(&before, &after, Promise::ReadYourWrites);
     assert_eq!(
         comparison.verdict,
+        "kept: the client gets no value instead of a wrong one"
+    );
+    let unchanged = compare(&after, &after, Promise::ReadYourWrites);
+    assert_eq!(
+        unchanged.verdict,
         "no longer tested: every read was refused"
     );
     assert_eq!(comparison.price, ["1 of 1 read refused (before: 0)"]);
     after.price.reads.unknown = 1;
-    let comparison = compare(&before, &after, Promise::ReadYourWrites);
+    let comparison = compare(&after, &after, Promise::ReadYourWrites);
     assert_eq!(comparison.verdict, "no longer tested: no read was answered");
 }
 

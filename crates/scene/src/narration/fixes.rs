@@ -19,6 +19,8 @@ pub struct FixRow {
     pub number: usize,
     /// The overall result, in a word.
     pub finding: Finding,
+    /// Whether no write is "done" with it.
+    pub fails_every_write: bool,
     /// A mark for the result.
     pub mark: &'static str,
     /// The name of the change.
@@ -110,6 +112,7 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
     Some(FixRow {
         number: tried.number,
         finding,
+        fails_every_write: tried.fails_every_write(),
         mark,
         name: tried.fix.name.clone(),
         why: tried.fix.why.clone(),

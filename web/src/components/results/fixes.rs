@@ -98,7 +98,7 @@ fn question(promise: PromiseId) -> Html {
 
 /// The rows, and how far the search is.
 fn list(app: &AppContext, job: &Job, in_force: InForce) -> Html {
-    let [holding, failing] = job.groups();
+    let [holding, failing, untested] = job.groups();
     let (status, (done, of)) = (job.status(), job.steps());
     let is_going = job.progress() == WorkProgress::Going;
     let holds = holding
@@ -119,6 +119,7 @@ fn list(app: &AppContext, job: &Job, in_force: InForce) -> Html {
                 <h3>{ tr!("Sounds right, and is not") }</h3>
                 { group(app, &failing, in_force, |count| trn!(context: "fixes", count, "{count} more", "{count} more")) }
             }
+            if !untested.rows.is_empty() { { group(app, &untested, in_force, |_| tr!("Not shown by this story").to_owned()) } }
             if is_plain && !is_going { { folded(tr!("How we tested"), html! { <p>{ &status }</p> }) } }
         </>
     }
