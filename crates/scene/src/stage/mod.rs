@@ -147,7 +147,8 @@ fn drawn(
         earlier_wait: index.earlier_wait.as_ref(),
         is_exam,
         is_board,
-        has_role_names: has_role_names(now),
+        // The buttons of a puzzle have the short names.
+        has_role_names: !is_board && has_role_names(now),
         last: last.collect(),
         changes: Changes::default(),
     };
