@@ -30,10 +30,10 @@ use crate::survey::precision::Precision;
 use formats::{AnswerFormat, CatalogueFormat, ReportFormat, RunFormat, SurveyFormat, TextOnly};
 use output::{Output, TEXT};
 pub use values::{ALL_PROMISES, Shard, TWO_LEADERS};
+use values::{ExpectedNames, change, expected, seed_range, up_to};
 
 /// The longest time for which timers go off in a search.
 pub const TIMERS_MS_MAX: u64 = 60_000;
-use values::{ExpectedNames, change, expected, seed_range, up_to};
 
 /// How many seeds `run` takes at most.
 const SEEDS_MAX: u64 = 1_000_000;

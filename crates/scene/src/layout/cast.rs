@@ -5,10 +5,10 @@ use replication::scenario::{
     Conflicts, Intervention, ProtocolKind, Scenario, Target, Targets, Versions,
 };
 use text::language::{is_translating, name};
+use text::tr;
 
 use crate::language::is_square;
 use crate::picture::label::{Face, width};
-use crate::query::role_names::{has_usual_names, role_name};
 
 /// What decides the positions, besides the size.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -105,6 +105,29 @@ impl Cast {
     /// Whether there are just two leaders, each alone in its region.
     pub fn is_a_pair(&self) -> bool {
         self.has_many_leaders && self.replicas == 2
+    }
+}
+
+/// Whether the copies are a leader and its followers, and the author has given them no other names.
+pub(crate) fn has_usual_names(scenario: &Scenario) -> bool {
+    let is_usual = |NodeId(node)| {
+        let name = &scenario.names.nodes[usize::from(node)];
+        match name.strip_prefix('F') {
+            Some(number) => node > 0 && number.parse() == Ok(node),
+            None => node == 0 && name == "L",
+        }
+    };
+    let structure = &scenario.structure;
+    structure.kind == ProtocolKind::SingleLeader
+        && !scenario.is_chain()
+        && structure.replicas().all(is_usual)
+}
+
+/// The role with which a copy begins.
+pub(crate) fn role_name(NodeId(number): NodeId) -> String {
+    match number {
+        0 => tr!(context: "the name of a copy", "Leader").to_owned(),
+        _ => tr!(context: "the name of a copy", "Follower {number}"),
     }
 }
 

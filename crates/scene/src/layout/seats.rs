@@ -1,6 +1,6 @@
 //! Where the people are: in a column at the side of an area, or in a band along its upper or lower edge.
 
-use super::{Cast, LINE_MAX, Seat, Sizes};
+use super::{Cast, LINE_MAX, Seat, Sizes, is_phone};
 use crate::picture::geometry::{Point, Rect};
 
 /// An edge of an area.
@@ -65,13 +65,20 @@ pub(super) fn along(
         area.y += if edge == Edge::Top { h } else { 0.0 };
         (count.div_ceil(rows), rows, room)
     };
+    // Three screens on a phone need its whole width for the name of a promise.
+    let is_cramped = !is_column && columns >= 3 && cast.regions <= 1 && is_phone(area.w);
+    let (room, air) = if is_cramped {
+        (room.inset(-0.7 * m.gap, 0.0), 0.3 * m.gap)
+    } else {
+        (room, 0.5 * m.gap)
+    };
     for i in 0..count {
         let cell = room.cell(columns, rows, i);
         if is_strip {
             seats.push(strip(m, cell, figure_w, edge));
             continue;
         }
-        let at = Rect::around(cell.centre(), card_w.min(cell.w - 0.5 * m.gap), card_h);
+        let at = Rect::around(cell.centre(), card_w.min(cell.w - air), card_h);
         if at.w < figure_w + 9.5 * m.small {
             let mut seat = stack(m, at, edge, cast.is_leaderless);
             // The wire of the first person has to pass the leader's slots, so it begins on the inner side.

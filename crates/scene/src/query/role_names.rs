@@ -4,27 +4,12 @@ use std::borrow::Cow;
 
 use replication::primitives::ids::{NodeId, Place};
 use replication::run::Run;
-use replication::scenario::{Intervention, Names, ProtocolKind, Scenario, Target};
+use replication::scenario::{Intervention, Names, Target};
 use replication::trace::Kind;
-use text::tr;
 
 use super::index::SceneIndex;
 use super::moment::Moment;
-
-/// Whether the copies are a leader and its followers, and the author has given them no other names.
-pub(crate) fn has_usual_names(scenario: &Scenario) -> bool {
-    let is_usual = |NodeId(node)| {
-        let name = &scenario.names.nodes[usize::from(node)];
-        match name.strip_prefix('F') {
-            Some(number) => node > 0 && number.parse() == Ok(node),
-            None => node == 0 && name == "L",
-        }
-    };
-    let structure = &scenario.structure;
-    structure.kind == ProtocolKind::SingleLeader
-        && !scenario.is_chain()
-        && structure.replicas().all(is_usual)
-}
+use crate::layout::{has_usual_names, role_name};
 
 /// Whether the copies can be called by their roles: the first leader has not failed. If the script will make it fail, they
 /// are never called so, or they would get other names in the middle of the story.
@@ -54,14 +39,6 @@ fn strikes_leader(fault: &Intervention) -> bool {
                 && to.as_ref().is_none_or(|to| to.places.iter().count() > 1)
         }
         _ => false,
-    }
-}
-
-/// The role with which a copy begins.
-pub(crate) fn role_name(NodeId(number): NodeId) -> String {
-    match number {
-        0 => tr!(context: "the name of a copy", "Leader").to_owned(),
-        _ => tr!(context: "the name of a copy", "Follower {number}"),
     }
 }
 

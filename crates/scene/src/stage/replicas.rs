@@ -10,12 +10,11 @@ use super::picture::Actor;
 use super::spoken::{aria, keys_of, with_comma};
 use super::waits::Wait;
 use super::{Context, quorums};
-use crate::layout::{Sizes, Stand};
+use crate::layout::{Sizes, Stand, role_name};
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::query::moment::Moment;
-use crate::query::role_names::role_name;
 use crate::query::values::hue_class;
 
 /// A node on the stage.
