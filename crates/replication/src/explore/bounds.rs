@@ -93,7 +93,7 @@ pub struct Refused(String);
 
 impl Refused {
     pub(super) fn one_seed() -> Self {
-        Refused("this puzzle has no solution with its seed, but may have one with another: chance chooses replicas here, and not the player. Name them with ask, or try another /seed".to_owned())
+        Refused("this puzzle has no solution with its seed, but may have one with another: chance chooses replicas here, and not the player. Try another /seed".to_owned())
     }
 
     pub(super) fn no_puzzle() -> Self {
