@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::primitives::ids::{Change, KeyId, Version, WriteId};
+use crate::primitives::ids::{Change, Held, KeyId, Version, WriteId};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record};
 
@@ -99,6 +99,52 @@ pub(super) fn bypasses_disks(records: &[Record]) -> bool {
             .is_some_and(|newest| newest.covers(&version)),
         _ => false,
     })
+}
+
+/// Whether an acknowledged write has an older version than one that a client had written or read before it began.
+///
+/// The monitor of lost writes lets a newer version replace an older one, so it would not miss such a write.
+pub(super) fn numbers_a_write_too_low(records: &[Record]) -> bool {
+    let mut newest_known: BTreeMap<KeyId, Version> = BTreeMap::new();
+    let mut open_writes = BTreeMap::new();
+    for record in records {
+        let (key, version) = match record.kind {
+            Kind::Invoked {
+                op,
+                action: Action::Write { key, .. },
+            } => {
+                open_writes.insert(op, (key, newest_known.get(&key).copied()));
+                continue;
+            }
+            Kind::Ended {
+                op,
+                outcome: Outcome::Written { version },
+            } => {
+                let (key, known_at_start) = open_writes[&op];
+                if known_at_start.is_some_and(|known| known.supersedes(&version)) {
+                    return true;
+                }
+                (key, version)
+            }
+            Kind::Saw {
+                key,
+                held:
+                    Held {
+                        version: Some(version),
+                        ..
+                    },
+                ..
+            } => (key, version),
+            _ => continue,
+        };
+        if newest_known
+            .get(&key)
+            .is_none_or(|known| version.supersedes(known))
+        {
+            newest_known.insert(key, version);
+        }
+    }
+    false
 }
 
 #[derive(Default)]

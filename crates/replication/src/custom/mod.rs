@@ -20,8 +20,9 @@
 //!
 //! A replica that skips a repeated write must also note `Recognised`.
 //!
-//! A trace does not show that a note is missing. So these functions judge no promise that depends on your notes, and their
-//! report names those promises. In contrast, a [`Session`](crate::run::session::Session) believes that the notes are complete.
+//! A trace does not always show that a note is missing. So these functions judge no promise that depends on your notes, and
+//! their report names those promises. A [`Session`](crate::run::session::Session) judges them all, unless it
+//! [finds a write that no replica has noted](crate::run::session::Session::missing_notes).
 
 mod adapter;
 mod audit;

@@ -12,20 +12,12 @@ use crate::primitives::time::SimTime;
 use crate::promise::counters::Counters;
 use crate::promise::{PromiseId, State, together};
 use crate::protocol::Replica;
+use crate::run::notes::ABOUT_CLIENTS;
 use crate::scenario::{Coordinator, ProtocolKind, Scenario, Versions};
 use crate::trace::{Kind, Outcome, Record};
 use crate::view::End;
 
-/// The promises that need only what clients did and saw.
-const ABOUT_CLIENTS: &[PromiseId] = &[
-    PromiseId::ReadYourWrites,
-    PromiseId::MonotonicReads,
-    PromiseId::ConsistentPrefix,
-    PromiseId::Causal,
-    PromiseId::Linearizable,
-    PromiseId::NoStaleRefill,
-];
-/// The promises that also need every change of every disk.
+/// The promises that need every change of every disk.
 const ABOUT_DISKS: &[PromiseId] = &[
     PromiseId::MonotonicWrites,
     PromiseId::WritesFollowReads,
@@ -153,6 +145,11 @@ impl CheckReport {
                 "A reply had a value that no node stored. Call `host.store` before `host.reply`.";
             self.add_problem(seed, problem, ABOUT_DISKS);
         }
+        if judges_disks && audit::numbers_a_write_too_low(records) {
+            let problem = "A write was “done” with an older version than one that a client already knew. \
+                So an earlier write may have replaced it. Give a new write a higher number.";
+            self.add_problem(seed, problem, &[PromiseId::NoAckedWriteLost]);
+        }
         self.judge(scenario, seed, records);
     }
 
@@ -207,7 +204,11 @@ impl fmt::Display for CheckReport {
             } else if tally.is_in_doubt {
                 writeln!(f, "unknown: see below")?;
             } else {
-                writeln!(f, "unknown: no run tested it")?;
+                writeln!(
+                    f,
+                    "unknown: no run tested it. What would: {}",
+                    promise.tested_by()
+                )?;
             }
         }
         let names = Vec::from_iter(self.not_judged.iter().map(|promise| promise.name()));

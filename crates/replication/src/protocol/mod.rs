@@ -48,6 +48,10 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
     /// Whether its systems can have a proxy. If not, a driver needs no code for clients that coordinate.
     const MAY_HAVE_PROXY: bool = false;
 
+    /// Whether it is one of our own. Tests check their notes, so a run need not spend time on that.
+    #[doc(hidden)]
+    const IS_BUILT_IN: bool = false;
+
     /// A replica of a new system, on an empty disk.
     fn new(id: NodeId, structure: &Structure) -> Self;
 

@@ -1,5 +1,6 @@
 //! A run for screens, the command line and workers: plain data, the same for every protocol.
 
+pub(crate) mod notes;
 pub mod session;
 
 use std::sync::Arc;

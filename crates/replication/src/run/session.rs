@@ -4,18 +4,19 @@ use std::mem;
 use std::sync::Arc;
 
 use crate::engine::world::World;
-use crate::primitives::ids::ClientId;
+use crate::primitives::ids::{ClientId, WriteId};
 use crate::primitives::time::SimTime;
-use crate::promise::{AnyViolation, Promise, PromiseId, Verdict, Violation, Watch};
+use crate::promise::{AnyViolation, Promise, PromiseId, State, Verdict, Violation, Watch};
 use crate::protocol::Replica;
-use crate::run::Run;
+use crate::run::{Run, notes};
 use crate::scenario::{Scenario, Settings};
 use crate::trace::{Detail, Record, Seq, Sink};
 use crate::view::{BackupView, ClientView, End, LinkView, NodeView, TimerView, UnsentView};
 
 /// A run of one protocol.
 ///
-/// Its verdicts hold only if the replica notes all that the monitors need. Judge a replica of your own with [`crate::custom`].
+/// Its verdicts hold only if the replica notes all that the monitors need, and [`Session::missing_notes`] finds only some
+/// gaps. So judge a replica of your own with [`crate::custom`].
 #[derive(Debug)]
 pub struct Session<R: Replica> {
     scenario: Arc<Scenario>,
@@ -84,6 +85,35 @@ impl<R: Replica> Session<R> {
     /// The world at the cursor.
     pub fn world(&self) -> &World<R> {
         &self.world
+    }
+
+    /// A message if the records up to the cursor show that the replica notes too little. Then no promise that depends on
+    /// notes is called kept. `None` does not prove that the notes are complete.
+    pub fn missing_notes(&self) -> Option<String> {
+        let write = self.unnoted_write(self.world.records() as usize)?;
+        Some(format!(
+            "A client saw write {} or heard “done” for it, but no replica noted it as `Stored` or `Appended`. \
+            The module `replication::custom` lists what a replica must note.",
+            write.0
+        ))
+    }
+
+    fn unnoted_write(&self, happened: usize) -> Option<WriteId> {
+        if R::IS_BUILT_IN {
+            return None;
+        }
+        notes::unnoted_write(&self.known.records[..happened])
+    }
+
+    /// The verdict after this many records. Disks of which nothing is noted look equal and safe, which proves nothing.
+    fn verdict_after(&self, promise: PromiseId, happened: usize) -> Verdict {
+        let verdict = self.watch.verdict_of(promise, happened);
+        let relies_on_notes =
+            verdict.state != State::Broken && !notes::ABOUT_CLIENTS.contains(&promise);
+        if relies_on_notes && self.unnoted_write(happened).is_some() {
+            return Verdict::UNKNOWN;
+        }
+        verdict
     }
 
     fn run_to(&mut self, to: SimTime) {
@@ -219,11 +249,11 @@ impl<R: Replica + 'static> Run for Session<R> {
     }
 
     fn verdict_of(&self, promise: PromiseId) -> Verdict {
-        self.watch.verdict_of(promise, self.happened())
+        self.verdict_after(promise, self.happened())
     }
 
     fn foreseen_of(&self, promise: PromiseId) -> Verdict {
-        self.watch.verdict_of(promise, self.known.records.len())
+        self.verdict_after(promise, self.known.records.len())
     }
 
     fn violations(&self) -> &[Violation] {

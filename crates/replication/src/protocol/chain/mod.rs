@@ -65,6 +65,8 @@ impl Replica for Chain {
     type Timer = Timer;
     type Disk = Store;
 
+    const IS_BUILT_IN: bool = true;
+
     fn new(id: NodeId, structure: &Structure) -> Self {
         let part = match structure.is_manager(id) {
             true => Part::Manager(Manager::new(id, Arc::new(Config::first(structure)), true)),

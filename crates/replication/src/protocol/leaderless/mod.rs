@@ -104,6 +104,7 @@ impl Replica for Leaderless {
     type Timer = Timer;
     type Disk = Store;
 
+    const IS_BUILT_IN: bool = true;
     const MAY_HAVE_PROXY: bool = true;
 
     fn new(id: NodeId, structure: &Structure) -> Self {

@@ -132,6 +132,8 @@ impl Replica for MultiLeader {
     type Timer = Timer;
     type Disk = Store;
 
+    const IS_BUILT_IN: bool = true;
+
     fn new(id: NodeId, structure: &Structure) -> Self {
         let leader = structure.leader_of(structure.region_of(Place::Node(id)));
         let store = Store::empty(structure);

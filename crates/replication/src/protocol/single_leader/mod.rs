@@ -295,6 +295,8 @@ impl Replica for SingleLeader {
     type Timer = Timer;
     type Disk = Logs;
 
+    const IS_BUILT_IN: bool = true;
+
     fn new(id: NodeId, structure: &Structure) -> Self {
         let partitions = (0..structure.partitions).map(PartitionId);
         let part = if structure.is_manager(id) {

@@ -10,8 +10,11 @@ mod primary_backup;
 
 use primary_backup::{BUG, Bug, PrimaryBackup};
 use replication::custom::{CheckReport, check, check_replica};
+use replication::primitives::time::SimTime;
 use replication::promise::Promise::{self, *};
 use replication::promise::State::{Broken, Kept, Unknown};
+use replication::run::Run;
+use replication::run::session::Session;
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
 
@@ -132,6 +135,12 @@ fn equal_disks_prove_nothing_if_values_stay_in_memory() {
 }
 
 #[test]
+fn a_write_that_loses_to_an_earlier_one_is_not_called_safe() {
+    let report = primary_backup(Bug::CountsDown, &short(2, json!([])));
+    assert_withheld(&report, &[NoAckedWriteLost], "a higher number");
+}
+
+#[test]
 fn nothing_is_kept_if_a_write_gets_two_versions() {
     let scenario = busy().with("/network/duplicate_percent", json!(20));
     let report = primary_backup(Bug::Nothing, &scenario.unwrap());
@@ -165,6 +174,18 @@ fn a_replica_without_notes_is_judged_only_by_what_clients_saw() {
         check_replica::<lazy::Lazy>(&busy(), [1]).state(Linearizable),
         Broken
     );
+}
+
+#[test]
+fn a_session_says_that_notes_are_missing_and_relies_on_none() {
+    let mut session = Session::<lazy::Lazy>::open(short(2, json!([])).into(), 1);
+    assert_eq!(session.missing_notes(), None);
+    session.seek(SimTime(10_000_000));
+    assert!(session.missing_notes().unwrap().contains("`Stored`"));
+    let kept = Promise::ALL
+        .into_iter()
+        .filter(|promise| session.verdict(*promise).state == Kept);
+    assert_eq!(Vec::from_iter(kept), [ReadYourWrites, Causal, Linearizable]);
 }
 
 #[test]

@@ -12,6 +12,7 @@ pub enum Bug {
     DoneBeforeBackups,
     NeverResends,
     StoresOnlyFirstWrite,
+    CountsDown,
 }
 
 thread_local! {
@@ -54,7 +55,11 @@ impl Protocol for PrimaryBackup {
                 if !request.is_write() {
                     return host.reply(request, old);
                 }
-                let value = request.tagged(old.number() + 1);
+                let value = request.tagged(match (BUG.get(), old.number()) {
+                    (Bug::CountsDown, 0) => 100,
+                    (Bug::CountsDown, number) => number - 1,
+                    (_, number) => number + 1,
+                });
                 if BUG.get() == Bug::StoresOnlyFirstWrite && old.number() > 0 {
                     self.unstored.insert(key, value);
                     return host.reply(request, value);

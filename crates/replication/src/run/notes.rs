@@ -1,0 +1,44 @@
+//! Finds out whether a replica notes too little for the monitors. [`crate::custom`] says what it must note.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::primitives::ids::WriteId;
+use crate::promise::PromiseId;
+use crate::trace::{Action, Kind, Outcome, Record};
+
+/// The promises that need only what clients did and saw. The engine records that, whatever a replica notes.
+pub(crate) const ABOUT_CLIENTS: &[PromiseId] = &[
+    PromiseId::ReadYourWrites,
+    PromiseId::MonotonicReads,
+    PromiseId::ConsistentPrefix,
+    PromiseId::Causal,
+    PromiseId::Linearizable,
+    PromiseId::NoStaleRefill,
+];
+
+/// The first write that a client has seen or heard "done" for, and that no replica has noted.
+pub(super) fn unnoted_write(records: &[Record]) -> Option<WriteId> {
+    let mut invoked = BTreeMap::new();
+    let (mut known_to_clients, mut noted) = (BTreeSet::new(), BTreeSet::new());
+    for record in records {
+        match record.kind {
+            Kind::Invoked {
+                op,
+                action: Action::Write { write, .. },
+            } => _ = invoked.insert(op, write),
+            Kind::Ended {
+                op,
+                outcome: Outcome::Written { .. },
+            } => known_to_clients.extend(invoked.remove(&op)),
+            Kind::Saw { held, .. } => known_to_clients.extend(held.write),
+            Kind::Stored { write, .. }
+            | Kind::Appended {
+                write: Some(write), ..
+            }
+            | Kind::HintKept { write, .. }
+            | Kind::Recognised { write, .. } => _ = noted.insert(write),
+            _ => {}
+        }
+    }
+    known_to_clients.difference(&noted).next().copied()
+}
