@@ -32,7 +32,7 @@ real nodes on one machine, with a proxy that delays each message between them. T
 /// How many figures agree at each delay.
 pub fn summary(tables: &[ComparisonTable]) -> String {
     let mut lines = vec![
-        "| Delay | Figures | Agree today | Agreed with what was written down before measuring |"
+        "| Delay | Numbers | Agree today | Agreed with what was written down before measuring |"
             .to_owned(),
         "|---|---|---|---|".to_owned(),
     ];

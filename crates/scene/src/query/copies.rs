@@ -171,7 +171,7 @@ impl Moment<'_> {
         held.value == Value::Absent && held.write.is_some() && self.last_turn(is_it).is_some()
     }
 
-    /// The same for a version of a key.
+    /// Whether a leader of a later epoch has taken over without this version of a key.
     pub fn is_left_behind(&self, key: KeyId, version: Version) -> bool {
         let Version::Log(position) = version else {
             return false;
