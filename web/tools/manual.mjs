@@ -1,4 +1,4 @@
-// Takes the manual's pictures of the page itself. Those of the stage and the diagram come from `replicascope picture`.
+// Takes the README's film, and the manual's pictures of the page. Those of the stage and the diagram come from `replicascope picture`.
 //
 // `node manual.mjs FOLDER`. This needs a built site.
 import { readFile } from 'node:fs/promises';
@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { chromium } from '@playwright/test';
 import { ARGUMENTS, executablePath } from './chromium.mjs';
 import { settled } from '../e2e/helpers.mjs';
+import { screencast } from './screencast.mjs';
 import { serve } from './server.mjs';
 
 const [folder] = process.argv.slice(2);
@@ -45,14 +46,35 @@ const PICTURES = {
   },
 };
 
+/**
+ * A stale read, the same payment in Sync, and quorums that overlap.
+ * @param {import('@playwright/test').Page} page
+ * @param {string} file
+ */
+async function film(page, file) {
+  const READING_MS = 2500;
+  await page.goto('./#playground');
+  await page.locator('[data-stage-ready]').waitFor();
+  await screencast(page, file, async () => {
+    await page.locator('button.lamp.lit').first().waitFor();
+    await page.waitForTimeout(READING_MS);
+    for (const name of [/^Sync/, /^Leaderless/]) {
+      await page.getByRole('radio', { name }).check();
+      await page.waitForTimeout(9000);
+    }
+  });
+}
+
 const site = await serve();
 const browser = await chromium.launch({ executablePath: executablePath(), args: ARGUMENTS });
+const newPage = () => browser.newPage({
+  baseURL: site.url, viewport: { width: 1280, height: 720 }, colorScheme: 'light', serviceWorkers: 'block',
+});
 for (const [name, setUp] of Object.entries(PICTURES)) {
-  const page = await browser.newPage({
-    baseURL: site.url, viewport: { width: 1280, height: 720 }, colorScheme: 'light', serviceWorkers: 'block',
-  });
+  const page = await newPage();
   await (await setUp(page)).screenshot({ path: join(folder, `${name}.png`) });
   await page.close();
 }
+await film(await newPage(), join(folder, 'playground.gif'));
 await browser.close();
 await site.close();

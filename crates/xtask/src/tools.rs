@@ -239,6 +239,18 @@ pub const GETTEXT: Tool = Tool {
     },
 };
 
+/// What joins pictures of the page into the README's film.
+pub const FFMPEG: Tool = Tool {
+    name: "ffmpeg",
+    takes: "half a minute",
+    kind: ToolSource::Package {
+        programs: &["ffmpeg"],
+        variable: None,
+        packages: |system| with_apt(system, &["ffmpeg"]),
+        remedy: "install FFmpeg",
+    },
+};
+
 /// The library of Moodle's cleaner.
 pub const HTML_PURIFIER: Tool = Tool {
     name: "htmlpurifier",

@@ -28,7 +28,7 @@ pub fn dist(project: &Project, builds: bool) -> Result<ExitCode, String> {
 /// If it can't be built.
 pub fn build(project: &Project) -> Result<(), String> {
     install::require(project, tools::FOR_THE_SITE)?;
-    println!("building the site (about five minutes, or seconds if no Rust code has changed)");
+    println!("building the site (five minutes or more, or seconds if no Rust code has changed)");
     let finished = site::build(project, |_| {});
     if finished.ok {
         Ok(())

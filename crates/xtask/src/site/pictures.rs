@@ -30,6 +30,7 @@ pub fn pictures(
 /// # Errors
 /// As [`pictures`].
 pub fn animation(project: &Project) -> Result<ExitCode, String> {
+    install::require(project, &[&tools::FFMPEG])?;
     let failed = |error: io::Error| error.to_string();
     let manual = fs::read_to_string(project.root().join("docs/scenarios.md")).map_err(failed)?;
     let example = manual
@@ -38,10 +39,6 @@ pub fn animation(project: &Project) -> Result<ExitCode, String> {
     let file = project.target().join("example.json");
     fs::write(&file, example.ok_or("docs/scenarios.md has no example")?).map_err(failed)?;
     for (story, options) in [
-        (
-            OsStr::new("double-transfer"),
-            "-o docs/double-transfer.gif --size 800x460",
-        ),
         (
             OsStr::new("leader-crash-async"),
             "-o docs/pictures/diagram.png --diagram",
