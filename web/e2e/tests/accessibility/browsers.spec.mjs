@@ -236,7 +236,7 @@ test('at 400 % zoom, a menu does not hide the button that has the focus', async 
 test('with the system’s own colours, pictures follow the system and not the chosen theme', { tag: '@rare' }, async ({ page }) => {
   await page.emulateMedia({ forcedColors: 'active', colorScheme: 'light' });
   await page.goto('./#double-transfer?at=broken&theme=dark');
-  await expect(page.locator('.stage .node text', { hasText: /^F1$/ }).first()).toHaveCSS('fill', 'rgb(29, 36, 48)');
+  await expect(page.locator('.stage .node text', { hasText: /^Follower 1$/ }).first()).toHaveCSS('fill', 'rgb(29, 36, 48)');
   await page.getByRole('button', { name: 'Menu' }).click();
   await expect(page.getByRole('button', { name: 'Help' })).toBeVisible();
   await expect(page.getByRole('button', { name: 'Dark' })).toBeHidden();

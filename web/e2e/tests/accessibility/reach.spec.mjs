@@ -53,7 +53,7 @@ test('a whole story by keyboard alone: its violation, what would have fixed it, 
   await tabTo(page, '.offer button', 'Why?');
   await page.keyboard.press('Enter');
   await expect(page.getByRole('tab', { name: 'Why' })).toBeFocused();
-  await page.keyboard.press('End');
+  await page.keyboard.press('ArrowRight');
   await expect(page.getByRole('tab', { name: 'Fixes' })).toBeFocused();
   await search(page);
   await tabTo(page, '.fix.kept button', 'Try');

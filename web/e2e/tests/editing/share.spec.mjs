@@ -116,6 +116,8 @@ test('a saved picture looks like the stage, as SVG and as PNG', async ({ page, c
 
 test('a PNG from the command looks like the stage of the page', { tag: '@rare' }, async ({ page, context }) => {
   const viewer = await context.newPage();
+  // The command enlarges the letters of a stage that is higher than 540 px, and the page does not.
+  await page.setViewportSize({ width: 1440, height: 780 });
   for (const [story, at, theme] of [['double-transfer', 'broken', 'light'], ['quorum-no-overlap', 'broken', 'dark'], ['split-brain', '2500', 'light']]) {
     await page.goto(`./#${story}?at=${at}&theme=${theme}`);
     await expect(page.locator('.marks .violation').first()).toBeAttached();
