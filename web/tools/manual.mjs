@@ -56,11 +56,14 @@ async function film(page, file) {
   await page.goto('./#playground');
   await page.locator('[data-stage-ready]').waitFor();
   await screencast(page, file, async () => {
-    await page.locator('button.lamp.lit').first().waitFor();
+    await page.locator('button.lamp.lit').waitFor();
+    // After a pause, each mode stops at its result.
+    await page.getByRole('button', { name: 'Pause' }).click();
     await page.waitForTimeout(READING_MS);
     for (const name of [/^Sync/, /^Leaderless/]) {
       await page.getByRole('radio', { name }).check();
-      await page.waitForTimeout(9000);
+      for (const hasText of ['Pause', 'Go on']) await page.locator('.play', { hasText }).waitFor();
+      await page.waitForTimeout(READING_MS);
     }
   });
 }
