@@ -103,7 +103,7 @@ pub(super) fn bypasses_disks(records: &[Record]) -> bool {
 
 /// Whether an acknowledged write has an older version than one that a client had written or read before it began.
 ///
-/// The monitor of lost writes lets a newer version replace an older one, so it would not miss such a write.
+/// The monitor of lost writes lets a newer version replace an older one, so it would not notice that such a write is gone.
 pub(super) fn numbers_a_write_too_low(records: &[Record]) -> bool {
     let mut newest_known: BTreeMap<KeyId, Version> = BTreeMap::new();
     let mut open_writes = BTreeMap::new();
