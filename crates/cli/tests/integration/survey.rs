@@ -132,10 +132,35 @@ fn a_saved_survey_can_be_merged_with_new_runs_of_its_scenario() {
         replicascope(&arguments, SCENARIO.as_bytes()).stdout
     };
     let more = Kept::new("more", &survey("40..80"));
-    assert_eq!(
-        printed(&["merge", path, more.name(), "--json"]),
-        survey("0..80")
+    let given = replicascope(&["merge", path, more.name(), "--json"], b"");
+    assert!(
+        given.stderr.contains("monotonic_reads is left out"),
+        "{given:?}"
     );
+    // What is left out stays so, and does not keep further parts from being added.
+    let sum = Kept::new("sum", &given.stdout);
+    let given = replicascope(
+        &["merge", "-", sum.name(), "--json"],
+        survey("80..90").as_bytes(),
+    );
+    assert_eq!(
+        counts_without(&given.stdout, &[]),
+        counts_without(&survey("0..90"), &["read_your_writes", "monotonic_reads"])
+    );
+}
+
+fn counts_without(document: &str, promises: &[&str]) -> Json {
+    let mut document: Json = serde_json::from_str(document).expect("JSON");
+    let mut counts = document["surveys"][0]["counts"].take();
+    for pointer in ["/promises", "/asked/promises"] {
+        let list = counts.pointer_mut(pointer).and_then(Json::as_array_mut);
+        list.expect("a list").retain(|entry| {
+            !promises
+                .iter()
+                .any(|name| entry == name || entry["promise"] == *name)
+        });
+    }
+    counts
 }
 
 #[test]

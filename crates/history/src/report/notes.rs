@@ -3,6 +3,7 @@
 use super::said::{self, ProofText};
 use super::{Consistency, Judge, Verdict};
 use crate::check::linearizable::PROOF_MAX;
+use crate::check::sessions::rereads;
 use crate::check::touching::overlapping;
 use crate::{History, Operation};
 
@@ -46,6 +47,9 @@ impl Judge<'_> {
             }
             Consistency::ReadYourWrites => {
                 "Nothing tested this: no session read a key after its own write to it had returned."
+            }
+            Consistency::MonotonicReads if rereads(history.operations.iter()) => {
+                "Nothing tested this: the sessions that read a key twice got nothing each time."
             }
             Consistency::MonotonicReads => "Nothing tested this: no session read a key twice.",
             Consistency::MonotonicWrites => {

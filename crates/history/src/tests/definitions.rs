@@ -108,7 +108,9 @@ pub(crate) fn random_history(random: &mut Random, sort: Sort) -> History {
             .map(|session| session.to_string())
             .collect(),
         keys: (0..sort.keys).map(|key| key.to_string()).collect(),
-        values: (0..=fresh.max(sort.values)).map(|_| Scalar::Null).collect(),
+        values: (0..=fresh.max(sort.values))
+            .map(|value| Scalar::Text(value.to_string()))
+            .collect(),
         initial: vec![ValueId(0); sort.keys as usize],
         version_order: vec![None; sort.keys as usize],
         operations,
@@ -532,7 +534,9 @@ pub(crate) fn stored(seed: u64, store: Store) -> History {
             .map(|session| session.to_string())
             .collect(),
         keys: (0..store.keys).map(|key| key.to_string()).collect(),
-        values: vec![Scalar::Null; store.values.max(store.operations + 1) as usize],
+        values: (0..store.values.max(store.operations + 1))
+            .map(|value| Scalar::Text(value.to_string()))
+            .collect(),
         initial: vec![ValueId(0); store.keys as usize],
         version_order: vec![None; store.keys as usize],
         operations,

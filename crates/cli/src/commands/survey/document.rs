@@ -6,6 +6,7 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
 use super::basis::Basis;
+use super::counting::Counting;
 use super::precision::Reached;
 use super::records::{FigureRecord, records};
 use super::story::NotShown;
@@ -39,7 +40,16 @@ struct Entry {
     not_shown: NotShown,
     #[serde(default)]
     basis: Basis,
+    counting: Option<Counting>,
     counts: Survey,
+}
+
+impl Entry {
+    fn counting(&self) -> Counting {
+        self.counting
+            .clone()
+            .unwrap_or_else(|| Counting::unnamed(&self.basis))
+    }
 }
 
 /// A document to write.
@@ -58,6 +68,7 @@ struct WrittenEntry<'a> {
     #[serde(skip_serializing_if = "NotShown::is_empty")]
     not_shown: &'a NotShown,
     basis: &'a Basis,
+    counting: &'a Counting,
     figures: Vec<FigureRecord>,
     counts: &'a Survey,
 }
@@ -92,7 +103,22 @@ impl Document {
                 "surveys: {theirs} are not allowed: {mine}, as in the first file"
             ));
         }
-        for (number, (mine, theirs)) in self.surveys.iter_mut().zip(other.surveys).enumerate() {
+        for (number, (mine, mut theirs)) in self.surveys.iter_mut().zip(other.surveys).enumerate() {
+            let counting = mine
+                .counting()
+                .merged(&theirs.counting(), &mine.counts.asked.promises);
+            let counting =
+                counting.map_err(|error| format!("/surveys/{number}/counting/{error}"))?;
+            for counts in [&mut mine.counts, &mut theirs.counts] {
+                counts
+                    .asked
+                    .promises
+                    .retain(|promise| !counting.left_out.contains(promise));
+                counts
+                    .promises
+                    .retain(|stats| !counting.left_out.contains(&stats.promise));
+            }
+            mine.counting = Some(counting);
             if mine.basis.reads_go_to.is_empty() {
                 mine.basis = theirs.basis;
             }
@@ -107,24 +133,15 @@ impl Document {
 
     /// The surveys of the document.
     pub fn into_surveys(self) -> Vec<OfFile> {
-        let surveys = self.surveys.into_iter();
-        surveys
-            .map(
-                |Entry {
-                     file,
-                     counts,
-                     not_shown,
-                     basis,
-                     ..
-                 }| OfFile {
-                    basis,
-                    not_shown,
-                    file,
-                    survey: counts,
-                    reached: None,
-                },
-            )
-            .collect()
+        let of_file = |entry: Entry| OfFile {
+            counting: entry.counting(),
+            basis: entry.basis,
+            not_shown: entry.not_shown,
+            file: entry.file,
+            survey: entry.counts,
+            reached: None,
+        };
+        self.surveys.into_iter().map(of_file).collect()
     }
 }
 
@@ -135,6 +152,7 @@ pub fn text(surveys: &[OfFile]) -> String {
         precision: it.reached.as_ref(),
         not_shown: &it.not_shown,
         basis: &it.basis,
+        counting: &it.counting,
         figures: records(&it.survey),
         counts: &it.survey,
     });

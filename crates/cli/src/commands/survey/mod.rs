@@ -1,6 +1,7 @@
 //! `replicascope survey` and `replicascope merge`: how often things happen, over many seeds.
 
 mod basis;
+mod counting;
 mod csv;
 mod document;
 mod lengths;
@@ -26,6 +27,7 @@ use crate::input::source::load;
 use crate::runner::Runner;
 use crate::{INTERRUPTED, Outcome, bytes_of, changed, name, output, shown, warn_of};
 use basis::Basis;
+use counting::Counting;
 use document::Document;
 use precision::{Precision, Reached, next_look};
 use progress::SurveyProgress;
@@ -44,6 +46,8 @@ pub struct OfFile {
     pub not_shown: NotShown,
     /// What the figures rest on.
     pub basis: Basis,
+    /// By which rules its promises were counted.
+    pub counting: Counting,
 }
 
 /// Runs each scenario under many seeds. It reads all files first, so that a bad one stops everything.
@@ -116,6 +120,7 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
         let complaint = reached.as_ref().and_then(Reached::complaint);
         complaints.extend(complaint.map(|complaint| format!("{file}: {complaint}")));
         surveys.push(OfFile {
+            counting: Counting::CURRENT,
             basis: Basis::of(&scenario),
             not_shown: NotShown::of(&scenario, &survey, &warnings),
             file,
@@ -148,6 +153,9 @@ pub fn merge(arguments: &MergeArguments) -> Result<Outcome, String> {
         }
     }
     let surveys = merged.map_or_else(Vec::new, Document::into_surveys);
+    for survey in &surveys {
+        warn_of(&output::line(&survey.file), survey.counting.warnings());
+    }
     Ok(Outcome::fine(print(surveys, arguments.output.format)))
 }
 

@@ -23,10 +23,12 @@
 //! them all.
 //!
 //! A guarantee is untested if no session did anything that it is about. The order of writes is untested if
-//! nobody read the key and no order is given.
+//! nobody read the key and no order is given. Reads that all return nothing don't test monotonic reads.
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::check::sessions::pairs::Pairs;
-use crate::{Action, History, Operation, Steps, ValueId, Verdict};
+use crate::{Action, History, Operation, Scalar, Steps, ValueId, Verdict};
 
 mod circles;
 mod derived;
@@ -155,16 +157,19 @@ pub(crate) fn judge(
     for (key, operations) in history.by_key().iter().enumerate() {
         let initial = history.initial[key];
         let order = history.version_order[key].as_deref();
+        let says_something =
+            || guarantee != Guarantee::MonotonicReads || rereads_a_value(history, operations);
         if order.is_none() && linearizable[key] {
             // The order that explains these operations also keeps the guarantee.
             let is_shown = operations.iter().any(Operation::is_answer);
-            if is_shown && is_tested(operations, guarantee) {
+            if is_shown && is_tested(operations, guarantee) && says_something() {
                 verdict = verdict.or(Some(Verdict::Yes));
             }
             continue;
         }
         match judge_key(operations, initial, order, guarantee, steps) {
             Judged::Untested => {}
+            Judged::Yes | Judged::Unknown if !says_something() => {}
             Judged::Yes => verdict = verdict.or(Some(Verdict::Yes)),
             Judged::No(some) => {
                 let few = fewest(operations, some, &mut |some| {
@@ -177,6 +182,35 @@ pub(crate) fn judge(
         }
     }
     verdict
+}
+
+/// Whether a session that saw a value of this key, and not only `null`, read the key twice.
+fn rereads_a_value(history: &History, operations: &[Operation]) -> bool {
+    let is_value = |value: ValueId| history.values.get(value.0 as usize) != Some(&Scalar::Null);
+    let with_a_value = operations
+        .iter()
+        .filter(|operation| operation.saw().is_some_and(is_value));
+    let sessions = BTreeSet::from_iter(with_a_value.map(|operation| operation.session.0));
+    rereads(
+        operations
+            .iter()
+            .filter(|operation| sessions.contains(&operation.session.0)),
+    )
+}
+
+/// Whether a session read a key again after an earlier read of it had returned. The operations are in the order of their start.
+pub(crate) fn rereads<'a>(operations: impl Iterator<Item = &'a Operation>) -> bool {
+    let mut first_ends = BTreeMap::new();
+    operations
+        .filter(|operation| operation.saw().is_some())
+        .any(|read| {
+            let first_end = first_ends
+                .entry((read.session.0, read.key.0))
+                .or_insert(u32::MAX);
+            let is_again = *first_end <= read.begins;
+            *first_end = read.ends.unwrap_or(u32::MAX).min(*first_end);
+            is_again
+        })
 }
 
 /// Whether a session did anything that the guarantee is about.

@@ -135,6 +135,30 @@ fn the_order_of_writes_is_tested_only_if_something_shows_it() {
     assert_eq!(verdicts(&[order, writes[0], writes[1]])[2], YES);
 }
 
+#[test]
+fn two_reads_test_monotonic_reads_unless_both_return_nothing() {
+    let write = r#"{"session":"A","op":"write","key":"x","value":1,"invoke":0,"return":9}"#;
+    let read = |value: &str, at: u32| {
+        format!(
+            r#"{{"session":"B","op":"read","key":"x","value":{value},"invoke":{at},"return":{}}}"#,
+            at + 1
+        )
+    };
+    for (first, second, verdict) in [
+        ("null", "null", UNTESTED),
+        ("null", "1", YES),
+        ("0", "0", YES),
+        ("0", "1", YES),
+    ] {
+        let initial = format!(r#"{{"initial":{{"x":{first}}}}}"#);
+        // The later reads are stale, so they take the path for keys that are not linearizable.
+        for at in [1, 11] {
+            let lines = [&initial, write, &read(first, at), &read(second, at + 2)];
+            assert_eq!(verdicts(&lines)[1], verdict, "{lines:?}");
+        }
+    }
+}
+
 /// Whether a session did two things to one key that the guarantee is about.
 fn is_asked(history: &History, guarantee: Guarantee) -> bool {
     let did = |operation: &Operation, wrote: bool| match wrote {

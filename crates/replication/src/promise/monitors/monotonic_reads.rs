@@ -9,7 +9,7 @@
 use smallvec::SmallVec;
 use text::{msg, tr};
 
-use crate::primitives::ids::{Held, Version};
+use crate::primitives::ids::{Held, Value, Version};
 use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::SearchRequest::{Read, Write};
 use crate::promise::declaration::{
@@ -36,7 +36,7 @@ impl Declared for MonotonicReads {
             id: "monotonic-reads", name: msg!(context: "term", "monotonic reads"), also: &[],
             means: msg!("After a reader has seen a value, the same reader never sees an older one."),
         },
-        tested_by: "A read of a key in which the client has already seen a write.",
+        tested_by: "A read of a key that the client has read before, unless all these reads return nothing.",
         details: &[
             "What the client wrote itself does not count here.",
             "If the client has seen siblings, each of them must still be there later, or something newer. A merged value must still contain everything that was merged.",
@@ -94,7 +94,7 @@ pub(crate) struct MonotonicReads {
     keys: usize,
     sessions: Sessions,
     /// By client and key: what the session saw.
-    seen: Vec<Seen>,
+    seen: Vec<EarlierReads>,
     checked: u32,
 }
 
@@ -103,6 +103,15 @@ clone_in_place!(MonotonicReads: keys, sessions, seen, checked);
 /// What a session saw of a key: the versions that no other seen version supersedes, each with the record in
 /// which the session saw it.
 pub(crate) type Seen = SmallVec<[(Version, Seq); 1]>;
+
+/// The reads of one key by one session.
+#[derive(Clone, Debug, Default)]
+struct EarlierReads {
+    versions: Seen,
+    has_read: bool,
+    /// A `start` value counts, although it has no version.
+    has_seen_a_value: bool,
+}
 
 /// A read that misses something that an earlier read showed.
 #[derive(Clone, Copy, Debug)]
@@ -119,7 +128,7 @@ impl MonotonicReads {
         MonotonicReads {
             keys,
             sessions: Sessions::new(clients),
-            seen: vec![Seen::new(); clients * keys],
+            seen: vec![EarlierReads::default(); clients * keys],
             checked: 0,
         }
     }
@@ -162,10 +171,13 @@ impl Monitor for MonotonicReads {
             Kind::Saw { op, key, .. } => {
                 let seen =
                     &mut self.seen[usize::from(op.client.0) * self.keys + usize::from(key.0)];
-                // After a read of nothing, no answer can be older.
-                let has_seen_a_write = !seen.is_empty();
-                let lacking = look(seen, what);
-                let Some(open) = self.sessions.open(op).filter(|_| has_seen_a_write) else {
+                let mut shown = what.iter().filter_map(read_value::held_in);
+                seen.has_seen_a_value |= shown.any(|held| held.value != Value::Absent);
+                let has_read = std::mem::replace(&mut seen.has_read, true);
+                let lacking = look(&mut seen.versions, what);
+                // A read that misses a delete goes back, although it shows no value.
+                let is_test = has_read && seen.has_seen_a_value || lacking.is_some();
+                let Some(open) = self.sessions.open(op).filter(|_| is_test) else {
                     return;
                 };
                 self.checked += 1;
@@ -239,7 +251,7 @@ impl Monitor for MonotonicReads {
 
 #[cfg(test)]
 mod tests {
-    use crate::primitives::ids::Held;
+    use crate::primitives::ids::{Held, Value};
     use crate::promise::tests::histories::*;
     use crate::promise::{Promise, State};
     use crate::trace::{Action, Kind, Seq};
@@ -293,7 +305,25 @@ mod tests {
         history.at(50).read(BOB, BALANCE, F1, first.held());
         history.at(60).read(BOB, BALANCE, L, second.held());
         let verdict = history.verdict(PROMISE);
-        assert_eq!((verdict.state, verdict.checked), (State::Kept, 2));
+        assert_eq!((verdict.state, verdict.checked), (State::Kept, 3));
+    }
+
+    #[test]
+    fn two_reads_test_it_unless_both_return_nothing() {
+        for (value, state) in [
+            (Value::Absent, State::Unknown),
+            (Value::Number(0), State::Kept),
+        ] {
+            let mut history = HistoryBuilder::of(one_leader(3));
+            let start = Held {
+                value,
+                ..Held::default()
+            };
+            history.at(10).read(BOB, BALANCE, F1, start);
+            assert_eq!(history.verdict(PROMISE).state, State::Unknown);
+            history.at(20).read(BOB, BALANCE, F2, start);
+            assert_eq!(history.verdict(PROMISE).state, state);
+        }
     }
 
     #[test]

@@ -256,9 +256,15 @@ fn monotonic_reads(trace: &[Record]) -> Expected {
         let before = all.iter().filter(|other| {
             other.op.client == seen.op.client && other.key == seen.key && other.place < seen.place
         });
-        let versions = before.flat_map(|before| before.held.iter().filter_map(|held| held.version));
-        judged.checked += u32::from(versions.clone().next().is_some());
-        if !versions.into_iter().all(|version| seen.includes(version)) {
+        let earlier = before.flat_map(|before| &before.held);
+        let mut shown = earlier.clone().chain(&seen.held);
+        let is_test =
+            earlier.clone().next().is_some() && shown.any(|held| held.value != Value::Absent);
+        let goes_back = !earlier
+            .filter_map(|held| held.version)
+            .all(|version| seen.includes(version));
+        judged.checked += u32::from(is_test || goes_back);
+        if goes_back {
             judged.broken.push(Seq(seen.place as u32));
         }
     }

@@ -31,9 +31,9 @@ fn alone(random: &mut Random) -> Arc<Scenario> {
 #[test]
 fn a_client_that_is_alone_reads_its_last_write_and_reads_of_nothing_test_nothing() {
     let (mut broken, mut untested) = (0, 0);
-    for number in 0..300 {
+    for number in 0..400 {
         let run = whole(&alone(&mut Random::of(number)), number);
-        let (mut last, mut misses, mut has_seen, mut reads_again) = (None, false, false, false);
+        let (mut last, mut misses, mut has_seen, mut reads) = (None, false, false, 0);
         for record in run.records() {
             match record.kind {
                 Kind::Invoked {
@@ -46,12 +46,13 @@ fn a_client_that_is_alone_reads_its_last_write_and_reads_of_nothing_test_nothing
                 )),
                 Kind::Saw { held, .. } => {
                     misses |= held.write != last;
-                    reads_again |= has_seen;
+                    reads += 1;
                     has_seen |= held.write.is_some();
                 }
                 _ => {}
             }
         }
+        let reads_again = reads > 1 && has_seen;
         assert_eq!(
             run.verdict_of(PromiseId::ReadYourWrites).state == State::Broken,
             misses,
