@@ -8,7 +8,7 @@ use text::time::duration;
 use crate::arguments::LagArguments;
 use crate::arguments::formats::ReportFormat;
 use crate::output::{self, FAINT, TITLE, Text};
-use crate::{Outcome, bytes_of, shown};
+use crate::{Outcome, bytes_of, shown, warn_of};
 
 /// The version of what `--format json` prints.
 const VERSION: u32 = 1;
@@ -16,7 +16,8 @@ const VERSION: u32 = 1;
 pub fn lag(arguments: &LagArguments) -> Result<Outcome, String> {
     let bytes = bytes_of(&arguments.file, BYTES_MAX)?;
     let file = shown(&arguments.file);
-    let standbys = standbys_in(bytes).map_err(|why| format!("{file}: {why}"))?;
+    let (standbys, warnings) = standbys_in(bytes).map_err(|why| format!("{file}: {why}"))?;
+    warn_of(&file, warnings);
     let is_garbled = |it: &&Standby| it.name().contains(char::REPLACEMENT_CHARACTER);
     if let Some(standby) = standbys.iter().find(is_garbled) {
         let name = standby.name();
@@ -41,14 +42,14 @@ pub fn lag(arguments: &LagArguments) -> Result<Outcome, String> {
     Ok(Outcome::fine(print))
 }
 
-fn standbys_in(bytes: Vec<u8>) -> Result<Vec<Standby>, String> {
+fn standbys_in(bytes: Vec<u8>) -> Result<(Vec<Standby>, Vec<String>), String> {
     if bytes.len() > BYTES_MAX {
         return Err(format!("the file is too long: at most {BYTES_MAX} bytes"));
     }
     // psql writes its own remarks in the encoding of the terminal.
     let printed = file::printed(bytes.into())
         .map_err(|kind| Unreadable::Kind(kind).said("the rows are plain text or CSV"))?;
-    pg_stat_replication::read(&String::from_utf8_lossy(&printed))
+    pg_stat_replication::read_with_warnings(&String::from_utf8_lossy(&printed))
 }
 
 fn describe(print: &mut Text, lag: StandbyLag) {

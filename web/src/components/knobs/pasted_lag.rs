@@ -50,7 +50,8 @@ fn answer(app: &AppContext, rows: &str, round_trip: &str) -> Result<Html, String
     if rows.trim().is_empty() {
         return Ok(Html::default());
     }
-    let standbys = pg_stat_replication::read(rows).map_err(|why| format!("No lag: {why}."))?;
+    let (standbys, warnings) =
+        pg_stat_replication::read_with_warnings(rows).map_err(|why| format!("No lag: {why}."))?;
     let is_given = !round_trip.trim().is_empty();
     let round_trip_us = is_given.then(|| pg_stat_replication::round_trip_us(round_trip));
     let round_trip_us = round_trip_us.transpose();
@@ -66,7 +67,13 @@ fn answer(app: &AppContext, rows: &str, round_trip: &str) -> Result<Html, String
             html! { <p class="why">{ around(&sentences(&said), html! { <bdi>{ standby.name() }</bdi> }) }</p> }
         }
     };
-    Ok(standbys.iter().map(one).collect())
+    let warning =
+        |said: &String| html! { <p class="doubted" lang="en">{ format!("Warning: {said}.") }</p> };
+    Ok(warnings
+        .iter()
+        .map(warning)
+        .chain(standbys.iter().map(one))
+        .collect())
 }
 
 /// A bar for each place of the lag, and a button that gives it to the scenario.

@@ -24,6 +24,15 @@ pub fn us(text: &str) -> Option<u64> {
     Some(sum)
 }
 
+/// Whether a cell is a whole number above 0 without a unit: `56`, `56.0`, `16,384` or `1.6E+07`.
+pub fn may_be_a_count(cell: &str) -> bool {
+    let has_thousands = cell
+        .split_once(',')
+        .is_some_and(|(_, last)| last.len() == 3);
+    scaled(cell, SECOND_US)
+        .is_some_and(|us| us >= SECOND_US && (us % SECOND_US == 0 || has_thousands))
+}
+
 fn unit_us(word: &str) -> Option<u64> {
     Some(match word.trim_end_matches('s') {
         "year" => 360 * DAY_US,

@@ -83,24 +83,52 @@ pub struct StandbyLag {
 /// # Errors
 /// If the text is too long, is no such table, or has no row with all three lags. The sentence says what is needed.
 pub fn read(pasted: &str) -> Result<Vec<Standby>, String> {
+    read_with_warnings(pasted).map(|(standbys, _)| standbys)
+}
+
+/// The same, with a warning for each row that is left out, and one if the lags may be bytes.
+///
+/// # Errors
+/// As [`read`].
+#[doc(hidden)]
+pub fn read_with_warnings(pasted: &str) -> Result<(Vec<Standby>, Vec<String>), String> {
     if pasted.len() > BYTES_MAX {
         return Err(format!("the text is too long: at most {BYTES_MAX} bytes"));
     }
     let rows = rows::of(&text::file::tidy(pasted))?;
-    let standbys = rows
-        .iter()
-        .zip(1..)
+    let (mut standbys, mut warnings, mut question) = (Vec::new(), Vec::new(), None);
+    for (row, number) in rows.iter().zip(1..) {
         // The first row has nothing above it to sum up.
-        .filter(|(row, number)| *number == 1 || !row.is_summary())
-        .map(|(row, number)| Standby::of(row, number));
-    let standbys: Vec<Standby> = standbys.collect::<Result<_, _>>()?;
+        if let Some(label) = row.summary_label().filter(|_| number > 1) {
+            let label = text::escape::quoted(label);
+            warnings.push(format!("row {number} is left out, because {label} names a summary of other rows. If it is a standby, rename it"));
+        } else {
+            standbys.push(Standby::of(row, number)?);
+            question = question.or_else(|| ask_about_bytes(row, number));
+        }
+    }
+    warnings.extend(question);
     if standbys.is_empty() {
         return Err(format!("there is no row. Run this on the primary: {QUERY}"));
     }
     if standbys.iter().all(|standby| standby.lags_us.is_none()) {
         return Err(format!("each row has an empty lag. {EMPTY}"));
     }
-    Ok(standbys)
+    Ok((standbys, warnings))
+}
+
+/// Many monitoring queries give the results of `pg_wal_lsn_diff` the names of the view's own columns.
+fn ask_about_bytes(row: &rows::StandbyRow, number: usize) -> Option<String> {
+    let mut cells = COLUMNS
+        .into_iter()
+        .filter_map(|column| Some((column, row.cell(column)?)));
+    let (column, cell) = cells.find(|(_, cell)| interval::may_be_a_count(cell))?;
+    Some(format!(
+        "row {number}, {column}: is {} a number of bytes, as from pg_wal_lsn_diff? It is read as {}. \
+         Bytes don't tell a lag in time. To get the times, run: {QUERY}",
+        text::phrase::cut(cell, 40),
+        duration(interval::us(cell)?)
+    ))
 }
 
 impl Standby {

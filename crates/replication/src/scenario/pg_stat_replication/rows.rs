@@ -15,25 +15,21 @@ pub struct StandbyRow(Vec<(String, String)>);
 
 impl StandbyRow {
     pub fn cell(&self, column: &str) -> Option<&str> {
-        let found = self
-            .0
-            .iter()
-            .find(|(name, _)| name.eq_ignore_ascii_case(column));
+        let found = self.0.iter().find(|(name, _)| is_heading(name, column));
         found.map(|(_, cell)| cell.as_str())
     }
 
-    /// Whether it is labelled as a total or an average. A row with an address is a standby, whatever its name is.
-    pub fn is_summary(&self) -> bool {
+    /// Its label, if that names a total or an average. A row with an address is a standby, whatever its name is.
+    pub fn summary_label(&self) -> Option<&str> {
         let is_label = |cell: &str| {
             let label = cell.replace([' ', ':', '*'], "").to_lowercase();
             SUMMARIES.split_whitespace().any(|known| known == label)
         };
         let first = self.0.first().map(|(_, cell)| cell.as_str());
         let mut labels = first.into_iter().chain(self.cell("application_name"));
-        labels.any(is_label)
-            && self
-                .cell("client_addr")
-                .is_none_or(|cell| is_null(cell) || is_label(cell))
+        let address = self.cell("client_addr");
+        let has_address = address.is_some_and(|cell| !is_null(cell) && !is_label(cell));
+        labels.find(|cell| !has_address && is_label(cell))
     }
 }
 
@@ -337,14 +333,17 @@ const COLUMNS_MAX: usize = 64;
 const NAME: usize = 3;
 const STATE: usize = 18;
 
+/// Dashboards write `write_lag` as "Write Lag".
+fn is_heading(cell: &str, column: &str) -> bool {
+    cell.replace(' ', "_").eq_ignore_ascii_case(column)
+}
+
 fn is_lag_column(cell: &str) -> bool {
-    COLUMNS
-        .iter()
-        .any(|column| cell.eq_ignore_ascii_case(column))
+    COLUMNS.iter().any(|column| is_heading(cell, column))
 }
 
 fn is_read_column(cell: &str) -> bool {
-    is_lag_column(cell) || cell.eq_ignore_ascii_case("application_name")
+    is_lag_column(cell) || is_heading(cell, "application_name")
 }
 
 /// Whether semicolons or spaces separate the cells, and each comma is inside a number.

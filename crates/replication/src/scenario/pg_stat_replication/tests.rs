@@ -242,3 +242,27 @@ fn a_row_of_totals_is_no_standby() {
         assert_eq!(lags_us(&pasted).len(), standbys, "{pasted}");
     }
 }
+
+#[test]
+fn whole_numbers_get_a_question_and_rows_that_are_left_out_are_named() {
+    let warnings = |rows: &str| {
+        let table = format!("Application Name;Write Lag;Flush Lag;Replay Lag\n{rows}");
+        super::read_with_warnings(&table).unwrap().1
+    };
+    for count in ["56", "56.0", "16,384", "1.6E+07"] {
+        let asked = warnings(&format!("a;0;0;0\nb;0;0;{count}\nc;8;8;8"));
+        let question = format!("row 2, replay_lag: is {count} a number of bytes");
+        assert!(
+            asked.len() == 1 && asked[0].starts_with(&question),
+            "{asked:?}"
+        );
+    }
+    for time in ["0", "0.056", "0,056", "1.5", "56 secs", "00:00:56"] {
+        assert_eq!(warnings(&format!("a;0;0;{time}")), [""; 0]);
+    }
+    let said = warnings("a;0.5;0.5;0.5\nb;0.5;0.5;0.5\nTotal;1;1;1");
+    assert!(
+        said.len() == 1 && said[0].starts_with("row 3 is left out, because \"Total\""),
+        "{said:?}"
+    );
+}
