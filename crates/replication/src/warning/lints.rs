@@ -23,7 +23,7 @@ pub(super) fn all(scenario: &Scenario) -> Vec<Warning> {
 
 /// Where the document asks for something. It is displayed as a JSON pointer.
 #[derive(Clone, Copy)]
-enum Origin {
+pub(super) enum Origin {
     Step { client: usize, step: usize },
     Script(usize),
 }
@@ -50,7 +50,7 @@ fn steps(scenario: &Scenario) -> impl Iterator<Item = (Origin, &Step)> {
 }
 
 /// What steps and the script let clients do.
-fn acts(scenario: &Scenario) -> impl Iterator<Item = (Origin, &Act)> {
+pub(super) fn acts(scenario: &Scenario) -> impl Iterator<Item = (Origin, &Act)> {
     let script = scenario.script.iter();
     let scripted = script.filter_map(|entry| match &entry.does {
         Intervention::Do { act, .. } => Some((Origin::Script(entry.entry.into()), act)),

@@ -7,6 +7,7 @@
 mod ignored;
 mod left_out;
 mod lints;
+mod overflow;
 mod thousands;
 
 use std::fmt;
@@ -83,6 +84,8 @@ pub enum WarningKind {
     ClientsGiveUp,
     /// The settings are those of a real system, which would behave differently in this scenario.
     LeftOut,
+    /// The result of a write is too large for a number.
+    Overflow,
 }
 
 impl Warning {
@@ -122,6 +125,7 @@ fn all(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> Vec<Warning> 
     let confusable = alike("clients", &names.clients).or_else(|| alike("keys", &names.keys));
     let alike = confusable.map(|said| Warning::new(WarningKind::ConfusableNames, "/clients", said));
     let mut all = lints::all(scenario);
+    all.extend(overflow::first(scenario, seeds.start, events_max));
     all.extend(ignored::in_all_runs(scenario, seeds, events_max));
     all.extend(left_out::all(scenario));
     // Two spellings of one key also leave one of them unwritten.

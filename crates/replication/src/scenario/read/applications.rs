@@ -37,6 +37,17 @@ impl Formula {
             (Some((_, plus)), _) => Value::Number(plus),
         }
     }
+
+    /// Whether [`Formula::of`] saturates.
+    pub fn overflows(self, seen: Value) -> bool {
+        let (Some((times, plus)), Value::Number(seen)) = (self.terms, seen) else {
+            return false;
+        };
+        let product = seen.checked_mul(times);
+        product
+            .and_then(|product| product.checked_add(plus))
+            .is_none()
+    }
 }
 
 impl Scenario {
