@@ -6,7 +6,7 @@ use text::number::grouped;
 use text::{tr, trn};
 
 use crate::dice::Dice;
-use crate::{ClassSeed, Question, QuestionKind, QuestionVersion};
+use crate::{ClassSeed, ListRules, Question, QuestionKind, QuestionVersion};
 
 /// The most students of a class.
 pub const STUDENTS_MAX: usize = 1_000;
@@ -30,6 +30,8 @@ pub struct ClassPlan {
     pub each: usize,
     /// With the same seed, a student of the same name gets the same questions.
     pub seed: ClassSeed,
+    /// How the list of names was read.
+    pub list_rules: ListRules,
 }
 
 /// The questions of one student.

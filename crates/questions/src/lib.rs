@@ -38,7 +38,7 @@ pub use class::{ClassPlan, EACH_MAX, QUESTIONS_MAX, STUDENTS_MAX, Variant, numbe
 pub use drawing::Illustration;
 pub use kinds::Facts;
 pub use kinds::notation::textbook_history;
-pub use names::{NAMES_BYTES_MAX, Roster};
+pub use names::{ListRules, NAMES_BYTES_MAX, Roster};
 pub use progress::{PracticeProgress, ROUND_QUESTIONS};
 pub use question::{
     AnswerChoice, DefinedTerm, Evidence, Question, QuestionKind, QuestionTemplate, Witness,

@@ -1,6 +1,8 @@
 //! A list of students, as teachers have it: a name on each line, or a table from a spreadsheet or a course platform.
 //!
-//! A student's questions depend on the bytes of the name. So a list that gives other names than in a release must get a doubt.
+//! A student's questions depend on the bytes of the name. So a change of how names are read needs new [`ListRules`].
+
+use std::collections::BTreeMap;
 
 use text::confusables::is_blank;
 use text::escape::quoted;
@@ -34,12 +36,41 @@ const SECOND_FAMILY: &str = "secondsurname secondlastname surname2 lastname2 seg
     apellido2 apellidomaterno materno";
 /// Family names that stand before the given name.
 const LEADING_FAMILY: &str = "姓 姓氏 苗字 성";
+/// Release 1.1.0 did not know these. They choose a column only in a table that it refused, so all names stay as they were.
+const MORE_WHOLE: &str = "alumnos alumnas alumna alumnoa alumnosas alumnado estudiantes nombres nombreyapellido nombreyapellidos \
+    nombresyapellidos apellidoynombre apellidosynombre apellidosynombres apellidosnombre nombredelalumno nombredelestudiante \
+    participante participantes listadealumnos listadeestudiantes nome nomes nomecompleto nomedoaluno aluno alunos estudante estudantes \
+    nomeecognome cognomeenome nominativo studente studenti alunno alunni étudiants etudiant etudiants étudiante élève élèves noms \
+    nomcomplet nometprénom nometprenom nomprénom prénometnom prénomnom namen studierende studenten schüler teilnehmende teilnehmerin \
+    vorundnachname vollständigername naam namn navn nimi imięinazwisko adsoyad adısoyadı öğrenci фио студент студенты họvàtên họtên \
+    nama namalengkap الاسم اسمالطالب 学生姓名 学生 学员 学员姓名 名字 名单 学生名单 學生姓名 學生 氏名 名前 学生氏名 이름 성명 학생 \
+    fullnames studentfullname firstandlastname nameandsurname participantname learners pupil pupils attendee attendees roster classlist studentlist";
 /// What a list may have in place of names.
 const OTHER: &str = "email emails emailaddress emailaddresses mail emailadresse correo correoelectrónico courriel 邮箱 \
     username usernames user users userid login loginid netid benutzername usuario 用户名 \
     id ids idnumber studentid studentids studentnumber studentno studentemail rollno rollnumber matrikelnummer matrícula 学号";
 /// Rows that spreadsheets and Canvas put among the students.
 const NO_STUDENTS: [&str; 4] = ["total", "sum", "average", "points possible"];
+
+/// Which headings count. The rules of a release give the names, and so the answer key, of the sheets that it made.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum ListRules {
+    /// Those of 1.0.0 and before.
+    Release1_0,
+    /// Those of 1.1.0.
+    Release1_1,
+    /// Today's.
+    #[default]
+    Newest,
+}
+
+impl ListRules {
+    /// The earlier rules, by the version of their release.
+    pub const RELEASED: [(&str, ListRules); 2] = [
+        ("1.0.0", ListRules::Release1_0),
+        ("1.1.0", ListRules::Release1_1),
+    ];
+}
 
 /// A list that was read.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -63,12 +94,23 @@ impl Roster {
     /// # Errors
     /// One that names the line, what is wrong there, and what to do.
     pub fn read(file: &[u8]) -> Result<Roster, String> {
+        Roster::read_by(file, ListRules::Newest)
+    }
+
+    /// The same by these rules.
+    ///
+    /// # Errors
+    /// As [`Roster::read`].
+    pub fn read_by(file: &[u8], rules: ListRules) -> Result<Roster, String> {
         let text = decoded(file)?;
         let mut names = Roster {
             students: Vec::new(),
             doubts: Vec::new(),
         };
-        let listed = listed(&text, &mut names.doubts)?;
+        let listed = listed(&text, rules, &mut names.doubts)?;
+        if rules == ListRules::Newest {
+            names.doubts.extend(renamed_doubt(&text, &listed));
+        }
         names.doubts.extend(decomposed_doubt(&listed));
         for (line, name) in listed {
             let name = Vec::from_iter(name.split_whitespace()).join(" ");
@@ -151,13 +193,31 @@ fn decomposed_doubt(names: &[(usize, String)]) -> Option<String> {
     ))
 }
 
+/// A doubt if 1.0.0 accepted this list, and gave a student another name.
+fn renamed_doubt(text: &str, names: &[(usize, String)]) -> Option<String> {
+    let earlier = BTreeMap::from_iter(listed(text, ListRules::Release1_0, &mut Vec::new()).ok()?);
+    names.iter().find_map(|(line, name)| {
+        let old = earlier.get(line).filter(|old| old.trim() != name.trim())?;
+        Some(format!(
+            "line {line}: {} was {} in Replicascope 1.0.0, and so had other questions. \
+            For the key of sheets from 1.0.0, add --names-as 1.0.0 to the command, or list the names as they are on those sheets",
+            quoted(name.trim()),
+            quoted(old.trim())
+        ))
+    })
+}
+
 /// The names, each with the number of its line.
-fn listed(text: &str, doubts: &mut Vec<String>) -> Result<Vec<(usize, String)>, String> {
+fn listed(
+    text: &str,
+    rules: ListRules,
+    doubts: &mut Vec<String>,
+) -> Result<Vec<(usize, String)>, String> {
     let tables = DELIMITERS.map(|delimiter| (delimiter, rows(text, delimiter)));
     // The right delimiter splits the header, or else most rows.
     let split = |rows: &[Row]| rows.iter().filter(|row| row.cells.len() > 1).count();
     let best = tables.iter().rev().max_by_key(|(_, rows)| {
-        let has_columns = header(rows).is_some_and(|(place, _)| rows[place].cells.len() > 1);
+        let has_columns = header(rows, rules).is_some_and(|(place, _)| rows[place].cells.len() > 1);
         (has_columns, split(rows))
     });
     let (delimiter, rows) = best.expect("there are delimiters");
@@ -168,7 +228,9 @@ fn listed(text: &str, doubts: &mut Vec<String>) -> Result<Vec<(usize, String)>, 
         let line = row.line;
         return Err(format!("line {line}: a quotation mark is not closed"));
     }
-    let (body, columns) = match header(rows) {
+    let whole = further_header(rows).filter(|_| rules == ListRules::Newest);
+    let header = header(rows, rules).or(whole.map(|(place, _)| (place, Vec::new())));
+    let (body, mut columns) = match header {
         Some((place, columns)) => {
             doubts.extend(rows[..place].iter().map(|row| {
                 let (line, words) = (row.line, quoted(row.cells.join(" ").trim()));
@@ -188,9 +250,10 @@ fn listed(text: &str, doubts: &mut Vec<String>) -> Result<Vec<(usize, String)>, 
     let wide = Vec::from_iter(body.iter().filter(|row| row.filled().count() > 2));
     if columns.is_none() && wide.len() * 2 > body.len() {
         let (line, count) = (wide[0].line, wide[0].filled().count());
-        return Err(format!(
+        let (_, column) = whole.ok_or_else(|| format!(
             "line {line} has {count} columns: call one of them “Name” in a header, or write one name on each line"
-        ));
+        ))?;
+        columns = Some(vec![column]);
     }
     let name = |row: &Row| match &columns {
         Some(columns) => {
@@ -271,9 +334,9 @@ fn rows(text: &str, delimiter: u8) -> Vec<Row> {
 
 /// The place of the header among the rows, and the columns that make a name. A title such as "Students" may stand above it.
 /// A header such as "Email" has no such columns.
-fn header(rows: &[Row]) -> Option<(usize, Vec<usize>)> {
+fn header(rows: &[Row], rules: ListRules) -> Option<(usize, Vec<usize>)> {
     let top = || rows.iter().take(HEADER_ROWS).enumerate();
-    let headers = top().filter_map(|(place, row)| Some((place, name_columns(row)?)));
+    let headers = top().filter_map(|(place, row)| Some((place, name_columns(row, rules)?)));
     let best = headers.min_by_key(|(place, _)| rows[*place].filled().count() == 1);
     best.or_else(|| {
         let (place, _) = top().find(|(_, row)| row.column(OTHER).is_some())?;
@@ -281,16 +344,28 @@ fn header(rows: &[Row]) -> Option<(usize, Vec<usize>)> {
     })
 }
 
-/// A doubt if these columns may give only a part of each name, or give other names than in release 1.0.0.
+/// The row and the column of a heading of [`MORE_WHOLE`]. Only titles stand above it.
+fn further_header(rows: &[Row]) -> Option<(usize, usize)> {
+    let top = &rows[..rows.len().min(HEADER_ROWS)];
+    // In "Ana, Aluno", the word is a role, which other rows have too.
+    let heading = |place: usize| {
+        let column = top.get(place)?.column(MORE_WHOLE)?;
+        let repeats = top[place + 1..]
+            .iter()
+            .any(|row| row.column(MORE_WHOLE) == Some(column));
+        (!repeats).then_some((place, column))
+    };
+    let titles = top
+        .iter()
+        .take_while(|row| row.filled().count() == 1)
+        .count();
+    (0..=titles).rev().find_map(heading)
+}
+
+/// A doubt if these columns may give only a part of each name.
 fn columns_doubt(header: &Row, columns: &[usize]) -> Option<String> {
     let headings = columns.iter().map(|column| quoted(&header.cells[*column]));
     let (line, headings) = (header.line, Vec::from_iter(headings).join(" + "));
-    if extended_columns(header).is_some() {
-        return Some(format!(
-            "line {line}: each name is {headings}. Replicascope 1.0.0 read other names here, and so gave other questions. \
-            To make the answer key for its sheets, list the names as they are on those sheets, in the same order"
-        ));
-    }
     (columns.len() == 1 && header.column(WHOLE).is_none()).then(|| {
         format!(
             "line {line}: the names come only from the column {headings}. \
@@ -299,8 +374,10 @@ fn columns_doubt(header: &Row, columns: &[usize]) -> Option<String> {
     })
 }
 
-fn name_columns(row: &Row) -> Option<Vec<usize>> {
-    extended_columns(row).or_else(|| basic_columns(row))
+fn name_columns(row: &Row, rules: ListRules) -> Option<Vec<usize>> {
+    extended_columns(row)
+        .filter(|_| rules != ListRules::Release1_0)
+        .or_else(|| basic_columns(row))
 }
 
 /// The columns of all parts of a name, if they add to the basic ones. So a list that has whole names keeps its questions.

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueHint::FilePath};
-use questions::{ClassPlan, ClassSeed, EACH_MAX, QuestionKind, STUDENTS_MAX};
+use questions::{ClassPlan, ClassSeed, EACH_MAX, ListRules, QuestionKind, STUDENTS_MAX};
 
 use super::formats::QuestionFormat;
 use super::output::Outputs;
@@ -17,6 +17,9 @@ pub struct QuestionsArguments {
     /// The students: a name on each line, a CSV table with a header, or - for standard input
     #[arg(long, value_name = "FILE", value_hint = FilePath, conflicts_with = "count")]
     pub names: Option<OsString>,
+    /// Read the list as this release did, to make the key of its sheets again
+    #[arg(long, value_name = "VERSION", requires = "names", conflicts_with = "count", value_parser = list_rules())]
+    names_as: Option<ListRules>,
     /// Make this many variants without names, at most 1,000
     #[arg(long, value_name = "N", default_value = "1", value_parser = one_to(STUDENTS_MAX))]
     pub count: usize,
@@ -52,6 +55,7 @@ impl QuestionsArguments {
             kinds: QuestionKind::ALL.into_iter().filter(is_asked).collect(),
             each: self.each,
             seed: self.seed,
+            list_rules: self.names_as.unwrap_or_default(),
         }
     }
 
@@ -94,4 +98,13 @@ fn one_to(max: usize) -> impl Fn(&str) -> Result<usize, String> + Clone {
 fn kind() -> impl TypedValueParser<Value = QuestionKind> {
     PossibleValuesParser::new(QuestionKind::ALL.map(QuestionKind::name))
         .map(|name| QuestionKind::named(&name).expect("it is listed"))
+}
+
+fn list_rules() -> impl TypedValueParser<Value = ListRules> {
+    PossibleValuesParser::new(ListRules::RELEASED.map(|(version, _)| version)).map(|given| {
+        let release = ListRules::RELEASED
+            .into_iter()
+            .find(|(version, _)| *version == given);
+        release.expect("it is listed").1
+    })
 }

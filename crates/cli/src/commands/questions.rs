@@ -3,7 +3,7 @@
 use std::ffi::OsStr;
 
 use ::questions::files::{Key, json, moodle, sheet};
-use ::questions::{NAMES_BYTES_MAX, Roster, numbered};
+use ::questions::{ListRules, NAMES_BYTES_MAX, Roster, numbered};
 use text::escape::quoted;
 use text::number::count;
 
@@ -19,11 +19,11 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
     for (path, _) in &outputs {
         files::check_output(path, arguments.names.as_slice())?;
     }
+    let plan = arguments.plan();
     let students = match &arguments.names {
-        Some(file) => students_in(file)?,
+        Some(file) => students_in(file, plan.list_rules)?,
         None => numbered(arguments.count),
     };
-    let plan = arguments.plan();
     plan.check(students.len())?;
     let variants = plan.variants(&students);
     let key = if arguments.no_key {
@@ -67,8 +67,8 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
     Ok(outcome)
 }
 
-fn students_in(file: &OsStr) -> Result<Vec<String>, String> {
-    let names = Roster::read(&bytes_of(file, NAMES_BYTES_MAX)?);
+fn students_in(file: &OsStr, rules: ListRules) -> Result<Vec<String>, String> {
+    let names = Roster::read_by(&bytes_of(file, NAMES_BYTES_MAX)?, rules);
     let names = names.map_err(|error| format!("{}: {error}", shown(file)))?;
     warn_of(&shown(file), names.doubts);
     Ok(names.students)

@@ -2,7 +2,8 @@
 
 use super::{INSTRUCTIONS, definitions, escaped};
 use crate::{
-    ClassPlan, Question, QuestionAddress, QuestionSeries, QuestionVersion, Variant, numbered,
+    ClassPlan, ListRules, Question, QuestionAddress, QuestionSeries, QuestionVersion, Variant,
+    numbered,
 };
 
 const STYLE: &str = include_str!("sheet.css");
@@ -56,9 +57,15 @@ fn command(plan: &ClassPlan, variants: &[Variant]) -> String {
         true => format!("--count {}", variants.len()),
         false => "--names class.csv".to_owned(),
     };
+    let release = ListRules::RELEASED
+        .iter()
+        .find(|(_, rules)| *rules == plan.list_rules);
+    let rules = release.map_or(String::new(), |(version, _)| {
+        format!(" --names-as {version}")
+    });
     let kinds = Vec::from_iter(plan.kinds.iter().map(|kind| kind.name())).join(",");
     format!(
-        "replicascope questions {whom} --kind {kinds} --each {} --seed {} -o quiz.html",
+        "replicascope questions {whom}{rules} --kind {kinds} --each {} --seed {} -o quiz.html",
         plan.each, plan.seed
     )
 }

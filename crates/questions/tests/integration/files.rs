@@ -12,6 +12,7 @@ const AWKWARD: &str = "<script>\"O'Neil\" & ]]> Zoë\u{1b}";
 
 fn class() -> (ClassPlan, Vec<Variant>) {
     let plan = ClassPlan {
+        list_rules: questions::ListRules::Newest,
         title: "Week 3 <a/b> &/".to_owned(),
         kinds: QuestionKind::USUAL.to_vec(),
         each: 2,

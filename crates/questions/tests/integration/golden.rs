@@ -34,6 +34,7 @@ fn golden(version: QuestionVersion) -> String {
         writeln!(golden, "{} 0..1000: {fnv:016x}", kind.name()).expect("a string grows");
     }
     let plan = ClassPlan {
+        list_rules: questions::ListRules::Newest,
         title: String::new(),
         kinds: QuestionKind::USUAL.to_vec(),
         each: 2,

@@ -1,6 +1,6 @@
 //! Lists of students, as people save them.
 
-use questions::{NAMES_BYTES_MAX, Roster};
+use questions::{ListRules, NAMES_BYTES_MAX, Roster};
 
 fn students(file: impl AsRef<[u8]>) -> Vec<String> {
     let names = Roster::read(file.as_ref()).expect("a list");
@@ -159,11 +159,42 @@ fn all_parts_of_a_name_are_read_and_the_way_to_an_old_key_is_said() {
         ("学号,名,姓\n1,明,李", "李 明"),
     ] {
         assert_eq!(students(file), [name]);
-        assert!(
-            doubts(file).contains("as they are on those sheets"),
-            "{file}"
+    }
+}
+
+#[test]
+fn a_doubt_comes_only_if_a_release_made_sheets_with_other_names() {
+    assert!(doubts("Cognome,Nome\nGil,Ana").contains("--names-as 1.0.0"));
+    assert!(doubts("Nombre,Apellido,2º apellido\nAna,Gil,Paz").contains("--names-as 1.0.0"));
+    assert_eq!(
+        doubts("Nome,Sobrenome,Endereço de email\nAna,Gil,a@example.org"),
+        ""
+    );
+}
+
+#[test]
+fn a_common_header_is_no_student_and_changes_no_name() {
+    for header in [
+        "Alumnos",
+        "Nombre y apellidos",
+        "学生姓名",
+        "Nom et prénom",
+        "ALUMNO/A",
+    ] {
+        for file in [
+            format!("{header}\nGil, Ana\nLi"),
+            format!("{header};Grupo\nAna;A\nLi;B"),
+        ] {
+            let released = Roster::read_by(file.as_bytes(), ListRules::Release1_1).unwrap();
+            assert_eq!(students(&file), released.students[1..]);
+            assert_eq!(doubts(&file), "");
+        }
+        assert_eq!(
+            students(format!("2027\nN;{header};Grupo\n1;Ana;A")),
+            ["Ana"]
         );
     }
+    assert_eq!(students("Ana;Aluno\nLi;Aluno").len(), 2);
 }
 
 #[test]

@@ -383,6 +383,7 @@ fn most_stories_of_a_kind_differ() {
 #[test]
 fn a_class_can_get_them_on_sheets_and_in_moodle() {
     let plan = ClassPlan {
+        list_rules: questions::ListRules::Newest,
         title: ClassPlan::TITLE.to_owned(),
         kinds: vec![QuestionKind::CatchUp],
         each: 1,

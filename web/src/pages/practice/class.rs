@@ -6,8 +6,8 @@ use controls::storage::files::file_name;
 use js_sys::{Math, Uint8Array};
 use questions::files::{Key, moodle, sheet};
 use questions::{
-    ClassPlan, ClassSeed, EACH_MAX, NAMES_BYTES_MAX, QuestionKind, QuestionVersion, Roster,
-    STUDENTS_MAX, Variant, numbered,
+    ClassPlan, ClassSeed, EACH_MAX, ListRules, NAMES_BYTES_MAX, QuestionKind, QuestionVersion,
+    Roster, STUDENTS_MAX, Variant, numbered,
 };
 use text::language::{in_english, reworded, sentences, untranslated};
 use text::{msg, tr};
@@ -75,6 +75,7 @@ impl Fields {
         let kinds = QuestionKind::ALL.into_iter().zip(&self.kinds);
         let seed = platform::value_of(&self.seed).trim().parse::<ClassSeed>();
         let plan = ClassPlan {
+            list_rules: ListRules::Newest,
             title: platform::value_of(&self.title),
             kinds: kinds
                 .filter_map(|(kind, field)| is_on(field).then_some(kind))
