@@ -167,7 +167,6 @@ fn a_mistake_gets_one_error_and_leaves_the_old_file_alone() {
         ("a.gif", "double-transfe", "Did you mean the story"),
         ("a.gif", "double-transfer --at 1e9", "the run ends at"),
         ("a.gif", "double-transfer --from 9 --to 3", "before --to"),
-        ("a.gif", "double-transfer --size 320x200", "needs a height"),
         ("a.gif", "double-transfer --scale 4", "at most 4 million"),
         (
             "a.gif",
@@ -239,4 +238,16 @@ fn a_text_is_drawn_at_its_last_say_and_a_refused_one_gets_its_edit() {
         refused.contains("add “x = 1 reaches B” before line 4"),
         "{refused}"
     );
+}
+
+#[test]
+fn a_small_picture_shrinks_its_words_and_keeps_its_size() {
+    let folder = Folder::new("small");
+    for (story, width, height) in [("nine-copies", 480, 270), ("double-transfer", 320, 200)] {
+        let svg = folder.svg(&format!("{story} --size {width}x{height}"));
+        assert!(
+            svg.contains(&format!("width=\"{width}\" height=\"{height}\"")),
+            "{svg}"
+        );
+    }
 }

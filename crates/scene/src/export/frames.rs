@@ -39,6 +39,10 @@ const UNTITLED: &str = msg!("A figure");
 const SAID_MAX: usize = 3;
 /// The least height of the stage or the diagram.
 pub const DRAWN_HEIGHT_MIN: u32 = 180;
+/// If the words leave less than that, the whole picture shrinks by this factor until they don't.
+const ZOOM_STEP: f64 = 0.97;
+/// It shrinks no further than this, and gets higher instead.
+const ZOOM_MIN: f64 = 0.1;
 /// The room around the words.
 const MARGIN: u32 = 16;
 
@@ -75,7 +79,7 @@ pub struct PictureStyle {
 pub struct Frames {
     still: Still,
     look: PictureStyle,
-    /// By how much a picture is enlarged. All lengths here are those before that.
+    /// By how much a picture is enlarged or shrunk. All lengths here are those before that.
     zoom: f64,
     width: u32,
     /// The heights of the title, of the stage or the diagram, and of the longest caption.
@@ -94,24 +98,16 @@ impl Frames {
             let by = |length: u32, usual: u32| f64::from(length) / f64::from(usual);
             by(width, SLIDE.0).min(by(height, SLIDE.1)).max(1.0)
         });
-        let shrunk = |length: u32| (f64::from(length) / zoom) as u32;
         let mut frames = Frames {
             still,
             look,
             zoom,
             diagram: None,
             is_series: shots.len() > 1,
-            width: look.size.map_or(WIDTH, |(width, _)| shrunk(width)),
+            width: WIDTH,
             rows: [0; 3],
         };
-        let (mut above, mut below) = (0, 0);
-        if look.has_words {
-            above = frames.title(&mut Vec::new());
-            for shot in shots {
-                frames.still.seek(shot.at);
-                below = below.max(frames.caption(0, &mut Vec::new()) + MARGIN);
-            }
-        }
+        let (above, below) = frames.fit_words(shots);
         let diagram = |height: u32| {
             let Subject::Diagram(view) = look.subject else {
                 return None;
@@ -130,7 +126,7 @@ impl Frames {
             ))
         };
         let drawn = match look.size {
-            Some((_, height)) => shrunk(height).saturating_sub(above + below),
+            Some((_, height)) => frames.unzoomed(height).saturating_sub(above + below),
             None => diagram(STAGE_HEIGHT).map_or(STAGE_HEIGHT, |diagram| {
                 DIAGRAM_HEIGHT.0 + DIAGRAM_HEIGHT.1 * diagram.lanes.len() as u32
             }),
@@ -140,7 +136,41 @@ impl Frames {
         frames
     }
 
-    /// The width and the height of each picture. It is higher than the look says if that leaves no room for the words.
+    fn unzoomed(&self, length: u32) -> u32 {
+        (f64::from(length) / self.zoom) as u32
+    }
+
+    /// Sets the zoom and the width at which the words leave room for the drawing. Returns the heights of the title and of the
+    /// longest caption.
+    fn fit_words(&mut self, shots: &[Shot]) -> (u32, u32) {
+        let mut captions = Vec::new();
+        for shot in shots {
+            if self.look.has_words {
+                self.still.seek(shot.at);
+                captions.push(self.caption());
+            }
+        }
+        loop {
+            self.width = self
+                .look
+                .size
+                .map_or(WIDTH, |(width, _)| self.unzoomed(width));
+            let heights = captions
+                .iter()
+                .map(|caption| self.write_caption(caption, 0, &mut Vec::new()));
+            let Some(below) = heights.max().map(|height| height + MARGIN) else {
+                return (0, 0);
+            };
+            let above = self.title(&mut Vec::new());
+            let fits = |(_, height)| above + DRAWN_HEIGHT_MIN + below <= self.unzoomed(height);
+            if self.look.size.is_none_or(fits) || self.zoom < ZOOM_MIN {
+                return (above, below);
+            }
+            self.zoom *= ZOOM_STEP;
+        }
+    }
+
+    /// The width and the height of each picture.
     pub fn size(&self) -> (u32, u32) {
         let needed = (f64::from(self.rows.iter().sum::<u32>()) * self.zoom) as u32;
         let (width, height) = self.look.size.unwrap_or((self.width, 0));
@@ -157,7 +187,13 @@ impl Frames {
                 self.transform(0)
             ),
         };
-        let (w, h) = (width.into(), height.into());
+        // The zoom is rounded down in the SVG, so the ground of a shrunk picture needs some to spare.
+        let cover = if self.zoom < 1.0 {
+            1.02 / self.zoom
+        } else {
+            1.0
+        };
+        let (w, h) = (f64::from(width) * cover, f64::from(height) * cover);
         let whole = Rect {
             x: 0.0,
             y: 0.0,
@@ -167,7 +203,7 @@ impl Frames {
         let mut ground = vec![Shape::new("picture-ground", Form::Rect(whole, 0.0))];
         if self.look.has_words {
             self.title(&mut ground);
-            self.caption(self.rows[0] + self.rows[1], &mut ground);
+            self.write_caption(&self.caption(), self.rows[0] + self.rows[1], &mut ground);
         }
         out.shapes(&ground);
         self.next_layer(&mut out);
@@ -231,12 +267,15 @@ impl Frames {
         }
     }
 
-    /// Adds the caption below a height, and returns how far down it goes.
-    fn caption(&self, top: u32, shapes: &mut Vec<Shape>) -> u32 {
-        let said = match self.look.subject {
+    fn caption(&self) -> Caption {
+        match self.look.subject {
             Subject::Diagram(view) if !self.is_series => self.about(view),
             _ => caption(self.still.run(), &self.still.index, self.still.violation()),
-        };
+        }
+    }
+
+    /// Adds a caption below a height, and returns how far down it goes.
+    fn write_caption(&self, said: &Caption, top: u32, shapes: &mut Vec<Shape>) -> u32 {
         let top = self.write(&said.headline, HEADLINE, top + MARGIN / 2, shapes);
         self.write(&said.text, TEXT, top, shapes)
     }

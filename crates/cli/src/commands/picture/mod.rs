@@ -122,12 +122,6 @@ fn retold(scenario: Scenario, story: &Scenario) -> Result<Still, String> {
 }
 
 fn check_size(arguments: &PictureArguments, (width, height): (u32, u32)) -> Result<(), String> {
-    if let Some((_, low)) = arguments.size.filter(|(_, given)| *given < height) {
-        return Err(format!(
-            "--size: \"{width}x{low}\" is not allowed: with its words, the picture needs a height of {height}. \
-             Make it higher or wider, or add --no-words"
-        ));
-    }
     let (kind, most) = match arguments.output.format {
         PictureFormat::Png => ("PNG", PNG_PIXELS_MAX),
         PictureFormat::Gif => ("GIF", GIF_PIXELS_MAX),
