@@ -23,6 +23,9 @@
   /** The attributes that hold changes: of the run, and of a second one beside it. */
   const CHANGES = ['set', 'beside'];
 
+  /** The attributes that change a story. If the element names none, they change “The double transfer”, as in an address. */
+  const OF_A_STORY = [...CHANGES, 'seed', 'at', 'knobs'];
+
   /** How many calls wait for a figure. After that, the oldest ones are dropped. */
   const WAITING_MAX = 100;
 
@@ -304,12 +307,15 @@
         this.#packed = packed;
       }
       const inside = this.#inside;
-      if (!this.#hasSource && !inside.text) {
+      const meansFirstStory = inside.text === undefined && OF_A_STORY.some((name) => this.hasAttribute(name));
+      if (!this.#hasSource && !inside.text && !meansFirstStory) {
         // A script may give it a story in its next line.
         await Promise.resolve();
         if (isOutdated()) return;
         this.#show();
-        return this.#complain(NO_STORY);
+        // The page may still be loading the text, so this is no error yet.
+        setTimeout(() => isOutdated() || this.#tell('error', { text: NO_STORY }), PATIENCE_MS);
+        return this.#showNotice(NO_STORY);
       }
       // Names may have several words, so nobody can tell where its lines ended.
       if (inside.text && !inside.text.includes('\n') && !JSON_START.test(inside.text)) {
@@ -409,10 +415,19 @@
     };
 
     /**
-     * Says that there is no figure. The frame stays, hidden, because a slow one may still answer.
+     * Tells the reader and the page that there is no figure.
      * @param {string} text
      */
     #complain(text) {
+      this.#showNotice(text);
+      this.#tell('error', { text });
+    }
+
+    /**
+     * The frame stays, hidden, because a slow one may still answer.
+     * @param {string} text
+     */
+    #showNotice(text) {
       const notice = document.createElement('p');
       notice.slot = SLOT;
       notice.setAttribute('role', 'alert');
@@ -420,7 +435,6 @@
       this.#frame.style.display = 'none';
       this.#keepOnlyFrame();
       this.append(notice);
-      this.#tell('error', { text });
     }
 
     /** The address of the figure. */

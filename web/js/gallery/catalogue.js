@@ -14,6 +14,7 @@ import { tr } from './words.js';
  * @property {string} alsoIn Another chapter whose filter shows it, or nothing.
  * @property {string} twinOf The story that makes the same point, and is listed in its place, or nothing.
  * @property {boolean} [isOwn] Whether the visitor wrote it. Then its title is not translated.
+ * @property {import('./kept.js').Version[]} [versions] Its texts, if the visitor wrote it. The first is the one that its card opens.
  * @property {boolean} hasPicture
  * @property {string} kind This and the rest are empty for stories that the build has not seen.
  * @property {string} mode
@@ -37,7 +38,7 @@ const labels = () => new Map([['puzzles', tr('Puzzle')], ['figures', tr('Known f
 export async function loadCatalogue() {
   const [index, facts] = await Promise.all(['scenarios/index.json', 'gallery/facts.json'].map(read));
   const built = new Map(Object.entries(facts?.stories ?? {}));
-  const own = ownStories().map(({ address, title }) => ({ ...UNKNOWN, file: address, address, title, isOwn: true, chapter: tr('Your stories') }));
+  const own = [...ownStories()].map(([title, versions]) => ({ ...UNKNOWN, file: versions[0].address, address: versions[0].address, title, versions, isOwn: true, chapter: tr('Your stories') }));
   const listed = list(index?.chapters).flatMap((chapter) => list(chapter?.stories).filter((entry) => text(entry?.file)).map((entry) => ({
     ...UNKNOWN,
     ...factsOf(built.get(entry.file), chapter.folder),

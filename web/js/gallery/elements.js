@@ -1,5 +1,5 @@
 // The gallery's elements. Texts come from hosts and visitors, so they are only ever added as text.
-import { deleteStory } from './kept.js';
+import { deleteVersions } from './kept.js';
 import { drawWhenNear } from './pictures.js';
 import { shown, tr } from './words.js';
 
@@ -21,9 +21,9 @@ const pictures = new WeakMap();
 /**
  * A story's card.
  * @param {import('./catalogue.js').Story} story
- * @param {{ href: string, isSeen: boolean, term?: string, label: string }} how `term` says why a search has found it, and `label` what it is.
+ * @param {{ page: string, isSeen: boolean, term?: string, label: string }} how `page` plays it, `term` says why a search has found it, and `label` what it is.
  */
-export function card(story, { href, isSeen, label, term = story.terms[0] ?? '' }) {
+export function card(story, { page, isSeen, label, term = story.terms[0] ?? '' }) {
   if (!pictures.has(story)) pictures.set(story, picture(story));
   const verdict = element('span', { className: story.isBroken ? 'breaks' : 'keeps' },
     element('span', { ariaHidden: 'true' }, story.isBroken ? '✗ ' : '✓ '),
@@ -32,24 +32,50 @@ export function card(story, { href, isSeen, label, term = story.terms[0] ?? '' }
   const labels = [story.promise && verdict, ...[shown.label(story.mode), label].map((text) => text && element('span', {}, text))].filter(Boolean);
   return element('li', {},
     pictures.get(story),
-    element('a', { href, dir: 'auto' }, story.isOwn ? story.title : shown.title(story.title)),
-    story.isOwn ? deleteButton(story) : '',
+    element('a', { href: `${page}#${story.address}`, dir: 'auto' }, story.isOwn ? story.title : shown.title(story.title)),
+    story.versions?.length > 1 ? earlierVersions(story, page) : '',
+    story.isOwn ? deleteStoryButton(story) : '',
     isSeen ? element('span', { className: 'mark done' }, tr('✓ Seen')) : '',
     term && element('p', {}, shown.label(term).replace(/^./u, (first) => first.toUpperCase())),
     labels.length > 0 ? element('p', { className: 'labels' }, ...labels.flatMap((one) => [one, ' '])) : '');
 }
 
 /**
- * The page deletes no story by itself, so this is how a visitor makes room.
+ * A link to each, with its first line that the next version no longer has. That tells them apart.
  * @param {import('./catalogue.js').Story} story
+ * @param {string} page
  */
-function deleteButton({ address, title }) {
+function earlierVersions({ title, versions }, page) {
+  const rows = versions.slice(1).map((version, index) => {
+    const name = tr('Version {number}', { number: versions.length - 1 - index });
+    const next = new Set(versions[index].lines);
+    const line = version.lines.find((line) => line.trim() && !next.has(line)) ?? version.lines.findLast((line) => line.trim()) ?? '';
+    const button = deleteButton(tr('Delete'), `${tr('Delete this version from this browser?')}\n${title}: ${name}`, [version]);
+    button.setAttribute('aria-label', `${tr('Delete')}: ${name}`);
+    return element('div', {}, element('a', { href: `${page}#${version.address}` }, name), element('bdi', { translate: false }, line.slice(0, 200)), button);
+  });
+  return element('details', { className: 'versions' }, element('summary', {}, tr('Earlier versions: {count}', { count: rows.length })), ...rows);
+}
+
+/** @param {import('./catalogue.js').Story} story */
+function deleteStoryButton({ title, versions }) {
+  const question = versions.length > 1 ? tr('Delete this story and its earlier versions from this browser?') : tr('Delete this story from this browser?');
+  return deleteButton(tr('Delete this story'), `${question}\n${title}`, versions);
+}
+
+/**
+ * The page deletes no story by itself, so this is how a visitor makes room.
+ * @param {string} label
+ * @param {string} question
+ * @param {import('./kept.js').Version[]} versions
+ */
+function deleteButton(label, question, versions) {
   const onclick = () => {
-    if (!confirm(`${tr('Delete this story from this browser?')}\n${title}`)) return;
-    deleteStory(address);
+    if (!confirm(question)) return;
+    deleteVersions(versions);
     location.reload();
   };
-  return element('button', { type: 'button', onclick }, tr('Delete this story'));
+  return element('button', { type: 'button', onclick }, label);
 }
 
 /** @param {import('./catalogue.js').Story} story */

@@ -42,10 +42,10 @@ export async function showGallery(root, { page, choice = new URLSearchParams(), 
     for (const { story, term } of left) {
       const heading = query ? tr('Stories') : shown.label(now.get('chapter') ?? story.chapter);
       if (!chapters.has(heading)) chapters.set(heading, []);
-      chapters.get(heading).push(card(story, { href: `${page}#${story.address}`, isSeen: seen.has(story.file), term, label: query ? story.label : '' }));
+      chapters.get(heading).push(card(story, { page, isSeen: seen.has(story.file), term, label: query ? story.label : '' }));
     }
     const isFolded = SMALL.matches && !query && !now.has('chapter');
-    if (results.querySelector('details')) open = openChapters(results);
+    if (results.querySelector(':scope > details')) open = openChapters(results);
     form.querySelector('fieldset').hidden = SMALL.matches && !choice.has('chapter') && !now.has('chapter');
     results.replaceChildren(
       found.glossary.length > 0 ? definitions(found.glossary) : '',

@@ -9,18 +9,28 @@ export function seenStories() {
   return new Set([...(kept('localStorage', 'replicascope.seen')?.split(' ') ?? []), ...solved]);
 }
 
-/** The stories that the visitor wrote, the newest first: see `crates/controls/src/storage/drafts.rs`. */
+/** @typedef {{ address: string, lines: string[] }} Version One text of a story. */
+
+/**
+ * The versions of each story that the visitor wrote, by its title, the newest first: see `crates/controls/src/storage/drafts.rs`.
+ * @returns {Map<string, Version[]>}
+ */
 export function ownStories() {
   // A tab has stories of its own if the browser has refused to keep them.
   const all = [kept('sessionStorage', 'replicascope.stories'), kept('localStorage', 'replicascope.stories')].join('\0');
-  const stories = [...new Set(all.split('\0'))].map((story) => story.split('\n', 2));
-  return stories.filter(([, address]) => address).map(([title, address]) => ({ title, address }));
+  const stories = new Map();
+  for (const story of new Set(all.split('\0'))) {
+    const [title, address, ...lines] = story.split('\n');
+    if (address) stories.set(title, [...(stories.get(title) ?? []), { address, lines }]);
+  }
+  return stories;
 }
 
-/** @param {string} address That of one of the visitor's stories. */
-export function deleteStory(address) {
+/** @param {Version[]} versions */
+export function deleteVersions(versions) {
+  const addresses = new Set(versions.map(({ address }) => address));
   for (const storage of /** @type {const} */ (['sessionStorage', 'localStorage'])) {
-    const others = kept(storage, 'replicascope.stories')?.split('\0').filter((story) => story.split('\n', 2)[1] !== address);
+    const others = kept(storage, 'replicascope.stories')?.split('\0').filter((story) => !addresses.has(story.split('\n', 2)[1]));
     if (others) window[storage].setItem(ofSite('replicascope.stories'), others.join('\0'));
   }
 }

@@ -14,7 +14,11 @@ showGallery(main, {
   page: './',
   choice: new URLSearchParams(location.search),
   open: history.state?.open,
-  onchoice: (choice) => remember(null, `${location.pathname}${String(choice) && '?'}${choice}`),
+  onchoice: (choice) => {
+    const language = new URLSearchParams(location.search).get('lang');
+    if (language) choice.set('lang', language);
+    remember(null, `${location.pathname}${String(choice) && '?'}${choice}${location.hash}`);
+  },
 }).then((redraw) => {
   // The cards come too late for the browser to find the place that the visitor left.
   if (history.state?.top) scrollTo(0, history.state.top);

@@ -29,16 +29,19 @@
   /** @type {(text: string, values?: Record<string, unknown>) => string} The build finds each literal that this is called with. */
   const tr = (text, values = {}) => (translations[text] ?? text).replace(/\{(\w+)\}/g, (_, name) => String(values[name]));
 
-  const storedLanguage = () => withStorage(() => sessionStorage.getItem(LANGUAGE) ?? localStorage.getItem(LANGUAGE));
+  /** `lang=` in the query or the fragment of an address. */
+  const NAMED_LANGUAGE = /([?&#]lang=)([a-z]{2,3}(?:-[a-z\d]{1,8})*)(?![\w-])/gi;
+  const namedLanguage = () => [...location.href.matchAll(NAMED_LANGUAGE)].at(-1)?.[2];
+  const chosenLanguage = () => namedLanguage() ?? withStorage(() => sessionStorage.getItem(LANGUAGE) ?? localStorage.getItem(LANGUAGE));
   /** The language of the figures in a translated page. It may be a regional form of the page's own. */
-  const figureLanguage = () => (storedLanguage() && !otherPage(storedLanguage()) ? storedLanguage() : root.lang);
+  const figureLanguage = () => (chosenLanguage() && !otherPage(chosenLanguage()) ? chosenLanguage() : root.lang);
   // For `learn.js`.
   globalThis.replicascopePage = { tr, figureLanguage };
 
-  if (isChosenByAddress()) withStorage(() => sessionStorage.setItem(LANGUAGE, root.lang));
-  else if (goTo(storedLanguage() ?? browserLanguage())) root.hidden = true;
+  followAddress();
+  addEventListener('hashchange', () => namedLanguage() && followAddress());
   // After Back, the page may be as it was left, while the choice is not.
-  addEventListener('pageshow', ({ persisted }) => persisted && goTo(storedLanguage()));
+  addEventListener('pageshow', ({ persisted }) => persisted && goTo(chosenLanguage()));
   // From now on, the way back leads to this page.
   addEventListener('pageshow', () => withStorage(() => sessionStorage.removeItem(LEFT_RUN)));
   // The list can be used while the page's other scripts are still loading.
@@ -124,6 +127,13 @@
     return Boolean(page);
   }
 
+  /** The language of the address comes first, and stays for the tab. Then come the visitor's choice and the browser's. */
+  function followAddress() {
+    const tag = namedLanguage() ?? (isChosenByAddress() ? root.lang : undefined);
+    if (tag) withStorage(() => sessionStorage.setItem(LANGUAGE, tag));
+    if (goTo(tag ?? chosenLanguage() ?? browserLanguage())) root.hidden = true;
+  }
+
   /** The first language that the browser asks for and this page has. A page in a frame ignores the browser. */
   function browserLanguage() {
     const offered = [...document.querySelectorAll('link[hreflang]')].map((link) => link.getAttribute('hreflang'));
@@ -137,8 +147,8 @@
     const [visit] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
     const isFromOutside = visit?.type === 'navigate' && !document.referrer.startsWith(site);
     // If the browser has led here, nobody has chosen, and a story in another language keeps its own.
-    if (!storedLanguage()) return browserLanguage() !== root.lang;
-    return isFromOutside && Boolean(otherPage(storedLanguage()));
+    if (!chosenLanguage()) return browserLanguage() !== root.lang;
+    return isFromOutside && Boolean(otherPage(chosenLanguage()));
   }
 
   function linkToTheRun() {
@@ -183,7 +193,7 @@
   function showLanguage(list) {
     // After Back, the page may be as it was left, while the choice is not.
     const showChoice = () => {
-      const tag = storedLanguage() || root.lang;
+      const tag = chosenLanguage() || root.lang;
       if (![...list.options].some(({ value }) => value === tag)) list.options[0].after(new Option(tag));
       list.value = tag;
     };
@@ -196,11 +206,12 @@
    * @param {string} tag
    */
   function chooseLanguage(tag) {
+    // An address that names the old language would bring it back.
+    if (namedLanguage()) history.replaceState(history.state, '', location.href.replace(NAMED_LANGUAGE, `$1${tag}`));
     withStorage(() => {
       for (const storage of [sessionStorage, localStorage]) storage.setItem(LANGUAGE, tag);
-      // An address that names the old language would bring it back.
       const run = sessionStorage.getItem(PLAYGROUND);
-      if (run) sessionStorage.setItem(PLAYGROUND, run.replace(/([?&]lang=)[^&]*/, `$1${tag}`));
+      if (run) sessionStorage.setItem(PLAYGROUND, run.replace(NAMED_LANGUAGE, `$1${tag}`));
     });
     if (goTo(tag)) return;
     linkToTheRun();

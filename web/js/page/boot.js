@@ -58,6 +58,15 @@
     event.preventDefault();
   });
 
+  // The program reads only the fragment. But the lessons take `?lang=`, so people write that here too.
+  const address = new URL(location.href);
+  const language = address.searchParams.get('lang');
+  if (language && !/[#?&]lang=/.test(address.hash)) {
+    address.searchParams.delete('lang');
+    address.hash = `${address.hash || 'playground'}${/\?|^#(?!history=).*=/.test(address.hash) ? '&' : '?'}lang=${encodeURIComponent(language)}`;
+    history.replaceState(null, '', address);
+  }
+
   // The recording is of the playground as it begins. `is_opening` in `controls::links::visit` has the same rule.
   if (/^#?(playground([?&](lang|theme)=[\w-]*)*)?$/.test(location.hash)) {
     runFilm();

@@ -294,6 +294,9 @@ test('a text in Markdown’s paragraph is printed at its last say, and an empty 
   await expect(page.getByRole('alert')).toContainText('This figure has no story.');
   await ask(page, 'setAttribute', 'story', 'split-brain');
   await expect(figure.getByRole('heading', { name: 'Split brain' })).toBeVisible();
+  await ask(page, 'setAttribute', 'set', '/reads/policy:leader');
+  await ask(page, 'removeAttribute', 'story');
+  await expect(figure.getByRole('heading', { name: 'The double transfer' })).toBeVisible();
   await expect(page.getByRole('alert')).toHaveCount(0);
   await host.close();
 });

@@ -42,6 +42,17 @@ test('a link from outside chooses its language for the tab, and Back follows a l
   await expect(page).toHaveURL(/learn\.html$/);
 });
 
+test('lang= in an address wins on every page, until the visitor chooses again', async ({ page }) => {
+  await page.goto('learn.html');
+  for (const address of ['learn.html?lang=en', 'learn.zh.html#lang=en', 'stories.html?q=qqqq&lang=en', './?lang=en#limits']) {
+    await list(page).selectOption('es');
+    await expect(page.locator('html')).toHaveAttribute('lang', 'es');
+    await page.goto(address);
+    await expect(list(page)).toHaveValue('en');
+    await expect(page.locator('html')).toHaveAttribute('lang', 'en');
+  }
+});
+
 test('a regional language gets the page of its language, and one without pages gets English', async ({ page }) => {
   for (const [tag, file] of [['es-MX', 'stories.es.html'], ['fr', 'stories.html']]) {
     await page.goto('manual.html');
