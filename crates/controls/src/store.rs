@@ -66,6 +66,8 @@ pub struct PageState {
     pub is_exam: bool,
     /// Why the last change was refused.
     pub refused: Option<String>,
+    /// If that is about a story's text: the address at which Write shows it.
+    pub refused_text: Option<Rc<str>>,
     /// What the last change did to the run, in words.
     pub notice: Option<String>,
     /// Whether it says no more than that a new run has started.
@@ -283,6 +285,8 @@ pub enum Intent {
     Compare(Option<Beside>),
     /// A change was refused, and why.
     Refuse(String),
+    /// That refusal is about the text that Write shows at this address.
+    OfferText(Rc<str>),
     /// The refusal was read.
     Accept,
 }
@@ -312,6 +316,7 @@ impl PageState {
             open: Open::Nothing,
             is_exam: false,
             refused: None,
+            refused_text: None,
             notice: None,
             is_notice_routine: false,
             compared: Vec::new(),
@@ -524,7 +529,8 @@ impl PageState {
                 store.panel = None;
                 store.shows_survey = false;
             }
-            Intent::Refuse(why) => store.refused = Some(why),
+            Intent::Refuse(why) => (store.refused, store.refused_text) = (Some(why), None),
+            Intent::OfferText(address) => store.refused_text = Some(address),
             Intent::Accept => store.refused = None,
         }
         // A slider must stay under the finger that holds it.

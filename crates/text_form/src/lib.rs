@@ -25,11 +25,13 @@
 
 mod drag;
 mod editing;
+mod editions;
 mod error;
 mod mending;
 mod plot;
 mod questions;
 mod staging;
+mod summary;
 mod syntax;
 
 use replication::primitives::time::SimTime;
@@ -39,9 +41,10 @@ use text::language::in_english;
 
 pub use drag::with_arrival;
 pub use editing::{TokenKind, completions, tokens};
+pub use editions::{edition_of, editions, preset_of, with_edition};
 pub use error::TextError;
 pub use mending::{Mend, MendSearch, mend};
-pub use questions::questions;
+pub use questions::{check_names, questions};
 
 /// The version of the form. A text that names none has version 1.
 pub const VERSION: u64 = 1;
@@ -72,12 +75,16 @@ expect broken linearizable
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Compiled {
-    /// An ordinary scenario. Its run gives all that the text says.
+    /// An ordinary scenario. Its run gives all that the text says, except for `unmet`.
     pub scenario: Scenario,
     /// For each line with an event: its number from 1, and when the event is over.
     pub moments: Vec<(usize, SimTime)>,
     /// The moment of its still picture: its last `say`, or else the end of its last line.
     pub still: SimTime,
+    /// The first `expect` that its run does not meet.
+    pub unmet: Option<TextError>,
+    /// Its replicas, settings, clients and keys in one line, so that an author sees how the text was read.
+    pub summary: String,
     surprises: Vec<TextError>,
     sources: Vec<(String, error::Span)>,
 }
@@ -97,7 +104,7 @@ impl Compiled {
         let (_, span) = plot::source_of(&self.sources, &warning.pointer)?;
         let said = warning.message.trim_end_matches('.');
         let said = match warning.kind {
-            WarningKind::NoEffect | WarningKind::TooLate => return None,
+            WarningKind::NoEffect | WarningKind::TooLate | WarningKind::Overflow => return None,
             WarningKind::NothingToEnd => "this has nothing to end: “restarts” follows “crashes”, and “resumes” follows “pauses”".to_owned(),
             WarningKind::MixedTypes => said.replace("“insert”", "“adds”"),
             _ => said.to_owned(),
@@ -111,18 +118,32 @@ pub fn is_text_form(text: &str) -> bool {
     syntax::begins_with_a_word(text)
 }
 
-/// Translates a text.
+/// Translates a text, and demands that all of it is true.
 ///
 /// # Errors
 /// The first line that can't be read, or that the protocol can't make true.
 pub fn read(text: &str) -> Result<Compiled, TextError> {
+    check_names(text)?;
+    let mut figure = read_playable(text)?;
+    figure.unmet.take().map_or(Ok(figure), Err)
+}
+
+/// Translates a text that may have been published. It still plays if a monitor has been corrected since, or if
+/// [`check_names`] refuses it today.
+///
+/// # Errors
+/// The first line that can't be read, or the first event that the protocol can't make true.
+pub fn read_playable(text: &str) -> Result<Compiled, TextError> {
     in_english(|| compile(text))
 }
 
 fn compile(text: &str) -> Result<Compiled, TextError> {
     let plot = plot::of(text)?;
     let staged = staging::stage(&plot)?;
-    staging::check(&plot, &staged).map_err(|false_line| false_line.error)?;
+    let unmet = match staging::check(&plot, &staged) {
+        Err(false_line) if false_line.event < plot.events.len() => return Err(false_line.error),
+        checked => checked.err().map(|verdict| verdict.error),
+    };
     let last_say = (0..plot.events.len()).rfind(|event| plot.is_say(*event));
     let still = last_say.map_or(staged.over[plot.events.len() - 1], |say| staged.begins[say]);
     let lines = plot.events.iter().map(|event| event.span.line);
@@ -130,6 +151,8 @@ fn compile(text: &str) -> Result<Compiled, TextError> {
     let scenario = Scenario::from_bytes(staged.run.scenario().document.to_string().as_bytes());
     Ok(Compiled {
         scenario: scenario.map_err(|error| plot.located(&error))?,
+        summary: summary::of(text, &plot, staged.run.scenario())?,
+        unmet,
         surprises: staging::surprises(&plot, &staged),
         moments: lines.zip(staged.over).collect(),
         sources: plot.sources,
@@ -142,6 +165,7 @@ fn compile(text: &str) -> Result<Compiled, TextError> {
 pub fn true_part(text: &str) -> Option<Scenario> {
     /// Syntax, names, events, the scenario and its run.
     const CHECKS: usize = 5;
+    check_names(text).ok()?;
     in_english(|| {
         let mut text = text;
         // The checks come in turns, so the lines above an error may have one that a later check finds.
@@ -164,9 +188,4 @@ pub fn true_part(text: &str) -> Option<Scenario> {
         }
         Scenario::from_bytes(document.to_string().as_bytes()).ok()
     })
-}
-
-/// The preset that a text names last, if it names one. Its scenario has only the settings.
-pub fn preset_of(text: &str) -> Option<String> {
-    plot::settings::preset_name(&syntax::statements(text).ok()?)
 }

@@ -12,9 +12,8 @@
 use std::cell::{Cell, RefCell};
 
 use controls::editing::best_fix::best_fix;
-use controls::writing;
+use controls::links::address::{Address, SavedStory, in_editor, open_saved};
 use replication::fixes::Fix;
-use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
 use replication::run::Run;
 use replication::scenario::Scenario;
@@ -156,12 +155,10 @@ pub struct CommonFunctions {
 /// What [`Later::Tools`] offers besides.
 #[derive(Clone, Copy)]
 pub struct ToolFunctions {
-    /// Reads a scenario in the text form.
-    pub read: fn(&str) -> Result<Scenario, String>,
-    /// The first name in such a text that looks like a mistake.
-    pub question: fn(&str) -> Option<String>,
-    /// The moment of its still picture.
-    pub still_of: fn(&str, &Scenario) -> Option<SimTime>,
+    /// Opens a story in any form, and with any edition of its preset.
+    pub open_saved: fn(&Address, &str) -> Result<SavedStory, String>,
+    /// The address of its text in Write.
+    pub in_editor: fn(&str) -> String,
     /// Writes the run into the address.
     pub follow: fn(&AppContext),
     /// Keeps the visitor's runs of this story.
@@ -217,9 +214,8 @@ fn tools() -> Result<Offered, Failure> {
         answer: requests::serve_tools,
         common: COMMON,
         tools: Some(ToolFunctions {
-            read: writing::read,
-            question: writing::question,
-            still_of: writing::still_of,
+            open_saved,
+            in_editor,
             follow: links::follow,
             keep_runs: links::keep_runs,
             recall_runs: links::recall_runs,

@@ -5,13 +5,12 @@ use std::rc::Rc;
 
 use controls::edits::Edit;
 use controls::judged::EXAMPLE_NAMES;
-use controls::links::address::{self, Address, LinkedMoment, Play, StorySource};
+use controls::links::address::{self, Address, LinkedMoment, Opened, Play, StorySource};
 use controls::links::visit::{Visit, VisitTarget};
 use controls::{playground, writing};
-use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
-use text::address::{HISTORY_EXAMPLE, PLAYGROUND, Theme};
-use text::language::{in_english, sentences};
+use text::address::{HISTORY_EXAMPLE, PLAYGROUND, Page, Theme};
+use text::language::sentences;
 use text::tr;
 use yew::Callback;
 
@@ -60,7 +59,8 @@ pub fn open(app: &AppContext) {
         && stories::is_small()
         && visit.fragment.name().is_empty()
     {
-        return stories::fail(app, with_problem("This link is damaged.", why));
+        stories::fail(app, with_problem("This link is damaged.", why));
+        return offer_intact_text(app, &visit);
     }
     Rc::new(PendingRun {
         app: app.clone(),
@@ -77,14 +77,11 @@ struct PendingRun {
     address: Address,
 }
 
-/// The text of a story, and what was read from it.
-struct ReadStory {
-    text: Rc<str>,
-    scenario: Result<Scenario, String>,
-    /// What looks like a mistake in it.
-    question: Option<String>,
-    /// Finds the moment of its still picture, if its form has one.
-    still_of: fn(&str, &Scenario) -> Option<SimTime>,
+/// What there is to say about a story that runs.
+struct Remark {
+    words: String,
+    /// The address of its text in Write.
+    in_editor: String,
 }
 
 impl PendingRun {
@@ -138,66 +135,70 @@ impl PendingRun {
         true
     }
 
-    /// The reader of the text form is large, so only a story in that form waits for it.
+    /// The readers of the text form and of editions are large, so plain JSON does not wait for them, unless it is refused.
     fn read(self: &Rc<Self>, text: &str) {
-        let (run, text) = (Rc::clone(self), Rc::<str>::from(writing::tidy(text)));
-        if writing::is_text_form(&text) {
-            return late::with_tools(move |tools| {
-                run.translate(ReadStory {
-                    scenario: (tools.read)(&text),
-                    question: in_english(|| (tools.question)(&text)),
-                    text: Rc::clone(&text),
-                    still_of: tools.still_of,
-                });
-            });
+        let text = Rc::<str>::from(writing::tidy(text));
+        if address::needs_open_saved(&self.address, &text) {
+            return self.read_with_tools(text);
         }
-        run.translate(ReadStory {
-            scenario: Scenario::from_typed(text.as_bytes()).map_err(|why| why.to_string()),
-            question: None,
-            still_of: |_, _| None,
-            text,
+        self.in_its_language(move |run| {
+            let scenario = Scenario::from_typed(text.as_bytes()).ok();
+            match scenario.and_then(|scenario| address::open_story(&run.address, scenario).ok()) {
+                Some(opened) => run.enter(&opened, Rc::clone(&text), None),
+                None => run.read_with_tools(Rc::clone(&text)),
+            }
         });
     }
 
-    fn translate(self: &Rc<Self>, story: ReadStory) {
+    fn read_with_tools(self: &Rc<Self>, text: Rc<str>) {
+        let run = Rc::clone(self);
+        late::with_tools(move |tools| {
+            let (text, open_saved, in_editor) =
+                (Rc::clone(&text), tools.open_saved, tools.in_editor);
+            run.in_its_language(move |run| match open_saved(&run.address, &text) {
+                Ok(story) => {
+                    let all =
+                        Vec::from_iter(story.edition_notice().into_iter().chain(story.question));
+                    let remark = (!all.is_empty()).then(|| Remark {
+                        words: sentences(&all),
+                        in_editor: in_editor(&story.text),
+                    });
+                    run.enter(&story.opened, story.text.into(), remark);
+                }
+                Err(why) => {
+                    let refused = if stories::is_small() {
+                        "This figure can’t be opened."
+                    } else {
+                        tr!("This link can’t be opened.")
+                    };
+                    stories::fail(&run.app, sentences(&[refused, &why]));
+                    run.app.offer_text(&in_editor(&text));
+                }
+            });
+        });
+    }
+
+    fn in_its_language(self: &Rc<Self>, act: impl Fn(&Rc<Self>) + 'static) {
         let run = Rc::clone(self);
         in_wanted_language(&self.app, move || {
             if run.is_wanted() {
-                run.enter(&story);
+                act(&run);
             }
         });
     }
 
     /// Goes to the run, and to its moment. Then says what was wrong with the link, if anything was.
-    fn enter(&self, story: &ReadStory) {
+    fn enter(&self, opened: &Opened, text: Rc<str>, remark: Option<Remark>) {
         let PendingRun {
             app,
             visit,
             address,
         } = self;
-        let scenario = story.scenario.clone();
-        let mut opened = match scenario.and_then(|scenario| address::open_story(address, scenario))
-        {
-            Ok(opened) => opened,
-            Err(why) => {
-                let refused = if stories::is_small() {
-                    "This figure can’t be opened."
-                } else {
-                    tr!("This link can’t be opened.")
-                };
-                return stories::fail(app, sentences(&[refused, &why]));
-            }
-        };
-        if address.at == Some(LinkedMoment::Key)
-            && let Some(still) = (story.still_of)(&story.text, &opened.scenario)
-        {
-            opened.at = Some(LinkedMoment::Time(still));
-        }
         let at = match opened.at {
             Some(LinkedMoment::Time(at)) => at,
             _ => playground::start_of(&opened.scenario),
         };
-        let action = Intent::Load(opened.scenario.clone(), Rc::clone(&story.text));
+        let action = Intent::Load(opened.scenario.clone(), text);
         app.enter(Edit { action, at });
         if app.store().name != opened.name {
             app.rename(app.store().id, opened.name.clone());
@@ -217,17 +218,19 @@ impl PendingRun {
             None => {}
         }
         let (made, checked) = (address.made, app.clone());
-        let (damage, question) = (damage_words(visit), story.question.clone());
+        let (damage, visit) = (damage_words(visit), visit.clone());
+        let plays = visit.plays;
         app.player().once_there(Callback::from(move |()| {
             let differs = |made: address::Made| {
                 checked.with(|run, _| made.differs(&run.records()[..run.happened()]))
             };
-            if let Some(why) = damage
-                .clone()
-                .or_else(|| made.and_then(differs))
-                .or(question.clone())
-            {
+            let about_link = damage.clone().or_else(|| made.and_then(differs));
+            if let Some(Remark { words, in_editor }) = &remark {
+                checked.complain(sentences(&[&about_link.unwrap_or_default(), words]));
+                checked.offer_text(in_editor);
+            } else if let Some(why) = about_link {
                 checked.complain(why);
+                offer_intact_text(&checked, &visit);
             }
         }));
         if let Some(link) = &address.often {
@@ -241,11 +244,21 @@ impl PendingRun {
         let was_playing =
             address.play == Play::Seen && app.store().is_playground() && !stories::is_small();
         let may_play = !platform::prefers_still() && !opened.scenario.is_puzzle();
-        if (visit.plays || was_playing) && may_play {
+        if (plays || was_playing) && may_play {
             app.play_on();
         } else if address.play == Play::Seen {
             // Where nobody sees it, time stands still.
             app.play_alone();
+        }
+    }
+}
+
+/// If another part of a link is wrong, its story may still be whole.
+fn offer_intact_text(app: &AppContext, visit: &Visit) {
+    if let Some(packed) = visit.fragment.part("story") {
+        let address = format!("{}?story={packed}", Page::Write.name());
+        if Address::read(&address).is_ok() {
+            app.offer_text(&address);
         }
     }
 }

@@ -71,6 +71,7 @@ pub fn Watch() -> Html {
                 if let Some(why) = &store.refused {
                     <div class="error" role="alert">
                         <p>{ why }</p>
+                        if let Some(address) = &store.refused_text { { link_to_text(&app, address) } }
                         if !has_failed { <button type="button" onclick={app.does(AppContext::accept)}>{ tr!("Close") }</button> }
                     </div>
                 }
@@ -99,6 +100,13 @@ pub fn Watch() -> Html {
             if platform::is_framed() { <Late app={app.clone()} view={LateView::Host}/> }
         </div>
     }
+}
+
+/// Leads from a message about a story to its text. A figure has no room for the editor.
+fn link_to_text(app: &AppContext, address: &str) -> Html {
+    let is_small = stories::is_small();
+    let onclick: Option<Callback<MouseEvent>> = (!is_small).then(|| app.does(AppContext::accept));
+    html! { <a href={format!("#{address}")} target={is_small.then_some("_blank")} rel="noopener" {onclick}>{ tr!("Open in Write") }</a> }
 }
 
 /// The run with the toolbar, or the designs of “Compare”, and the panel beside them.

@@ -4,16 +4,15 @@ use std::ffi::OsStr;
 use std::path::Path;
 
 use replication::primitives::time::SimTime;
-use replication::scenario::Scenario;
 use replication::scenario::limits::FILE_BYTES;
+use replication::scenario::{Scenario, ScenarioError};
 use replication::warning::{self, Warning};
 use text::file::Unreadable;
-use text_form::Compiled;
+use text_form::{Compiled, TextError};
 
 use crate::arguments::SeedChoice;
 use crate::input::stories::{self, EntryKind};
 use crate::input::{excerpt, no_effect};
-use crate::output::complain;
 use crate::{shown, warn_of};
 
 /// What a file holds.
@@ -22,9 +21,16 @@ pub struct ScenarioFile {
     pub text: String,
     /// If it is in the text form.
     figure: Option<Compiled>,
+    /// The older edition of its preset that it runs with, if the newest one refuses it.
+    pub older_preset: Option<String>,
 }
 
 impl ScenarioFile {
+    /// How it was read, if it is in the text form.
+    pub fn summary(&self) -> Option<&str> {
+        Some(&self.figure.as_ref()?.summary)
+    }
+
     /// The moment of its still picture, if it is in the text form.
     pub fn still(&self) -> Option<SimTime> {
         self.figure.as_ref().map(|figure| figure.still)
@@ -69,41 +75,95 @@ pub fn load(file: &OsStr) -> Result<ScenarioFile, String> {
         text => text.map_err(|why| why.said("a scenario is plain text")),
     };
     let text = text.map_err(refused)?;
-    if is_in_text_form(file, &text) {
+    let is_text_form = is_in_text_form(file, &text);
+    if is_text_form {
         // These come before an error, since they may be its cause.
+        let questions = text_form::questions(&text);
         warn_of(
             &shown(file),
-            text_form::questions(&text)
-                .iter()
-                .map(|it| excerpt::in_text_form(it, &text)),
+            questions.iter().map(|it| excerpt::in_text_form(it, &text)),
         );
-        let figure = text_form::read(&text);
-        let figure = figure.map_err(|mut error| {
-            if let Some(mend) = text_form::mend(&text) {
-                let stop = if error.message.ends_with(['.', '?']) {
-                    ""
-                } else {
-                    "."
-                };
-                error.message += &format!("{stop} {mend}");
+        text_form::check_names(&text)
+            .map_err(|error| refused(excerpt::in_text_form(&error, &text)))?;
+    }
+    let source = match read(&text, is_text_form) {
+        Ok(source) => source,
+        Err(refusal) => {
+            let why = refusal.in_words(&text);
+            let (preset, source) =
+                with_older_edition(&text, is_text_form).ok_or_else(|| refused(why.clone()))?;
+            let said = format!(
+                "this runs with {preset}, an older edition of its preset. To keep that, write {preset} in the file. The newest edition refuses it: {why}"
+            );
+            warn_of(&shown(file), [said]);
+            ScenarioFile {
+                older_preset: Some(preset),
+                ..source
             }
-            refused(excerpt::in_text_form(&error, &text))
-        })?;
-        return Ok(ScenarioFile {
-            scenario: figure.scenario.clone(),
-            figure: Some(figure),
-            text,
-        });
+        }
+    };
+    let doubt = match &source.figure {
+        Some(figure) => figure
+            .unmet
+            .clone()
+            .map(|unmet| Refusal::TextForm(unmet).in_words(&source.text)),
+        None => warning::of_text(&text).map(|doubt| doubt.to_string()),
+    };
+    warn_of(&shown(file), doubt);
+    Ok(source)
+}
+
+enum Refusal {
+    TextForm(TextError),
+    Json(ScenarioError),
+}
+
+impl Refusal {
+    /// With an excerpt of the text, and with an edit that makes a false line true. The search for that takes time.
+    fn in_words(self, text: &str) -> String {
+        match self {
+            Refusal::Json(error) => excerpt::located(&error, text),
+            Refusal::TextForm(mut error) => {
+                if let Some(mend) = text_form::mend(text) {
+                    let stop = if error.message.ends_with(['.', '?']) {
+                        ""
+                    } else {
+                        "."
+                    };
+                    error.message += &format!("{stop} {mend}");
+                }
+                excerpt::in_text_form(&error, text)
+            }
+        }
     }
-    let scenario = Scenario::from_typed(text.as_bytes())
-        .map_err(|error| refused(excerpt::located(&error, &text)))?;
-    if let Some(doubt) = warning::of_text(&text) {
-        complain(&format!("{}: {doubt}", shown(file)));
-    }
+}
+
+fn read(text: &str, is_text_form: bool) -> Result<ScenarioFile, Refusal> {
+    let (scenario, figure) = if is_text_form {
+        let figure = text_form::read_playable(text).map_err(Refusal::TextForm)?;
+        (figure.scenario.clone(), Some(figure))
+    } else {
+        (
+            Scenario::from_typed(text.as_bytes()).map_err(Refusal::Json)?,
+            None,
+        )
+    };
     Ok(ScenarioFile {
         scenario,
-        figure: None,
-        text,
+        text: text.to_owned(),
+        figure,
+        older_preset: None,
+    })
+}
+
+/// The newest of the older editions of its preset that accepts a text.
+fn with_older_edition(text: &str, is_text_form: bool) -> Option<(String, ScenarioFile)> {
+    text_form::editions().skip(1).find_map(|edition| {
+        let text = text_form::with_edition(text, edition)?;
+        Some((
+            text_form::preset_of(&text)?,
+            read(&text, is_text_form).ok()?,
+        ))
     })
 }
 

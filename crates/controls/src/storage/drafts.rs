@@ -96,8 +96,8 @@ pub fn stories(kept: &str) -> Vec<Own<'_>> {
     kept.split(BETWEEN).filter_map(read).collect()
 }
 
-/// With one more story. Nobody can tell a new story from a new edition of an old one, so only the same text is replaced. The
-/// limit is that of the browser's storage.
+/// With one more story. Only the same text is replaced, and the gallery shows texts with one title as the versions of one
+/// story. The limit is that of the browser's storage.
 pub fn with_story(kept: &str, new: Own) -> String {
     let title = new.title.replace('\n', " ");
     let mut all = format!("{title}\n{}\n{}", new.address, new.text);

@@ -69,31 +69,41 @@ pub fn text_of(file: &[u8]) -> Result<String, String> {
 /// # Errors
 /// The first mistake.
 pub fn read(text: &str) -> Result<Scenario, String> {
-    match is_text_form(text) {
-        true => text_form::read(text)
-            .map(|figure| figure.scenario)
-            .map_err(|error| {
-                // The cause may be a name on an earlier line.
-                let cause = text_form::questions(text)
-                    .into_iter()
-                    .find(|it| it.line < error.line);
-                cause.map_or(error.to_string(), |cause| format!("{error} ({cause})"))
-            }),
-        false => Scenario::from_typed(text.as_bytes()).map_err(|error| error.to_string()),
+    read_with_figure(text).map(|(scenario, _)| scenario)
+}
+
+/// The same, with all that is known about a text in the text form.
+pub(crate) fn read_with_figure(text: &str) -> Result<(Scenario, Option<Compiled>), String> {
+    if !is_text_form(text) {
+        return Ok((
+            Scenario::from_typed(text.as_bytes()).map_err(|error| error.to_string())?,
+            None,
+        ));
     }
+    let figure = text_form::read_playable(text).map_err(|error| {
+        // The cause may be a name on an earlier line.
+        let cause = first_question(text).filter(|it| it.line < error.line);
+        cause.map_or(error.to_string(), |cause| format!("{error} ({cause})"))
+    })?;
+    Ok((figure.scenario.clone(), Some(figure)))
 }
 
 /// The moment of a text's still picture, if it is in the text form and `shown` is its run.
 pub fn still_of(text: &str, shown: &Scenario) -> Option<SimTime> {
-    let figure = is_text_form(text).then(|| text_form::read(text).ok())??;
+    let figure = is_text_form(text).then(|| text_form::read_playable(text).ok())??;
     (figure.scenario.seed == shown.seed && !differs(&figure.scenario, shown))
         .then_some(figure.still)
 }
 
 /// The first name in a text that looks like a mistake, as a sentence.
 pub fn question(text: &str) -> Option<String> {
-    let first = is_text_form(text).then(|| text_form::questions(text).into_iter().next());
+    let first = is_text_form(text).then(|| first_question(text));
     Some(format!("Check the text of this figure, {}.", first??).replace("?.", "?"))
+}
+
+fn first_question(text: &str) -> Option<TextError> {
+    let refused = text_form::check_names(text).err();
+    refused.or_else(|| text_form::questions(text).into_iter().next())
 }
 
 /// What an editor marks in a text: its error, if it has one, and what its author probably did not mean. This runs the scenario.
@@ -129,7 +139,7 @@ pub fn extension_of(text: &str) -> &'static str {
     }
 }
 
-/// A text without mistakes.
+/// A text that runs.
 pub struct Written {
     /// What it describes.
     pub scenario: Arc<Scenario>,
@@ -157,7 +167,8 @@ impl Written {
                 figure: None,
             });
         }
-        let figure = text_form::read(text).map_err(|error| Problem::of(&error, true))?;
+        let figure = text_form::check_names(text).and_then(|()| text_form::read_playable(text));
+        let figure = figure.map_err(|error| Problem::of(&error, true))?;
         let (mut moments, mut start, mut at) = (Vec::new(), 0, SimTime::ZERO);
         for (place, line) in text.split('\n').enumerate() {
             // A line in which nothing happens shows how things stand after the lines above it.
@@ -191,13 +202,30 @@ impl Written {
         own.unwrap_or(self.otherwise)
     }
 
+    /// How it was read, in one line, if it is in the text form.
+    pub fn summary(&self) -> Option<&str> {
+        Some(&self.figure.as_ref()?.summary)
+    }
+
+    /// Whether it has a line with an `expect` that its run does not meet.
+    pub fn has_unmet_line(&self) -> bool {
+        self.figure
+            .as_ref()
+            .is_some_and(|figure| figure.unmet.is_some())
+    }
+
     fn warnings(&self, text: &str) -> Vec<Problem> {
         let Some(figure) = &self.figure else {
             return json::warnings(text, &lints::warnings(&self.scenario, text));
         };
         // A point after thousands is a slip only in JSON.
         let doubts = figure.doubts(&lints::warnings(&self.scenario, ""));
-        doubts.iter().map(|it| Problem::of(it, false)).collect()
+        figure
+            .unmet
+            .iter()
+            .chain(&doubts)
+            .map(|it| Problem::of(it, false))
+            .collect()
     }
 }
 

@@ -6,7 +6,7 @@ const MEASURED: &str = include_str!("../../measured_presets.txt");
 
 impl Preset {
     /// The real server that it was measured against, with its version, as `etcd 3.4.16`. `None` if it was only read
-    /// from the documentation, or if it is an edition.
+    /// from the documentation, or if it is an older edition.
     pub fn measured_against(&self) -> Option<&'static str> {
         server_of(&self.id)
     }

@@ -11,7 +11,7 @@ use serde_json::Value as Json;
 use super::read::{self, reader, systems};
 use super::{Scenario, ScenarioError, fields};
 
-pub use systems::without_edition;
+pub use systems::{NEWEST_EDITION, without_edition};
 
 /// The settings of a real system.
 #[derive(Clone, Debug, PartialEq)]
@@ -74,7 +74,7 @@ pub fn is_default(pointer: &str, value: &Json) -> bool {
 }
 
 impl Preset {
-    /// The preset that a file means by this name. An edition, as `patroni@2`, has its own id and settings, and today's texts.
+    /// The preset that a file means by this name. An older edition, as `patroni@2`, has its own id and settings, and today's texts.
     ///
     /// # Errors
     /// If there is no such preset, or no such edition of it.

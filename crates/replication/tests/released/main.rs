@@ -85,6 +85,14 @@ fn scenarios_of_eb24540b_give_the_runs_that_they_gave() {
     assert_runs(scenarios.collect(), released, 4, &[]);
 }
 
+/// This is the only story that no earlier release has in the same form.
+#[test]
+fn scenarios_of_1f9b7b2a_give_the_runs_that_they_gave() {
+    let scenarios = stories(include_str!("scenarios-of-1f9b7b2a.jsonl"));
+    let released = include_str!("fingerprints-of-1f9b7b2a.txt");
+    assert_runs(scenarios.collect(), released, 4, &[]);
+}
+
 /// The page's loader needed these, and has no use for them now.
 #[test]
 fn the_hooks_of_eb24540b_still_work() {

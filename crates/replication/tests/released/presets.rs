@@ -14,21 +14,11 @@ use serde_json::{Value as Json, json};
 const SECOND: &str = include_str!("presets-of-8ed88b4.txt");
 const THIRD: &str = include_str!("presets-of-bf5733b5.txt");
 const FOURTH: &str = include_str!("presets-of-eb24540b.txt");
+const FIFTH: &str = include_str!("presets-of-1f9b7b2a.txt");
 
-/// The presets whose runs in eb24540b were wrong, with their fingerprints since the correction. The changelog names each
+/// The presets whose runs in 1f9b7b2a were wrong, with their fingerprints since the correction. The changelog names each
 /// correction. A preset is here only if its correction shows in these scenarios.
-const CORRECTED: &[&str] = &[
-    "patroni 6cec896309b09949 42e186fa2779c041 b25c25dfeaf0d2c6",
-    "mysql-group-replication 85365eb5303ccbc7 29a0c1f4ec4fc6a4 0a1a3d4b4c4bb4a1",
-    "mysql-group-replication-eventual 85365eb5303ccbc7 1ecdbc97914595e0 caf4768fd300cbe6",
-    "mongodb 5b292a7558822c2b 3a6d4bfbf1eac1b4 60daf84f197ff225",
-    "mongodb-majority 66cac1b704cb210d c96cbdf77653c277 ef7d0555cc401d45",
-    "mongodb-linearizable 70551fd1b1925c7b 8c492b8553ed9545 31eb6c7740bb3c94",
-    "mongodb-w1 7fbe9f781f90f954 d78bd50910953ced 07e0abb994e702d7",
-    "galera 051715d0a4643cf7 e531556f5a6a938d c05660cd509d344c",
-    "galera-sync-wait eb9566816383fac6 ead529aeba314c9b 55ce6894054466ed",
-    "mysql-multi-primary ad7bdcaa5ccbddb3 4f24be3ebd28a8e1 57ba643395cadc89",
-];
+const CORRECTED: &[&str] = &[];
 
 /// No fault, a crash, and a crash with a restart after the longest timeouts.
 fn scenarios(preset: &Preset) -> [Json; 3] {
@@ -87,6 +77,11 @@ fn the_fourth_edition_gives_the_runs_of_eb24540b() {
 }
 
 #[test]
+fn the_fifth_edition_gives_the_runs_of_1f9b7b2a() {
+    assert_eq!(changed(FIFTH, "@5"), [""; 0]);
+}
+
+#[test]
 fn a_bare_name_changes_only_to_correct_a_wrong_result() {
-    assert_eq!(changed(FOURTH, ""), CORRECTED, "see CONTRIBUTING.md");
+    assert_eq!(changed(FIFTH, ""), CORRECTED, "see CONTRIBUTING.md");
 }

@@ -88,7 +88,7 @@ impl MendSearch {
     /// Nothing runs yet.
     pub fn new(text: &str) -> Self {
         let mut search = MendSearch::default();
-        if text.len() <= crate::BYTES_MAX {
+        if text.len() <= crate::BYTES_MAX && crate::check_names(text).is_ok() {
             search
                 .queue
                 .insert((0, 0), (Draft::of(text), Progress::NoRun));

@@ -64,6 +64,12 @@ impl Mentions {
         self.0.iter()
     }
 
+    /// A name is meant if it has quotation marks, or if another line spells it in the same way.
+    pub fn is_unconfirmed(&self, name: &Word) -> bool {
+        self.all()
+            .any(|it| it.first == name.span && it.uses == 1 && !it.is_quoted)
+    }
+
     pub fn is_key(&self, name: &str) -> bool {
         is_key(&self.0, name)
     }

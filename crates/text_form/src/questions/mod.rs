@@ -1,7 +1,8 @@
 //! Words that the form accepts, but that look like mistakes. The text runs all the same, since each may be meant. Quotation
-//! marks say that a name is meant.
+//! marks say that a name is meant. Only what is plainly no name is an error, and only for an author: see [`check_names`].
 
 mod mentions;
+mod misread;
 mod replicas;
 mod signs;
 
@@ -19,9 +20,7 @@ const QUESTIONS_MAX: usize = 10;
 
 /// The questions about a text, in the order of its lines. Lines that can't be read are left out, and nothing runs.
 pub fn questions(text: &str) -> Vec<TextError> {
-    let lines = syntax::lines(text).take_while(|line| line.span.end <= BYTES_MAX);
-    let statements = lines.filter_map(|line| syntax::parse(line).statement.ok()?);
-    let statements: Vec<_> = statements.take(mentions::STATEMENTS_MAX).collect();
+    let statements = readable_statements(text);
     let mentions = Mentions::of(text, &statements);
     let of_replicas = replicas::questions(text, &statements, &mentions);
     let given = mentions.all().filter(|spelling| spelling.is_given);
@@ -47,9 +46,27 @@ pub fn questions(text: &str) -> Vec<TextError> {
             .iter()
             .filter_map(|it| removes_nothing(it, &mentions)),
     );
+    let refused = misread::all(text, &statements, &mentions);
+    all.retain(|question| refused.iter().all(|error| error.span != question.span));
     all.sort_by_key(|question| question.span.start);
     all.truncate(QUESTIONS_MAX);
     all
+}
+
+/// Refuses a negation, a setting or a range among the names of the replicas.
+///
+/// # Errors
+/// The first one.
+pub fn check_names(text: &str) -> Result<(), TextError> {
+    let statements = readable_statements(text);
+    let errors = misread::all(text, &statements, &Mentions::of(text, &statements));
+    errors.into_iter().next().map_or(Ok(()), Err)
+}
+
+fn readable_statements(text: &str) -> Vec<Spanned<Statement>> {
+    let lines = syntax::lines(text).take_while(|line| line.span.end <= BYTES_MAX);
+    let statements = lines.filter_map(|line| syntax::parse(line).statement.ok()?);
+    statements.take(mentions::STATEMENTS_MAX).collect()
 }
 
 /// A name, a key or a value that may be another one, with a typing mistake or a stray word.
@@ -140,6 +157,9 @@ fn odd(own: &Spelling, mentions: &Mentions) -> Option<TextError> {
             )
         }
         Role::Value if is_number => format!("{name} is too large for a number, so it is a text"),
+        Role::Value if !digits.is_empty() && digits.chars().all(char::is_numeric) => {
+            format!("{name} is a text, because a number has only the digits 0 to 9")
+        }
         _ => return None,
     };
     Some(own.first.error(format!(

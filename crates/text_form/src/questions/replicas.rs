@@ -18,12 +18,6 @@ pub(super) fn questions(
     let Some((system, copies)) = systems.next() else {
         return Vec::new();
     };
-    // A name that another line spells in the same way is meant.
-    let is_unconfirmed = |copy: &&Word| {
-        mentions
-            .all()
-            .any(|it| it.first == copy.span && it.uses == 1 && !it.is_quoted)
-    };
     let question = |copy: &Word| {
         let why = swallowed_setting(copy, copies)
             .or_else(|| several_names(copy, system, copies.len()))
@@ -33,7 +27,7 @@ pub(super) fn questions(
     };
     copies
         .iter()
-        .filter(is_unconfirmed)
+        .filter(|copy| mentions.is_unconfirmed(copy))
         .filter_map(question)
         .collect()
 }
@@ -56,10 +50,7 @@ fn swallowed_setting(copy: &Word, copies: &[Word]) -> Option<String> {
         )
     };
     let (_, meant) = (0..parts.len()).filter(may_be_setting).find_map(meant)?;
-    Some(match copy.it == meant {
-        true => "For the setting, leave out the comma before it.".to_owned(),
-        false => format!("Did you mean “{meant}”?"),
-    })
+    Some(format!("Did you mean “{meant}”?"))
 }
 
 /// "A B C", "F1 F2", or the only replica of a system that is about several.

@@ -6,6 +6,7 @@ mod causes;
 mod claims;
 mod story;
 mod surprises;
+mod timers;
 mod values;
 
 use std::sync::Arc;
@@ -63,6 +64,8 @@ struct Stage<'a> {
     work: &'a mut usize,
     /// Whether replicas vote as in Raft.
     is_raft: bool,
+    /// Whether a line lasts until it has taken effect, even if nothing happens for a while.
+    awaits_timers: bool,
 }
 
 pub(crate) fn stage(plot: &Plot) -> Result<Staged, TextError> {
@@ -71,6 +74,25 @@ pub(crate) fn stage(plot: &Plot) -> Result<Staged, TextError> {
 
 /// The same for one of several plots that share the limit on their work.
 pub(crate) fn stage_counting(plot: &Plot, work: &mut usize) -> Result<Staged, TextError> {
+    // A saved text keeps its run. So lines wait for timers only if the text is false without that.
+    let prompt = stage_with(plot, work, false)?;
+    if !timers::may_matter(plot, prompt.run.scenario()) {
+        return Ok(prompt);
+    }
+    let first_false = |staged: &Staged| {
+        let FalseLine { event, error } = check(plot, staged).err()?;
+        Some((event == plot.events.len(), error.line))
+    };
+    let Some(stop) = first_false(&prompt) else {
+        return Ok(prompt);
+    };
+    let patient = stage_with(plot, work, true).ok();
+    Ok(patient
+        .filter(|patient| first_false(patient).is_none_or(|later| later > stop))
+        .unwrap_or(prompt))
+}
+
+fn stage_with(plot: &Plot, work: &mut usize, awaits_timers: bool) -> Result<Staged, TextError> {
     let mut stage = Stage {
         plot,
         document: plot.document.clone(),
@@ -78,6 +100,7 @@ pub(crate) fn stage_counting(plot: &Plot, work: &mut usize) -> Result<Staged, Te
         held: Vec::new(),
         work,
         is_raft: false,
+        awaits_timers,
     };
     for (index, event) in plot.events.iter().enumerate() {
         if let Event::Message { which, fate, .. } = &event.it {
@@ -119,6 +142,10 @@ pub(crate) fn stage_counting(plot: &Plot, work: &mut usize) -> Result<Staged, Te
                     .filter(|ms| *ms > over_ms)
                 {
                     (run, over_ms) = stage.play(hint_ms, false)?;
+                }
+                if let Some(effect_ms) = stage.awaited_effect_ms(index)?.filter(|ms| *ms > over_ms)
+                {
+                    (run, over_ms) = stage.play(effect_ms, false)?;
                 }
                 over_ms
             }
@@ -187,7 +214,12 @@ impl Stage<'_> {
     /// stands again. Returns when it does, if this event is such a first try.
     fn stand_again(&mut self, event: usize, over_ms: u64, run: &dyn Run) -> Option<u64> {
         let entry = self.raft_takeover(event)?;
-        let during = at_ms(self.begins[event])..=at_ms(over_ms);
+        let until = if self.awaits_timers {
+            run.now()
+        } else {
+            at_ms(over_ms)
+        };
+        let during = at_ms(self.begins[event])..=until;
         if Story::of(self.plot, run).has_new_leader(during) {
             return None;
         }

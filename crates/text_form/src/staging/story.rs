@@ -118,6 +118,16 @@ impl<'a> Story<'a> {
             .filter(move |it| it.brings == Some((write, copy)))
     }
 
+    /// When the write of an event first left for another copy.
+    pub fn sent(&self, event: usize) -> Option<SimTime> {
+        let brings_it =
+            |sending: &&Sending| sending.brings.is_some_and(|(write, _)| write == event);
+        self.sendings
+            .iter()
+            .find(brings_it)
+            .map(|sending| sending.at)
+    }
+
     /// When the write of an event first came to a copy, in whichever way.
     pub fn reached(&self, event: usize, copy: NodeId) -> Option<SimTime> {
         let is_it = |node, write: Option<WriteId>| {

@@ -43,7 +43,6 @@ fn each_question_points_at_its_words() {
         ("", "leader Oslo folowers Lima, Pune; Ann writes x = 1"),
         ("", "leader L followers F1 F2; Ann writes x = 1"),
         ("", "leaders Oslo, Lima  version vector; Ann writes x = 1"),
-        ("", "leaderless A, B, C, repair; Ann writes x = 1"),
         ("", "leaderless A B C; Ann writes x = 1"),
         ("", "leaderless three copies; Ann writes x = 1"),
         (
@@ -71,6 +70,7 @@ fn each_question_points_at_its_words() {
             "Ann adds tea to cart; Ann adds jam to cart; Ann removes rice from cart",
         ),
         (LEADER, "Ann writes x to 1"),
+        (LEADER, "Ann writes x = １２"),
         (LEADER, "Ann writes x to Oslo"),
         (LEADER, "Ann writes x = 123456789012345678901234567890"),
         (LEADER, "sync; async; start x = 0; start x = 1; Ann reads x"),
@@ -142,6 +142,9 @@ fn ordinary_names_and_the_shipped_figures_get_no_question() {
         "leader primary followers replica, backup; UserA writes x = 1; UserB writes y = 2; J. Doe reads x; M. Doe reads y",
         "leader Oslo followers Oslo standby; Oslo user writes x = 1 reaching Oslo standby",
         "leader eu-west.1 followers \"Lima (old)\"; O'Neil writes user:7 = a@b.org; O'Neil writes order = order-1; O'Neil writes x = \"$5\"",
+        "leaderless SE, DK, NO  read repair; Ann writes x = 1",
+        "leaderless se, no, db1-2, Dr No, No 1, Lease Holder, Nora; Ann writes x = 1",
+        "leaderless R1, R2, W1, \"no\", F1-F4; Ann writes x = 1 reaching R1, R2, F1-F4",
         "leaders 北京, 上海; 小明 writes 余额 = 1; 小红 reads 余额",
         "leader Oslo followers Lima, \"Pune sycn\"; Ann writes \"1\" = 1; \"Ann phone\" reads \"1\"; Tim reads \"1\"; \"Tom\" reads \"1\"",
     ];
@@ -149,4 +152,48 @@ fn ordinary_names_and_the_shipped_figures_get_no_question() {
     for text in shipped.chain(own.map(|it| it.replace("; ", "\n"))) {
         assert_eq!(asked(&text), [], "{text}");
     }
+}
+
+#[test]
+fn what_is_plainly_no_name_is_refused_at_its_place_but_a_published_figure_plays() {
+    for line in [
+        "leaderless A, B, C, [no] read repair",
+        "leaderless a, b, c and [without] hinted handoff  n 2",
+        "leaderless A, B, [C No] read repair",
+        "leaderless A, B, C, [no-read-repair]",
+        "leaderless A, B, C, [No hints]",
+        "leaderless A, B, C, [disable] anti-entropy",
+        "leaderless A, B, C, [repair]",
+        "leaderless A, B, C, [w2], r2",
+        "leaderless Oslo, Lima, [Pune W:3 R:1]",
+        "leaderless [A-E]",
+        "leader A followers B, [no] fencing",
+        "leader A followers B, [not] sync",
+        "leader A followers B, [fencing off]",
+        "leader A followers [none]",
+        "leader A followers [F1-F4]",
+        "leader Oslo followers [Pune lag 200ms]",
+        "leader Oslo followers [Pune 2 s behind]",
+        "leaders Oslo, [Lima CRDT]",
+    ] {
+        let text = line.replace(['[', ']'], "") + "\nAnn writes x = 1";
+        let marked = line.find('[').unwrap()..line.find(']').unwrap() - 1;
+        assert_eq!(
+            text_form::read(&text).err().map(|error| error.span),
+            Some(marked),
+            "{line}"
+        );
+        assert!(text_form::read_playable(&text).is_ok(), "{line}");
+    }
+}
+
+#[test]
+fn the_summary_says_how_a_text_was_read() {
+    let figure = text_form::read(
+        "leaderless A, B, C D  lww, read repair  w 1\nAnn writes x = 1\nBob reads y from A, B",
+    );
+    assert_eq!(
+        figure.unwrap().summary,
+        "Leaderless, 3 copies: A, B, C D. Settings: N 3, W 1, R 2, last write wins, read repair. Clients: Ann, Bob. Keys: x, y."
+    );
 }

@@ -129,3 +129,17 @@ fn set_changes_one_field_of_a_presets_rule() {
         (Some("semi_sync"), Some(600))
     );
 }
+
+#[test]
+fn a_line_waits_for_the_timers_that_it_needs() {
+    for lines in [
+        "leader A followers B, C  preset mongodb; Ann writes x = 1; A crashes; B takes over; Ann reads x from B gets 1",
+        "leader A followers B, C  preset mongodb-w1; Ann writes x = 1 reaching nobody gets done; A crashes; B takes over; expect broken durability",
+        "leader A followers B, C  preset patroni; B takes over; Ann writes x = 1 gets done",
+        "leader A followers B, C  raft; set /protocol/catches_up = true; A crashes; B takes over; Ann writes x = 1 gets done",
+        "leaders A, B, C  preset galera; Ann writes x = 1 at A reaching B, C",
+        "leaders A, B, C  preset galera; Ann writes x = 1 at A; Bob reads x from B gets 1",
+    ] {
+        of_lines(lines);
+    }
+}

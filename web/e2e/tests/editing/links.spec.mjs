@@ -1,6 +1,8 @@
 // Links: the address says which run is open, and opens it again.
+import { readFileSync } from 'node:fs';
+import { deflateRawSync } from 'node:zlib';
 import { test, expect } from '../../fixtures.mjs';
-import { choose, now_us, open, scrub, storyTitle, turnTo } from '../../helpers.mjs';
+import { choose, editor, now_us, open, scrub, storyTitle, turnTo } from '../../helpers.mjs';
 
 const policy = (page) => page.locator('input[name=reads]:checked');
 
@@ -28,6 +30,21 @@ test('a damaged link says what is wrong, and the story opens', async ({ page }) 
   await expect(alert).toContainText('The problem: seed=');
   await expect(alert.locator('b')).toHaveCount(0);
   await expect(storyTitle(page)).toHaveText('Split brain');
+});
+
+test('a link of 1.0.0 says that it needs an older edition, and a refused one leads to its text', async ({ page }) => {
+  const corpus = readFileSync(new URL('../../../../corpus/eb24540b.jsonl', import.meta.url), 'utf8').trim().split('\n');
+  const { link } = corpus.map((line) => JSON.parse(line)).find(({ name }) => name === 'no catch-up');
+  await page.goto(`./${new URL(link).hash}`);
+  await expect(page.getByRole('alert')).toContainText('mongodb-w1@4, an older edition');
+  await expect(page.locator('.stage .node')).toHaveCount(5);
+
+  const text = '{ "version": 1, "title": "Without clients" }';
+  await turnTo(page, `?story=${deflateRawSync(text).toString('base64url')}`);
+  await expect(page.getByRole('alert')).toContainText('can’t be opened');
+  await page.getByRole('link', { name: 'Open in Write' }).click();
+  await expect(editor(page)).toHaveJSProperty('value', text);
+  await expect(page.getByRole('alert')).toHaveCount(0);
 });
 
 test('a full stop behind a link belongs to the sentence around it', { tag: '@rare' }, async ({ page }) => {

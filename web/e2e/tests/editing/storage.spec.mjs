@@ -1,4 +1,5 @@
 // What the browser keeps, if there are two tabs or no room, and what it has kept for an earlier version.
+import { inflateRawSync } from 'node:zlib';
 import { test, expect } from '../../fixtures.mjs';
 import { choose, editor, openInPlayer, paste, releasedProgress, storyTitle } from '../../helpers.mjs';
 
@@ -17,11 +18,12 @@ async function toEditor(page) {
   await expect(editor(page)).not.toHaveJSProperty('value', '');
 }
 
-test('two tabs keep each other’s stories and drafts', async ({ page, context }) => {
+test('two tabs keep each other’s stories and drafts, and the versions of a story share its card', async ({ page, context }) => {
   const other = await context.newPage();
-  for (const [week, tab] of [page, other, page].entries()) {
+  for (const [turn, tab] of [page, other, page].entries()) {
     await toEditor(tab);
-    await paste(tab, story(`Week ${week + 1}`));
+    await paste(tab, `${story(`Week ${(turn % 2) + 1}`)}\n# Try ${turn + 1}\npreset mysql`);
+    await expect(tab.locator('.understood')).toContainText('2 copies: Oslo, Lima');
     await openInPlayer(tab);
   }
   await other.close();
@@ -43,7 +45,12 @@ test('two tabs keep each other’s stories and drafts', async ({ page, context }
   await next.getByRole('button', { name: 'Show my text again' }).click();
   await expect(editor(next)).toHaveJSProperty('value', 'first draft');
   await choose(next, 'Stories');
-  await expect(ownStories(next)).toHaveText(['Week 3', 'Week 2', 'Week 1']);
+  await expect(ownStories(next)).toHaveText(['Week 1', 'Week 2']);
+  await next.getByText('Earlier versions: 1').click();
+  await next.getByRole('link', { name: 'Version 1' }).click();
+  await expect(storyTitle(next)).toHaveText('Week 1');
+  const packed = /story=([\w-]+)/.exec(next.url())[1];
+  expect(String(inflateRawSync(Buffer.from(packed, 'base64url')))).toMatch(/# Try 1\npreset mysql@\d+$/);
 });
 
 test('two tabs keep each other’s progress in the lessons', { tag: '@rare' }, async ({ page, context }) => {

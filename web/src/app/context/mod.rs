@@ -631,6 +631,13 @@ impl AppContext {
         self.store.dispatch(Intent::Refuse(why));
     }
 
+    /// Adds a link to that message, which opens a story's text in Write.
+    pub fn offer_text(&self, address: &str) {
+        let address = crate::platform::fragment().moved_to(address);
+        self.store
+            .dispatch(Intent::OfferText(address.as_str().into()));
+    }
+
     /// Removes that message.
     pub fn accept(&self) {
         self.store.dispatch(Intent::Accept);

@@ -39,7 +39,7 @@ pub struct EditorState {
     pub text: Rc<str>,
     /// The problems that are shown.
     pub problems: Vec<Problem>,
-    /// Why a file was not opened, or a message was not moved.
+    /// Why a file or a link was not opened as it is, or a message was not moved.
     pub refusal: Option<String>,
     /// What the picture has to do with the text.
     pub drawn: DrawnPart,
@@ -53,6 +53,13 @@ pub struct EditorState {
     cursor: Option<usize>,
     /// The text from before the last drag. Each move of a drag starts from it again.
     before_drag: Rc<str>,
+}
+
+impl EditorState {
+    /// How the text was read, if it runs and is in the text form.
+    pub fn summary(&self) -> Option<&str> {
+        self.read.as_ref()?.as_ref().ok()?.summary()
+    }
 }
 
 /// What the picture shows.
@@ -243,13 +250,14 @@ impl Editing {
             state.text.clone(),
             read.and_then(|read| read.as_ref().err()).cloned(),
         );
+        let is_false = read.is_some_and(|read| read.as_ref().map_or(true, Written::has_unmet_line));
         drop(state);
         if let Some(error) = error {
             let drawn = self.draw_refused(&text, &error);
             self.state.borrow_mut().drawn = drawn;
-            if writing::is_text_form(&text) {
-                self.search(MendSearch::new(&text));
-            }
+        }
+        if is_false && writing::is_text_form(&text) {
+            self.search(MendSearch::new(&text));
         }
         self.set_problems(problems);
     }

@@ -111,6 +111,7 @@ pub fn Write(props: &AppProps) -> Html {
                 <div class="around-text" ref={around_field}>
                     if let Some(kind) = kind { { editing.field.view(kind, has_error) } }
                 </div>
+                <p class="understood">{ state.summary().unwrap_or_default() }</p>
                 <div class="problems" role="status">
                     if SCENARIO.is_unsaved() { <p class="doubted">{ TEXT_NOT_SAVED }</p> }
                     if let Some(why) = &state.refusal { <p class="refused">{ why }</p> }

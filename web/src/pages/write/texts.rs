@@ -2,7 +2,7 @@
 
 use controls::edits::Edit;
 use controls::judged::text_in;
-use controls::links::address::{Address, LinkedMoment, StorySource};
+use controls::links::address::{Address, LinkedMoment, StorySource, open_saved};
 use controls::playground::{is_round, start_of};
 use controls::storage::drafts::{self, Own};
 use controls::storage::files::file_name;
@@ -51,7 +51,15 @@ pub fn open_link(editing: &Editing, app: &AppContext) -> bool {
     let StorySource::Text(text) = &address.story else {
         return false;
     };
-    adopt(editing, app, text);
+    let saved = open_saved(&Address::default(), &writing::tidy(text)).ok();
+    adopt(
+        editing,
+        app,
+        saved.as_ref().map_or(text, |story| &story.text),
+    );
+    if let Some(notice) = saved.and_then(|story| in_english(|| story.edition_notice())) {
+        editing.refuse(notice);
+    }
     if let Some(LinkedMoment::Time(at)) = address.at {
         editing.picture.go_to_written(NamedMoment::At(at));
     }
@@ -130,10 +138,11 @@ pub fn open_in_player(editing: &Editing, app: &AppContext) {
         editing.picture.store().scenario.clone(),
     );
     let address = Address {
-        story: StorySource::Text(match drafts::is_long(&text) {
-            true => scenario.document.to_string(),
-            false => text.to_string(),
-        }),
+        story: if drafts::is_long(&text) {
+            StorySource::Text(scenario.document.to_string())
+        } else {
+            StorySource::of_text(&text)
+        },
         ..Address::default()
     };
     let packed = address.fragment();

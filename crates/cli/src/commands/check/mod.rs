@@ -29,6 +29,11 @@ pub fn check(files: &[OsString]) -> Result<Outcome, Vec<String>> {
         let scenario = Audience::People.scenario(source.scenario);
         let run = run_to_the_end(&scenario.map_err(|error| vec![error])?, seed);
         let mut unmet = unmet(run.as_ref());
+        unmet.extend(
+            source
+                .older_preset
+                .map(|preset| format!("it needs {preset}, but names no edition")),
+        );
         let solved = if run.scenario().is_puzzle() {
             puzzle::check(run.scenario()).map(|best| format!(": {best}"))
         } else {

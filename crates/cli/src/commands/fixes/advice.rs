@@ -12,7 +12,7 @@ use crate::commands::survey::progress::spinner;
 use crate::output::{TITLE, Text};
 use crate::runner::Runner;
 
-/// So many fixes come with their evidence and their cost. The others have only their name and their setting.
+/// So many fixes come with their evidence. The others have only their name, their setting and their cost.
 const IN_FULL: usize = 3;
 
 /// Takes the next lines of the answer.
@@ -138,14 +138,15 @@ fn second_best(search: &FixSearch, advised: usize) -> Text {
 }
 
 fn entry(row: &FixRow, is_in_full: bool) -> Text {
-    let more = [&row.not_in, &row.verdict, &row.breaks, &row.price];
+    let more = [&row.not_in, &row.verdict, &row.breaks];
     let mut text = Text::default();
     write_row(
         &mut text,
         row,
         row.how
             .iter()
-            .chain(more.into_iter().filter(|_| is_in_full)),
+            .chain(more.into_iter().filter(|_| is_in_full))
+            .chain([&row.price]),
     );
     text
 }

@@ -158,11 +158,7 @@ fn watching(scenario: &Arc<Scenario>, asked: Option<PromiseId>) -> Arc<Scenario>
 pub fn real_system(scenario: &Scenario, text: &str, changes: &[(String, Json)]) -> RealSystem {
     let set = changes.iter().rfind(|(pointer, _)| pointer == "/preset");
     let set = set.and_then(|(_, name)| Some(name.as_str()?.to_owned()));
-    let in_text = || text_form::preset_of(text);
-    match set
-        .or_else(|| RealSystem::preset_in(text.as_bytes()))
-        .or_else(in_text)
-    {
+    match set.or_else(|| text_form::preset_of(text)) {
         Some(preset) => RealSystem::named(scenario, &preset),
         None => RealSystem::of(scenario),
     }

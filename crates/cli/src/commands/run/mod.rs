@@ -55,7 +55,11 @@ pub fn run(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
     let mut outcome = Outcome::fine(if arguments.output.format == RunFormat::Json {
         json(&report).into()
     } else {
-        report.text()
+        let mut text = report.text();
+        if let Some(summary) = source.summary() {
+            writeln!(text, "\nThe text was read as: {summary}");
+        }
+        text
     });
     if *seeds == SeedChoice::Own && arguments.changes.is_empty() {
         let unmet = unmet(run.as_ref());

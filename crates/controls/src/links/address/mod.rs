@@ -7,6 +7,7 @@ mod changes;
 mod notation;
 mod packed;
 mod run;
+mod saved;
 mod share;
 
 use std::fmt;
@@ -21,6 +22,7 @@ pub use changes::Patch;
 pub(crate) use packed::{pack, unpack};
 pub(crate) use run::seeded;
 pub use run::{Opened, of_run, of_whole_run, open, open_story};
+pub use saved::{SavedStory, in_editor, needs_open_saved, open_saved};
 pub use share::{Below, ShareTexts, shared};
 
 /// The longest address that is read, in bytes: longer than any that the page writes.

@@ -12,7 +12,7 @@ use serde_json::{Value as Json, json};
 use text::tr;
 
 use super::changes::between;
-use super::{Address, CHANGES_MAX, LinkedMoment, Made, Patch, StorySource};
+use super::{Address, CHANGES_MAX, LinkedMoment, Made, Patch, StorySource, open_saved};
 use crate::edits::untold;
 use crate::store::{Beside, PageState, Rival};
 use crate::writing;
@@ -46,9 +46,9 @@ pub struct Opened {
 /// Opens the run that an address names. `text` is that of its story.
 ///
 /// # Errors
-/// As [`writing::read`].
+/// As [`open_saved`].
 pub fn open(address: &Address, text: &str) -> Result<Opened, String> {
-    open_story(address, writing::read(text)?)
+    open_saved(address, text).map(|story| story.opened)
 }
 
 /// The same for a story that has been read.
@@ -216,7 +216,10 @@ fn from_story(story: StorySource, written: &str, run: &Json) -> Option<Address> 
         false => between(&untold(&read).ok()?.document, run)?,
     };
     Some(Address {
-        story,
+        story: match story {
+            StorySource::Text(text) => StorySource::of_text(&text),
+            elsewhere => elsewhere,
+        },
         changes,
         seed,
         knobs: knobs.and_then(|knobs| serde_json::from_value(knobs).ok()),

@@ -4,13 +4,18 @@
 //! those later: see `presets`.
 //!
 //! `NAME@2` is an edition: the settings that a release gave to that name. `preset_editions.json` has them as tables, with
-//! a row for each preset. Those rows never change, and they owe nothing to `presets.json`.
+//! a row for each preset. Those rows never change, and they owe nothing to `presets.json`. Only the newest edition has no
+//! table, because it is `presets.json`.
 
 use serde_json::{Value as Json, json};
 
 use super::network::PEER_MS;
 use super::reader::{self, At, Read, ScenarioError};
 use crate::scenario::{fields, pointer};
+
+/// The edition that a bare name stands for. Links record it, so give it a table before you change `presets.json`.
+#[doc(hidden)]
+pub const NEWEST_EDITION: u32 = 5;
 
 /// Where a document says how many replicas there are, unless it has regions.
 pub(crate) const NODES: &str = "/protocol/nodes";
@@ -65,6 +70,10 @@ fn editions() -> Vec<System> {
             });
         }
     }
+    editions.extend(systems().into_iter().map(|system| System {
+        id: format!("{}@{NEWEST_EDITION}", system.id),
+        ..system
+    }));
     editions
 }
 
@@ -217,7 +226,12 @@ pub(crate) fn named(at: &At<'_>) -> Read<System> {
     }
     let choices = systems.iter().map(|system| (&*system.id, system));
     let choices: Vec<(&str, &System)> = choices.collect();
-    at.one_of(&choices).cloned()
+    let mut system = at.one_of(&choices)?.clone();
+    // What was measured for the bare name also holds for its newest edition.
+    if let Some(bare) = name.strip_suffix(&format!("@{NEWEST_EDITION}")) {
+        system.id = bare.to_owned();
+    }
+    Ok(system)
 }
 
 /// What a system puts into a document, its kind first. If the document has regions, these decide how many replicas
@@ -354,10 +368,19 @@ mod tests {
     #[test]
     fn a_wrong_edition_is_refused_with_those_that_there_are() {
         for (name, allowed) in [
-            ("patroni@1", "patroni, patroni@2, patroni@3, patroni@4"),
-            ("patroni@", "patroni, patroni@2, patroni@3, patroni@4"),
-            ("patroni@2@3", "patroni, patroni@2, patroni@3, patroni@4"),
-            ("couchdb@2", "couchdb, couchdb@3, couchdb@4"),
+            (
+                "patroni@1",
+                "patroni, patroni@2, patroni@3, patroni@4, patroni@5",
+            ),
+            (
+                "patroni@",
+                "patroni, patroni@2, patroni@3, patroni@4, patroni@5",
+            ),
+            (
+                "patroni@2@3",
+                "patroni, patroni@2, patroni@3, patroni@4, patroni@5",
+            ),
+            ("couchdb@2", "couchdb, couchdb@3, couchdb@4, couchdb@5"),
         ] {
             let error = format!("/preset: \"{name}\" is not allowed: {allowed}");
             assert_eq!(refused(named(name)), error);
@@ -368,7 +391,12 @@ mod tests {
 
     #[test]
     fn a_change_to_an_edition_leaves_nothing_of_another() {
-        for edition in editions() {
+        // The newest edition is the bare name, which removes nothing.
+        let newest = format!("@{}", super::NEWEST_EDITION);
+        let older = editions()
+            .into_iter()
+            .filter(|it| !it.id.ends_with(&newest));
+        for edition in trials::sweep(older) {
             let direct = read(named(&edition.id));
             for other in editions_of(&edition.id) {
                 let changed = read(named(&other.id)).with("/preset", edition.id.as_str().into());
