@@ -193,7 +193,7 @@ export const paste = (page, text) => editor(page).evaluate((/** @type {HTMLTextA
  */
 export async function leaveEditor(page) {
   await page.evaluate(() => history.back());
-  await expect(page.locator('.write')).toHaveCount(0);
+  await expect(page.locator('main.write')).toHaveCount(0);
 }
 
 /**
@@ -202,7 +202,7 @@ export async function leaveEditor(page) {
  */
 export async function openInPlayer(page) {
   await page.getByRole('button', { name: 'Open in the player' }).click();
-  await expect(page.locator('.write')).toHaveCount(0);
+  await expect(page.locator('main.write')).toHaveCount(0);
 }
 
 /**

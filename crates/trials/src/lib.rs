@@ -5,6 +5,7 @@
 //! If a case fails, proptest removes numbers or makes them smaller as long as the case still fails. So smaller
 //! numbers have to give a simpler case. If the list is empty, all numbers are 0, which has to give the simplest case.
 
+mod corpus;
 mod found;
 mod sweep;
 
@@ -17,6 +18,7 @@ use proptest::prelude::any;
 use proptest::strategy::Strategy;
 use proptest::test_runner::{Config, RngAlgorithm, TestError, TestRng, TestRunner};
 
+pub use corpus::Published;
 pub use sweep::{exceeds, is_rare, sweep};
 
 /// The most numbers that are drawn for one case. If it needs more, it gets some that are always the same.

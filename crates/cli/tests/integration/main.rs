@@ -3,6 +3,7 @@
 mod catalogue;
 mod command_line;
 mod common;
+mod corpus;
 mod explore;
 mod files;
 mod fixes;

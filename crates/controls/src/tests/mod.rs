@@ -1,6 +1,7 @@
 //! Tests over all shipped stories.
 
 mod challenges;
+mod corpus;
 pub(crate) mod each_promise;
 mod languages;
 mod lessons;

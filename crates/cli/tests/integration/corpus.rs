@@ -1,0 +1,134 @@
+//! The command lines of the releases still work: see `corpus/README.md`.
+
+use std::fs;
+use std::path::Path;
+
+use questions::ListRules;
+use serde_json::{Value as Json, json};
+use trials::{Published, sweep};
+
+use crate::common::replicascope;
+
+fn json_of(text: &str) -> Json {
+    text.parse().expect("JSON")
+}
+
+#[test]
+fn each_story_of_a_preset_runs_and_gives_its_run_under_its_edition() {
+    let mut stories = Published::all("story");
+    stories.retain(|story| story.field("name").contains(':'));
+    for story in sweep(stories) {
+        let run = |text: &str| {
+            let given = replicascope(&["run", "-", "--json"], text.as_bytes());
+            assert_eq!(given.exit, Some(0), "{}: {given:?}", story.label());
+            json_of(&given.stdout)
+        };
+        run(story.field("text"));
+        let pinned = text_form::with_edition(story.field("text"), story.edition).unwrap();
+        assert_eq!(
+            run(&pinned)["fingerprint"],
+            story.field("fingerprint"),
+            "{}",
+            story.label()
+        );
+    }
+}
+
+#[test]
+fn a_corrected_story_gives_its_run_and_check_reports_it() {
+    let stories = Published::all("story");
+    for (label, exits, warning) in [
+        ("1.0.0 zero, then one", [0, 0], ""),
+        (
+            "1.0.0 nothing, twice",
+            [1, 1],
+            "nothing in this run tests monotonic_reads",
+        ),
+        ("1.0.0 no catch-up", [0, 1], "runs with mongodb-w1@4"),
+    ] {
+        let story = stories.iter().find(|story| story.label() == label).unwrap();
+        let text = story.field("text").as_bytes();
+        let (run, check) = (
+            replicascope(&["run", "-", "--json"], text),
+            replicascope(&["check", "-"], text),
+        );
+        assert_eq!([run.exit, check.exit], exits.map(Some), "{run:?} {check:?}");
+        assert!(run.stderr.contains(warning), "{run:?}");
+        assert_eq!(
+            json_of(&run.stdout)["fingerprint"],
+            story.field("fingerprint")
+        );
+    }
+}
+
+#[test]
+fn keys_and_pictures_can_be_made_again_and_surveys_merged() {
+    let scratch = Path::new(env!("CARGO_TARGET_TMPDIR"));
+    let [picture, part] =
+        ["corpus.svg", "corpus.json"].map(|name| scratch.join(name).display().to_string());
+    for command in Published::all("command") {
+        let printed = |arguments: &[&str], input: &str| {
+            let given = replicascope(arguments, input.as_bytes());
+            assert_eq!(given.exit, Some(0), "{}: {given:?}", command.label());
+            given.stdout
+        };
+        let (input, output) = (command.field("input"), command.field("output"));
+        let mut arguments =
+            Vec::from_iter(command.field("name").split(' ').map(|word| match word {
+                "a.svg" => &picture,
+                "0..10" => "10..20",
+                word => word,
+            }));
+        match arguments[0] {
+            "questions" => {
+                if ListRules::RELEASED
+                    .iter()
+                    .any(|(version, _)| *version == command.version)
+                {
+                    arguments.extend(["--names-as", &command.version]);
+                }
+                assert_eq!(
+                    keys(&printed(&arguments, input)),
+                    keys(output),
+                    "{}",
+                    command.label()
+                );
+            }
+            "survey" => {
+                let now = printed(&arguments, input);
+                fs::write(&part, &now).unwrap();
+                let merged = printed(&["merge", "-", &part, "--json"], output);
+                let [old, now, merged] =
+                    [output, &now, &merged].map(|text| json_of(text)["surveys"][0].take());
+                let has = |promise: &str| {
+                    merged["counts"]["promises"]
+                        .as_array()
+                        .unwrap()
+                        .iter()
+                        .any(|it| it["promise"] == promise)
+                };
+                assert_eq!(has("monotonic_reads"), old["counting"] == now["counting"]);
+                assert_eq!(has("read_your_writes"), command.version != "1.0.0");
+                assert!(has("consistent_prefix"));
+            }
+            _ => assert_eq!(printed(&arguments, input).trim(), picture),
+        }
+    }
+}
+
+/// Each student, with the seed and the key of their first question.
+fn keys(output: &str) -> Vec<Json> {
+    let quiz = json_of(output);
+    let key = |variant: &Json| {
+        json!(
+            ["/student", "/questions/0/seed", "/questions/0/key"]
+                .map(|field| variant.pointer(field).expect(field))
+        )
+    };
+    quiz["variants"]
+        .as_array()
+        .expect("a list")
+        .iter()
+        .map(key)
+        .collect()
+}

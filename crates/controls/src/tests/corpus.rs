@@ -1,0 +1,183 @@
+//! The links, embed codes and stored stories of the releases open, and give their runs.
+
+use std::sync::Arc;
+
+use replication::primitives::time::SimTime;
+use replication::run;
+use replication::scenario::Scenario;
+use replication::scenario::presets::NEWEST_EDITION;
+use replication::trace::fingerprint;
+use text::address::{Fragment, PLAYGROUND};
+use trials::Published;
+
+use crate::links::address::{
+    Address, LinkedMoment, SavedStory, StorySource, of_whole_run, open_saved,
+};
+use crate::links::visit::run_of;
+use crate::playground;
+use crate::storage::drafts;
+use crate::store::PageState;
+
+/// The edition of 1.1.0. A link of an earlier release can't be told from one of that.
+const UNRECORDED: u32 = 5;
+
+/// The stories that are false since a preset was corrected. All others must run with the edition of 1.1.0.
+const NEED_THEIR_EDITION: &[&str] = &["1.0.0 no catch-up", "1.0.0 no catch-up, as a verdict"];
+
+fn of_link(link: &str) -> Address {
+    let (address, damage) = run_of(&Fragment::of_hash(link.split_once('#').unwrap().1));
+    assert_eq!(damage, None, "{link}");
+    address
+}
+
+/// The attributes of the first tag with this name.
+fn attributes(html: &str, tag: &str) -> Vec<(String, String)> {
+    let (inside, _) = html.split_once(tag).unwrap().1.split_once('>').unwrap();
+    let unescaped = |value: &str| {
+        value
+            .replace("&quot;", "\"")
+            .replace("&#39;", "'")
+            .replace("&amp;", "&")
+    };
+    let parts = Vec::from_iter(inside.split('"'));
+    Vec::from_iter(parts.chunks_exact(2).map(|pair| {
+        (
+            pair[0].trim_matches([' ', '=']).to_owned(),
+            unescaped(pair[1]),
+        )
+    }))
+}
+
+fn of_frame(html: &str) -> Address {
+    of_link(&attributes(html, "<iframe")[0].1)
+}
+
+/// As `docs/addresses.md` describes it. Only a browser can run the element itself.
+fn of_element(html: &str) -> Address {
+    let (mut story, mut parts) = (String::new(), String::new());
+    for (name, value) in attributes(html, "<replica-scope") {
+        match &*name {
+            "title" => {}
+            "story" => story = value,
+            "text" => parts += &format!("story={value}&"),
+            _ => parts.extend(value.split(' ').map(|one| format!("{name}={one}&"))),
+        }
+    }
+    of_link(&format!("#{story}?{parts}view=figure"))
+}
+
+fn text_of(address: &Address) -> &str {
+    match &address.story {
+        StorySource::Text(text) => text,
+        StorySource::Named(name) if name == PLAYGROUND => playground::OPENING,
+        other => panic!("{other:?} is not in the corpus"),
+    }
+}
+
+fn open(published: &Published, address: &Address, text: &str) -> SavedStory {
+    open_saved(address, text).unwrap_or_else(|why| panic!("{}: {why}", published.label()))
+}
+
+fn fingerprint_of(scenario: &Arc<Scenario>) -> String {
+    let mut run = run::open(Arc::clone(scenario), scenario.seed);
+    run.seek(SimTime(u64::MAX));
+    fingerprint(run.records())
+}
+
+/// All that leads to a story, without those that differ only in how the run is shown.
+fn addresses(story: &Published) -> Vec<Address> {
+    let stored = drafts::stories(story.field("stored"))[0];
+    assert_eq!(stored.text, story.field("text"));
+    let mut all = vec![
+        of_link(&format!("#{}", stored.address)),
+        of_link(story.field("write_link")),
+        of_link(story.field("link")),
+        of_frame(story.field("frame")),
+        of_element(story.field("element")),
+    ];
+    all.dedup_by_key(|address| (address.story.clone(), address.changes.clone(), address.seed));
+    all
+}
+
+#[test]
+fn each_story_opens_and_gives_its_run_under_its_edition() {
+    let mut older = Vec::new();
+    for story in Published::all("story") {
+        for address in addresses(&story) {
+            let mut saved = open(&story, &address, text_of(&address));
+            older.extend(saved.edition_notice().map(|_| story.label()));
+            if story.edition < UNRECORDED
+                && let Some(text) = text_form::with_edition(&saved.text, story.edition)
+            {
+                saved = open(&story, &address, &text);
+            }
+            assert_eq!(
+                fingerprint_of(&saved.opened.scenario),
+                story.field("fingerprint"),
+                "{}",
+                story.label()
+            );
+        }
+    }
+    assert_eq!(older, NEED_THEIR_EDITION);
+}
+
+#[test]
+fn a_new_link_records_the_edition_that_its_run_has() {
+    let all = Published::all("story");
+    for (label, preset) in [
+        ("1.0.0 no catch-up", "mongodb-w1@4".to_owned()),
+        ("1.1.0 etcd: write", format!("etcd@{NEWEST_EDITION}")),
+        (
+            "1.1.0 patroni: failover in JSON",
+            format!("patroni@{NEWEST_EDITION}"),
+        ),
+    ] {
+        let story = all.iter().find(|story| story.label() == label).unwrap();
+        let SavedStory { opened, text, .. } = open(story, &Address::default(), story.field("text"));
+        let store = PageState::open(
+            Arc::clone(&opened.scenario),
+            opened.scenario.seed,
+            text.as_str().into(),
+        );
+        let link = of_link(&format!(
+            "#{}",
+            of_whole_run(&store, Some(StorySource::Text(text)))
+        ));
+        assert_eq!(text_form::preset_of(text_of(&link)), Some(preset));
+        assert_eq!(
+            open(story, &link, text_of(&link)).opened.scenario,
+            opened.scenario
+        );
+    }
+}
+
+#[test]
+fn each_link_of_the_playground_keeps_its_run_and_its_controls() {
+    for made in Published::all("playground") {
+        for (address, expected) in [
+            (of_link(made.field("link")), "fingerprint"),
+            (of_frame(made.field("frame")), "figure_fingerprint"),
+            (of_element(made.field("element")), "figure_fingerprint"),
+        ] {
+            let scenario = open(&made, &address, text_of(&address)).opened.scenario;
+            assert_eq!(
+                fingerprint_of(&scenario),
+                made.field(expected),
+                "{}",
+                made.label()
+            );
+            assert!(playground::is_round(&scenario), "{}", made.label());
+            if let (Some(seen), Some(LinkedMoment::Time(at))) = (address.made, address.at) {
+                let mut run = run::open(Arc::clone(&scenario), scenario.seed);
+                run.seek(at);
+                assert_eq!(
+                    seen.differs(&run.records()[..run.happened()]),
+                    None,
+                    "{}",
+                    made.label()
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,60 @@
+//! What builds of the releases have made: see `corpus/README.md`.
+
+use std::fs;
+use std::path::Path;
+
+use serde_json::Value as Json;
+
+/// One thing that a release has made.
+pub struct Published {
+    /// The release, as `1.0.0`.
+    pub version: String,
+    /// The edition of its presets.
+    pub edition: u32,
+    fields: Json,
+}
+
+impl Published {
+    /// All of one kind, from all releases.
+    ///
+    /// # Panics
+    /// If there are none, or a file can't be read.
+    pub fn all(kind: &str) -> Vec<Published> {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../corpus");
+        let files = fs::read_dir(folder)
+            .expect("the corpus")
+            .map(|file| file.expect("a file").path());
+        let mut all = Vec::new();
+        for file in files.filter(|file| file.extension().is_some_and(|it| it == "jsonl")) {
+            let text = fs::read_to_string(file).expect("a text");
+            let mut lines = text.lines().map(|line| line.parse::<Json>().expect("JSON"));
+            let release = lines.next().expect("a first line");
+            assert_eq!(release["format"], 1);
+            all.extend(
+                lines
+                    .filter(|line| line["kind"] == kind)
+                    .map(|fields| Published {
+                        version: release["version"].as_str().expect("a version").to_owned(),
+                        edition: release["edition"].as_u64().expect("an edition") as u32,
+                        fields,
+                    }),
+            );
+        }
+        assert!(!all.is_empty(), "the corpus has no {kind}");
+        all.sort_by(|one, other| one.version.cmp(&other.version));
+        all
+    }
+
+    /// One of its fields.
+    ///
+    /// # Panics
+    /// If it has no such field.
+    pub fn field(&self, name: &str) -> &str {
+        self.fields[name].as_str().expect(name)
+    }
+
+    /// Its release and its name.
+    pub fn label(&self) -> String {
+        format!("{} {}", self.version, self.field("name"))
+    }
+}

@@ -1,0 +1,69 @@
+// What the corpus asks a release to make.
+import { openTab } from '../../e2e/helpers.mjs';
+
+const lines = (/** @type {string} */ text) => text.replaceAll('; ', '\n');
+
+const SYSTEMS = { single_leader: 'leader A followers B, C', multi_leader: 'leaders A, B, C', leaderless: 'leaderless A, B, C, D' };
+
+/**
+ * The stories of a preset, by name. Each has several wordings, of which the first that the release accepts is recorded.
+ * @param {{ id: string, kind: keyof typeof SYSTEMS }} preset
+ * @returns {[string, string[]][]}
+ */
+export function storiesOf({ id, kind }) {
+  const story = (/** @type {string} */ events) => lines(`${SYSTEMS[kind]}  preset ${id}; start x = 0; ${events}`);
+  // Some systems can't give the first answer.
+  const reads = (/** @type {string} */ before, /** @type {number[]} */ ...values) => [...values, 'no answer', 'refused']
+    .flatMap((reply) => ['C', 'C, B', 'C, B, A'].map((copies) => story(`${before}; Bob reads x from ${copies} gets ${reply}`)));
+  const first = { single_leader: 'L', multi_leader: 'node-1', leaderless: 'A' }[kind];
+  const does = [{ write: { x: 1 } }, { wait_ms: 2000, write: { x: 2 } }, { read: ['x'] }];
+  return [
+    [`${id}: write`, [story('Ann writes x = 1 at A reaching B, C gets done'), story('Ann writes x = 1 at A gets done')]],
+    [`${id}: stale read`, reads(`Ann writes x = 1 at A reaching ${kind === 'leaderless' ? 'A' : 'nobody'}`, 0, 1)],
+    [`${id}: failover`, reads(`Ann writes x = 1 at A; A crashes; ${kind === 'single_leader' ? 'C takes over' : 'wait'}; Ann writes x = 2 at C`, 2, 1)],
+    [`${id}: failover in JSON`, [JSON.stringify({ version: 1, title: id, preset: id, clients: [{ name: 'Ann', does }], script: [{ at_ms: 1000, crash: first }] }, null, 1)]],
+  ];
+}
+
+/** @type {[string, string[]][]} Stories whose verdict or events a later release has corrected. */
+export const CORRECTED = Object.entries({
+  'zero, then one': 'leader A followers B; start x = 0; Ann writes x = 1 reaching nobody; Bob reads x from B gets 0; x = 1 reaches B; Bob reads x from B gets 1; expect kept monotonic reads',
+  'nothing, twice': 'leader A followers B; Ann writes x = 1 reaching nobody; Bob reads x from B; Bob reads x from B; expect kept monotonic reads',
+  'no read repair': 'leaderless A, B, C, no read repair; w 1; Ann writes x = 1 reaching A; Bob reads x from A, B; Bob reads x from B gets 1',
+  'no catch-up': 'leader A followers B, C, D, E  preset mongodb-w1; Ann writes x = 1 reaching B; A crashes; C takes over; Bob reads x from C gets nothing',
+  'no catch-up, as a verdict': 'leader A followers B, C, D, E  preset mongodb-w1; Ann writes x = 1 reaching B; A crashes; C takes over; expect broken durability',
+}).map(([name, text]) => [name, [lines(text)]]);
+
+/** @typedef {(page: import('@playwright/test').Page) => Promise<unknown>} Move */
+
+/** @type {(name: string) => Move} */
+const mode = (name) => (page) => page.getByRole('radio', { name, exact: true }).check({ force: true });
+/** @type {(name: string, value: number) => Move} */
+const slider = (name, value) => (page) => page.getByRole('slider', { name, exact: true }).fill(String(value));
+/** @type {(id: string) => Move} */
+const preset = (id) => async (page) => (await openTab(page, 'Settings')).locator('#preset').selectOption(id, { force: true });
+/** @type {(name: RegExp, nth?: number) => Move} */
+const press = (name, nth = 0) => (page) => page.getByRole('button', { name }).nth(nth).press('Enter');
+
+/** @type {Record<string, Move[]>} What a visitor does in the playground, from its first violation on. */
+export const PLAYGROUND = {
+  untouched: [],
+  ...Object.fromEntries(['Semi-sync', 'Sync', 'Majority', 'Leaderless', 'Multi-leader'].map((name) => [name, [mode(name)]])),
+  sliders: [mode('Leaderless'), slider('Copies N', 5), slider('Write W', 3), slider('Read R', 3)],
+  'crash of the leader': [press(/^Crash /)],
+  'crash of a follower': [mode('Sync'), press(/^Crash /, 1)],
+  fix: [press(/^Try: /)],
+  'fix and crash': [press(/^Try: /), press(/^Crash /)],
+  ...Object.fromEntries(['patroni', 'mongodb', 'kafka-acks-1', 'cassandra-quorum', 'galera'].map((id) => [`preset ${id}`, [preset(id)]])),
+  chat: [press(/^Consistent prefix/)],
+  'chat with five copies': [press(/^Consistent prefix/), slider('Copies N', 5)],
+};
+
+/** @type {{ line: string, input?: string }[]} Command lines besides `run`. */
+export const COMMANDS = [
+  ...['Cognome;Nome\nEsempio;Alice', 'Alumnos\nAna Ejemplo', 'Nombre,Primer apellido,Segundo apellido\nAna,Ejemplo,Prueba']
+    .map((input) => ({ line: 'questions --names - --seed v2-7 --kind quorum --json', input })),
+  ...['480x270', '1920x1080'].map((size) => ({ line: `picture nine-copies --size ${size} -o a.svg` })),
+  { line: 'picture - -o a.svg', input: CORRECTED[1][1][0] },
+  { line: 'survey answer-before-question --seeds 0..10 --json' },
+];
