@@ -1,7 +1,6 @@
 //! Paths and names of released versions, for the programs that use them.
 //!
-//! Each module here is glob-imported at the path that it is named after. Our own code uses the new names, and
-//! `cargo xtask test --only order` checks that.
+//! Each module here is glob-imported at the path that it is named after. Our own code uses the new names.
 
 pub(crate) mod root {
     pub use crate::primitives as ground;

@@ -30,7 +30,7 @@ const REPAIRS: &[(&str, &str)] = &[
 pub fn fix(project: &Project) -> Result<ExitCode, String> {
     install::require(project, &[&RUSTFMT, &CLIPPY, &WASM])?;
     println!(
-        "This runs all tests of the crates. After a change of the core, it takes about 12 minutes."
+        "This runs all tests of the crates. After a change of the core, it takes some minutes."
     );
     version::copy(project)?;
     let mut code = ExitCode::SUCCESS;

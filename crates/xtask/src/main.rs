@@ -5,6 +5,7 @@
 mod arguments;
 mod bench;
 mod conformance;
+mod corpus;
 mod documents;
 mod fix;
 mod install;
@@ -34,10 +35,11 @@ cargo xtask COMMAND
 
   serve [--port N]    build the page and serve it at http://127.0.0.1:8080/
                         --fast optimises it, for surveys and searches; each build then takes longer
-  test                run the checks that every change must pass
+  test                run the checks that every change must pass: cargo test, the lints, the site and the browsers
                         --quick runs those for everyday work, without the site and the browsers
                         --all adds every case of each sweep, and the rare platforms
-                        --list names the steps, --only NAME runs one, --verbose shows all output
+                        --list names the steps, --only NAME runs one, --skip NAME leaves one out
+                        --verbose shows all output
                         --job NAME runs the steps of one of GitHub's jobs: lints, native or site
   fix                 put right what a program can: formatting, lints, generated files
   dist                build the site into dist/, which is what a static host gets, and the downloads:
@@ -61,6 +63,8 @@ cargo xtask COMMAND
                         --delay MS between the nodes (100), --predict writes predictions for it instead
                         --compare only writes the page again; SERVERS names the folder of conda-forge's servers
   semver              compare the public Rust API with the releases; needs git's history
+  corpus COMMIT       build a release, and record the links, embed codes, stored stories and command lines
+                      that it makes in corpus/COMMIT.jsonl; needs git's history
 
 Each command first installs what it needs and does not find, and says what it does.";
 
@@ -87,6 +91,7 @@ fn run(arguments: &mut Arguments) -> Result<ExitCode, String> {
         Some("test") => {
             let options = suite::Options {
                 only: arguments.values("--only")?,
+                skip: arguments.values("--skip")?,
                 tier: match (arguments.flag("--quick"), arguments.flag("--all")) {
                     (true, true) => return Err("give --quick or --all, not both".to_owned()),
                     (true, false) => Tier::Quick,
@@ -164,6 +169,13 @@ fn run(arguments: &mut Arguments) -> Result<ExitCode, String> {
             let names = arguments.names();
             arguments.done()?;
             conformance::measure(&project, delay_ms, &names)
+        }
+        Some("corpus") => {
+            let commit = arguments
+                .command()
+                .ok_or("which release? cargo xtask corpus COMMIT")?;
+            arguments.done()?;
+            corpus::record(&project, &commit)
         }
         Some("semver") => {
             arguments.done()?;

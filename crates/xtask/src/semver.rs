@@ -9,7 +9,7 @@ use crate::project::Project;
 use crate::tools::{Tool, ToolSource};
 
 /// The released commits to compare with.
-const RELEASES: &[&str] = &["bf5733b5", "eb24540b"];
+const RELEASES: &[&str] = &["bf5733b5", "eb24540b", "1f9b7b2a"];
 
 /// The crates that other programs may use.
 const CRATES: [&str; 2] = ["replication", "history"];
@@ -20,7 +20,9 @@ const SEMVER_CHECKS: Tool = Tool {
     kind: ToolSource::Crate {
         program: "cargo-semver-checks",
         version: "0.51.0",
+        or_newer: true,
         arguments: &["--locked"],
+        c_flags: "",
         conda: false,
     },
 };

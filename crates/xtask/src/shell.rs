@@ -1,5 +1,6 @@
 //! Running other programs.
 
+use std::ffi::OsStr;
 use std::io::{BufRead, BufReader, Read, pipe};
 use std::process::{Command, Stdio};
 use std::time::Duration;
@@ -49,19 +50,21 @@ pub fn ask(command: &mut Command) -> Option<String> {
 /// A command as a person would type it, variables first.
 pub fn line(command: &Command) -> String {
     let variables = command.get_envs().filter_map(|(name, value)| {
-        (name != "PATH").then_some(format!("{}={}", name.display(), value?.display()))
+        (name != "PATH").then_some(format!("{}={}", name.display(), quoted(value?)))
     });
     let words = std::iter::once(command.get_program())
         .chain(command.get_args())
-        .map(|word| {
-            let word = word.display().to_string();
-            if word.contains(' ') {
-                format!("'{word}'")
-            } else {
-                word
-            }
-        });
+        .map(quoted);
     variables.chain(words).collect::<Vec<_>>().join(" ")
+}
+
+fn quoted(word: &OsStr) -> String {
+    let word = word.display().to_string();
+    if word.contains(' ') {
+        format!("'{word}'")
+    } else {
+        word
+    }
 }
 
 /// A duration as people say it: `0.4 s`, `2 min 05 s`.

@@ -34,14 +34,18 @@ pub enum ToolSource {
     },
     /// A platform that Rust compiles for.
     Target,
-    /// A program from crates.io, of exactly one version.
+    /// A program from crates.io.
     Crate {
         /// The program that the crate builds.
         program: &'static str,
-        /// The version.
+        /// The version to install.
         version: &'static str,
+        /// Whether a newer one will do, if it is installed.
+        or_newer: bool,
         /// More arguments for `cargo install`.
         arguments: &'static [&'static str],
+        /// More options for the C compiler.
+        c_flags: &'static str,
         /// Whether conda-forge has it, too.
         conda: bool,
     },
@@ -95,17 +99,26 @@ pub const CLIPPY: Tool = Tool {
     },
 };
 
-/// Builds and serves the page. Its features leave out the search for newer versions of itself.
-pub const TRUNK: Tool = Tool {
-    name: "trunk",
-    takes: "3 to 6 minutes",
-    kind: ToolSource::Crate {
-        program: "trunk",
-        version: "0.21.14",
-        arguments: &["--locked", "--no-default-features", "--features", "rustls"],
-        conda: true,
-    },
-};
+/// Builds the site. Newer versions give the script and the WebAssembly different hashes, and the folder of the parts needs one
+/// that stands for both.
+pub const TRUNK: Tool = trunk(false);
+
+/// Its features leave out the search for newer versions of itself.
+const fn trunk(or_newer: bool) -> Tool {
+    Tool {
+        name: "trunk",
+        takes: "3 to 6 minutes",
+        kind: ToolSource::Crate {
+            program: "trunk",
+            version: "0.21.14",
+            or_newer,
+            arguments: &["--locked", "--no-default-features", "--features", "rustls"],
+            // The AVX-512 code of its libdeflate has a target attribute that GCC 16 no longer knows. These leave that code out.
+            c_flags: "-DLIBDEFLATE_ASSEMBLER_DOES_NOT_SUPPORT_AVX512VNNI -DLIBDEFLATE_ASSEMBLER_DOES_NOT_SUPPORT_VPCLMULQDQ",
+            conda: true,
+        },
+    }
+}
 
 /// Makes the page's WebAssembly smaller, in a third of the time that npm's script takes.
 pub const WASM_OPT: Tool = Tool {
@@ -276,7 +289,7 @@ pub const SANITIZE: Tool = Tool {
 };
 
 /// The tools that are needed to serve the page.
-pub const FOR_THE_PAGE: &[&Tool] = &[&WASM, &TRUNK, &NODE, &NPM];
+pub const FOR_THE_PAGE: &[&Tool] = &[&WASM, &trunk(true), &NODE, &NPM];
 
 /// The tools that are needed to build the site.
 pub const FOR_THE_SITE: &[&Tool] = &[&WASM, &TRUNK, &NODE, &NPM, &WASM_OPT];
@@ -317,10 +330,15 @@ impl Tool {
             ToolSource::Crate {
                 program,
                 version: wanted,
+                or_newer,
                 ..
             } => match version(project, program) {
                 None => Presence::Missing,
-                Some(found) if found == *wanted => Presence::Ready,
+                Some(found)
+                    if found == *wanted || *or_newer && numbers(&found) > numbers(wanted) =>
+                {
+                    Presence::Ready
+                }
                 Some(found) => Presence::Other(found),
             },
             ToolSource::Npm | ToolSource::Pip => {
@@ -431,6 +449,14 @@ fn version_in(answer: &str) -> Option<String> {
         .map(str::to_owned)
 }
 
+// `[0, 22, 0]` for `0.22.0-beta.1`.
+fn numbers(version: &str) -> Vec<u32> {
+    version
+        .split(['.', '-', '+'])
+        .map_while(|number| number.parse().ok())
+        .collect()
+}
+
 fn major(version: &str) -> Option<u32> {
     version.split('.').next()?.parse().ok()
 }
@@ -477,6 +503,25 @@ mod tests {
         };
         assert_eq!(presence((1, 9)), Presence::Ready);
         assert!(matches!(presence((1, 1000)), Presence::Other(_)));
+    }
+
+    #[test]
+    fn a_newer_program_from_crates_io_will_do_only_if_that_is_allowed() {
+        let presence = |version, or_newer| {
+            let kind = ToolSource::Crate {
+                program: "cargo",
+                version,
+                or_newer,
+                arguments: &[],
+                c_flags: "",
+                conda: false,
+            };
+            Tool { kind, ..TRUNK }.presence(&Project::find())
+        };
+        assert_eq!(presence("1.9.14", true), Presence::Ready);
+        assert!(matches!(presence("1.9.14", false), Presence::Other(_)));
+        assert!(matches!(presence("1.1000.0", true), Presence::Other(_)));
+        assert_eq!(numbers("0.22.0-beta.1"), [0, 22, 0]);
     }
 
     #[test]

@@ -26,6 +26,8 @@ pub struct Missing {
     pub tool: &'static str,
     /// What went wrong, and what to do.
     pub why: String,
+    /// Whether its installation was tried. Otherwise a person has to install it.
+    pub has_failed: bool,
 }
 
 /// Installs the missing ones of `tools`, and prints what it does. It does not mention tools that are already there.
@@ -59,6 +61,7 @@ pub fn ensure(project: &Project, tools: &[&Tool]) -> Vec<Missing> {
             Err(why) => missing.push(Missing {
                 tool: tool.name,
                 why,
+                has_failed: false,
             }),
         }
     }
@@ -126,12 +129,19 @@ fn plan(
         ToolSource::Component { .. } => rustup(project, &["component", "add", tool.name]),
         ToolSource::Target => rustup(project, &["target", "add", tool.name]),
         ToolSource::Crate {
-            version, arguments, ..
+            version,
+            arguments,
+            c_flags,
+            ..
         } => {
             let mut command = project.command("cargo");
             command.args(["install", tool.name, "--version", version]);
             command.args(*arguments);
             command.arg("--root").arg(project.own_tools());
+            if !c_flags.is_empty() {
+                let own = std::env::var("CFLAGS").unwrap_or_default();
+                command.env("CFLAGS", format!("{own} {c_flags}").trim());
+            }
             // These programs mostly wait for the compiler. So they are built to be ready soon, not to be fast.
             for (setting, value) in [
                 ("OPT_LEVEL", "0"),
@@ -277,21 +287,30 @@ fn install(project: &Project, tool: &Tool, command: Command) -> Option<Missing> 
         // If this fails, the same is installed again next time.
         let _ = fs::copy(lock, installed);
     }
+    let instead = match tool.kind {
+        ToolSource::Crate { version, .. } => format!(
+            "or install cargo-binstall, which downloads it ready-made, or put {} {version} on the path",
+            tool.name
+        ),
+        _ => String::new(),
+    };
     match (finished.ok, tool.presence(project)) {
         (true, Presence::Ready) => {
             println!("installed {} in {}", tool.name, said(started.elapsed()));
             None
         }
         (true, _) => Some(Missing {
+            has_failed: true,
             tool: tool.name,
             why: format!(
                 "it was installed, but is not found: is its folder on the path?\n  {typed}"
             ),
         }),
         (false, _) => Some(Missing {
+            has_failed: true,
             tool: tool.name,
             why: format!(
-                "it could not be installed; try it by hand:\n  {typed}\n{}",
+                "it could not be installed; try it by hand:\n  {typed}\n{}{instead}",
                 excerpt(&finished.output)
             ),
         }),

@@ -21,6 +21,8 @@ pub const CARGO_ABOUT: Tool = Tool {
         program: "cargo-about",
         version: "0.9.3",
         arguments: &["--locked", "--features", "cli"],
+        or_newer: false,
+        c_flags: "",
         conda: false,
     },
 };

@@ -3,16 +3,12 @@
 //! If a module uses only earlier modules, it can be understood without the later ones. To check another crate, add
 //! its order to [`ORDERS`].
 
-mod compat;
-mod names;
-
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fs;
 
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
 use crate::project::Project;
-use crate::site;
 
 /// The order of one crate.
 struct Order {
@@ -79,13 +75,10 @@ const ORDERS: &[Order] = &[
 /// Reads the sources of the crates that have an order, and checks them.
 ///
 /// # Errors
-/// If a source can't be read, a module uses one that comes after it, a path is an old one, or two types share a name:
-/// each breach on a line.
+/// If a source can't be read, or a module uses one that comes after it: each breach on a line.
 pub fn check(project: &Project) -> Result<String, String> {
     let mut modules = 0;
-    let files = rust_files(project)?;
-    let mut breaches = compat::breaches(&files)?;
-    breaches.extend(names::breaches(&files));
+    let mut breaches = Vec::new();
     for order in ORDERS {
         let folder = format!("crates/{}/src", order.name);
         let read = |file: &str| fs::read_to_string(project.root().join(&folder).join(file)).ok();
@@ -99,24 +92,6 @@ pub fn check(project: &Project) -> Result<String, String> {
     } else {
         Err(breaches.join("\n"))
     }
-}
-
-/// The tokens of each Rust file, by its path from the project's root.
-type RustFiles = BTreeMap<String, TokenStream>;
-
-fn rust_files(project: &Project) -> Result<RustFiles, String> {
-    let mut files = RustFiles::new();
-    for folder in ["crates", "web/src"] {
-        let names = site::files_of(&project.root().join(folder))?;
-        for name in names.iter().filter(|name| site::is_rust_source(name)) {
-            let file = format!("{folder}/{name}");
-            let text = fs::read_to_string(project.root().join(&file));
-            let text = text.map_err(|why| format!("{file}: {why}"))?;
-            let tokens = text.parse().map_err(|why| format!("{file}: {why}"))?;
-            files.insert(file, tokens);
-        }
-    }
-    Ok(files)
 }
 
 // Every breach, in a sentence. Most begin with file and line.

@@ -11,6 +11,9 @@ use crate::site::{self, platforms, stand_ins};
 use crate::tools::{CHROMIUM, FIREFOX, has_newer_rust};
 use crate::{snap, swarm};
 
+/// What the tests that need gettext have in their names.
+const WITH_GETTEXT: &str = "::with_gettext_";
+
 /// A function that gets each line of output as soon as it comes.
 pub type Hear<'a> = &'a mut dyn FnMut(&str);
 
@@ -61,8 +64,11 @@ fn cargo_command(project: &Project, arguments: &str) -> Command {
     command
 }
 
-/// Runs a command that prints what Rust's test programs do.
-pub fn tests(command: Command, hear: Hear) -> CheckResult {
+/// Runs a command that begins with `cargo test`, with these options for the test programs.
+fn cargo_test(mut command: Command, options: &[&str], hear: Hear) -> CheckResult {
+    command
+        .args(["--no-fail-fast", "--", "--quiet"])
+        .args(options);
     let finished = shell::run(command, hear);
     CheckResult {
         counts: counts::of_cargo_test(&finished.output).of_runner(finished.ok),
@@ -70,20 +76,34 @@ pub fn tests(command: Command, hear: Hear) -> CheckResult {
     }
 }
 
-/// Runs a command that begins with `cargo test`.
-fn cargo_test(mut command: Command, hear: Hear) -> CheckResult {
-    command.args(["--no-fail-fast", "--", "--quiet"]);
-    tests(command, hear)
+pub fn crates(project: &Project, hear: Hear) -> CheckResult {
+    cargo_test(cargo_command(project, "test"), &[], hear)
 }
 
-pub fn examples(project: &Project, hear: Hear) -> CheckResult {
-    cargo_test(cargo_command(project, "test --doc"), hear)
+/// It names no package, because shared crates would then get other features, and be built again.
+pub fn gettext(project: &Project, hear: Hear) -> CheckResult {
+    cargo_test(
+        cargo_command(project, "test --tests"),
+        &["--ignored", WITH_GETTEXT],
+        hear,
+    )
+}
+
+/// Every case of each sweep of these packages, and their tests that are too long for `cargo test`.
+pub fn sweeps(project: &Project, packages: &str, hear: Hear) -> CheckResult {
+    let mut command = cargo_command(project, &format!("test --tests {packages}"));
+    command.env("SAMPLE", "all");
+    cargo_test(
+        command,
+        &["--include-ignored", "--skip", WITH_GETTEXT],
+        hear,
+    )
 }
 
 /// Each of the two crates is tested alone. Together they would need other features, and another build of what they use.
 pub fn own_commands(project: &Project, hear: Hear) -> CheckResult {
-    let xtask = cargo_test(cargo_command(project, "test --package xtask"), hear);
-    let parts = cargo_test(stand_ins::cargo(project, "test"), hear);
+    let xtask = cargo_test(cargo_command(project, "test --package xtask"), &[], hear);
+    let parts = cargo_test(stand_ins::cargo(project, "test"), &[], hear);
     CheckResult {
         counts: xtask.counts + parts.counts,
         note: String::new(),

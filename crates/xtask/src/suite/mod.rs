@@ -3,7 +3,6 @@
 mod checks;
 mod counts;
 mod dependencies;
-mod native;
 mod sample;
 mod schedule;
 mod steps;
@@ -16,7 +15,7 @@ use std::time::{Duration, Instant};
 use self::checks::CheckResult;
 use self::counts::TestCounts;
 pub use self::steps::Tier;
-use self::steps::{ONLY_QUICK, REMOVED, RENAMED, STEPS, TestStep};
+use self::steps::{REMOVED, RENAMED, STEPS, TestStep};
 use crate::install::{self, Missing};
 use crate::project::Project;
 use crate::shell::said;
@@ -26,6 +25,8 @@ use crate::tools::{RUST_VERSION, Tool};
 pub struct Options {
     /// Run only these steps and those that they need. If it is empty, run those of the tier.
     pub only: Vec<String>,
+    /// Leave these steps out, unless another one needs them.
+    pub skip: Vec<String>,
     /// Which run this is.
     pub tier: Tier,
     /// Of the tier, run only the steps of these jobs. If it is empty, run those of all jobs.
@@ -34,7 +35,8 @@ pub struct Options {
     pub list: bool,
     /// Show all output, not only that of a step that failed.
     pub verbose: bool,
-    /// Whether a step whose program is missing or too old is skipped. Otherwise it fails.
+    /// Whether a step whose program is missing or too old is skipped. A step that was named, or whose program failed to
+    /// install, never is.
     pub may_skip: bool,
 }
 
@@ -48,7 +50,6 @@ pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
     if options.list {
         for step in STEPS {
             let tier = match step.tier {
-                Tier::Quick if step.name == ONLY_QUICK => " (only with --quick)",
                 Tier::Quick => " (also with --quick)",
                 Tier::Ordinary => "",
                 Tier::All => " (only with --all)",
@@ -82,10 +83,15 @@ fn run_steps(
     missing: &[Missing],
 ) -> ExitCode {
     println!("{:<22} {:>12} {:>12}", "", "took", "usually");
-    let mut steps = Vec::new();
+    let (mut steps, names_none) = (
+        Vec::new(),
+        options.only.is_empty() && options.jobs.is_empty(),
+    );
     for step in wanted {
         match missing_tool(step, missing) {
-            Some(why) if options.may_skip => println!("{}", row(step, "skipped", "", &why)),
+            Some(tool) if options.may_skip && names_none && !tool.has_failed => {
+                println!("{}", row(step, "skipped", "", &need_of(tool)))
+            }
             _ => steps.push(*step),
         }
     }
@@ -161,23 +167,34 @@ fn selected(options: &Options) -> Result<Vec<&'static TestStep>, String> {
             "there is no job '{job}': see cargo xtask test --list"
         ));
     }
-    let mut wanted = BTreeSet::new();
-    for name in only.iter().filter(|name| *name != REMOVED) {
-        let name = if name == RENAMED.0 { RENAMED.1 } else { name };
-        if STEPS.iter().all(|step| step.name != name) {
-            return Err(format!(
-                "there is no step '{name}': see cargo xtask test --list"
-            ));
-        }
-        wanted.insert(name);
+    if !only.is_empty() && !options.skip.is_empty() {
+        return Err("give --only or --skip, not both".to_owned());
     }
+    let (wanted, skipped) = (step_names(only)?, step_names(&options.skip)?);
     let is_selected = |step: &&TestStep| match only {
+        _ if skipped.contains(step.name) => false,
         [] if !jobs.is_empty() && jobs.iter().all(|job| job != step.job) => false,
-        [] if step.name == ONLY_QUICK => tier == Tier::Quick,
         [] => step.tier <= tier,
         _ => wanted.contains(step.name),
     };
     Ok(STEPS.iter().filter(is_selected).collect())
+}
+
+// Today's names of these steps.
+fn step_names(names: &[String]) -> Result<BTreeSet<&str>, String> {
+    let names = names
+        .iter()
+        .map(String::as_str)
+        .filter(|name| *name != REMOVED);
+    names
+        .map(|name| match name {
+            _ if RENAMED.0.contains(&name) => Ok(RENAMED.1),
+            _ if STEPS.iter().any(|step| step.name == name) => Ok(name),
+            _ => Err(format!(
+                "there is no step '{name}': see cargo xtask test --list"
+            )),
+        })
+        .collect()
 }
 
 // These steps and those that they need, in the list's order.
@@ -249,16 +266,20 @@ fn obstacle(step: &TestStep, failed: &[&str], missing: &[Missing]) -> Option<Str
     if let Some(need) = step.needs.iter().find(|need| failed.contains(need)) {
         return Some(format!("it needs the step '{need}', which failed"));
     }
-    missing_tool(step, missing)
+    missing_tool(step, missing).map(need_of)
 }
 
-// Says which tool is missing for a step, or for a step that it needs.
-fn missing_tool(step: &TestStep, missing: &[Missing]) -> Option<String> {
+// A tool that is missing for a step, or for a step that it needs. One that failed to install comes first.
+fn missing_tool<'a>(step: &TestStep, missing: &'a [Missing]) -> Option<&'a Missing> {
     let tools = tools_of(&with_needs(&[step]));
     missing
         .iter()
-        .find(|missing| tools.iter().any(|tool| tool.name == missing.tool))
-        .map(|missing| format!("it needs {}: {}", missing.tool, missing.why.trim_end()))
+        .filter(|missing| tools.iter().any(|tool| tool.name == missing.tool))
+        .min_by_key(|missing| !missing.has_failed)
+}
+
+fn need_of(missing: &Missing) -> String {
+    format!("it needs {}: {}", missing.tool, missing.why.trim_end())
 }
 
 #[cfg(test)]
@@ -268,6 +289,7 @@ mod tests {
     fn options(only: &[&str]) -> Options {
         Options {
             only: only.iter().map(|name| (*name).to_owned()).collect(),
+            skip: Vec::new(),
             tier: Tier::Ordinary,
             jobs: Vec::new(),
             list: false,
@@ -283,14 +305,21 @@ mod tests {
 
     fn without(tool: &'static str) -> [Missing; 1] {
         let why = "install it".to_owned();
-        [Missing { tool, why }]
+        [Missing {
+            tool,
+            why,
+            has_failed: false,
+        }]
     }
 
     #[test]
     fn a_step_brings_along_those_it_needs() {
         assert_eq!(names(&["size"]), ["site", "size"]);
         assert_eq!(names(&["size", "format"]), ["format", "site", "size"]);
-        assert_eq!(names(&["scenarios"]), ["build", "crates"]);
+        assert_eq!(
+            names(&["scenarios", "unit", "examples"]),
+            ["build", "crates"]
+        );
         assert!(selected(&options(&["nonsense"])).is_err());
     }
 
@@ -332,30 +361,49 @@ mod tests {
                     .flat_map(|step| step.needs)
                     .all(|need| has(need))
             );
-            let expected = [tier == Tier::Quick, tier != Tier::Quick, tier == Tier::All];
-            assert_eq!(["unit", "crates", "sweeps-core"].map(has), expected);
+            let expected = [true, tier != Tier::Quick, tier == Tier::All];
+            assert_eq!(["crates", "page", "sweeps-core"].map(has), expected);
         }
     }
 
     #[test]
     fn a_step_also_misses_the_tools_of_the_steps_that_it_needs() {
         let size = selected(&options(&["size"])).unwrap()[0];
-        let why = missing_tool(size, &without("trunk"));
+        let why = obstacle(size, &[], &without("trunk"));
         assert_eq!(why.as_deref(), Some("it needs trunk: install it"));
-        assert_eq!(missing_tool(size, &without("webkit")), None);
+        assert_eq!(obstacle(size, &[], &without("webkit")), None);
     }
 
     #[test]
-    fn a_missing_tool_fails_the_run_only_if_no_step_may_be_skipped() {
-        let ends = [true, false].map(|may_skip| {
-            let options = Options {
-                may_skip,
-                ..options(&["lint-python"])
-            };
-            let steps = selected(&options).unwrap();
-            run_steps(&Project::find(), &options, &steps, &without("python3"))
-        });
-        assert_eq!(ends, [ExitCode::SUCCESS, ExitCode::FAILURE]);
+    fn a_step_is_skipped_only_outside_ci_if_nobody_named_it_and_no_installation_failed() {
+        let steps = selected(&options(&["lint-python"])).unwrap();
+        for (may_skip, only, has_failed, end) in [
+            (true, &[][..], false, ExitCode::SUCCESS),
+            (false, &[], false, ExitCode::FAILURE),
+            (true, &["lint-python"], false, ExitCode::FAILURE),
+            (true, &[], true, ExitCode::FAILURE),
+        ] {
+            let (options, mut missing) = (
+                Options {
+                    may_skip,
+                    ..options(only)
+                },
+                without("python3"),
+            );
+            missing[0].has_failed = has_failed;
+            assert_eq!(run_steps(&Project::find(), &options, &steps, &missing), end);
+        }
+    }
+
+    #[test]
+    fn skip_leaves_out_only_its_step() {
+        let rest = selected(&Options {
+            skip: vec!["crates".to_owned()],
+            ..options(&[])
+        })
+        .unwrap();
+        let others = names(&[]).into_iter().filter(|name| *name != "crates");
+        assert!(with_needs(&rest).iter().map(|step| step.name).eq(others));
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Which cases an ordinary run tries. Each change gets other ones, and each checkout of the same code gets the same.
+//! Which further seeds the step `swarm` tries. Each change gets other ones, and each checkout of the same code gets the same.
 
 use std::fs;
 use std::path::Path;

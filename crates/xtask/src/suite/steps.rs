@@ -2,7 +2,6 @@
 
 use super::checks::{self, CheckResult, Hear, cargo, playwright, verdict};
 use super::dependencies;
-use super::native::{self, Selection};
 use super::schedule::Holds;
 use crate::project::Project;
 use crate::tools::{
@@ -44,11 +43,8 @@ pub enum Tier {
     All,
 }
 
-/// The step that the larger runs leave out, because `crates` checks the same, and more.
-pub const ONLY_QUICK: &str = "unit";
-
-/// The earlier name of a step, and the step that checks the same now.
-pub const RENAMED: (&str, &str) = ("scenarios", "crates");
+/// The earlier names of steps, and the step that checks the same now.
+pub const RENAMED: ([&str; 3], &str) = (["scenarios", "unit", "examples"], "crates");
 
 /// A step that is gone. Scripts that name it must not fail.
 pub const REMOVED: &str = "english";
@@ -68,7 +64,7 @@ pub const STEPS: &[TestStep] = &[
     },
     TestStep {
         name: "dependencies",
-        what: "the crates depend on each other in the allowed directions only",
+        what: "no crate but the page pulls in the browser, or randomness from the machine",
         needs: &[],
         tools: &[],
         holds: Holds::Nothing,
@@ -90,7 +86,7 @@ pub const STEPS: &[TestStep] = &[
     },
     TestStep {
         name: "order",
-        what: "modules use only those before them in the reading order, and types have names of their own",
+        what: "modules use only those before them in the reading order",
         needs: &[],
         tools: &[],
         holds: Holds::Nothing,
@@ -144,26 +140,15 @@ pub const STEPS: &[TestStep] = &[
         check: |project, hear| cargo(project, "build --bins --tests", hear),
     },
     TestStep {
-        name: "unit",
-        what: "the tests of the changed crates pass, with a sample of each sweep",
+        name: "crates",
+        what: "cargo test passes",
         needs: &["build"],
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::Quick,
         job: "native",
-        usual_s: 30,
-        check: |project, hear| native::check(project, Selection::Changed, hear),
-    },
-    TestStep {
-        name: "crates",
-        what: "the crates' own tests pass, with a sample of each sweep",
-        needs: &["build"],
-        tools: &[],
-        holds: Holds::Nothing,
-        tier: Tier::Ordinary,
-        job: "native",
         usual_s: 590,
-        check: |project, hear| native::check(project, Selection::Sample, hear),
+        check: checks::crates,
     },
     TestStep {
         name: "lint",
@@ -186,17 +171,6 @@ pub const STEPS: &[TestStep] = &[
         job: "lints",
         usual_s: 75,
         check: checks::lint_page,
-    },
-    TestStep {
-        name: "examples",
-        what: "the examples in the documentation of the crates run",
-        needs: &["build"],
-        tools: &[],
-        holds: Holds::DevBuild,
-        tier: Tier::Ordinary,
-        job: "native",
-        usual_s: 10,
-        check: checks::examples,
     },
     TestStep {
         name: "xtask",
@@ -229,7 +203,7 @@ pub const STEPS: &[TestStep] = &[
         tier: Tier::Ordinary,
         job: "native",
         usual_s: 5,
-        check: |project, hear| native::check(project, Selection::Gettext, hear),
+        check: checks::gettext,
     },
     TestStep {
         name: "swarm",
@@ -344,46 +318,38 @@ pub const STEPS: &[TestStep] = &[
     TestStep {
         name: "sweeps-core",
         what: "the core's tests pass with every case, the longest ones too",
-        needs: &["build"],
+        needs: &[],
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::All,
         job: "native",
         usual_s: 1200,
-        check: |project, hear| {
-            native::check(
-                project,
-                Selection::Whole(|name| name == "replication"),
-                hear,
-            )
-        },
+        check: |project, hear| checks::sweeps(project, "--package replication", hear),
     },
     TestStep {
         name: "sweeps-history",
         what: "so do those of the judge of histories",
-        needs: &["build"],
+        needs: &[],
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::All,
         job: "native",
         usual_s: 160,
-        check: |project, hear| {
-            native::check(project, Selection::Whole(|name| name == "history"), hear)
-        },
+        check: |project, hear| checks::sweeps(project, "--package history", hear),
     },
     TestStep {
         name: "sweeps-rest",
         what: "so do those of the other crates",
-        needs: &["build"],
+        needs: &[],
         tools: &[],
         holds: Holds::Nothing,
         tier: Tier::All,
         job: "native",
         usual_s: 1500,
         check: |project, hear| {
-            native::check(
+            checks::sweeps(
                 project,
-                Selection::Whole(|name| !["replication", "history"].contains(&name)),
+                "--workspace --exclude replication --exclude history --exclude web --exclude xtask --exclude parts",
                 hear,
             )
         },

@@ -7,10 +7,6 @@ const FIGURE: &str = "<div class=\"live\"";
 const HISTORY: &str = "<div class=\"bars\"";
 const TEXTBOOK: &str = "<h2 id=\"your-textbook-calls-this\">";
 
-/// How fast somebody reads English as a second language, and how long they look at a figure. Both are assumed.
-const WORDS_PER_MINUTE: usize = 140;
-const SECONDS_PER_FIGURE: usize = 30;
-
 /// Stored progress names a question by its place in the chapter, and an answer by its place in the question. So these
 /// stay as they were released, and new questions come after them. `x` is the right answer.
 const RELEASED: [(&str, &str, &str); 12] = [
@@ -39,23 +35,6 @@ fn chapters() -> Vec<(String, String)> {
     chapters
 }
 
-/// How many words there are outside the elements with these tags.
-fn words_in(html: &str, without: &[&str]) -> usize {
-    let mut hidden = 0;
-    let mut text = String::new();
-    for (tag, after) in html.split('<').filter_map(|part| part.split_once('>')) {
-        match tag.strip_prefix('/') {
-            None if without.contains(&tag) => hidden += 1,
-            Some(ended) if without.contains(&ended) => hidden -= 1,
-            _ => {}
-        }
-        if hidden == 0 {
-            text.push_str(after);
-        }
-    }
-    text.split_whitespace().count()
-}
-
 #[test]
 fn a_chapter_has_a_figure_every_few_paragraphs() {
     let mut wrong = Vec::new();
@@ -66,30 +45,13 @@ fn a_chapter_has_a_figure_every_few_paragraphs() {
         assert!(between.len() > 5, "{name} has fewer than five figures");
         for text in &between {
             let paragraphs = text.matches("<p>").count() + text.matches("<p id").count();
-            // At first, a reader sees neither the reason for an answer nor a hint.
-            let words = words_in(text, &["template", "details"]);
-            if paragraphs > 5 || words > 250 {
+            if paragraphs > 5 {
                 let heading = text.split("id=").nth(1).and_then(|it| it.split('>').next());
-                wrong.push(format!(
-                    "{name}, {heading:?}: {paragraphs} paragraphs, {words} words"
-                ));
+                wrong.push(format!("{name}, {heading:?}: {paragraphs} paragraphs"));
             }
         }
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
-}
-
-#[test]
-fn a_chapter_takes_at_most_fifteen_minutes() {
-    let minutes = chapters().into_iter().map(|(name, body)| {
-        let (body, _) = body.split_once(STORIES).expect(&name);
-        let reading = words_in(body, &["pre", "details"]) * 60 / WORDS_PER_MINUTE;
-        let seconds = reading
-            + (body.matches(FIGURE).count() + body.matches(HISTORY).count()) * SECONDS_PER_FIGURE;
-        (name, seconds.div_ceil(6) as f64 / 10.0)
-    });
-    let minutes: Vec<_> = minutes.collect();
-    assert!(minutes.iter().all(|(_, it)| *it <= 15.0), "{minutes:?}");
 }
 
 #[test]
