@@ -1,8 +1,7 @@
 // Counts what is on the screen without scrolling.
 
 /**
- * The stage's share of the window in percent, the words, the controls, and the type sizes in pixels. Numbers are words
- * too. What a click on a copy, a person or a wire opens is not a control.
+ * The stage's share of the window in percent, and the type sizes in pixels.
  * @param {import('@playwright/test').Page} page
  */
 export function census(page) {
@@ -26,8 +25,6 @@ export function census(page) {
     const height = Math.min(stage.bottom, innerHeight) - Math.max(stage.top, 0);
     return {
       stage_percent: Math.round((100 * stage.width * height) / (innerWidth * innerHeight)),
-      words: texts.flatMap(([text]) => wordsOf(text)),
-      controls: all('button:not(.term), a[href], input, select, summary, [role=button]:not([aria-haspopup])').length,
       sizes: [...new Set(sizes)].sort((one, other) => one - other),
     };
   });

@@ -6,6 +6,7 @@
 //
 // With `--all`, a test runs once more for each of these:
 //
+//   @narrow   On a phone.
 //   @dark     In the dark theme.
 //   @slow     As on a slow machine: see `interrupted` in `fixtures.mjs`.
 //   @firefox  In Firefox.
@@ -49,6 +50,7 @@ export default defineConfig({
     { name: 'firefox', grep: /@smoke/, use: IN_FIREFOX },
     { name: 'rare-desk', grep: /@rare/, grepInvert: NOT_FOR_A_DESK, use: DESK },
     { name: 'rare-phone', grep: /@rare/, grepInvert: NOT_FOR_A_PHONE, use: PHONE },
+    { name: 'rare-narrow', grep: /@narrow/, use: PHONE },
     { name: 'rare-dark', grep: /@dark/, use: { ...DESK, colorScheme: 'dark' } },
     { name: 'rare-slow', grep: /@slow/, use: { ...DESK, interrupted: true } },
     { name: 'firefox-all', grep: /@firefox/, use: IN_FIREFOX },

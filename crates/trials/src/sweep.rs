@@ -1,8 +1,6 @@
 //! How much of a sweep a run tries. A sweep is a test of many cases: seeds, stories or sizes.
 //!
-//! An ordinary run tries a sample, which the variable `SAMPLE` chooses: a number, or `all` for every case.
-//! `cargo xtask test` makes that number from the sources. A sample is always a part of the whole sweep, so it can only
-//! fail if the whole sweep would.
+//! `cargo test` always tries the same sample. The variable `SAMPLE` chooses another one by its number, or `all` for every case.
 
 use std::panic::Location;
 use std::path::Path;
@@ -14,6 +12,9 @@ use crate::{endless, found};
 /// A sample has one case in this many.
 const ONE_IN: usize = 20;
 
+/// The sample of `cargo test`.
+const USUAL: Option<u64> = Some(0);
+
 /// The number of this run's sample, or `None` if it tries every case.
 static SAMPLE: LazyLock<Option<u64>> = LazyLock::new(|| match env::var("SAMPLE").as_deref() {
     Ok("all") => None,
@@ -21,13 +22,13 @@ static SAMPLE: LazyLock<Option<u64>> = LazyLock::new(|| match env::var("SAMPLE")
         Ok(number) => Some(number),
         Err(_) => panic!("SAMPLE is '{text}': give a whole number from 0 on, or 'all'"),
     },
-    Err(_) => Some(0),
+    Err(_) => USUAL,
 });
 
 /// The cases that this run tries, in their order: all of them, or one in twenty and at least one.
 ///
-/// If the test fails while it has a case, that case is written to `crates/trials/found.txt`. From then on, it is in
-/// every sample. So a change can't seem to mend a fault only because it has drawn another sample.
+/// Each sample also has the cases of `crates/trials/found.txt`. If a case fails in another run than the usual one, it is added
+/// there, so that `cargo test` has it too.
 #[track_caller]
 pub fn sweep<T>(cases: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
     let list = Path::new(env!("CARGO_MANIFEST_DIR")).join("found.txt");
@@ -39,9 +40,11 @@ pub fn sweep<T>(cases: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
 /// Whether a count is above a limit that was chosen for the whole sweep. A test uses it to make sure that enough of
 /// its cases are of some kind.
 ///
-/// A sample must reach its share of the limit, less six standard deviations, so that chance does not fail it.
+/// A sample must reach its share of the limit, less six standard deviations, so that chance does not fail it. The usual
+/// sample must have at least one such case. If it has none, add one to `found.txt`.
 pub fn exceeds(count: impl TryInto<u64>, limit: u64) -> bool {
     count.try_into().is_ok_and(|count| match *SAMPLE {
+        USUAL => count >= least_in_a_sample(limit).max(1),
         Some(_) => count >= least_in_a_sample(limit),
         None => count > limit,
     })
@@ -68,6 +71,7 @@ struct Sweep<T> {
     /// The place of the case that the test has now.
     current: Option<usize>,
     found: found::Cases,
+    is_usual: bool,
 }
 
 impl<T> Sweep<T> {
@@ -85,6 +89,7 @@ impl<T> Sweep<T> {
             waiting: cases.into_iter(),
             current: None,
             found,
+            is_usual: sample == USUAL,
         }
     }
 }
@@ -101,7 +106,10 @@ impl<T> Iterator for Sweep<T> {
 
 impl<T> Drop for Sweep<T> {
     fn drop(&mut self) {
-        if let Some(place) = self.current.filter(|_| thread::panicking()) {
+        if let Some(place) = self
+            .current
+            .filter(|_| thread::panicking() && !self.is_usual)
+        {
             self.found.add(place);
         }
     }

@@ -317,6 +317,11 @@ fn every_shipped_scenario_gives_the_verdict_that_it_states() {
         .map(|entry| format!("scenarios/{}", entry.expect("a file").file_name().display()))
         .collect();
     files.sort();
+    // To check an exercise, the command has to solve it.
+    let (exercises, mut files): (Vec<_>, Vec<_>) = files
+        .into_iter()
+        .partition(|file| file.contains("/exercise-"));
+    files.extend(trials::sweep(exercises));
     assert!(!files.is_empty());
     let arguments: Vec<&str> = ["check"]
         .into_iter()
@@ -424,8 +429,7 @@ fn the_settings_of_an_edition_can_be_printed() {
     let fields: Json = serde_json::from_str(&given.stdout).expect("one object");
     assert_eq!(fields["protocol"]["fencing"], true);
     let wrong = replicascope(&["presets", "patroni@9"], b"");
-    let error =
-        "replicascope: \"patroni@9\" is not allowed: patroni, patroni@2, patroni@3, patroni@4\n";
+    let error = "replicascope: \"patroni@9\" is not allowed: patroni, patroni@2, patroni@3, patroni@4, patroni@5\n";
     assert_eq!((wrong.exit, &*wrong.stderr), (Some(2), error));
 }
 

@@ -241,7 +241,7 @@ fn if_the_system_has_no_more_memory_the_search_stops_with_an_answer() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/large-search.json");
     let limited = r#"ulimit -v 90000 && exec "$0" explore "$1" --promise linearizable"#;
     let arguments = ["-c", limited, env!("CARGO_BIN_EXE_replicascope"), file];
-    let given = Command::new("sh").args(arguments).output().unwrap();
+    let given = Command::new("/bin/sh").args(arguments).output().unwrap();
     let said = String::from_utf8_lossy(&given.stdout);
     assert!(said.contains("stopped at the limit on memory"), "{given:?}");
     assert_eq!(given.status.code(), Some(0));

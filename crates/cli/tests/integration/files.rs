@@ -243,7 +243,7 @@ mod written {
             let path = folder.with(name, "old");
             // With this limit on the size of files, writing fails as on a full disk.
             let script = format!("trap '' XFSZ; ulimit -f 1; exec \"$0\" {words} \"$1\"");
-            let mut shell = Command::new("sh");
+            let mut shell = Command::new("/bin/sh");
             shell.args(["-c", &script, env!("CARGO_BIN_EXE_replicascope"), &path]);
             assert_refused(&given_by(&mut shell, b""), &path);
             assert_eq!(folder.text(name), "old");

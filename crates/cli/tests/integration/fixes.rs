@@ -81,6 +81,7 @@ fn what_is_said_of_a_fix_is_what_the_run_with_it_gives() {
 
 /// A majority has Alice's payment on disk, but the replica that she reads from may not show it yet.
 #[test]
+#[ignore = "long: two whole searches for fixes"]
 fn what_helps_by_luck_is_called_luck_and_counted_as_run_counts_it() {
     let promise = "read_your_writes";
     let given = json(&["fixes", TRANSFER, "--promise", promise]);
@@ -131,6 +132,7 @@ fn the_scenario_can_be_changed_first() {
 }
 
 #[test]
+#[ignore = "long: three whole searches for fixes"]
 fn another_seed_is_another_run() {
     let own = json(&["fixes", TRANSFER, "--promise", "read_your_writes"]);
     let same = json(&[

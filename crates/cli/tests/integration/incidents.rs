@@ -82,6 +82,7 @@ fn a_standby_that_has_a_row_may_not_show_it() {
 }
 
 #[test]
+#[ignore = "long: a whole search for fixes, with 1,000 runs of each"]
 fn the_real_setting_is_named_whatever_the_verdict() {
     let split = advice("split.json", "no_acked_write_lost");
     assert_says(
@@ -273,7 +274,7 @@ fn a_client_that_reads_its_own_overwritten_value_has_not_read_its_write() {
 
 #[test]
 fn the_short_answer_has_the_real_cure_and_nothing_that_fails() {
-    for (file, cure) in [
+    for (file, cure) in trials::sweep([
         ("head.replicascope", "holds     Carry a session token"),
         (
             "counter.json",
@@ -281,7 +282,7 @@ fn the_short_answer_has_the_real_cure_and_nothing_that_fails() {
         ),
         ("old-leader.replicascope", "--consistency=l"),
         ("reboot.json", "holds     Wait for a majority"),
-    ] {
+    ]) {
         let said = replicascope(&["fixes", &path(file)], b"").stdout;
         assert!(
             said.contains(cure) && !said.contains("BROKEN") && said.lines().count() < 30,

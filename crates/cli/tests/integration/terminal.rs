@@ -1,10 +1,15 @@
-//! What the command does only on a terminal: width, colour and progress. `script` of util-linux gives it one.
+//! What the command does only on a terminal: width, colour and progress.
 
 #![cfg(target_os = "linux")]
 
-use std::process::Command;
+use std::fs::File;
+use std::io::{self, Read};
+use std::process::{Command, Stdio};
 
-use crate::common::{given_by, replicascope};
+use rustix::pty::{self, OpenptFlags};
+use rustix::termios::{Winsize, tcsetwinsize};
+
+use crate::common::replicascope;
 
 const LINES: [&str; 11] = [
     "--help",
@@ -20,18 +25,57 @@ const LINES: [&str; 11] = [
     "run crates/cli/tests/survey-8ed88b4.json",
 ];
 
-/// What a terminal gets from both outputs. `before` is put before the command, in a shell.
-fn on_terminal(width: usize, before: &str, line: &str) -> String {
-    let line = format!("stty rows 24 cols {width}; {before} \"$PROGRAM\" {line}");
-    let mut script = Command::new("script");
-    script.args(["--quiet", "--command", &line, "/dev/null"]);
-    script.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
-    script.env_clear().envs([
-        ("PATH", &*std::env::var("PATH").unwrap_or_default()),
-        ("PROGRAM", env!("CARGO_BIN_EXE_replicascope")),
-        ("TERM", "xterm"),
-    ]);
-    given_by(&mut script, b"").stdout.replace("\r\n", "\n")
+/// What a terminal gets from both outputs. `variable` is empty, or as `NAME=value`. The line may end with `> /dev/null`.
+fn on_terminal(width: usize, variable: &str, line: &str) -> String {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_replicascope"));
+    let quiet = line.strip_suffix(" > /dev/null");
+    command
+        .args(quiet.unwrap_or(line).split(' '))
+        .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
+    command
+        .env_clear()
+        .env("TERM", "xterm")
+        .envs(variable.split_once('='));
+    let output =
+        in_pseudoterminal(command, width as u16, quiet.is_some()).expect("a pseudoterminal");
+    String::from_utf8(output)
+        .expect("it prints UTF-8")
+        .replace("\r\n", "\n")
+}
+
+fn in_pseudoterminal(mut command: Command, ws_col: u16, drops_stdout: bool) -> io::Result<Vec<u8>> {
+    let flags = OpenptFlags::RDWR | OpenptFlags::NOCTTY | OpenptFlags::CLOEXEC;
+    let screen = pty::openpt(flags)?;
+    pty::unlockpt(&screen)?;
+    tcsetwinsize(
+        &screen,
+        Winsize {
+            ws_row: 24,
+            ws_col,
+            ws_xpixel: 0,
+            ws_ypixel: 0,
+        },
+    )?;
+    let terminal = rustix::fs::open(
+        pty::ptsname(&screen, Vec::new())?,
+        flags.into(),
+        rustix::fs::Mode::empty(),
+    )?;
+    let stdout = if drops_stdout {
+        Stdio::null()
+    } else {
+        terminal.try_clone()?.into()
+    };
+    let mut child = command
+        .stdin(terminal.try_clone()?)
+        .stdout(stdout)
+        .stderr(terminal)
+        .spawn()?;
+    // Reading ends, with an error, once nobody has the other side open.
+    drop(command);
+    let mut output = Vec::new();
+    let _ = File::from(screen).read_to_end(&mut output);
+    child.wait().map(|_| output)
 }
 
 /// What stays on the screen: a progress line is written over.

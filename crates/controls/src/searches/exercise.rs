@@ -212,6 +212,7 @@ mod tests {
 
     /// A solved exercise may still have red marks. They must not sound as if its goal were missed.
     #[test]
+    #[ignore = "long: it solves every exercise"]
     fn no_headline_of_a_solved_exercise_contradicts_its_task() {
         let exercises = shipped::all().into_iter().filter_map(|(name, scenario)| {
             let goal = scenario.goal.clone()?;

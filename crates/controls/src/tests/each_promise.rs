@@ -225,7 +225,7 @@ fn the_page_says_what_happened_and_shows_whom_it_is_about() {
 
 #[test]
 fn one_change_keeps_the_promise_and_another_does_not() {
-    for case in CASES {
+    for case in trials::sweep(CASES) {
         let (promise, scenario) = (
             case.promise,
             shipped::one(PromiseId::from(case.promise).story()),

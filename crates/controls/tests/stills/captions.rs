@@ -130,7 +130,7 @@ fn is_about(headline: &str, victim: &Actor, (run, index): (&dyn Run, &SceneIndex
 #[test]
 fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
     let (mut wrong, mut red, mut claimed, mut lines) = (Vec::new(), 0, 0, 0);
-    for (name, scenario) in scenarios() {
+    for (name, scenario) in trials::sweep(scenarios()) {
         let (seed, start) = (scenario.seed, playground::start_of(&scenario));
         let watched = Watched::of(run::open(Arc::new(scenario), seed));
         watched.look_ahead(&|| 0.0);
@@ -203,5 +203,7 @@ fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
     }
     println!("{red} red screens, {claimed} claims about copies, {lines} lines after their moment");
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    assert!(red > 200 && claimed > 1000 && lines > 50);
+    assert!(
+        trials::exceeds(red, 200) && trials::exceeds(claimed, 1000) && trials::exceeds(lines, 50)
+    );
 }

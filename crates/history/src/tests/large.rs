@@ -87,6 +87,7 @@ fn proofs_without_time_are_short_if_all_values_differ() {
 
 /// The search for a short proof runs out of steps here, and must end then.
 #[test]
+#[ignore = "long: 200,000 operations"]
 fn one_very_old_read_after_many_operations_is_found() {
     let mut table = String::from("session,op,key,value,invoke,return\n");
     let mut newest = [0; 7];

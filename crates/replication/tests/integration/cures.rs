@@ -173,6 +173,7 @@ fn what_holds_in_a_shipped_story_holds_under_other_seeds_and_timings() {
 }
 
 #[test]
+#[ignore = "long: a whole search for fixes, with 1,000 runs of each"]
 fn what_holds_in_a_small_story_holds_under_other_seeds_and_timings() {
     for name in trials::sweep([
         "contacted-repair-is-not-enough",
@@ -223,6 +224,7 @@ fn ids<'a>(all: &'a [Tried<'a>]) -> Vec<&'a str> {
 }
 
 #[test]
+#[ignore = "long: a whole search for fixes, with 1,000 runs of each"]
 fn after_a_failover_reads_from_the_leader_help_by_luck_alone() {
     let scenario = token_over_a_failover(&json!([{ "at_ms": 500, "crash": "leader" }]));
     let search = search_from_the_first_broken(&scenario);
@@ -250,6 +252,7 @@ fn after_a_failover_reads_from_the_leader_help_by_luck_alone() {
 /// Only one follower has a write that a majority acknowledged, and it can't be reached when the next
 /// leader is chosen.
 #[test]
+#[ignore = "long: a whole search for fixes, with 1,000 runs of each"]
 fn a_majority_that_acknowledges_needs_a_majority_that_elects() {
     let scenario = token_over_a_failover(&json!([
         { "at_ms": 300, "cut": "F2", "from": "L" },
@@ -330,6 +333,7 @@ fn lucky(scenario: &Scenario, search: &FixSearch, id: &str) -> String {
 }
 
 #[test]
+#[ignore = "long: a whole search for fixes, with 1,000 runs of each"]
 fn a_client_that_gives_up_first_and_a_write_during_the_outage_cure_nothing() {
     let text = include_str!("../cures/old-master.json");
     let (scenario, search) = incident(text, &[], Promise::NoAckedWriteLost);

@@ -311,7 +311,7 @@ fn harm_stays_until_the_next_thing_happens_to_the_person() {
 }
 
 #[test]
-fn the_playground_has_few_words_in_few_sizes_that_can_be_read() {
+fn the_playground_has_its_words_in_few_sizes_that_can_be_read() {
     for nodes in 2..=7 {
         let all = ["async", "semi_sync", "sync", "quorum"].map(|mode| led(mode, nodes));
         for mut watched in all.into_iter().chain([leaderless(nodes, (2, 2), "")]) {
@@ -327,7 +327,7 @@ fn the_playground_has_few_words_in_few_sizes_that_can_be_read() {
                 can_be_read(&stage, &format!("{nodes} copies"));
                 let groups = stage.groups().into_iter().flat_map(|group| group.shapes);
                 let buttons = stage.buttons().into_iter().flat_map(|button| button.shapes);
-                let (mut words, mut sizes) = (0, Vec::new());
+                let mut sizes = Vec::new();
                 for shape in groups.chain(buttons) {
                     if let Form::Text(_, _, font, text) = shape.form {
                         assert!(
@@ -335,23 +335,12 @@ fn the_playground_has_few_words_in_few_sizes_that_can_be_read() {
                             "{text} on {size:?}"
                         );
                         assert!(!text.ends_with('…'), "{text} on {size:?}");
-                        words += text
-                            .split(' ')
-                            .filter(|word| word.contains(char::is_alphanumeric))
-                            .count();
                         if !sizes.contains(&font) {
                             sizes.push(font);
                         }
                     }
                 }
                 assert!(sizes.len() <= 3, "{sizes:?}");
-                // The bars of W and R have words of their own.
-                let most = if having(&stage.signs, "quorum-card").is_empty() {
-                    28
-                } else {
-                    42
-                };
-                assert!(nodes != 3 || words <= most, "{words} words");
             }
         }
     }

@@ -106,8 +106,8 @@ fn whatever_one_thing_a_figure_lacks_an_offered_edit_makes_it_run() {
     let drafts = true_texts()
         .into_iter()
         .flat_map(|text| with_one_left_out(&text));
-    let refused = Vec::from_iter(drafts.filter(|draft| read(draft).is_err()));
-    assert!(refused.len() > 30, "{}", refused.len());
+    let refused = Vec::from_iter(trials::sweep(drafts).filter(|draft| read(draft).is_err()));
+    assert!(trials::exceeds(refused.len(), 30), "{}", refused.len());
     let unmended = Vec::from_iter(
         refused
             .iter()

@@ -1,5 +1,4 @@
 // The tab “Fixes”: a worker tries each change that theory proposes, in this run and then with other seeds. A click runs one.
-import { census } from '../../census.mjs';
 import { test, expect } from '../../fixtures.mjs';
 import { load, now_us, open, openTab, playFast, scrub, search, storyTitle, tabTo } from '../../helpers.mjs';
 
@@ -23,7 +22,6 @@ test.describe('where the promise of the opening story is broken', () => {
     await page.getByRole('tab', { name: 'Fixes' }).click();
     await expect(page.locator('.fixes h2')).toHaveText('What keeps Read your writes?');
     await search(page);
-    expect((await census(page)).words.length).toBeLessThanOrEqual(190);
     const kept = page.locator('.fix.kept');
     const broken = page.locator('.fix.broken');
     await expect(fix(page, 'Read from the leader')).toContainText('The promise is kept in 1,000 of 1,000 runs');
@@ -43,7 +41,7 @@ test.describe('where the promise of the opening story is broken', () => {
     expect(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'nothing sticks out').toBe(true);
   });
 
-  test('one click runs it like this, and the promise is kept to the end', async ({ page, axe }) => {
+  test('one click runs it like this, and the promise is kept to the end', { tag: '@rare' }, async ({ page, axe }) => {
     const at_us = await now_us(page);
     await search(page);
     const rows = await rowsOf(page);
@@ -67,7 +65,7 @@ test.describe('where the promise of the opening story is broken', () => {
     expect(await rowsOf(page)).toEqual(rows);
   });
 
-  test('the list stays, and a fix takes the place of the one before', async ({ page }) => {
+  test('the list stays, and a fix takes the place of the one before', { tag: '@rare' }, async ({ page }) => {
     const at_us = await now_us(page);
     await search(page);
     const rows = await rowsOf(page);

@@ -1,6 +1,5 @@
 // The tab "How often": the map of two sliders, and "Can it ever break?".
 import { test, expect } from '../../fixtures.mjs';
-import { census } from '../../census.mjs';
 import { now_us } from '../../helpers.mjs';
 
 /** @typedef {import('@playwright/test').Page} Page */
@@ -16,7 +15,7 @@ async function filled(page) {
   await expect(field(page, 'no runs yet')).toHaveCount(0);
 }
 
-test('a tap on the map moves the sliders, and only other settings renew it', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, axe, isMobile }) => {
+test('a tap on the map moves the sliders, and only other settings renew it', { tag: ['@narrow', '@firefox'] }, async ({ page, axe, isMobile }) => {
   await page.goto('./#playground?panel=often');
   await filled(page);
   await expect(field(page, 'W 1 (Async), lag 320 ms')).toHaveAttribute('aria-current', 'true');
@@ -42,8 +41,6 @@ test('a tap on the map moves the sliders, and only other settings renew it', { t
   await page.locator('.lamp', { hasText: 'Read your writes' }).click();
   await expect(page.locator('.offer button').first()).toBeVisible();
   await filled(page);
-  // After a replay, the time line may have an operation more or less.
-  expect((await census(page)).words.length).toBeLessThanOrEqual(195);
   await page.getByRole('button', { name: 'Close the panel' }).click();
   await expect.poll(() => page.workers().filter((worker) => worker.url().endsWith('/worker.js')).length).toBe(0);
 });

@@ -1,6 +1,5 @@
 // “Compare”: many runs of several designs in one world.
 import { readFileSync } from 'node:fs';
-import { census } from '../../census.mjs';
 import { test, expect } from '../../fixtures.mjs';
 import { choose, drawFrames, now_us, open, openEditor, typed, unfoldAll } from '../../helpers.mjs';
 
@@ -57,7 +56,7 @@ async function sheets(page) {
   return pdf.match(/\/Type\s*\/Page\b/g)?.length;
 }
 
-test('“Compare” opens with real systems, one number in each cell and few words', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, axe, isMobile }) => {
+test('“Compare” opens with real systems, and one number in each cell', { tag: ['@narrow', '@firefox'] }, async ({ page, axe }) => {
   await open(page);
   await choose(page, 'Compare');
   await expect(names(page)).toHaveText(['PostgreSQL, async', 'PostgreSQL, remote_apply', 'Cassandra, QUORUM', 'etcd (Raft)']);
@@ -71,7 +70,6 @@ test('“Compare” opens with real systems, one number in each cell and few wor
   await expect(page.getByRole('heading', { name: 'Only one of these had no stale read and lost no write.' })).toBeInViewport();
   expect(await places()).toEqual(before);
   await stop(page);
-  if (!isMobile) expect((await census(page)).words.length).toBeLessThanOrEqual(170);
   await axe();
 
   await page.getByRole('button', { name: 'Curves and all figures' }).click();

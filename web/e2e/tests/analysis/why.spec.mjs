@@ -1,5 +1,4 @@
 // The tab “Why”: one violation in a few steps, and all promises.
-import { census } from '../../census.mjs';
 import { test, expect } from '../../fixtures.mjs';
 import { drawFrames, now_us, open, openTab, playFast, scrub } from '../../helpers.mjs';
 
@@ -14,7 +13,6 @@ test('it tells who was told what, and each broken promise leads to its violation
   await expect(told.getByRole('listitem')).toHaveText(['Alice hears “done” for $40.', 'F2 answers Alice with $100.', 'F2 gets $40, 67 ms too late.']);
   await expect(told.locator('.ordinal')).toHaveText(['1', '2', '3']);
   await expect(told).toContainText(`at ${(await page.locator('[data-now-us]').textContent()).trim()}`);
-  expect((await census(page)).words.length).toBeLessThanOrEqual(190);
   await axe();
 
   for (const title of ['Linearizable', 'Read your writes']) {

@@ -139,7 +139,7 @@ test('a PNG from the command looks like the stage of the page', { tag: '@rare' }
   }
 });
 
-test('the moving picture is that of the command, and its code loads only when it is asked for', async ({ page, context }) => {
+test('the moving picture is that of the command, and its code loads only when it is asked for', { tag: '@rare' }, async ({ page, context }) => {
   await open(page);
   const loaded = () => page.evaluate(() => performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/picture.js')));
   await choose(page, 'Share');

@@ -149,7 +149,7 @@ for (const hasWorker of [true, false]) {
   test.describe(hasWorker ? 'with a service worker' : 'without a service worker', () => {
     test.use({ serviceWorkers: hasWorker ? 'allow' : 'block' });
 
-    test('a returning visitor gets edited stories and lessons, and then a new version', { tag: hasWorker ? [] : '@rare' }, async ({ page, hostWith }) => {
+    test('a returning visitor gets edited stories and lessons, and then a new version', { tag: '@rare' }, async ({ page, hostWith }) => {
       const host = await hostWith(AWKWARD);
       const [story, lesson] = [`${host.url}a/#double-transfer`, `${host.url}a/learn-lag.html`];
       await visit(page, lesson);

@@ -148,7 +148,7 @@ for (const [name, { failed, passed }] of Object.entries(VERSIONS)) {
   });
 }
 
-test('in the lessons, only the first answer counts, and it is judged only once the platform has it', async ({ page, context, upload, complaints }) => {
+test('in the lessons, only the first answer counts, and it is judged only once the platform has it', { tag: '@rare' }, async ({ page, context, upload, complaints }) => {
   complaints.expect(/content\/ 404|status of 404/);
   await page.goto('./#double-transfer');
   // No chapter needs to have such an element for this test.
@@ -291,7 +291,7 @@ test('if a file is missing, Share names it and saves nothing', { tag: '@rare' },
   expect(downloads).toEqual([]);
 });
 
-test('a package is in the language in which it was saved, and still fits', async ({ page, upload }) => {
+test('a package is in the language in which it was saved, and still fits', { tag: '@rare' }, async ({ page, upload }) => {
   await page.goto('./#double-transfer?lang=es');
   await expect(page.locator('.play')).toHaveText('Iniciar');
   const option = page.locator('dialog option', { hasText: /figura.*SCORM 1\.2/i });

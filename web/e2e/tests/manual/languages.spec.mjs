@@ -39,7 +39,7 @@ test.describe('on a phone', () => {
   test.use({ viewport: { width: 390, height: 844 } });
 
   for (const [tag, english] of Object.entries(ENGLISH)) {
-    test(`the playground and “Start here” have no English in ${tag}, and nothing overflows`, { tag: tag === 'es' ? [] : '@rare' }, async ({ page, site }) => {
+    test(`the playground and “Start here” have no English in ${tag}, and nothing overflows`, { tag: '@rare' }, async ({ page, site }) => {
       await expectFine(page, site.url, tag, (text) => english.test(text.replace(IN_SHARE, '')), async (student) => {
         for (const [place, story] of START_HERE.entries()) await student.story(story, place < 3 ? '&view=figure' : '');
         await student.playground();
@@ -55,9 +55,11 @@ test.describe('a made-up language on a phone', () => {
   const isUnmarked = (/** @type {string} */ text) => /[A-Za-z][a-z]/.test(text.replace(NO_WORDS, ''));
   /** @type {[string, string[], (student: Student) => Promise<void>][]} */
   const WALKS = [
-    ['the playground, a story and the panel', [], async (student) => {
+    ['the playground and a story', [], async (student) => {
       await student.playground();
       await student.story('leader-crash-async');
+    }],
+    ['the panel and the menus', ['@rare'], async (student) => {
       await student.panel('double-transfer');
       await student.menus('double-transfer');
     }],
@@ -118,7 +120,7 @@ test.describe('who chooses', () => {
     await expect(page.locator('html')).toHaveAttribute('lang', 'en');
   });
 
-  test('a lesson has the same choice: its text, its figures and the playground follow it', { tag: ['@desk', '@phone'] }, async ({ page, isMobile }) => {
+  test('a lesson has the same choice: its text, its figures and the playground follow it', { tag: ['@narrow'] }, async ({ page, isMobile }) => {
     const list = page.locator('.ways .language');
     await page.goto('./learn-why-copies.html');
     await page.locator('.live').first().scrollIntoViewIfNeeded();

@@ -8,7 +8,7 @@ const PLACES = ['Playground', 'Stories', 'Learn', 'Puzzles', 'Compare', 'Write']
 
 const isAt = (/** @type {Page} */ page, /** @type {string} */ place) => expect(page.locator('.listed [aria-current=page]')).toHaveText(place);
 
-test('each place has the same bar, and a reload and Back work at each', { tag: ['@desk', '@phone'] }, async ({ page, isMobile, axe }) => {
+test('each place has the same bar, and a reload and Back work at each', { tag: ['@narrow'] }, async ({ page, isMobile, axe }) => {
   await page.goto('./manual.html');
   await atTheTop(page, 'Words');
   await axe();

@@ -95,7 +95,7 @@ async function looksAlike(page) {
   return boxes.length;
 }
 
-test('what moves looks as it does at rest', { tag: ['@desk', '@phone', '@dark'] }, async ({ page, isMobile }) => {
+test('what moves looks as it does at rest', { tag: ['@narrow', '@dark'] }, async ({ page, isMobile }) => {
   // A phone is here for its small pixels. On its own narrow stage, too few of these messages lie alone.
   if (isMobile) await page.setViewportSize({ width: 1000, height: 1000 });
   await keepCanvas(page);

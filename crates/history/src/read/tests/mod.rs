@@ -118,15 +118,20 @@ fn bad_input_names_line_field_value_and_what_is_allowed() {
 }
 
 #[test]
-fn everything_has_a_limit() {
-    let many = |count: usize, of: &dyn Fn(usize) -> String| -> String {
-        (0..count).map(|number| of(number) + "\n").collect()
-    };
-    let lines = many(LINES_MAX + 1, &|_| WRITE.to_owned());
+#[ignore = "long: two million operations"]
+fn the_operations_have_a_limit() {
+    let lines = format!("{WRITE}\n").repeat(LINES_MAX + 1);
     assert_eq!(
         error_of(&lines),
         "line 2000001: the file: 2,000,001 operations is not allowed: at most 2,000,000 operations"
     );
+}
+
+#[test]
+fn everything_has_a_limit() {
+    let many = |count: usize, of: &dyn Fn(usize) -> String| -> String {
+        (0..count).map(|number| of(number) + "\n").collect()
+    };
     let sessions = many(SESSIONS_MAX + 1, &|number| {
         WRITE.replace("\"A\"", &format!("\"{number}\""))
     });

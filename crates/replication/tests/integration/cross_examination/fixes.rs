@@ -83,7 +83,7 @@ fn a_fix_changes_only_what_it_names() {
         fixes += examine(&format!("number {number}"), &scenario, &[one], &mut wrong);
     }
     assert_none(&wrong);
-    assert!(fixes > 4_000, "{fixes}");
+    assert!(trials::exceeds(fixes, 4_000), "{fixes}");
 }
 
 #[test]

@@ -16,9 +16,6 @@ use replication::scenario::Scenario;
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 
-/// So many small scenarios are always tried. The whole sweep has five times as many.
-const SMALL: u64 = 1_000;
-
 /// The stories, the puzzles and the known figures, with the names of their files.
 fn shipped() -> Vec<(String, Arc<Scenario>)> {
     let mut all = Vec::new();
@@ -49,7 +46,7 @@ fn shipped() -> Vec<(String, Arc<Scenario>)> {
 
 /// The numbers of the small scenarios that this run tries.
 fn small_ones() -> impl Iterator<Item = u64> {
-    (0..SMALL).chain(trials::sweep(SMALL..5 * SMALL))
+    trials::sweep(0..5_000)
 }
 
 fn whole(scenario: &Arc<Scenario>, seed: u64) -> Box<dyn Run> {

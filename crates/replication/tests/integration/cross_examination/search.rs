@@ -1,5 +1,6 @@
 //! What a seed shows is never "never", and is on each complete list, unless the answer names it as left out.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use replication::explore::game::{Game, Outlook};
@@ -12,7 +13,7 @@ use replication::scenario::{Ack, ProtocolKind, ReadPolicy, Scenario};
 use replication::trace::{Kind, Outcome};
 use serde_json::{Value as Json, json};
 
-use super::{assert_none, shipped, small, small_ones, whole};
+use super::{assert_none, shipped, small, whole};
 
 /// Larger searches stop, and then claim nothing.
 const STATES: u32 = 3_000;
@@ -235,20 +236,33 @@ impl Held {
 #[test]
 fn no_seed_of_a_shipped_scenario_contradicts_its_search() {
     let mut held = Held::default();
-    for (name, scenario) in shipped() {
+    for (name, scenario) in trials::sweep(shipped()) {
         held.examine(&name, &scenario, FaultBounds::default());
     }
     assert_none(&held.wrong);
     assert!(
-        held.never > 100 && held.broken > 50 && held.complete > 20,
+        trials::exceeds(held.never, 100)
+            && trials::exceeds(held.broken, 50)
+            && trials::exceeds(held.complete, 20),
         "{held:?}"
     );
 }
 
 #[test]
 fn no_seed_of_a_small_scenario_contradicts_its_search() {
+    examine_small(0..60);
+}
+
+#[test]
+#[ignore = "it takes minutes"]
+fn no_seed_of_thousands_of_small_scenarios_contradicts_its_search() {
+    examine_small(60..5_000);
+}
+
+fn examine_small(numbers: Range<u64>) {
+    let count = (numbers.end - numbers.start) as u32;
     let mut held = Held::default();
-    for number in small_ones() {
+    for number in numbers {
         let (scenario, faults) = small::scenario(number);
         held.examine(&format!("number {number}"), &scenario, faults);
     }
@@ -258,7 +272,7 @@ fn no_seed_of_a_small_scenario_contradicts_its_search() {
     );
     assert_none(&held.wrong);
     assert!(
-        held.never > 2_000 && held.broken > 300 && held.complete > 600,
+        held.never > count * 5 / 3 && held.broken > count / 4 && held.complete > count / 2,
         "{held:?}"
     );
 }

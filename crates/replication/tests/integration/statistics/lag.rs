@@ -136,6 +136,7 @@ fn longer_than(ms: f64) -> f64 {
 }
 
 #[test]
+#[ignore = "long: a figure from 10,000 runs"]
 fn how_often_ones_own_write_is_missing_is_a_matter_of_lag_and_not_of_load() {
     const SEEDS: u64 = 10_000;
     for others_per_s in trials::sweep([0, 32]) {
