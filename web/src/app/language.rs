@@ -26,8 +26,11 @@ thread_local! {
 /// The tag that the address or the visitor has chosen. It is empty if neither has.
 fn chosen() -> String {
     let kept = || platform::kept_in(&platform::tab_storage()?, KEY);
-    let kept = || kept().or_else(|| platform::kept(KEY)).unwrap_or_default();
-    CHOSEN.with_borrow_mut(|chosen| chosen.get_or_insert_with(kept).clone())
+    let kept = || kept().or_else(|| platform::kept(KEY));
+    // The page is first drawn before it follows its address, and a page without a run is not drawn again.
+    let named = || platform::fragment().shared().ok()?.language;
+    let first = || named().or_else(kept).unwrap_or_default();
+    CHOSEN.with_borrow_mut(|chosen| chosen.get_or_insert_with(first).clone())
 }
 
 /// Takes on the language of an address. It stays when the visitor goes to another story.
