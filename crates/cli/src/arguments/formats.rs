@@ -20,7 +20,7 @@ fn named<F>(
 }
 
 fn text<F>(format: F) -> NamedFormat<F> {
-    named(format, TEXT, &["txt", "log"], "For people")
+    named(format, TEXT, &["txt", "log"], "Human-readable")
 }
 
 fn json<F>(format: F) -> NamedFormat<F> {
@@ -81,13 +81,11 @@ impl Formats for RunFormat {
     fn all() -> Vec<NamedFormat<Self>> {
         let exports = Format::ALL.map(|format| {
             let help = match format {
-                Format::Trace => "All records, one JSON object on each line",
-                Format::Csv => "All records, as a table for a spreadsheet",
-                Format::History => "What clients did and saw, as `history` reads it",
-                Format::Edn => "What clients did and saw, as Jepsen writes it",
-                Format::Shiviz => {
-                    "What each replica and client did, with vector clocks, for ShiViz"
-                }
+                Format::Trace => "All records as JSON Lines",
+                Format::Csv => "All records",
+                Format::History => "Client operations, for `history`",
+                Format::Edn => "Client operations, for Jepsen",
+                Format::Shiviz => "Events with vector clocks, for ShiViz",
             };
             named(
                 Self::Export(format),
@@ -123,7 +121,7 @@ impl Formats for SurveyFormat {
     fn all() -> Vec<NamedFormat<Self>> {
         let (whole, table) = (
             "One JSON object, which `merge` can read",
-            "A table with a row for each measurement",
+            "One row per metric",
         );
         vec![
             text(Self::Text),
@@ -148,7 +146,7 @@ impl Formats for AnswerFormat {
     fn all() -> Vec<NamedFormat<Self>> {
         let help = "A list with an object for each promise, or one object with `--results`";
         vec![
-            named(Self::Text, TEXT, &[], "For people"),
+            named(Self::Text, TEXT, &[], "Human-readable"),
             named(Self::Json, "json", &[], help),
         ]
     }
@@ -169,9 +167,9 @@ pub enum PictureFormat {
 impl Formats for PictureFormat {
     fn all() -> Vec<NamedFormat<Self>> {
         vec![
-            named(Self::Svg, "svg", &["svg"], "Shapes, for the web"),
-            named(Self::Png, "png", &["png"], "Pixels"),
-            named(Self::Pdf, "pdf", &["pdf"], "Shapes, for print"),
+            named(Self::Svg, "svg", &["svg"], "Vector, for the web"),
+            named(Self::Png, "png", &["png"], "Raster"),
+            named(Self::Pdf, "pdf", &["pdf"], "Vector, for print"),
             named(Self::Gif, "gif", &["gif"], "An animation"),
         ]
     }
@@ -207,7 +205,7 @@ pub enum CatalogueFormat {
 
 impl Formats for CatalogueFormat {
     fn all() -> Vec<NamedFormat<Self>> {
-        let po = "The catalogue for translators' tools, with all of today's texts";
+        let po = "All current messages, for translation tools";
         vec![
             NamedFormat {
                 help: "What is missing or unused",

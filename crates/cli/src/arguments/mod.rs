@@ -47,120 +47,113 @@ const FAULTS_MAX: u8 = 9;
 const FILE: &str =
     "A scenario in JSON or the text form, the name of a story, or - for standard input";
 const FILES: &str = "Scenarios in JSON or the text form, names of stories, or - for standard input";
-const SEED: &str = "Use this seed instead of the scenario's own";
-const SET: &str = "Change the scenario first, as in `/reads/policy=leader`. POINTER is a JSON pointer, and VALUE is JSON \
-    or text. `/preset=NAME` gives the scenario the settings of a real system. You can give this option several times";
-const FOUND_RUN: &str = "Write the shortest run that was found to this file, as a scenario in JSON that opens on the page. \
-    It needs `--promise` or `--pick`. The answer is still printed, and if no run is found, no file is written. With -, the \
-    run goes to the standard output and the answer to the standard error";
+const SEED: &str = "Override the scenario's seed";
+const SET: &str = "Set the field at a JSON pointer to a JSON value or string, as in `/reads/policy=leader` or \
+    `/preset=mysql`. Repeatable";
+const FOUND_RUN: &str = "Save the shortest run found, if any, as a JSON scenario. Requires `--promise` or `--pick`. The \
+    report is still printed; with -, it goes to standard error and the run to standard output";
 
-/// Run a replication scenario and judge its promises
-///
-/// A scenario is a file in JSON or in the text form. The stories of the page are built in: `replicascope stories` lists them, and
-/// `replicascope run double-transfer` runs one. If a file has the name of a story, the file is used.
-///
-/// `--format FORMAT` chooses the format of a result, and `-o FILE` writes the result to a file instead of printing it. Without
-/// `--format`, the file's ending decides. The file can't be one that the command reads. The result of `explore` is the run
-/// that it finds, so its answer is still printed.
-///
-/// On a terminal, the output fits its width and has colours, and long jobs show their progress. Set `NO_COLOR=1` to turn
-/// the colours off. In a pipe or a file, lines are not wrapped and have no colours. Warnings and errors go to the
-/// standard error.
-///
-/// It reads files in UTF-8, UTF-16 or UTF-32, with any line ends, also inside a Markdown fence. It writes a file whole or
-/// not at all. A file that is replaced keeps its mode, and a read-only file is refused. Only a device, a pipe, or a file in
-/// a read-only folder is written in place.
-///
-/// The exit code is 0 if all went well. It is 1 if an unchanged scenario does not give what its `expect` says, or if
-/// `--expect` fails. It is 2 for bad input, and 130 after Ctrl-C.
+/// What applies to all commands. `--help` prints it after their list.
+const NOTES: &str = "\
+To begin, try `replicascope run double-transfer`. A story is an example scenario; `replicascope stories` lists the \
+built-in ones. A file of the same name takes precedence.
+
+Input: UTF-8, UTF-16 or UTF-32, with any line endings, optionally inside a Markdown fence.
+
+Output: `-o FILE` writes atomically and preserves the file's mode. Only devices, pipes and files in read-only directories \
+are written in place. Input files and read-only files are never overwritten. Warnings and errors go to standard error. \
+Only terminals get line wrapping, progress and colours; `NO_COLOR=1` disables colours.
+
+Exit codes: 0 on success, 1 if `--expect` or an unmodified scenario's `expect` fails, 2 for invalid input, 130 after Ctrl-C.";
+
+/// Simulate replication and check its promises (consistency guarantees)
 #[derive(Debug, PartialEq, Parser)]
 #[command(name = "replicascope", bin_name = "replicascope", version)]
 #[command(after_help = "To begin, try `replicascope run double-transfer`.")]
+#[command(after_long_help = NOTES)]
 pub enum CliCommand {
-    /// Run a scenario, and say which promises it keeps
+    /// Run a scenario and report which promises it keeps
     ///
-    /// The same scenario and the same seed always give the same run. The exit code is 1 if the verdicts are not what the
-    /// scenario's `expect` says. That is only checked in the formats `text` and `json`, and not with `--seed`, `--seeds`,
-    /// `--set` or `--log`.
+    /// Runs are deterministic for a given seed. Exits with 1 if the verdicts differ from `expect`, which is checked
+    /// only in the `text` and `json` formats, and not with `--seed`, `--seeds`, `--set` or `--log`.
     Run(RunArguments),
-    /// Compare the verdicts of scenarios with what they expect
+    /// Check scenarios against their expected verdicts
     ///
-    /// Each scenario runs under its own seed. If it is an exercise, its answer must reach its goal. Without an answer, a
-    /// solution is looked for among the open settings, and printed. The exit code is 1 if a scenario fails.
+    /// Each scenario uses its own seed. An exercise's answer must reach its goal; without an answer, a solution is
+    /// searched for and printed. Exits with 1 if any scenario fails.
     Check {
         #[arg(value_name = "FILE", required = true, help = FILES, value_hint = FilePath)]
         files: Vec<OsString>,
         #[command(flatten)]
         output: Output<TextOnly>,
     },
-    /// Print the JSON scenario that a story in the text form stands for
+    /// Convert a scenario from the text form to JSON
     ///
-    /// Every command takes the text form as it is. Translate it if you want to go on with fields that only JSON has.
+    /// Every command accepts the text form, so convert only to use JSON-only fields. For languages, see `catalogue`.
     Translate {
         #[arg(value_name = "FILE", help = FILE, value_hint = FilePath)]
         file: OsString,
         #[command(flatten)]
         output: Output<()>,
     },
-    /// Say how often reads are stale and writes are lost, over many seeds
+    /// Measure stale reads, lost writes, latency and outages over many seeds
     ///
-    /// It also measures latencies, outages and each promise. Several scenarios stand side by side, at most 20. It uses all
-    /// processor cores. Ctrl-C prints what is known so far.
+    /// Also counts broken promises. Compares up to 20 scenarios, using all CPU cores. Ctrl-C prints partial results.
     Survey(SurveyArguments),
-    /// Add up the parts of a survey
+    /// Combine the shards of a survey
     ///
-    /// The result is exactly what one command would have given. All parts need the same version of Replicascope, the same
-    /// scenarios, the same `--figures` and different seeds.
+    /// The result equals an unsharded survey's. Shards need the same Replicascope version, scenarios and `--figures`,
+    /// and disjoint seeds.
     Merge(MergeArguments),
-    /// Try every order of events, and say whether one breaks a promise, or which results are possible
+    /// Model-check a scenario: search every event order for violations
     ///
-    /// Ctrl-C prints what is known so far. The exit code is 1 if a promise can be broken that the scenario's `expect` says
-    /// is kept, unless you used `--set`.
+    /// Ctrl-C prints partial results. Without `--set`, exits with 1 if a promise that `expect` lists as kept can be
+    /// broken.
     Explore(ExploreArguments),
-    /// Try the known fixes for the promises that a run breaks
+    /// Try known fixes for broken promises
     ///
-    /// It tries each fix in this run, under other seeds and with other timings, and says what the fix costs. With a
-    /// preset, it names the real setting, or says that the system has none. The exit code is 0 even if no fix helps.
+    /// Tests each fix on this run, other seeds and other timings, and reports its cost. With a preset, names the real
+    /// setting, if any. Exits with 0 even if no fix helps.
     Fixes(FixesArguments),
-    /// Judge a history from another system: is it linearizable, sequential, causal?
+    /// Check a history for linearizability, sequential and causal consistency
     ///
-    /// It also judges the four session guarantees. Each "no" names the lines that prove it, and a "yes" to linearizable or
-    /// sequential shows an order. Without `--expect`, the exit code is 0 whatever the verdicts are.
+    /// Also checks the four session guarantees. Violations cite the lines that prove them; linearizable or sequential
+    /// histories get a witness order. Verdicts affect the exit code only with `--expect`.
     History(HistoryArguments),
-    /// Turn rows of PostgreSQL's `pg_stat_replication` into the lag of a scenario
+    /// Derive lag settings from PostgreSQL's `pg_stat_replication`
     ///
-    /// For each standby, it says how much of the lag is not sent yet, on the wire and not applied yet, and prints the field
-    /// `network`. Try `psql -c "TABLE pg_stat_replication" | replicascope lag -` while there are writes.
+    /// Splits each standby's lag into unsent, in transit and unapplied, and prints a `network` field. Under write load,
+    /// run `psql -c "TABLE pg_stat_replication" | replicascope lag -`.
     Lag(LagArguments),
-    /// Draw a run as SVG, PNG, PDF or an animated GIF
+    /// Draw a run as SVG, PNG, PDF or animated GIF
     ///
-    /// `replicascope picture double-transfer -o figure.png` draws the story's key moment, and a GIF plays the whole story.
-    /// It prints the names of the files. They replace older ones only when all of them are ready.
+    /// `replicascope picture double-transfer -o figure.png` draws the key moment and prints the file name. Existing
+    /// files are replaced only once all output is ready.
     ///
-    /// A GIF plays at most 90 seconds of the page, in 300 frames, and rests at each told step. A busy one gets fewer frames,
-    /// so that it stays small. The built-in font has Latin, Greek and Cyrillic letters. Others come from the system's fonts.
+    /// A GIF plays the story, pausing at each caption, for at most 90 seconds and 300 frames (fewer in busy runs, to
+    /// limit size). Scripts other than Latin, Greek and Cyrillic need system fonts.
     Picture(picture::PictureArguments),
-    /// Make questions with pictures and their key, in a variant for each student
+    /// Generate a quiz and answer key for each student
     ///
-    /// `replicascope questions --names class.csv --seed v3-73920184 -o quiz.html -o quiz.xml` writes sheets to print, and
-    /// Moodle XML. They replace older files only when all of them are ready.
+    /// `replicascope questions --names class.csv --seed v3-73920184 -o quiz.html -o quiz.xml` writes printable sheets
+    /// and Moodle XML. Existing files are replaced only once all output is ready.
     Questions(questions::QuestionsArguments),
-    /// Add your stories to a site, and list them in its gallery
+    /// Add stories to a site's gallery
     ///
-    /// `replicascope gallery dist stories/*` writes each story as JSON into `dist/scenarios`, and lists it in the chapter
-    /// "Our stories". A story has the name of its file, without the ending.
+    /// `replicascope gallery dist stories/*` writes them as JSON to `dist/scenarios` and lists them under "Our
+    /// stories". Each is named after its file, without the extension.
     Gallery {
-        /// The folder of the site
+        /// The site's directory
         #[arg(value_hint = DirPath)]
         site: PathBuf,
         /// Scenarios in JSON or the text form
         #[arg(value_name = "FILE", required = true, value_hint = FilePath)]
         files: Vec<OsString>,
     },
-    /// List what a language's catalogue is missing, or convert it to PO and back
+    /// List missing translations, or convert between JSON and PO
     ///
-    /// `replicascope catalogue en -o de.po` starts a translation, and
-    /// `replicascope catalogue de.po -o de.json` makes the file for the site.
+    /// `replicascope catalogue en -o de.po` starts a translation; `replicascope catalogue de.po -o de.json` builds it
+    /// for the site.
     Catalogue {
         /// A file in JSON or PO, one of `en`, `es` and `zh`, or - for standard input
         #[arg(value_name = "CATALOGUE", value_hint = FilePath)]
@@ -168,26 +161,26 @@ pub enum CliCommand {
         #[command(flatten)]
         output: Output<CatalogueFormat>,
     },
-    /// List the built-in stories, puzzles, textbook examples and histories, or print one as a start for your own
+    /// List the built-in scenarios and histories, or print one
     ///
-    /// `replicascope stories double-transfer -o mine.json` gives you a file to edit. If your changes give other verdicts,
-    /// change its `expect` too.
+    /// `replicascope stories double-transfer -o mine.json` writes a file to edit. Update its `expect` if the verdicts
+    /// change.
     Stories {
         /// The story to print
         name: Option<String>,
         #[command(flatten)]
         output: Output<()>,
     },
-    /// List the settings of real systems, or print those of one
+    /// List the presets for real systems, or print one
     ///
-    /// The list says which were measured against a real server. To run a story with them, add `--set /preset=NAME` to `run`.
+    /// The list shows which were measured against a real server. Apply one with `--set /preset=NAME`.
     Presets {
-        /// The system whose settings to print, as fields of a scenario. `NAME@2` to `NAME@4` are those of earlier releases
+        /// The preset to print. `NAME@2` to `NAME@5` are the editions of earlier releases
         name: Option<String>,
         #[command(flatten)]
         output: Output<()>,
     },
-    /// Print a script that completes commands and options in your shell
+    /// Print a shell completion script
     ///
     /// For bash, add `source <(replicascope completions bash)` to `~/.bashrc`.
     Completions {
@@ -203,9 +196,9 @@ pub enum CliCommand {
         #[command(flatten)]
         output: Output<()>,
     },
-    /// Print the licence of Replicascope, and those of what it contains
+    /// Print Replicascope's licence and third-party notices
     ///
-    /// You can also spell it `licenses`.
+    /// Alias: `licenses`.
     #[command(alias = "licenses")]
     Licences {
         #[command(flatten)]
@@ -220,13 +213,12 @@ pub struct RunArguments {
     pub file: OsString,
     #[arg(long, value_name = "S", help = SEED, value_parser = up_to(INTEGER_MAX))]
     seed: Option<u64>,
-    /// Run under each seed from A up to B - 1, and count the verdicts. At most 1,000,000 seeds. Only as text or JSON
+    /// Count verdicts over seeds A to B-1, at most 1,000,000. Text or JSON only
     #[arg(long, value_name = "A..B", value_parser = seed_range(SEEDS_MAX), conflicts_with = "seed")]
     seeds: Option<Range<u64>>,
     #[arg(long = "set", value_name = "POINTER=VALUE", help = SET, value_parser = change)]
     pub changes: Vec<(String, Json)>,
-    /// Print a line for each event: who asked whom, what was answered, who led, what broke. Only as text, and not with
-    /// `--seeds`
+    /// Print one line per event. Text only, and not with `--seeds`
     #[arg(long, overrides_with = "log", conflicts_with = "seeds")]
     pub log: bool,
     #[command(flatten)]
@@ -270,28 +262,26 @@ impl RunArguments {
 pub struct SurveyArguments {
     #[arg(value_name = "FILE", required = true, help = FILES, value_hint = FilePath)]
     pub files: Vec<OsString>,
-    /// Run under each seed from A up to B - 1. At most 1,000,000,000 seeds. With `--precision` this is the limit, and the
-    /// default is 0..100000
+    /// Run seeds A to B-1, at most 1,000,000,000. With `--precision`, a limit that defaults to 0..100000
     #[arg(long, value_name = "A..B", default_value = "0..1000", value_parser = seed_range(SURVEYED_MAX))]
     #[arg(default_value_if("precision", ArgPredicate::IsPresent, "0..100000"))]
     pub seeds: Range<u64>,
-    /// Measure only these numbers, which is faster: `stale_reads`, `latencies` (with operations that fail), `lost_writes`,
-    /// `outages`, `promises`, or one promise such as `read_your_writes`
+    /// Measure only these metrics, which is faster: `stale_reads`, `latencies` (and failed operations), `lost_writes`,
+    /// `outages`, `promises`, or a promise's name
     #[arg(long, value_name = "NAME,...", value_delimiter = ',', value_parser = values::figures(), hide_possible_values = true)]
     figures: Vec<String>,
-    /// Stop each scenario when its main numbers are known to this share of their values, as in `10%`. Not with `--shard`
+    /// Stop each scenario when its main metrics reach this relative precision, such as `10%`. Not with `--shard`
     ///
-    /// The main numbers are stale reads, the median and the 99th percentile of latencies, and the runs that lose a write, have
-    /// an outage or break a promise. If such an event never happens, the survey gives up on it after 1,000 runs at 10%, or
-    /// 100,000 at 1%.
+    /// These are stale reads, median and p99 latency, and the runs with a lost write, outage or broken promise. An
+    /// event that never occurs is ignored after 1,000 runs at 10%, or 100,000 at 1%.
     #[arg(long, value_name = "P%", value_parser = values::precision, conflicts_with = "shard")]
     pub precision: Option<Precision>,
-    /// Run only the Kth of N equal parts of the seeds, from 1/N to N/N. `merge` adds up the parts
+    /// Run shard K of N, counting from 1. Combine shards with `merge`
     #[arg(long, value_name = "K/N", default_value = "1/1")]
     pub shard: Shard,
     #[arg(long = "set", value_name = "POINTER=VALUE", help = SET, value_parser = change)]
     pub changes: Vec<(String, Json)>,
-    /// Survey each scenario with this change too, beside the scenario itself. You can give this option several times
+    /// Also survey each scenario with this change, for comparison. Repeatable
     #[arg(long, value_name = "POINTER=VALUE", value_parser = change)]
     pub also: Vec<(String, Json)>,
     #[command(flatten)]
@@ -307,7 +297,7 @@ impl SurveyArguments {
 
 #[derive(Debug, PartialEq, Args)]
 pub struct MergeArguments {
-    /// What `survey --format json` has printed, or - for standard input
+    /// Output of `survey --format json`, or - for standard input
     #[arg(value_name = "FILE", required = true, value_hint = FilePath)]
     pub files: Vec<OsString>,
     #[command(flatten)]
@@ -315,31 +305,31 @@ pub struct MergeArguments {
 }
 
 #[derive(Debug, PartialEq, Args)]
-#[command(mut_arg("format", |format| format.help("The format of the answer. Without this option, it is `text`")))]
+#[command(mut_arg("format", |format| format.help("Report format. Default: `text`")))]
 #[command(mut_arg("output", |output| output.alias("write").help(FOUND_RUN)))]
 pub struct ExploreArguments {
     #[arg(help = FILE, value_hint = FilePath)]
     pub file: OsString,
-    /// Search only for a run that breaks this promise, or that has `two_leaders` at once. Without it, the search tries
-    /// each promise that it supports and that this scenario watches
+    /// Search only for a violation of this promise, or for `two_leaders` at once. Default: every supported promise that
+    /// the scenario watches
     #[arg(long = "promise", value_name = "NAME", value_parser = values::sought(), hide_possible_values = true)]
     pub sought: Option<SearchTarget>,
-    /// Instead, list all that the reads can return together, and all final values
+    /// List all possible combinations of read results, and final values, instead
     #[arg(long, overrides_with = "results")]
     pub results: bool,
-    /// With `--results`: the number of the result whose run `--output` keeps
+    /// With `--results`: the result whose run `--output` saves
     #[arg(long, value_name = "NUMBER", value_parser = up_to(2_000_u16), overrides_with = "pick")]
     pub pick: Option<u16>,
-    /// How many crashes there can be. The replica can start again at any later time, with its disk
+    /// Maximum crashes. A replica can restart from disk at any later time
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = up_to(FAULTS_MAX), overrides_with = "crashes")]
     crashes: u8,
-    /// How often a replica stands for election, at any time. Only for `single_leader` with promotion by `majority`
+    /// Maximum elections, at any time. Only for `single_leader` with `majority` promotion
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = up_to(FAULTS_MAX), overrides_with = "elections")]
     elections: u8,
-    /// How many log messages can be lost, so that a replica has a gap
+    /// Maximum lost log messages
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = up_to(FAULTS_MAX), overrides_with = "lost")]
     lost: u8,
-    /// Timers go off until this time. With 0, none goes off. Not with `--elections`
+    /// Timers fire until this time; 0 disables them. Not with `--elections`
     #[arg(long, value_name = "T", default_value_t = 0, value_parser = up_to(TIMERS_MS_MAX), overrides_with = "timers_ms")]
     timers_ms: u64,
     #[arg(long, value_name = "S", help = SEED, value_parser = up_to(INTEGER_MAX))]
@@ -348,8 +338,7 @@ pub struct ExploreArguments {
     #[arg(long, value_name = "N", default_value_t = Bounds::default().states)]
     #[arg(value_parser = up_to(4_000_000_000_u32), overrides_with = "max_states")]
     max_states: u32,
-    /// Stop at about this many megabytes, or earlier if the system refuses more, as under `ulimit -v`. Without it, the
-    /// limit is 1,074
+    /// Approximate memory limit in MB. The search also stops if allocation fails, as under `ulimit -v`. Default: 1,074
     #[arg(long, value_name = "N", value_parser = up_to(1_000_000_usize), overrides_with = "max_mb")]
     max_mb: Option<usize>,
     #[arg(long = "set", value_name = "POINTER=VALUE", help = SET, value_parser = change)]
@@ -371,12 +360,12 @@ impl ExploreArguments {
                 "--results lists what can happen under any promise: leave out --promise"
             }
             _ if picks && !(self.results && writes) => {
-                "--pick chooses a run to keep: it needs --results and --output"
+                "--pick chooses a run to save: it needs --results and --output"
             }
             _ if self.pick == Some(0) => "--pick: 0 is not allowed: the number of a result, from 1",
-            true if writes && !picks => "--output keeps one run: it needs --pick",
+            true if writes && !picks => "--output saves one run: it needs --pick",
             false if writes && self.sought.is_none() => {
-                "--output keeps one run: it needs --promise"
+                "--output saves one run: it needs --promise"
             }
             _ => return Ok(()),
         }
@@ -404,7 +393,7 @@ impl ExploreArguments {
 pub struct FixesArguments {
     #[arg(help = FILE, value_hint = FilePath)]
     pub file: OsString,
-    /// List every fix that was tried, for every broken promise. JSON always has them all
+    /// List every fix tried for every broken promise, as JSON always does
     #[arg(long, overrides_with = "all")]
     pub all: bool,
     /// Fix only this promise
@@ -420,11 +409,11 @@ pub struct FixesArguments {
 
 #[derive(Debug, PartialEq, Args)]
 pub struct HistoryArguments {
-    /// JSON Lines, rows such as `P1: W(x)a R(x)b`, a history or a log of Jepsen, CSV, the name of a built-in history, or -
-    /// for standard input. A file may be packed with gzip
+    /// JSON Lines, CSV, rows such as `P1: W(x)a R(x)b`, a Jepsen history or log, a built-in history's name, or - for
+    /// standard input. May be gzipped
     #[arg(value_hint = FilePath)]
     pub file: OsString,
-    /// Say that one primary takes all writes, so that their times show their order
+    /// Assume a single primary, so that write times determine write order
     #[arg(long, overrides_with = "one_primary")]
     pub one_primary: bool,
     #[arg(long, value_name = "NAME,...", value_parser = expected, help = format!(
@@ -432,10 +421,10 @@ pub struct HistoryArguments {
         history::PROMISES.join(", "),
     ))]
     pub expect: Vec<ExpectedNames>,
-    /// Judge only these promises, and those of `--expect`. This can be much faster
+    /// Check only these promises and those of `--expect`, which can be much faster
     #[arg(long, value_name = "NAME,...", value_parser = expected)]
     pub promise: Vec<ExpectedNames>,
-    /// Allow N times the usual work before a search is given up, at most 1,000
+    /// Multiply the search budget by N, at most 1,000
     #[arg(long, value_name = "N", default_value = "1", value_parser = clap::value_parser!(u64).range(1..=1_000), overrides_with = "effort")]
     pub effort: u64,
     #[command(flatten)]
@@ -444,10 +433,10 @@ pub struct HistoryArguments {
 
 #[derive(Debug, PartialEq, Args)]
 pub struct LagArguments {
-    /// What psql has printed in any of its usual formats, CSV, JSON, or - for standard input
+    /// psql output, CSV, JSON, or - for standard input
     #[arg(value_hint = FilePath)]
     pub file: OsString,
-    /// The round trip time to the standby, as `ping` shows it. Without it, `write_lag` counts as the round trip, up to 300 ms
+    /// Round-trip time to the standby. Default: `write_lag`, capped at 300 ms
     #[arg(long, value_name = "MS", value_parser = round_trip_us, overrides_with = "rtt")]
     pub rtt: Option<u64>,
     #[command(flatten)]

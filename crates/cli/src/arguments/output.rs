@@ -56,7 +56,7 @@ impl<F: Formats> Args for Output<F> {
         let output = Arg::new("output").short('o').long("output");
         let output = output.value_name("FILE").value_hint(ValueHint::FilePath);
         let output = output.value_parser(value_parser!(PathBuf));
-        let help = "Write the result to this file instead of the standard output";
+        let help = "Write to this file instead of standard output";
         if all.len() == 1 {
             return command.arg(output.help(help));
         }
@@ -68,15 +68,15 @@ impl<F: Formats> Args for Output<F> {
         });
         let by_ending = all.iter().any(|it| !it.endings.is_empty());
         let default = match (by_ending, all.iter().any(|it| it.name == TEXT)) {
-            (true, true) => "the ending of `--output` decides, and otherwise it is `text`",
-            (true, false) => "the ending of `--output` decides",
-            (false, _) => "it is `text`",
+            (true, true) => "from the file extension, or `text`",
+            (true, false) => "from the file extension",
+            (false, _) => "`text`",
         };
         let format = Arg::new("format").long("format").value_name("FORMAT");
         let format = format.value_parser(PossibleValuesParser::new(values));
         let earlier = F::earlier().into_iter();
         command
-            .arg(format.help(format!("The format. Without this option, {default}")))
+            .arg(format.help(format!("Output format. Default: {default}")))
             .arg(output.help(help))
             .args(earlier.map(|arg| arg.hide(true).conflicts_with("format")))
     }
@@ -161,7 +161,7 @@ fn choose<F: Copy>(
     let name = name.or(ending.is_none().then_some(TEXT));
     match (all.iter().find(|it| Some(it.name) == name), &fitting[..]) {
         (Some(named), [other, ..]) if !fits(&named) => Err(format!(
-            "its ending stands for {}, but the format is {}. Choose a name that ends in {}",
+            "its extension implies {}, but the format is {}. Choose a name that ends in {}",
             other.name,
             named.name,
             endings([named])
@@ -174,7 +174,7 @@ fn choose<F: Copy>(
             either(&Vec::from_iter(all.iter().map(|it| it.name)))
         )),
         (None, several) => Err(format!(
-            "several formats have this ending. Add --format with {}",
+            "several formats have this extension. Add --format with {}",
             either(&Vec::from_iter(several.iter().map(|it| it.name)))
         )),
     }

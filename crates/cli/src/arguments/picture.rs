@@ -25,41 +25,40 @@ pub struct PictureArguments {
     pub file: OsString,
     #[command(flatten)]
     pub output: Output<PictureFormat>,
-    /// Draw this moment: milliseconds since the start, `broken` for where the story's promise breaks, or `end`
+    /// Time to draw: milliseconds, `broken` (when the story's promise breaks), or `end`
     #[arg(long, value_name = "MOMENT", value_parser = moment, conflicts_with_all = ["from", "to", "steps"])]
     pub at: Option<MomentChoice>,
-    /// Begin a GIF, the steps or the diagram at this moment
+    /// Start time of a GIF, the steps or the diagram
     #[arg(long, value_name = "MOMENT", value_parser = moment)]
     pub from: Option<MomentChoice>,
-    /// End a GIF, the steps or the diagram at this moment
+    /// End time of a GIF, the steps or the diagram
     #[arg(long, value_name = "MOMENT", value_parser = moment)]
     pub to: Option<MomentChoice>,
-    /// Draw each told step, at most 99, all in one size. `-o a.png` gives `a-01.png`, `a-02.png` and so on. A GIF
-    /// shows them one after the other
+    /// Draw each narrated step, at most 99, at one size: `a-01.png`, `a-02.png` and so on, or frames of a GIF
     #[arg(long, overrides_with = "steps")]
     pub steps: bool,
     /// Draw the space-time diagram instead of the stage
     #[arg(long, overrides_with = "diagram")]
     pub diagram: bool,
-    /// In the diagram, space events by their time and not by their order
+    /// Space the diagram's events by time instead of order
     #[arg(long, overrides_with = "true_time")]
     pub true_time: bool,
-    /// For an exam: don't mark what went wrong, and leave out the title and the caption
+    /// For exams: omit violation marks, title and caption
     #[arg(long, overrides_with = "exam")]
     pub exam: bool,
-    /// Leave out the title and the caption
+    /// Omit the title and caption
     #[arg(long, overrides_with = "no_words")]
     pub no_words: bool,
-    /// The colours
+    /// Colour theme
     #[arg(long, value_name = "NAME", default_value = "light")]
     pub theme: Theme,
-    /// The language of the words: `en`, `es`, `zh`, or a catalogue's file. Without it, the story's own
+    /// `en`, `es`, `zh`, or a catalogue file. Default: the story's language
     #[arg(long, value_name = "LANGUAGE", value_hint = FilePath)]
     pub lang: Option<PathBuf>,
-    /// The size in pixels, from 320x200 to 3840x2160. Without it, a picture is 800 wide, and as high as it needs to be
+    /// Size in pixels, 320x200 to 3840x2160. Default: 800 wide, height to fit
     #[arg(long, value_name = "WIDTHxHEIGHT", value_parser = size)]
     pub size: Option<(u32, u32)>,
-    /// Enlarge a PNG or a GIF by this factor, from 0.25 to 4. It is 2 for a PNG without `--size`, and otherwise 1
+    /// Scale factor for PNG or GIF, 0.25 to 4. Default: 2 for a PNG without `--size`, otherwise 1
     #[arg(long, value_name = "N", value_parser = scale)]
     scale: Option<f32>,
     #[arg(long, value_name = "S", help = SEED, value_parser = up_to(INTEGER_MAX))]
@@ -109,7 +108,7 @@ impl PictureArguments {
             ));
         }
         if self.true_time && !self.diagram {
-            return Err("--true-time needs --diagram: the stage has no axis of time".to_owned());
+            return Err("--true-time needs --diagram: the stage has no time axis".to_owned());
         }
         if self.has_span() && kind != PictureFormat::Gif && !self.steps && !self.diagram {
             let option = if self.from.is_some() {

@@ -9,36 +9,36 @@ use questions::{ClassPlan, ClassSeed, EACH_MAX, ListRules, QuestionKind, STUDENT
 use super::formats::QuestionFormat;
 use super::output::Outputs;
 
-const OUTPUT: &str = "Write the questions to this file instead of the standard output. You can give this option several times";
+const OUTPUT: &str = "Write to this file instead of standard output. Repeatable";
 
 #[derive(Debug, PartialEq, Args)]
 #[command(mut_arg("output", |output| output.help(OUTPUT)))]
 pub struct QuestionsArguments {
-    /// The students: a name on each line, a CSV table with a header, or - for standard input
+    /// Student list: one name per line, CSV with a header, or - for standard input
     #[arg(long, value_name = "FILE", value_hint = FilePath, conflicts_with = "count")]
     pub names: Option<OsString>,
-    /// Read the list as this release did, to make the key of its sheets again
+    /// Parse the list as this release did, to reproduce its answer key
     #[arg(long, value_name = "VERSION", requires = "names", conflicts_with = "count", value_parser = list_rules())]
     names_as: Option<ListRules>,
-    /// Make this many variants without names, at most 1,000
+    /// Number of anonymous variants, at most 1,000
     #[arg(long, value_name = "N", default_value = "1", value_parser = one_to(STUDENTS_MAX))]
     pub count: usize,
     #[command(flatten)]
     pub outputs: Outputs<QuestionFormat>,
-    /// Ask these kinds of questions. Without this option, they are the first four
+    /// Question kinds, by default the first four
     #[arg(long = "kind", value_name = "NAME,...", value_delimiter = ',', value_parser = kind())]
     kinds: Vec<QuestionKind>,
-    /// How many questions of each kind a student gets, at most 5
+    /// Questions per kind and student, at most 5
     #[arg(long, value_name = "N", default_value = "1", value_parser = one_to(EACH_MAX))]
     each: usize,
-    /// The same seed and name always give the same questions. For a new quiz, write `v3-` and a number, as in `v3-73920184`. A
-    /// number alone gives the questions of version 1. For an exam, choose a long number and keep it secret
+    /// The seed and name determine the questions. Use `v3-NUMBER` for new quizzes; a bare number selects version 1. For
+    /// exams, use a long, secret number
     #[arg(long, value_name = "S", default_value = "1", value_parser = str::parse::<ClassSeed>)]
     seed: ClassSeed,
-    /// The heading of the sheets, and the category in Moodle
+    /// Sheet heading and Moodle category
     #[arg(long, value_name = "TEXT", default_value = ClassPlan::TITLE)]
     title: String,
-    /// Leave the answer key out of the `.html` file, so that students may get the file
+    /// Omit the answer key from the HTML
     #[arg(long, overrides_with = "no_key")]
     pub no_key: bool,
 }

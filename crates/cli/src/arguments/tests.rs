@@ -1,4 +1,4 @@
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use clap::builder::StyledStr;
 use expect_test::expect_file;
@@ -299,15 +299,13 @@ fn the_reference_describes_the_commands_as_they_are() {
     root.build();
     let mut page =
         "# Commands\n<!-- Generated from crates/cli/src/arguments/mod.rs. -->\n".to_owned();
-    page += &format!(
-        "\n{}\n\n| Command | What it does |\n|---|---|\n",
-        about(&root)
-    );
-    for command in root.get_subcommands() {
-        let (name, about) = (command.get_name(), plain(command.get_about()));
-        page += &format!("| [`{name}`](#{name}) | {about} |\n");
-    }
-    page += "\n`replicascope COMMAND --help` describes a command. `replicascope --version` prints the version.\n";
+    page += &format!("\n{}.\n\n{NOTES}\n", plain(root.get_about()));
+    page += "\n`replicascope --help` lists the commands, `COMMAND --help` describes one, and `--version` prints the version.\n";
+    let all_rows = Vec::from_iter(root.get_subcommands().flat_map(rows));
+    let is_common = |row: &Row| all_rows.iter().filter(|other| *other == row).count() >= COMMON_MIN;
+    let common = BTreeSet::from_iter(all_rows.iter().filter(|row| is_common(row)).cloned());
+    page += "\n## Common arguments\n";
+    page += &argument_table(&Vec::from_iter(common));
     for command in root.get_subcommands_mut() {
         let usage = command.render_usage().to_string().replace("Usage: ", "");
         page += &format!(
@@ -315,12 +313,14 @@ fn the_reference_describes_the_commands_as_they_are() {
             command.get_name(),
             about(command)
         );
-        let arguments = command
-            .get_arguments()
-            .filter(|arg| arg.get_id() != "help" && !arg.is_hide_set());
-        let rows: String = arguments.map(row).collect();
-        if !rows.is_empty() {
-            page += &format!("\n| Argument | Meaning |\n|---|---|\n{rows}");
+        let (shared, own): (Vec<Row>, Vec<Row>) = rows(command).into_iter().partition(is_common);
+        page += &argument_table(&own);
+        if !shared.is_empty() {
+            let names = Vec::from_iter(shared.iter().map(|(name, _)| format!("`{name}`")));
+            page += &format!(
+                "\n[Common arguments](#common-arguments): {}.\n",
+                names.join("; ")
+            );
         }
     }
     page += &earlier_spellings(&root);
@@ -365,11 +365,35 @@ fn plain(text: Option<&StyledStr>) -> String {
 
 /// The first line of a help has no full stop.
 fn about(command: &clap::Command) -> String {
-    let about = plain(command.get_long_about()).replacen("\n\n", ".\n\n", 1);
-    about.replace("?.", "?")
+    plain(command.get_long_about()).replacen("\n\n", ".\n\n", 1)
 }
 
-fn row(arg: &clap::Arg) -> String {
+/// An argument's usage and description.
+type Row = (String, String);
+
+/// An argument that this many commands share is described only once.
+const COMMON_MIN: usize = 4;
+
+fn argument_table(rows: &[Row]) -> String {
+    if rows.is_empty() {
+        return String::new();
+    }
+    let mut table = "\n| Argument | Meaning |\n|---|---|\n".to_owned();
+    for (name, meaning) in rows {
+        table += &format!("| `{name}` | {meaning} |\n");
+    }
+    table
+}
+
+fn rows(command: &clap::Command) -> Vec<Row> {
+    command
+        .get_arguments()
+        .filter(|arg| arg.get_id() != "help" && !arg.is_hide_set())
+        .map(row)
+        .collect()
+}
+
+fn row(arg: &clap::Arg) -> Row {
     let short = arg.get_short().map(|short| format!("-{short}, "));
     let name = short.unwrap_or_default() + &arg.to_string().replace(['<', '>'], "");
     let mut meaning = plain(arg.get_help()) + ".";
@@ -386,5 +410,5 @@ fn row(arg: &clap::Arg) -> String {
             meaning += &format!(" Default: `{}`.", default.display());
         }
     }
-    format!("| `{name}` | {meaning} |\n")
+    (name, meaning)
 }

@@ -64,7 +64,7 @@ fn read_index(path: &Path) -> Result<Json, String> {
     let index = index.ok().filter(|index| index["chapters"].is_array());
     index.ok_or_else(|| {
         format!(
-            "{}: the file is no list of stories: JSON of at most {FILE_BYTES} bytes, with an array \"chapters\"",
+            "{}: the file is not a story index: JSON of at most {FILE_BYTES} bytes, with an array \"chapters\"",
             shown(path.as_os_str())
         )
     })

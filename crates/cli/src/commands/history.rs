@@ -85,7 +85,7 @@ fn unpacked(file: Vec<u8>) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
     let mut content = MultiGzDecoder::new(&file[..]).take(FILE_BYTES_MAX as u64 + 1);
     let read = content.read_to_end(&mut bytes);
-    read.map_err(|why| format!("the gzip file is damaged or cut off ({why})"))?;
+    read.map_err(|why| format!("the gzip file is corrupt or truncated ({why})"))?;
     if bytes.len() > FILE_BYTES_MAX {
         let most = FILE_BYTES_MAX / 1_000_000;
         return Err(format!(
@@ -138,7 +138,7 @@ fn said(history: &History, one: Assessment, effort: u64) -> Text {
     if let Some(initial) = one.initial().filter(|_| !history.is_of_a_course()) {
         writeln!(
             text,
-            "  To judge these lines alone, begin with {{\"initial\":{initial}}}."
+            "  To check these lines alone, begin with {{\"initial\":{initial}}}."
         );
     }
     text
@@ -170,7 +170,7 @@ fn unmet(report: &Report, expected: &[&str]) -> Vec<String> {
             .assessments()
             .find_map(|one| one.reason())
             .unwrap_or_default();
-        return vec![format!("--expect: nothing was judged. {reason}")];
+        return vec![format!("--expect: nothing was checked. {reason}")];
     }
     let is_expected = |name: &str| {
         expected.contains(&name) || expected.contains(&ALL_PROMISES) && !report.is_untested(name)

@@ -43,6 +43,7 @@ pub fn man() -> String {
             Man::render_options_section,
         ],
     );
+    page += &sections(&root, &[Man::render_extra_section]).replace(".SH EXTRA", ".SH NOTES");
     for command in root.get_subcommands() {
         let parts = [
             Man::render_synopsis_section,

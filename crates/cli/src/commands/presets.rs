@@ -14,7 +14,7 @@ pub fn list() -> Text {
     let presets = presets();
     let describe = |preset: &Preset| match preset.measured_against() {
         Some(server) => format!("{}; measured against {server}", preset.name),
-        None => format!("{}; only read from its documentation", preset.name),
+        None => format!("{}; based only on its documentation", preset.name),
     };
     let descriptions: Vec<String> = presets.iter().map(describe).collect();
     let rows = presets.iter().zip(&descriptions);

@@ -156,7 +156,7 @@ fn unmet_need(pointer: &str, scenario: &Scenario) -> Option<String> {
         let rest = pointer.strip_prefix(field.pointer);
         rest.filter(|rest| rest.is_empty() || rest.starts_with('/'))?;
         let need = field.unmet_need(scenario)?.replace('`', "");
-        Some(format!("{} needs {need}", field.name()))
+        Some(format!("{} applies only if {need}", field.name()))
     })
 }
 

@@ -93,7 +93,7 @@ pub fn load(file: &OsStr) -> Result<ScenarioFile, String> {
             let (preset, source) =
                 with_older_edition(&text, is_text_form).ok_or_else(|| refused(why.clone()))?;
             let said = format!(
-                "this runs with {preset}, an older edition of its preset. To keep that, write {preset} in the file. The newest edition refuses it: {why}"
+                "this runs with {preset}, an older edition of its preset. To keep that, write {preset} in the file. The newest edition rejects it: {why}"
             );
             warn_of(&shown(file), [said]);
             ScenarioFile {

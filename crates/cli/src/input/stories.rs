@@ -91,7 +91,7 @@ pub fn list() -> Text {
     let histories = Vec::from_iter(of_kind(EntryKind::History).map(|(_, story)| &*story.file));
     writeln!(text, "\nHistories: {}", histories.join(", "));
     writeln!(text, "\nTo run one: replicascope run NAME");
-    writeln!(text, "To judge a history: replicascope history NAME");
+    writeln!(text, "To check a history: replicascope history NAME");
     writeln!(text, "To change one: replicascope stories NAME > mine.json");
     text
 }
@@ -109,10 +109,10 @@ pub fn read(file: &OsStr, wanted: EntryKind, bytes_max: usize) -> Result<Vec<u8>
         None => bytes_of(file, bytes_max).map_err(|error| error + &advice(file, wanted)),
         Some((kind, text)) if kind == wanted => Ok(text.into()),
         Some((EntryKind::History, _)) => Err(format!(
-            "{name} is a history, and not a scenario. To judge it, run: replicascope history {name}"
+            "{name} is a history, and not a scenario. To check it, run: replicascope history {name}"
         )),
         Some((EntryKind::Scenario, _)) => Err(format!(
-            "{name} is a scenario, and not a history. To judge it, run: replicascope run {name}"
+            "{name} is a scenario, and not a history. To check it, run: replicascope run {name}"
         )),
     }
 }

@@ -21,9 +21,7 @@ pub fn check_output(path: &Path, inputs: &[impl AsRef<OsStr>]) -> Result<(), Str
     let mut inputs = inputs.iter().map(AsRef::<OsStr>::as_ref);
     let why = match obstacle(path) {
         Some(why) => why,
-        None if inputs.any(|input| is_same_file(input, path.as_os_str())) => {
-            "it is the file that is read"
-        }
+        None if inputs.any(|input| is_same_file(input, path.as_os_str())) => "it is the input file",
         None => return Ok(()),
     };
     Err(format!("--output: {path:?} is not allowed: {why}"))
@@ -36,7 +34,7 @@ fn obstacle(path: &Path) -> Option<&'static str> {
     }
     let old = path.metadata().ok()?;
     if old.is_dir() {
-        return Some("something is there that is not a file");
+        return Some("it exists and is not a file");
     }
     // To rename a draft, the system asks only for the right to change the folder.
     let is_denied = || {
@@ -145,7 +143,7 @@ fn behind_links(path: &Path) -> io::Result<PathBuf> {
         }
     }
     Err(io::Error::other(format!(
-        "its links go round in a circle, or there are more than {LINKS_MAX}"
+        "its symbolic links form a loop, or there are more than {LINKS_MAX}"
     )))
 }
 

@@ -190,11 +190,11 @@ fn a_bad_catalogue_gets_one_error_with_its_place() {
         ),
         (
             "msgid \"Play\"\n\nmsgid \"Pause\"",
-            "line 3: “msgid \"Pause\"” can’t stand here. Allowed: msgid_plural, msgstr",
+            "line 3: “msgid \"Pause\"” is unexpected here. Allowed: msgid_plural, msgstr",
         ),
         (
             "msgid \"a\"\nmsgid_plural \"b\"\nmsgstr[1] \"c\"",
-            "line 3: “msgstr[1] \"c\"” can’t stand here. Allowed: msgstr[0]",
+            "line 3: “msgstr[1] \"c\"” is unexpected here. Allowed: msgstr[0]",
         ),
         (
             "msgid \"Play\"",

@@ -208,6 +208,15 @@ fn the_man_page_and_the_completions_have_the_options() {
 }
 
 #[test]
+fn the_help_starts_with_the_commands_and_shares_its_notes_with_the_man_page() {
+    let help = replicascope(&["--help"], b"").stdout;
+    assert_eq!(help.lines().nth(4), Some("Commands:"), "{help}");
+    for text in [help, replicascope(&["man"], b"").stdout] {
+        assert!(text.contains("Exit codes:"), "{text}");
+    }
+}
+
+#[test]
 fn help_and_version_are_printed() {
     for (line, usage) in [
         ("--help", "replicascope <COMMAND>"),
@@ -394,7 +403,7 @@ fn presets_are_listed_and_one_can_be_pasted_into_a_scenario() {
             .unwrap()
     };
     assert!(line_of("etcd").contains("; measured against etcd 3."));
-    assert!(line_of("dynamo").ends_with("; only read from its documentation"));
+    assert!(line_of("dynamo").ends_with("; based only on its documentation"));
     let names = list
         .stdout
         .lines()

@@ -137,7 +137,7 @@ fn what_it_can_t_answer_is_refused() {
         ),
         (
             &["--write", "f"],
-            "--output keeps one run: it needs --promise",
+            "--output saves one run: it needs --promise",
         ),
         (
             &["--results", "--promise", "linearizable"],
@@ -199,7 +199,7 @@ fn the_run_is_never_written_over_the_input() {
             b"",
         );
         assert_eq!((given.exit, &*given.stdout), (Some(2), ""), "{given:?}");
-        assert!(given.stderr.contains("the file that is read"), "{given:?}");
+        assert!(given.stderr.contains("the input file"), "{given:?}");
     }
     let mut redirected = Command::new(env!("CARGO_BIN_EXE_replicascope"));
     redirected.args(["explore", "-"]).args(options).arg(&input);

@@ -118,7 +118,7 @@ fn a_history_may_come_as_gzip() {
     let (first, second) = HISTORY.as_bytes().split_at(11);
     let joined = [gzip(first), gzip(second)].concat();
     assert_eq!(judged(&joined).stdout, plain);
-    assert_refused(&judged(&joined[..joined.len() - 5]), "damaged or cut off");
+    assert_refused(&judged(&joined[..joined.len() - 5]), "corrupt or truncated");
     let archive = [&b"history.txt"[..], &[0; 246], b"ustar"].concat();
     assert_refused(&judged(&gzip(&archive)), "a tar archive");
     let large = gzip(&[b' '; 1_000_000]).repeat(257);

@@ -136,7 +136,7 @@ fn nothing_is_as_expected_if_nothing_was_judged() {
         for name in ["all", "linearizable"] {
             let given = history(&["-", "--expect", name], input);
             assert_eq!(given.exit, Some(1), "{given:?}");
-            assert!(given.stderr.contains("nothing was judged"), "{given:?}");
+            assert!(given.stderr.contains("nothing was checked"), "{given:?}");
         }
     }
     let said = history(&["-"], failed).stdout;

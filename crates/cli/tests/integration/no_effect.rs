@@ -38,7 +38,7 @@ fn each_command_says_what_a_field_needs() {
         assert_eq!(
             warnings("single_leader", &format!("{command} {change}")),
             [format!(
-                "{change} has no effect: k needs semi_sync at /protocol/ack/mode."
+                "{change} has no effect: k applies only if /protocol/ack/mode is semi_sync."
             )]
         );
     }
@@ -51,52 +51,68 @@ fn a_change_without_effect_is_named_with_or_without_a_known_reason() {
         (
             none,
             "/protocol/speculative_retry_ms=1",
-            "needs r at /protocol/reads_sent_to",
+            "applies only if /protocol/reads_sent_to is r",
         ),
-        (none, "/protocol/hint_expires_ms=5", "needs sloppy"),
+        (
+            none,
+            "/protocol/hint_expires_ms=5",
+            "applies only if /protocol/quorum is sloppy",
+        ),
         (
             none,
             "/network/stream_writes_per_s=1",
-            "needs single_leader or multi_leader",
+            "applies only if /protocol/kind is single_leader or multi_leader",
         ),
         (
             none,
             "/network/lag_spikes/to_ms=900",
-            "lag_spikes needs single_leader",
+            "lag_spikes applies only if /protocol/kind is single_leader",
         ),
         (
             many,
             "/writes/homes/x=eu",
-            "homes needs home at /writes/policy",
+            "homes applies only if /writes/policy is home",
         ),
         (
             one,
             "/protocol/ack/each_write=true",
-            "each_write needs semi_sync at /protocol/ack/mode",
+            "each_write applies only if /protocol/ack/mode is semi_sync",
         ),
         (
             one,
             "/protocol/crash_timeout_ms=9",
-            "needs /protocol/notice_crashes",
+            "applies only if /protocol/notice_crashes is true",
         ),
         (
             none,
             "/protocol/blind_writes=true",
-            "needs dotted at /protocol/versions",
+            "applies only if /protocol/versions is dotted",
         ),
         (
             many,
             "/protocol/heartbeat_ms=9",
-            "needs single_leader at /protocol/kind, or refuse at /protocol/conflicts",
+            "applies only if /protocol/kind is single_leader, or /protocol/conflicts is refuse",
         ),
-        (one, "/protocol/managers=3", "needs reachable"),
-        (one, "/protocol/snapshot_ms=9", "needs /protocol/log_keeps"),
+        (
+            one,
+            "/protocol/managers=3",
+            "applies only if /protocol/promotion is reachable",
+        ),
+        (
+            one,
+            "/protocol/snapshot_ms=9",
+            "applies only if /protocol/log_keeps is above 0",
+        ),
         (
             one,
             "/network/reorder_ms=9",
-            "needs /network/reorder_percent",
+            "applies only if /network/reorder_percent is above 0",
         ),
-        (one, "/reads/window_ms=9", "needs leader_after_write"),
+        (
+            one,
+            "/reads/window_ms=9",
+            "applies only if /reads/policy or a read_policy is leader_after_write",
+        ),
         (
             one,
             "/network/client_timeout_ms=9000",

@@ -195,10 +195,7 @@ fn no_command_writes_over_its_input() {
         let before = folder.text(input);
         let given = folder.run(&format!("{line} -o ./{input}"));
         assert_eq!((given.exit, &*given.stdout), (Some(2), ""), "{line}");
-        assert!(
-            given.stderr.contains("it is the file that is read"),
-            "{given:?}"
-        );
+        assert!(given.stderr.contains("it is the input file"), "{given:?}");
         assert!(folder.text(input) == before, "{line}");
     }
 }

@@ -111,10 +111,7 @@ fn a_mistake_gets_one_error_and_changes_no_file() {
             "standard input: the list has no names",
         ),
         ("--names missing.csv -o old.html", "missing.csv"),
-        (
-            "--names old.html -o old.html",
-            "it is the file that is read",
-        ),
+        ("--names old.html -o old.html", "it is the input file"),
         ("-o old.html -o new.pdf", ".html, .htm, .xml or .json"),
         (
             "-o old.html -o missing/new.xml",

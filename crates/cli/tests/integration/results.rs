@@ -56,7 +56,7 @@ fn three_of_five_values_can_stay() {
 
         complete: No other result is possible with 1 replica, 2 writes and 2 reads: 11 states, all of them. The search leaves out timeouts (such as a client that gives up), the script and slow disks.
         No replica crashed, and no other one became the leader. To try that too, add --elections 1.
-        To watch a run, add --pick NUMBER -o FILE, and open FILE on the page.
+        To watch a run, add --pick NUMBER -o FILE, and open FILE in the web app.
     "#]].assert_eq(&given.stdout);
     let waits = r#"/clients/0/does/1/after={"client":"Noah","step":0}"#;
     let listed = listed(FINALS, &["--set", waits]);

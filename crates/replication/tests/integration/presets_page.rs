@@ -9,22 +9,17 @@ const HEAD: &str = "\
 
 <!-- Generated from presets.json, preset_texts.json and measured_presets.txt in crates/replication. -->
 
-A preset gives a scenario the settings of a real system: its acknowledgements, timeouts, failover and repair. Your delays and
-clients stay as they are. Name it in the field [`preset`](scenario.md#preset), or choose it on the page under **Like a real system**.
-This command prints all settings of one preset:
+A [`preset`](scenario.md#preset) applies a real system's acknowledgement, timeout, failover and repair settings. It keeps your
+delays and clients. `replicascope presets NAME` prints its settings, which you can [override](settings.md).
 
-    replicascope presets patroni
+Each table lists differences from its first row. Names without a slash are fields of [`protocol`](scenario.md#protocol).
 
-Each table below compares presets with the one in its first row. A setting without a slash is a field of
-[`protocol`](scenario.md#protocol). If your cluster has other settings, look up [the field for each](settings.md).
-
-If a preset is measured, we have compared it with that real server. [Predicted and measured](conformance.md) shows where the two
-agree, and where they don't. The other presets follow only [what we have read](../real-systems.md), so don't rely on their times
-and outages.
+Measured presets were [compared with a real server](conformance.md). The others follow only
+[documentation](../real-systems.md), so don't rely on their latencies and outages.
 ";
 
 const COLUMNS: &str = "\
-| Preset | Stands for | Differs from the first in | Measured against |
+| Preset | Configuration | Differences | Measured against |
 |---|---|---|---|
 ";
 
@@ -63,7 +58,7 @@ fn row(preset: &Preset, first: &Preset) -> String {
 
 fn description(preset: &Preset) -> String {
     format!(
-        "\n**`{}`**: {} ([Source]({}): {})\n\n- Where the model differs: {}\n",
+        "\n**`{}`**: {} ([Source]({}): {})\n\n- Model limits: {}\n",
         preset.id, preset.claims, preset.link, preset.version, preset.leaves_out,
     )
 }

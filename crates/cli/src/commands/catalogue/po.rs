@@ -214,11 +214,11 @@ fn messages(text: &str) -> Result<Vec<PoEntry>, String> {
                 open.fields.push((keyword.to_owned(), text()?))
             }
             _ if allowed.is_empty() => {
-                return Err(wrong("can’t stand here. Allowed: msgctxt, msgid"));
+                return Err(wrong("is unexpected here. Allowed: msgctxt, msgid"));
             }
             _ => {
                 return Err(wrong(&format!(
-                    "can’t stand here. Allowed: {}",
+                    "is unexpected here. Allowed: {}",
                     allowed.join(", ")
                 )));
             }

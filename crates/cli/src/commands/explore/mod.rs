@@ -75,7 +75,7 @@ pub fn explore(arguments: &ExploreArguments, audience: Audience) -> Result<Outco
     };
     if is_stopped() {
         outcome.exit = INTERRUPTED;
-        (outcome.complaints).push("interrupted: this is what was known".to_owned());
+        (outcome.complaints).push("interrupted: the results are partial".to_owned());
     }
     Ok(outcome)
 }
@@ -236,7 +236,7 @@ fn check_target(arguments: &ExploreArguments) -> Result<(), String> {
             "--format json prints there too, and has the run as “scenario”; leave out one of the two"
         }
         Some(target) if files::is_same_file(&arguments.file, target.as_os_str()) => {
-            "it is the file that is read; another file, or - for standard output"
+            "it is the input file; another file, or - for standard output"
         }
         _ => return Ok(()),
     };
@@ -348,7 +348,7 @@ fn text(entries: &[Entry], notes: &[&str]) -> Text {
 fn notes(entries: &[Entry], arguments: &ExploreArguments) -> Vec<&'static str> {
     let mut notes = Vec::from_iter(entries.iter().find_map(|entry| entry.untried));
     if arguments.output.path.is_none() && entries.iter().any(|entry| entry.scenario.is_some()) {
-        notes.push("To watch a run, add --promise NAME -o FILE, and open FILE on the page.");
+        notes.push("To watch a run, add --promise NAME -o FILE, and open FILE in the web app.");
     }
     if arguments.sought.is_none() {
         notes.push("To list what the reads can return, and the final values, add --results.");

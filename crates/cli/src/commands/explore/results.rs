@@ -56,7 +56,7 @@ pub fn list(
         })
         .filter(|_| outcomes.is_complete()),
         (arguments.output.path.is_none() && !runs.is_empty())
-            .then_some("To watch a run, add --pick NUMBER -o FILE, and open FILE on the page."),
+            .then_some("To watch a run, add --pick NUMBER -o FILE, and open FILE in the web app."),
     ];
     match audience {
         Audience::People => {

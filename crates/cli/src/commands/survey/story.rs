@@ -70,15 +70,15 @@ impl NotShown {
             (
                 "The file is about ",
                 titles(&self.unjudged),
-                ", which a survey does not judge. `replicascope run` does.",
+                ", which a survey does not check. `replicascope run` does.",
             ),
             (
-                "These runs don't play the file's story: none breaks ",
+                "No run breaks ",
                 titles(&self.unbroken),
-                ", as the file expects.",
+                ", which the file's `expect` lists as broken.",
             ),
             (
-                "These runs don't play the file's story: ",
+                "In these runs, ",
                 crate::output::line(&self.without_effect.join(", ")),
                 " had no effect.",
             ),
@@ -92,7 +92,8 @@ impl NotShown {
 
 fn promises<'de, D: Deserializer<'de>>(list: D) -> Result<Vec<PromiseId>, D::Error> {
     let named = |name: String| {
-        PromiseId::named(&name).ok_or_else(|| de::Error::custom(format!("{name:?} is no promise")))
+        PromiseId::named(&name)
+            .ok_or_else(|| de::Error::custom(format!("{name:?} is not a promise")))
     };
     Vec::<String>::deserialize(list)?
         .into_iter()

@@ -115,8 +115,8 @@ fn the_reference_is_written_from_the_declarations() {
     for promise in PromiseId::all() {
         let (name, title, meaning) = (promise.name(), promise.title(), promise.meaning());
         let anchor = title.to_lowercase().replace(' ', "-");
-        let judged = promise.standard().map_or("if in `watch`", |_| "always");
-        page += &format!("| `{name}` | [{title}](#{anchor}) | {meaning} | {judged} |\n");
+        let checked = promise.standard().map_or("if in `watch`", |_| "always");
+        page += &format!("| `{name}` | [{title}](#{anchor}) | {meaning} | {checked} |\n");
     }
     page += RULES;
     page.extend(PromiseId::all().map(section));
@@ -126,9 +126,9 @@ fn the_reference_is_written_from_the_declarations() {
 fn section(promise: PromiseId) -> String {
     let mut text = format!("\n## {}\n\n{}\n\n", promise.title(), promise.term().means);
     text.extend(promise.details().iter().map(|it| format!("- {it}\n")));
-    text += &format!("\n**What tests it:** {}\n", promise.tested_by());
+    text += &format!("\n**Tested by:** {}\n", promise.tested_by());
     let story = promise.story();
-    text += &format!("\n**A story that breaks it:** [`{story}`](../../scenarios/{story}.json)");
+    text += &format!("\n**Example violation:** [`{story}`](../../scenarios/{story}.json)");
     text += match self::story(promise).watches(promise) {
         true => "\n",
         false => ", if you add the promise to `watch`\n",
@@ -141,9 +141,9 @@ const INTRODUCTION: &str = "\
 # Promises
 <!-- Generated from crates/replication/src/promise/tests/declarations.rs. -->
 
-A promise is a guarantee that a replicated store may give. A monitor judges it while the run goes on.
+A promise is a consistency guarantee, which a monitor checks during the run. A write is “done” once it is acknowledged.
 
-| Name in files | On the page | Meaning | Judged |
+| Name | Title | Meaning | Checked |
 |---|---|---|---|
 ";
 
@@ -152,27 +152,26 @@ const RULES: &str = r#"
 
 | Verdict | Meaning |
 |---|---|
-| unknown | Nothing has tested the promise. This is not the same as kept. |
-| kept | It was tested, and nothing has broken it so far. |
-| at risk | It is kept so far, but one more crash could break it. |
-| broken | It was broken at least once. |
+| unknown | Not tested by this run. |
+| kept | Tested, and not violated so far. |
+| at risk | Kept, but one more crash could violate it. |
+| broken | Violated at least once. |
 
-- Promises are about single keys, unless their section says otherwise.
-- “Newer” follows the store’s own order: its log, clocks or version numbers. It is never the order of real time.
+- Promises apply per key, unless their section says otherwise.
+- “Newer” follows the store’s own order: its log, clocks or version numbers, never real time.
 - If the outcome of a write is unknown, it stays open until the end of the run.
-- If several promises break at one moment, the page shows the first of the table and names the others.
-- All violations are counted, and the first 1,000 of each promise are explained. After that, the first of each second is.
+- If several promises break at one moment, the web app shows the first in the table and names the others.
+- All violations are counted. The first 1,000 per promise are explained, then one per second.
 
 ## Watching more promises
 
-Every run judges the twelve standard promises. It judges another one only if the scenario lists its name in `watch`. Then
-`expect` can name it too. Watching a promise does not change the run.
+Every run checks the twelve standard promises. List others in `watch` to check them and use them in `expect`. This does not
+change the run.
 
-Such a promise has its verdict and its violations on the page, and in the commands `run` and `check`. The command `fixes`
-tries its fixes under other seeds, but not with other timings. These know only the standard promises:
+The web app, `run` and `check` report watched promises. `fixes` tests their fixes with other seeds, but not other timings.
+These support only the standard promises:
 
-- surveys and other runs of many seeds, and searches other than for `sequential`. They say so;
-- the fixes on the page;
-- the table that compares two runs, and the messages that a figure sends to the page around it;
-- the `goal` of an exercise, and `broken:` in `narration`.
+- surveys, other multi-seed runs, and searches (except for `sequential`), which all say so;
+- the web app's fixes and run comparison, and an embedded figure's messages to its host page;
+- `goal`, and `broken:` in `narration`.
 "#;

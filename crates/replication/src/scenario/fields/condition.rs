@@ -2,7 +2,7 @@
 
 use serde_json::Value as Json;
 
-use super::{Field, KIND, READ_POLICY, Setting};
+use super::{Field, FieldForm, KIND, READ_POLICY, Setting};
 use crate::scenario::{Intervention, ProtocolKind, Scenario};
 
 /// What a setting needs of the rest of a scenario.
@@ -62,15 +62,18 @@ impl Condition {
 
     fn words(self) -> String {
         match self {
-            Condition::Is(choice, names) => names_at(names, choice),
-            Condition::IsNot(choice, name) => format!("anything but {}", names_at(&[name], choice)),
-            Condition::On(field) => format!("`{}`", field.pointer),
-            Condition::Several(count) => format!("2 or more at `{}`", count.pointer),
+            Condition::Is(choice, names) => one_of_clause(names, choice),
+            Condition::IsNot(choice, name) => format!("`{}` is not `{name}`", choice.pointer),
+            Condition::On(field) => match field.form {
+                FieldForm::Flag => format!("`{}` is `true`", field.pointer),
+                _ => format!("`{}` is above 0", field.pointer),
+            },
+            Condition::Several(count) => format!("`{}` is above 1", count.pointer),
             Condition::Policy(name) => {
-                format!("{} or in a `read_policy`", names_at(&[name], &READ_POLICY))
+                format!("`{}` or a `read_policy` is `{name}`", READ_POLICY.pointer)
             }
-            Condition::Ask => "`ask` in a read".to_owned(),
-            Condition::Regions => "`/regions` with 2 or more entries".to_owned(),
+            Condition::Ask => "a read has `ask`".to_owned(),
+            Condition::Regions => "`/regions` has several entries".to_owned(),
             Condition::AnyOf(all) => {
                 Vec::from_iter(all.iter().map(|one| one.words())).join(", or ")
             }
@@ -78,8 +81,8 @@ impl Condition {
     }
 }
 
-fn names_at(names: &[&str], choice: &Field) -> String {
-    format!("`{}` at `{}`", names.join("` or `"), choice.pointer)
+fn one_of_clause(names: &[&str], choice: &Field) -> String {
+    format!("`{}` is `{}`", choice.pointer, names.join("` or `"))
 }
 
 /// Conditions name a choice that has two spellings by the usual one.
@@ -110,8 +113,8 @@ impl Field {
         self.is_for(scenario.structure.kind) && self.condition().is_none_or(is_met)
     }
 
-    /// What it needs in order to count, under the kinds that it [is for](Field::is_for). The words are in Markdown,
-    /// such as "`semi_sync` at `/protocol/ack/mode`". `None` if it always counts there.
+    /// The condition under which it applies, for the kinds that it [is for](Field::is_for). This is a Markdown clause,
+    /// such as "`/protocol/ack/mode` is `semi_sync`". `None` if it always applies there.
     pub fn need(&self) -> Option<String> {
         self.condition().map(Condition::words)
     }
@@ -126,7 +129,7 @@ impl Field {
             ];
             let kinds = kinds.into_iter().filter(|kind| self.is_for(*kind));
             let names = Vec::from_iter(kinds.filter_map(|kind| KIND.name_of(kind)));
-            return Some(names_at(&names, &KIND));
+            return Some(one_of_clause(&names, &KIND));
         }
         let condition = self.condition()?;
         let is_met_after = |entries| condition.is_met(scenario, &scenario.in_force_after(entries));

@@ -15,24 +15,24 @@ const EACH_REGION: (&str, &str, &str) = (
 );
 
 settings! {
-    /// Replicas that hold a key (N). At most `nodes`.
+    /// Replication factor (N). At most `nodes`.
     COPIES: u32 = "/protocol/copies", whole(limits::NODES).nullable().only(NONE).fixed().own_reader(),
         default: "`nodes`", knob: CUSTOM;
 
-    /// Acknowledgements that a write waits for. At most `copies`.
+    /// Write quorum size. At most `copies`.
     W: u32 = "/protocol/w", whole(limits::NODES).only(NONE).own_reader(),
         default: "a majority of `copies`",
         needs: Condition::AnyOf(&[is(WRITE_QUORUM, &["w"]), is(SLOPPY, &["sloppy"])]),
         knob: CUSTOM;
 
-    /// Responses that a read waits for. At most `copies`.
+    /// Read quorum size. At most `copies`.
     R: u32 = "/protocol/r", whole(limits::NODES).only(NONE).own_reader(),
         default: "a majority of `copies`",
         needs: Condition::AnyOf(&[is(READ_QUORUM, &["r"]), Condition::Ask]),
         knob: CUSTOM;
 
-    /// Whose acknowledgements a write waits for: `w`, any W copies; `own_region`, a majority of the copies in the
-    /// coordinator's region; `each_region`, a majority of the copies in each region.
+    /// A write waits for: `w`, any W replicas; `own_region`, a majority in the coordinator's region; `each_region`, a
+    /// majority in each region.
     WRITE_QUORUM: QuorumScope = "/protocol/write_quorum",
         one_of![
             "w" => QuorumScope::All, "own_region" => QuorumScope::OwnRegion,
@@ -44,8 +44,7 @@ settings! {
             OWN_REGION, EACH_REGION,
         ]);
 
-    /// Whose responses a read waits for: `r`, any R copies; or as in `write_quorum`. Copies that don't count are not
-    /// asked.
+    /// Like `write_quorum`, for reads. Only eligible replicas are queried.
     READ_QUORUM: QuorumScope = "/protocol/read_quorum",
         one_of![
             "r" => QuorumScope::All, "own_region" => QuorumScope::OwnRegion,
@@ -57,8 +56,8 @@ settings! {
             OWN_REGION, EACH_REGION,
         ]);
 
-    /// What coordinates a request: `proxy`, which holds no data and gets all requests, whatever the policy of `reads`;
-    /// `node`, one of the replicas; `client`, [each client itself](#pinned-figures), but not with version vectors.
+    /// `proxy` holds no data and coordinates every request, whatever the read policy; `node` uses a replica; `client`
+    /// uses [the client itself](#pinned-figures), but not with version vectors.
     COORDINATOR: Coordinator = "/protocol/coordinator",
         one_of!["proxy" => Coordinator::Proxy, "node" => Coordinator::Node, "client" => Coordinator::Proxy; or "proxy"]
             .only(NONE).fixed(),
@@ -72,7 +71,7 @@ settings! {
         ]),
         swarm: EACH;
 
-    /// A read asks `all` copies, or only `r` of them.
+    /// Query `all` of a key's replicas, or only `r`.
     READS_SENT_TO: ReadsSentTo = "/protocol/reads_sent_to",
         one_of!["all" => ReadsSentTo::All, "r" => ReadsSentTo::R; or "all"].only(NONE),
         knob: pick("reads-sent-to", msg!("A read asks"), &[
@@ -84,7 +83,7 @@ settings! {
         ]),
         swarm: EACH;
 
-    /// When a read asks one more copy, because too few have responded.
+    /// Delay before an incomplete read queries another replica.
     SPECULATIVE_RETRY_MS: Option<u64> = "/protocol/speculative_retry_ms", ms(limits::TIMEOUT_MS).or_none().only(NONE),
         default: "never",
         needs: is(READS_SENT_TO, &["r"]),
@@ -94,9 +93,8 @@ settings! {
         change: [msg!("a read asks one more copy after {}"), msg!("a read does not ask one more copy")],
         swarm: among(&[10, 60]).in_percent(20);
 
-    /// What a read does if the value that it found is missing on some copies: `off`, nothing; `background`, it answers
-    /// and then sends them the value; `contacted`, it first waits until every copy that answered has the value;
-    /// `write_back`, it first waits until W copies have it.
+    /// Read repair: `background` repairs after answering; `contacted` first repairs every replica that responded;
+    /// `write_back` first waits until W replicas have the value.
     REPAIR: Repair = "/protocol/repair",
         one_of![
             "off" => Repair::Off, "background" => Repair::Background, "contacted" => Repair::Contacted,
@@ -121,8 +119,7 @@ settings! {
             msg!("before a read answers, it copies the newest value to W copies"),
         ];
 
-    /// `strict`; or `sloppy`, where other nodes stand in for copies that are down, and keep hints. `sloppy` needs
-    /// `copies` below `nodes`.
+    /// `sloppy` lets other nodes store hints for unavailable replicas. It requires `copies` below `nodes`.
     SLOPPY: bool = "/protocol/quorum", one_of!["strict" => false, "sloppy" => true; or "strict"].only(NONE),
         knob: pick("quorum", msg!("Quorum"), &[
             ("strict", msg!(context: "option of a setting", "Strict"),
@@ -135,8 +132,7 @@ settings! {
         ]),
         change: [msg!("the quorum is strict"), msg!("the quorum is sloppy")];
 
-    /// How versions are told apart: `timestamps`, by the coordinator's clock; `dotted` (or `version_vectors`), which
-    /// keep siblings.
+    /// `timestamps` uses the coordinator's clock; `dotted` (or `version_vectors`) keeps siblings.
     VERSIONS: Versions = "/protocol/versions",
         one_of![
             "timestamps" => Versions::Timestamps, "dotted" => Versions::Dotted,
@@ -151,13 +147,13 @@ settings! {
                     both values stay until a client reads both and writes a new one.")),
         ]);
 
-    /// Delays of a write, its acknowledgement, a read and its response. See [`/protocol/legs`](#protocollegs).
+    /// [Request and response delays](#protocollegs).
     LEGS: () = "/protocol/legs",
         form(FieldForm::Either(&[FieldForm::Choice(&["lnkd_ssd", "lnkd_disk", "ymmr", "wan"]), FieldForm::Object]))
             .only(NONE),
         default: "from `network`", knob: CUSTOM;
 
-    /// When a hint is dropped.
+    /// Hint lifetime.
     HINT_EXPIRES_MS: u64 = "/protocol/hint_expires_ms", ms(limits::TIMEOUT_MS).or(60_000).only(NONE),
         needs: is(SLOPPY, &["sloppy"]),
         knob: slider("hint-expires", msg!("A hint is dropped after"),
@@ -173,7 +169,7 @@ settings! {
             .note(msg!("How long a coordinator waits for its answer.")),
         swarm: between(60, 200);
 
-    /// How often each replica compares with another.
+    /// Interval between each replica's anti-entropy exchanges.
     ANTI_ENTROPY_MS: Option<u64> = "/protocol/anti_entropy_ms", ms(limits::TIMEOUT_MS).or_none().only(NONE),
         default: "never",
         knob: slider("anti-entropy", msg!("Replicas compare every"), &[0, 100, 200, 500, 1000, 2000, 5000, 10_000])
@@ -182,7 +178,7 @@ settings! {
         change: [msg!("replicas compare what they have every {}"), msg!("replicas no longer compare what they have")],
         swarm: between(100, 400).in_percent(60);
 
-    /// How long after a deletion each replica drops its [tombstone](#tombstones).
+    /// Lifetime of a [tombstone](#tombstones), from the deletion.
     TOMBSTONE_EXPIRES_MS: Option<u64> = "/protocol/tombstone_expires_ms", ms(limits::TIMEOUT_MS).or_none().only(NONE),
         default: "never",
         needs: is(VERSIONS, &["timestamps"]),

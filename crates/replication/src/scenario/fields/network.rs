@@ -8,12 +8,12 @@ const SHARES_PPM: &[u64] = &[
 ];
 
 settings! {
-    /// Median [replication lag](#where-replication-lag-is): how much later another replica shows a write. The way to
-    /// another region (`distance_ms`) comes on top; leaderless, median delay of the leg `w`.
+    /// Median [replication lag](#where-replication-lag-is), excluding `distance_ms`. If leaderless, the median delay of
+    /// leg `w`.
     REPLICATION_LAG_MS: f64 = "/network/replication_lag_ms", float_ms(limits::LAG_MS).or(50), knob: CUSTOM,
         swarm: among(&[1, 5, 20, 80, 250]);
 
-    /// The shares of that lag, by [where it is](#where-replication-lag-is). At least one is above 0.
+    /// Relative [shares of the lag](#where-replication-lag-is). At least one must be positive.
     LAG_SPLIT: () = "/network/lag_split", object().nullable().only(ONE | MANY),
         default: "half at each end", knob: CUSTOM;
 
@@ -24,37 +24,37 @@ settings! {
     LAG_ON_WIRE: f64 = "/network/lag_split/on_wire", number(limits::LAG_MS),
         default: "as `peer_ms`", knob: CUSTOM;
 
-    /// On the receiver's disk, and not applied yet.
+    /// Persisted by the receiver, but not applied.
     LAG_UNAPPLIED: f64 = "/network/lag_split/unapplied", number(limits::LAG_MS).or(0), knob: CUSTOM;
 
-    /// The lag [rises now and then](#lag-that-rises-now-and-then).
+    /// [Lag spikes](#lag-spikes).
     LAG_SPIKES: () = "/network/lag_spikes", object().nullable().only(ONE | MANY),
-        default: "it does not", knob: CUSTOM;
+        default: "none", knob: CUSTOM;
 
-    /// How high it rises.
+    /// Peak lag.
     SPIKES_TO_MS: f64 = "/network/lag_spikes/to_ms", float_ms(limits::LAG_MS).required(),
         knob: slider("lag-spikes", msg!("At times the lag rises to"),
             &[0, 100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 30_000, 60_000])
             .off(msg!(context: "value of a setting", "never"))
             .note(msg!("Followers are late then. “Done” is late too if it waits for them and the lag is on the way."));
 
-    /// How long it is higher than usual; at least `to_ms`.
+    /// Duration; at least `to_ms`.
     SPIKES_FOR_MS: u64 = "/network/lag_spikes/for_ms", ms(limits::TIMEOUT_MS),
         default: "`to_ms`",
         knob: no_knob("It follows the knob for how high the lag rises.");
 
-    /// How often this happens, on average; at least `for_ms`.
+    /// Mean interval; at least `for_ms`.
     SPIKES_EVERY_MS: u64 = "/network/lag_spikes/every_ms", ms(limits::TIMEOUT_MS),
         default: "10 times `for_ms`",
         knob: slider("lag-spikes-every", msg!("That happens about every"),
             &[1000, 2000, 5000, 10_000, 20_000, 50_000, 100_000, 200_000, 600_000]);
 
-    /// Whether it rises for all followers of a leader at once.
+    /// Spikes hit all of a leader's followers simultaneously.
     SPIKES_TOGETHER: bool = "/network/lag_spikes/together", flag(false),
         knob: switch("lag-spikes-together", msg!("For all followers at once"))
             .note(msg!("That happens if the leader is the cause, for example with a very large write."));
 
-    /// How many writes a second can be sent to one replica. If there are more, they wait at the sender.
+    /// Throughput limit per receiving replica. Excess writes queue at the sender.
     STREAM_WRITES_PER_S: f64 = "/network/stream_writes_per_s",
         number(limits::STREAM_PER_S).nullable().only(ONE | MANY),
         default: "no limit",
@@ -65,8 +65,7 @@ settings! {
         // This is enough for all writes of the clients, so that nothing remains to be sent at the end.
         swarm: between(60, 300).in_percent(15);
 
-    /// The 99th percentile of the delays between replicas, as a multiple of the median (log-normal). With 1, all delays
-    /// are equal.
+    /// Ratio of p99 to median for delays between replicas (log-normal). 1 means constant.
     JITTER: f64 = "/network/jitter", number(limits::JITTER).or(2), knob: CUSTOM,
         swarm: among(&[1, 2, 3, 4]);
 
@@ -76,7 +75,7 @@ settings! {
             &[0, 1, 2, 5, 10, 20, 25, 50, 100, 200, 500]),
         swarm: among(&[1, 5, 20]);
 
-    /// The 99th percentile of `client_ms`, as a multiple of the median.
+    /// Ratio of p99 to median for `client_ms`.
     CLIENT_JITTER: f64 = "/network/client_jitter", number(limits::JITTER),
         default: "as `jitter`, at most 2",
         knob: no_knob("It follows the knob for jitter."),
@@ -94,37 +93,37 @@ settings! {
         change: [msg!("{} of all messages are lost")],
         swarm: between(1, 10).in_percent(40);
 
-    /// Messages between replicas that arrive twice; never those of a stream.
+    /// Messages duplicated between replicas, except in streams.
     DUPLICATE_PERCENT: u32 = "/network/duplicate_percent", percent(),
         knob: slider("duplicates", msg!("Messages that arrive twice"), SHARES_PPM),
         change: [msg!("{} of all messages arrive twice")],
         swarm: between(1, 20).in_percent(30);
 
-    /// Messages between replicas that are held back; never those of a stream.
+    /// Messages held back between replicas, except in streams.
     REORDER_PERCENT: u32 = "/network/reorder_percent", percent(),
         knob: slider("reordered", msg!("Messages held back"), SHARES_PPM)
             .note(msg!("Later ones overtake them. Never within a log’s stream, which is ordered.")),
         change: [msg!("{} of all messages are held back, so that others overtake them")],
         swarm: between(1, 20).in_percent(30);
 
-    /// How long those are held back.
+    /// Delay of held-back messages.
     REORDER_MS: u64 = "/network/reorder_ms", fractional_ms(limits::LAG_MS).or(100),
         needs: on(REORDER_PERCENT),
         knob: slider("held-back", msg!("Held back for"), &[1, 5, 10, 20, 50, 100, 200, 500, 1000, 2000]),
         swarm: between(20, 200);
 
-    /// One way between any two regions, added to every delay.
+    /// Additional one-way delay between regions.
     DISTANCE_MS: Option<u64> = "/network/distance_ms", fractional_ms(limits::LAG_MS).or_none(),
         default: "as below",
         needs: Condition::Regions, knob: CUSTOM;
 
-    /// The same for some pairs. Each pair once.
+    /// Overrides `distance_ms`, once per pair.
     DISTANCES: () = "/network/distances",
         list(0..=*limits::REGIONS.end() * (*limits::REGIONS.end() - 1) / 2, &FieldForm::Object),
         default: "none",
         needs: Condition::Regions, knob: CUSTOM;
 
-    /// How long a client waits; after that the outcome is unknown.
+    /// Request timeout, after which the outcome is unknown.
     CLIENT_TIMEOUT_MS: u64 = "/network/client_timeout_ms", ms(limits::TIMEOUT_MS).or(2000),
         knob: slider("patience", msg!("Clients give up after"),
             &[100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 30_000, 60_000])

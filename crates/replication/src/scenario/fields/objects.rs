@@ -43,84 +43,84 @@ fn names<T>(named: &[(&str, T)]) -> Vec<String> {
 
 objects! {
     ROOT = "" {
-        /// Version of this format.
+        /// Format version.
         "version": whole(limits::VERSION..=limits::VERSION).required();
         /// Title.
         "title": form(Text(1, limits::TITLE_CHARS)).required();
-        /// What the story is about.
+        /// Description.
         "story": form(Text(0, limits::STORY_CHARS)), default: "empty";
-        /// The heading under which the story is listed.
+        /// Gallery heading.
         "chapter": form(NAME), default: "none";
-        /// Seed of all random draws.
+        /// Random seed.
         "seed": whole(0..=limits::INTEGER_MAX).or(1);
-        /// The language of its words, as a tag such as `es` or `pt-BR`. The page takes it on, unless another one is chosen.
+        /// Language tag, such as `pt-BR`. The web app uses it unless the user chose another language.
         "language": form(NAME), default: "English";
-        /// A [real system](#preset), whose settings the scenario gets.
+        /// A [real system's settings](#preset).
         "preset": form(Named(|| systems::with_editions().map(|system| system.id).collect())), default: "none";
-        /// The [regions](#regions) in which replicas stand.
+        /// Replica [regions](#regions).
         "regions": list(limits::REGIONS, &Object), default: "none";
-        /// [What the replicas are](#protocol).
-        "protocol": object(), default: "must be given, unless there is a `preset`";
+        /// [Replication protocol](#protocol).
+        "protocol": object(), default: "required without `preset`";
         /// [Delays and losses](#network).
         "network": object(), default: "its defaults";
-        /// [Where reads go](#reads).
+        /// [Read routing](#reads).
         "reads": object(), default: "its defaults";
-        /// [Which leader takes a write](#writes).
+        /// [Write routing](#writes).
         "writes": object().only(MANY), default: "`local`";
-        /// [Copies of all disks](#backups).
+        /// [Backup schedule](#backups).
         "backups": object().nullable(), default: "no backups";
         /// [How keys are drawn](#shown_as).
         "shown_as": form(Map(&Named(|| names(&shown_as::NAMED)))), default: "`text`";
-        /// By key, the [first value](#pinned-figures) that all copies hold; a list for a set.
+        /// Each key's [initial value](#pinned-figures); a list for a set.
         "start": form(Map(&VALUE)), default: "nothing";
-        /// Whether the diagram shows the [vector clock](#vector-clocks) of each event. It changes nothing in the run.
+        /// Show [vector clocks](#vector-clocks) in the diagram. Display only.
         "show_clocks": flag(false);
-        /// The scene of the [playground](../playground.md) that this is. The web app then shows the modes and sliders. It changes nothing in the run.
+        /// Open as this [playground](../playground.md) scene, with modes and sliders. Display only.
         "playground": form(Named(|| names(&read::playground::PlaygroundScene::NAMED))), default: "a story";
-        /// The [clients](#clients), which read and write.
+        /// [Client workloads](#clients).
         "clients": list(limits::CLIENTS, &Object).required();
-        /// [What is done to the run](#script).
+        /// [Scheduled faults and actions](#script).
         "script": list(0..=limits::SCRIPT, &Object), default: "empty";
-        /// [When single messages arrive](#deliveries).
-        "deliveries": list(0..=limits::DELIVERIES, &Object), default: "as the network has it";
-        /// [When the run ends at the latest](#limits).
+        /// [Arrival times of individual messages](#deliveries).
+        "deliveries": list(0..=limits::DELIVERIES, &Object), default: "none";
+        /// [Run limits](#limits).
         "limits": object(), default: "its defaults";
-        /// JSON pointers to the settings that the story is about; the page unfolds them.
+        /// JSON pointers to the settings that the web app shows expanded.
         "knobs": list(0..=limits::KNOBS, &POINTER), default: "none";
-        /// [What is said, and when](#narration).
+        /// [Captions](#narration).
         "narration": list(0..=limits::NARRATION, &Object), default: "none";
-        /// [Promises](promises.md) to judge besides the twelve standard ones, such as `at_most_once`.
+        /// [Promises](promises.md) (consistency guarantees) to check besides the twelve standard ones.
         "watch": form(PROMISES), default: "`writes_resume` with a `pool`, `no_stale_refill` with a write of `saw`";
-        /// [The verdicts that it must give](#expect).
+        /// [Expected verdicts](#expect).
         "expect": object(), default: "none";
-        /// [What visitors are asked to reach](#goal).
+        /// [Exercise goal](#goal).
         "goal": object().nullable(), default: "no exercise";
-        /// [A promise that visitors are asked to break](#puzzle).
+        /// [A promise for players to break](#puzzle).
         "puzzle": object().nullable(), default: "no puzzle";
-        /// The address of the JSON Schema, for editors. Replicascope does not use it.
+        /// JSON Schema URL or path, used only by editors.
         "$schema": form(Any), default: "none";
     }
 
     REGION = "/regions/N" {
-        /// Name; not `leader`, `all` or a node's name. Each name once.
+        /// Unique name; not `leader`, `all` or a node's name.
         "name": form(NAME).required();
-        /// Replicas in it; at most 12 in all regions.
+        /// Replica count; at most 12 across all regions.
         "nodes": whole(limits::NODES).or(1);
     }
 
     "/protocol/legs" {
-        /// The write, from coordinator to copy: a distribution.
+        /// Delay distribution of the write request, from coordinator to replica.
         "w": object(), default: "median `replication_lag_ms`, with `jitter`";
-        /// The acknowledgement back.
+        /// Write acknowledgement delay.
         "a": form(Like("/protocol/legs/w")), default: "median `peer_ms`, with `jitter`";
-        /// The read out.
+        /// Read request delay.
         "r": form(Like("/protocol/legs/w")), default: "median `peer_ms`, with `jitter`";
-        /// The response back.
+        /// Read response delay.
         "s": form(Like("/protocol/legs/w")), default: "median `peer_ms`, with `jitter`";
     }
 
     "/protocol/legs/w" {
-        /// Distribution: always the same.
+        /// Constant delay.
         "constant_ms": float_ms(limits::DELAY_MS);
         /// Distribution: exponential.
         "exponential": object();
@@ -128,7 +128,7 @@ objects! {
         "lognormal": object();
         /// Distribution: P(X > x) = (min / x)^alpha.
         "pareto": object();
-        /// Distribution: one of several others, drawn at random. It has no `mix` in it.
+        /// Weighted mixture of distributions. Cannot be nested.
         "mix": list(limits::MIX, &Object);
     }
 
@@ -145,14 +145,14 @@ objects! {
     }
 
     "/protocol/legs/w/pareto" {
-        /// Least delay.
+        /// Minimum delay.
         "min_ms": float_ms(limits::DELAY_MS).required();
-        /// Exponent of the tail.
+        /// Tail exponent.
         "alpha": number(limits::ALPHA).required();
     }
 
     "/protocol/legs/w/mix/N" {
-        /// How often, compared with the others.
+        /// Relative weight.
         "weight": number(limits::WEIGHT).required();
         /// Its distribution.
         "constant_ms": form(Like("/protocol/legs/w/constant_ms"));
@@ -167,195 +167,189 @@ objects! {
     DISTANCE = "/network/distances/N" {
         /// Two different regions.
         "between": list(2..=2, &NAME).required();
-        /// One way, both ways alike.
+        /// One-way delay, in either direction.
         "ms": float_ms(limits::LAG_MS).required();
     }
 
     PATH = "/reads/paths/N" {
-        /// Its name. Each name once.
+        /// Unique name.
         "name": form(NAME).required();
-        /// How stale an answer may be, in time; with 0, only the leader answers.
+        /// Maximum staleness. With 0, only the leader answers.
         "max_ms": ms(limits::TIME_MS).nullable(), default: "this or `max_entries`";
-        /// How stale an answer may be, in log entries.
+        /// Maximum staleness in log entries.
         "max_entries": whole(limits::ENTRIES).nullable(), default: "this or `max_ms`";
     }
 
     CLIENT = "/clients/N" {
-        /// Name. With regions, it can't be the name of a node or region, `leader` or `all`. Without regions, a script
-        /// can't use a client's name that a node also has. Each name once.
+        /// Unique name. With regions, not `leader`, `all`, or a node's or region's name. Without regions, a script
+        /// can't use a name that a client shares with a node.
         "name": form(NAME).required();
-        /// What it does, one [step](#clientsndoes) after another.
+        /// Sequential [steps](#clientsndoes).
         "does": list(0..=limits::STEPS, &Object), default: "this or `random`";
-        /// Reads and writes [at random](#clientsnrandom).
+        /// [Random workload](#clientsnrandom).
         "random": object(), default: "this or `does`";
-        /// The name of its region.
+        /// Region name.
         "region": form(NAME), default: "the first";
-        /// Where [its own reads](#own-routing) go.
+        /// [Read policy override](#own-routing).
         "read_policy": form(POLICY), default: "`/reads/policy`";
-        /// It has a [pool of connections](#clientsnpool), which stays on a replaced leader.
+        /// [Connection pool](#clientsnpool).
         "pool": object().only(ONE), default: "it follows the leader";
     }
 
     POOL = "/clients/N/pool" {
-        /// After a refusal, the pool connects again.
+        /// Reconnect after a rejected request.
         "reconnect_on_refusal": flag(false);
-        /// The pool replaces a connection that is this old.
+        /// Maximum connection age.
         "lifetime_ms": ms(limits::RUN_MS).nullable(), default: "for ever";
     }
 
     STEP = "/clients/N/does/N" {
-        /// How long after the end of the previous step, or after the start. With `after`: how long the hand-over takes.
+        /// Delay after the previous step ends, or the run starts. With `after`, the hand-over's latency.
         "wait_ms": ms(limits::TIME_MS).or(0);
-        /// The step waits for [a hand-over](#clientsndoesnafter) from another client.
-        "after": object(), default: "it waits for nobody";
-        /// The step is skipped unless this is true.
+        /// Wait for another client's [hand-over](#clientsndoesnafter).
+        "after": object(), default: "none";
+        /// Condition for running the step.
         "when": object(), default: "always";
-        /// What the page calls the step.
+        /// Display name.
         "as": form(NAME), default: "none";
         /// Sets one key. A list is a whole set.
         "write": form(Map(&Either(&[INTEGER, TEXT, Null, ITEMS, Object])));
         /// Adds to one key.
         "add": form(Map(&INTEGER));
-        /// Puts an item into one key, a set. There can be 32 different items in all.
+        /// Inserts an item into one set. At most 32 distinct items per scenario.
         "insert": form(Map(&NAME));
-        /// Takes an item out of one key.
+        /// Removes an item from one set.
         "remove": form(Map(&NAME));
-        /// Reads keys, each once.
+        /// Reads distinct keys.
         "read": list(1..=limits::KEYS, &NAME);
         /// W of this write, in any region. At most `copies`.
         "w": whole(limits::NODES).only(NONE), default: "that of `protocol`";
         /// R of this read, in any region. At most `copies`.
         "r": whole(limits::NODES).only(NONE), default: "that of `protocol`";
-        /// The read path of this read: a name in `/reads/paths`.
+        /// A name in `/reads/paths`.
         "path": form(NAME), default: "the first";
-        /// Where [this read](#own-routing) goes.
+        /// [Read policy override](#own-routing).
         "read_policy": form(POLICY), default: "that of its client";
-        /// If the log already has this key, the write is not applied again. Steps with the same key must be the same
-        /// write.
+        /// Skip the write if the log already has this key. Steps sharing a key must be the same write.
         "idempotency_key": form(NAME).only(ONE), default: "none";
-        /// The replicas that [this read asks](#pinned-figures), each once. With one leader or many, only one.
+        /// Distinct [replicas to read from](#pinned-figures). Only one, unless leaderless.
         "ask": list(1..=*limits::NODES.end() as usize, &PLACE), default: "as the settings say";
-        /// The replica that [the client sends it to](#pinned-figures). Without a leader, it needs `"coordinator": "node"`.
+        /// [Replica that receives the request](#pinned-figures). If leaderless, requires `"coordinator": "node"`.
         "via": form(PLACE), default: "as the settings say";
-        /// A line of narration, for the moment at which the step ends.
+        /// Caption shown when the step ends.
         "say": form(SAY).nullable(), default: "none";
     }
 
     "/clients/N/does/N/write/KEY" {
         /// A function that a `statement` stream evaluates on each replica.
         "call": form(Choice(&["NOW()", "RAND()", "UUID()", "NEXT_ID()"])).only(ONE), default: "this or `saw`";
-        /// A key that an earlier step of this client reads. The write [stores what that read returned](#refills). Not in
-        /// the script.
+        /// [Store the value](#refills) that this client read from this key in an earlier step. Not in the script.
         "saw": form(NAME), default: "this or `call`";
-        /// With `saw`: the write stores what was read times this number.
+        /// Multiplier for the `saw` value.
         "times": form(INTEGER), default: "1";
-        /// With `saw`: the write then adds this number.
+        /// Added to the `saw` value after multiplying.
         "plus": form(INTEGER), default: "0";
     }
 
     AFTER = "/clients/N/does/N/after" {
-        /// The client that hands over. It has steps.
+        /// Sending client, which must have steps.
         "client": form(NAME).required();
-        /// Its step: the name in `as`, or the number, from 0.
+        /// Its step: an `as` name or zero-based index.
         "step": form(Either(&[NAME, Whole(0.0, (limits::STEPS - 1) as f64)])), default: "its last";
-        /// The hand-over carries the session token. Reads use it if their policy is `session_token`.
+        /// Pass on the session token, for `session_token` reads.
         "token": flag(false).only(ONE);
     }
 
     ONCE = "/script/N/once" {
-        /// The client whose operation it waits for.
+        /// Client to wait for.
         "client": form(NAME).required();
-        /// The number of the operation, from 0.
+        /// Zero-based operation index.
         "step": whole(0..=limits::STEPS as u64 - 1).or(0);
-        /// `step` counts the client's entries in the script, in the order in which they begin, and not its own steps.
+        /// `step` indexes the client's script entries, in start order, instead of its steps.
         "scripted": flag(false);
-        /// It waits for the start of the operation, and not for its end.
+        /// Wait for the operation's start instead of its end.
         "begun": flag(false);
-        /// How much longer it waits then, in microseconds.
+        /// Additional delay in microseconds.
         "wait_us": whole(0..=*limits::TIME_MS.end() * 1000).or(0);
     }
 
     WHEN = "/clients/N/does/N/when" {
         /// By key, the value that the client last read; `null` for none, a list for a set.
         "saw": form(Map(&VALUE)), default: "needed unless `unanswered` is `true`";
-        /// Its last step got no answer in time.
+        /// The client's last step timed out.
         "unanswered": flag(false);
     }
 
     RANDOM = "/clients/N/random" {
-        /// Writes a second.
+        /// Writes per second.
         "writes_per_s": number(limits::RATE_PER_S).or(0);
-        /// Reads a second.
+        /// Reads per second.
         "reads_per_s": number(limits::RATE_PER_S).or(0);
-        /// Keys, each once.
+        /// Distinct keys.
         "keys": list(1..=limits::KEYS, &NAME).required();
-        /// What a write does: `write`, set its own number; `add`, add 1; `items`, put one in or take one out.
+        /// `write` stores the write's number; `add` adds 1; `items` inserts or removes an item.
         "changes": one_of!["write" => (), "add" => (), "items" => (); or "write"];
-        /// With `"changes": "items"`: the items. Some client must name one. A write can take any item of the scenario.
+        /// Items for `"changes": "items"`. Some client must name one; writes draw from all the scenario's items.
         "items": list(1..=limits::ITEMS, &NAME), default: "none";
     }
 
     SCRIPT_ENTRY = "/script/N" {
-        /// When.
+        /// Time.
         "at_ms": ms(limits::TIME_MS), default: "this or `at_us`";
-        /// When, in microseconds.
+        /// Time in microseconds.
         "at_us": whole(0..=*limits::TIME_MS.end() * 1000), default: "this or `at_ms`";
-        /// The page wrote this entry, and removes it if you act at an earlier time.
+        /// Recorded by the web app, which removes it if you act at an earlier time.
         "by_hand": flag(false);
-        /// Verb. A node stops; its disk stays, unless `lose_disk`. Its value: node, or `leader`.
+        /// Action: crash a node or `leader`.
         "crash": form(PLACE);
-        /// Verb. It starts again from its disk. `leader` is the node that was last stopped under that name. Its value:
-        /// node, or `leader`.
+        /// Action: restart a node from disk. `leader` is the node last stopped under that name.
         "restart": form(PLACE);
-        /// Verb. A node handles nothing for now; its disk goes on. Its value: node, or `leader`.
+        /// Action: suspend a node or `leader`. Its disk keeps working.
         "pause": form(PLACE);
-        /// Verb. It goes on, and gets all that came meanwhile. Its value: as `restart`.
+        /// Action: resume a node (named as for `restart`) and deliver its queued messages.
         "resume": form(PLACE);
-        /// Verb. A replica's clock is off from now on, by `by_ms`. Its value: replica, or `leader`.
+        /// Action: offset the clock of a replica or `leader`.
         "skew": form(PLACE);
-        /// Verb. What is sent on these links is lost; what is on the wire arrives. Its value: places.
+        /// Action: cut these endpoints' links. Messages in flight still arrive.
         "cut": form(PLACES);
-        /// Verb. Links work as usual again, both ways. Its value: places, or `all`.
+        /// Action: restore these endpoints' links, or `all`, in both directions.
         "heal": form(PLACES);
-        /// Verb. Links are slower by `by_ms`, both ways. Its value: places.
+        /// Action: slow these endpoints' links in both directions.
         "slow": form(PLACES);
-        /// Verb. One message on the wire is lost.
+        /// Action: drop one message in flight.
         "drop": object();
-        /// Verb. One message on the wire is held up by `by_ms`; what follows it in its stream waits.
+        /// Action: delay one message in flight, and those behind it in its stream.
         "delay": form(Like("/script/N/drop"));
-        /// Verb. Disks are replaced by a backup, and the replicas start again. Its value: replica, `leader` (if nobody
-        /// leads, the replica that was last stopped under that name), or `all`.
+        /// Action: restore a replica, `leader` or `all` from backup, and restart. If nobody leads, `leader` is as for
+        /// `restart`.
         "restore": form(PLACE);
-        /// Verb. A replica is to lead all partitions. The leader takes no more writes. Once this replica has
-        /// everything, it leads, so nothing is lost. If that takes longer than `failure_timeout_ms`, the leader goes
-        /// on. Its value: replica.
+        /// Action: lossless switchover of all partitions to this replica. The leader stops accepting writes while the
+        /// replica catches up, and resumes if that exceeds `failure_timeout_ms`.
         "promote": form(PLACE).only(ONE);
-        /// Verb. Settings change. Its value has JSON pointers, and what to put there.
+        /// Action: change settings. Maps JSON pointers to values.
         "set": form(Map(&Any));
-        /// Verb. A client does something, as soon as it is free. Its value: name of a client. The entry also has one of
-        /// `write`, `add`, `insert`, `remove`, `read`.
+        /// Action: this client runs one `write`, `add`, `insert`, `remove` or `read` as soon as it is idle.
         "client": form(NAME);
-        /// `crash`: the disk is lost too.
+        /// `crash`: also lose the disk.
         "lose_disk": flag(false);
-        /// `crash`: it comes at a random moment, up to this much later. Each seed has its own.
+        /// `crash`: maximum random delay, drawn per seed.
         "within_ms": ms(limits::TIME_MS).or(0);
-        /// `crash`, `cut`: the messages in flight from that node, or on those links, are lost.
+        /// `crash`, `cut`: drop messages in flight from that node, or on those links.
         "drops_messages": flag(false);
-        /// `crash`: clients know of it at once, and avoid the node until it restarts.
+        /// `crash`: clients notice immediately, and avoid the node until it restarts.
         "tells_clients": flag(false);
         /// From its time on, the entry [waits for an operation](#scriptnonce).
-        "once": object(), default: "it does not wait";
-        /// `skew`: how far ahead of true time, in whole ms. `slow`, `delay`: how much longer, in ms with decimals; 0 is
-        /// as usual.
-        "by_ms": form(BY_MS), default: "these three need it";
+        "once": object(), default: "none";
+        /// `skew`: clock offset, in whole ms. `slow`, `delay`: extra delay in ms.
+        "by_ms": form(BY_MS), default: "required for these actions";
         /// `cut`, `slow`, `heal`: the other end; not with `"heal": "all"`.
         "from": form(PLACES), default: "all others";
-        /// `cut`: only what goes from the places of `cut` to those of `from`.
+        /// `cut`: only the direction from `cut` to `from`.
         "one_way": flag(false);
-        /// `restore`: as of when. It is not after the entry.
+        /// `restore`: recovery target, no later than the entry.
         "as_of_ms": ms(limits::TIME_MS), default: "the newest backup";
-        /// `promote`: it leads at once, whatever it lacks, and the old leader takes writes until it hears of that. If a
-        /// majority elects, the replica only asks for votes.
+        /// `promote`: skip catching up. The old leader accepts writes until notified. With majority elections, the
+        /// replica only requests votes.
         "forced": flag(false);
         /// `client`: as in a step.
         "write": form(Like("/clients/N/does/N/write"));
@@ -381,98 +375,97 @@ objects! {
         "ask": form(Like("/clients/N/does/N/ask"));
         /// `client`: as in a step.
         "via": form(Like("/clients/N/does/N/via"));
-        /// A line of narration, for the time of the entry; with `client`, as in a step. An entry with it needs no verb.
+        /// Caption shown at the entry's time or, with `client`, when the operation ends. Needs no action.
         "say": form(SAY).nullable(), default: "none";
     }
 
     ON_THE_WIRE = "/script/N/drop" {
-        /// The places that sent the message.
+        /// Sending endpoints.
         "from": form(PLACES).required();
-        /// The places that it goes to.
+        /// Receiving endpoints.
         "to": form(PLACES).required();
-        /// Its kind.
+        /// Message type.
         "message": form(MESSAGE), default: "any";
-        /// Its number among those on the wire then, counted from the oldest. If there are fewer, nothing happens.
+        /// Position among those in flight, oldest first. If there are fewer, nothing happens.
         "number": whole(limits::IN_FLIGHT).or(1);
     }
 
     DELIVERY = "/deliveries/N" {
-        /// Its kind.
+        /// Message type.
         "message": form(MESSAGE).required();
-        /// The node or client that sends it.
+        /// Sending node or client.
         "from": form(PLACE).required();
-        /// The node or client that it goes to.
+        /// Receiving node or client.
         "to": form(PLACE).required();
-        /// Its number among all messages of this kind from this sender to this receiver.
+        /// Position among messages with this type, sender and receiver.
         "number": whole(limits::RECORDS).or(1);
-        /// When it arrives. If it is sent later than that, it takes no time.
+        /// Arrival time. A message sent later arrives instantly.
         "at_ms": ms(limits::TIME_MS), default: "one of these three";
-        /// The same in microseconds.
+        /// Arrival time in microseconds.
         "at_us": whole(0..=*limits::TIME_MS.end() * 1000), default: "one of these three";
-        /// It never arrives. Only `true` is allowed.
+        /// Drop the message. Must be `true`.
         "lost": form(FieldForm::Flag), default: "one of these three";
     }
 
     LIMITS = "/limits" {
-        /// The run ends after this much simulated time. If the script or a step waits for longer, you get a warning.
+        /// Maximum simulated time. Later script entries or steps cause a warning.
         "time_ms": ms(limits::RUN_MS).or(10_000);
-        /// It ends after this many records.
+        /// Maximum trace records.
         "records": whole(limits::RECORDS).or(500_000);
-        /// It ends after this many client operations. At most 60000 with `multi_leader` or `dotted`.
-        "operations": whole(limits::OPERATIONS), default: "the most allowed";
-        /// It ends with this many messages on the wire at once.
+        /// Maximum client operations. At most 60000 with `multi_leader` or `dotted`.
+        "operations": whole(limits::OPERATIONS), default: "the maximum";
+        /// Maximum messages in flight.
         "in_flight": whole(limits::IN_FLIGHT).or(*limits::IN_FLIGHT.end() as u32);
     }
 
     NARRATION = "/narration/N" {
-        /// Which event.
+        /// Triggering event.
         "on": form(Named(read::narration_events)).required();
-        /// What is said. The first sentence becomes the headline, so keep it short.
+        /// Caption. The first sentence becomes the headline, so keep it short.
         "say": form(SAY).required();
     }
 
     "/expect" {
-        /// Promises that are broken.
+        /// Promises that must break.
         "broken": form(PROMISES), default: "none";
-        /// Promises that are kept, and were tested: an untested one is unknown.
+        /// Promises that must be tested and kept.
         "kept": form(PROMISES), default: "none";
     }
 
     PUZZLE = "/puzzle" {
-        /// The promise to break. The search has to support it.
+        /// Promise to break. `explore` must support it.
         "break": form(Named(|| PromiseId::all().map(|it| it.name().to_owned()).collect())).required();
-        /// How many crashes the player may use. A replica can restart at any later time.
+        /// Crashes allowed. A replica can restart at any later time.
         "crashes": whole(limits::PUZZLE_FAULTS).or(0);
-        /// How often the player may cut the wire of a log, which loses its first message. Other messages need no cut: they can wait for ever.
+        /// Cuts of a log stream allowed; each drops its first message. Other messages can simply be left undelivered.
         "cuts": whole(limits::PUZZLE_FAULTS).or(0);
-        /// How many elections the player may start. With `crashes`, only after a crash.
+        /// Elections allowed. With `crashes`, only after a crash.
         "elections": whole(limits::PUZZLE_FAULTS).or(0);
-        /// What is said once it is solved.
+        /// Explanation shown once solved.
         "why": form(Text(0, limits::TITLE_CHARS)), default: "empty";
-        /// What a player chooses from after “It can’t be done”, in this order.
-        "reasons": list(limits::PUZZLE_REASONS, &Object).nullable(), default: "no reason is asked for";
+        /// Choices offered after “It can’t be done”, in order.
+        "reasons": list(limits::PUZZLE_REASONS, &Object).nullable(), default: "none";
     }
 
     PUZZLE_REASON = "/puzzle/reasons/N" {
         /// A reason why it can’t be done.
         "say": form(Text(1, limits::TITLE_CHARS)).required();
-        /// Why this reason is wrong. At most one reason is without it.
-        "but": form(Text(1, limits::TITLE_CHARS)), default: "it is the right one";
+        /// Why this reason is wrong. At most one reason may omit it.
+        "but": form(Text(1, limits::TITLE_CHARS)), default: "none (the correct reason)";
     }
 
     GOAL = "/goal" {
-        /// Promises that are kept in all runs, and tested in one at least. Each once.
+        /// Distinct promises to keep in every run, and test in at least one.
         "keep": form(STANDARD_PROMISES), default: "none";
-        /// At most this many reads miss a write that was already “done”, in all runs together.
-        "stale_reads": whole(0..=u32::MAX as u64).nullable(), default: "they don't matter";
-        /// How many runs, with the seeds from 0 on.
+        /// Maximum reads that miss an acknowledged write, over all runs.
+        "stale_reads": whole(0..=u32::MAX as u64).nullable(), default: "ignored";
+        /// Number of runs, starting at seed 0.
         "seeds": whole(limits::GOAL_SEEDS).or(50);
-        /// Settings, as JSON pointers to whole numbers, that have to be as low as possible: with any of them one lower,
-        /// the goal is missed.
+        /// JSON pointers to integer settings to minimise: lowering any by one must miss the goal.
         "least": list(0..=limits::LEAST, &POINTER), default: "none";
-        /// [What visitors may not change](#locked-settings): `true` for everything but `knobs` and `least`, or JSON pointers.
+        /// [Settings that students may not change](#locked-settings).
         "locked": form(Either(&[Flag, List(0, limits::KNOBS, &POINTER)])), default: "nothing";
-        /// Changes that reach the goal, as JSON pointers and values. Students can read them.
+        /// A solution, as JSON pointers and values. Visible to students.
         "answer": form(Map(&Any)), default: "`check` finds some";
     }
 }

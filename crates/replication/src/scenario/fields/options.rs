@@ -34,14 +34,14 @@ impl Options {
 }
 
 options! {
-    /// Whether "done" carries the [siblings](#siblings) that the writer must know before it can replace its own write.
+    /// Acknowledgements carry the [siblings](#siblings) that a writer needs to replace its own write.
     return_siblings, RETURN_SIBLINGS: bool = "/protocol/return_siblings", flag(true).only(MANY | NONE),
         needs: Condition::AnyOf(&[is(CONFLICTS, &["siblings"]), is(VERSIONS, &["dotted"])]),
         knob: no_knob("No story is about it."),
         change: [msg!("“done” carries no siblings"), msg!("“done” carries the siblings")],
         swarm: EACH.in_percent(30);
 
-    /// Whether clients write without their context. Such a write replaces nothing, so [siblings](#siblings) pile up.
+    /// Clients write without causal context, so [siblings](#siblings) accumulate.
     blind_writes, BLIND_WRITES: bool = "/protocol/blind_writes", flag(false).only(NONE),
         needs: is(VERSIONS, &["dotted"]),
         knob: switch("blind-writes", msg!("Writes carry no context"))
@@ -50,8 +50,8 @@ options! {
         change: [msg!("writes carry their context"), msg!("writes carry no context")],
         swarm: EACH.in_percent(6);
 
-    /// Whether a leader tells its followers at once that entries are committed, with an extra heartbeat. Otherwise they
-    /// hear of it with the next entry or heartbeat. With `"visible": "on_commit"`, followers then show a write sooner.
+    /// Announce commits immediately, instead of with the next entry or heartbeat. With `"visible": "on_commit"`,
+    /// followers show writes sooner.
     announce_commits, ANNOUNCE_COMMITS: bool = "/protocol/announce_commits", flag(false).only(ONE),
         knob: switch("announce-commits", msg!("Followers hear of a commit at once"))
             .note(msg!("If this is off, they hear of it with the next write or heartbeat. That matters if readers see \
@@ -59,15 +59,15 @@ options! {
         change: [msg!("followers hear of a commit with the next message"), msg!("followers hear of a commit at once")],
         swarm: EACH.in_percent(50);
 
-    /// Whether a follower that gets a read first asks the leader how much is committed, and answers once it shows that
-    /// much. Then reads at any replica are linearizable, as in etcd.
+    /// Before a read, a follower fetches the leader's commit index and applies up to it, as in etcd. Makes follower
+    /// reads linearizable.
     followers_confirm, FOLLOWERS_CONFIRM: bool = "/protocol/followers_confirm", flag(false).only(ONE),
         needs: is(LEADER_READS, &["confirmed"]),
         knob: switch("followers-confirm", msg!("Followers confirm a read with the leader")),
         change: [msg!("followers answer reads without asking"), msg!("followers confirm each read with the leader")],
         swarm: EACH.in_percent(70);
 
-    /// Whether a write waits until the last write to its key is "done". The leader appends it only then.
+    /// Append a write only after the previous write to its key is acknowledged.
     row_locks, ROW_LOCKS: bool = "/protocol/row_locks", flag(false).only(ONE),
         knob: switch("row-locks", msg!("Writes to one key wait for each other")),
         change: [
@@ -76,16 +76,16 @@ options! {
         ],
         swarm: EACH.in_percent(40);
 
-    /// Whether each write waits for `timeout_ms` anew, as with Redis's `WAIT`. Otherwise the leader stops waiting until
-    /// followers have caught up.
+    /// Every write waits up to `timeout_ms`, like Redis's `WAIT`. Otherwise a timeout disables waiting until followers
+    /// catch up.
     ack_each_write, ACK_EACH_WRITE: bool = "/protocol/ack/each_write", flag(false).only(ONE),
         needs: is(ACK_MODE, &["semi_sync"]),
         knob: switch("each-write", msg!("Each write waits anew")),
         change: [msg!("after a timeout, no write waits for followers"), msg!("each write has a timeout of its own")],
         swarm: EACH.in_percent(50);
 
-    /// Whether an entry is committed once all members of the in-sync set have it, and not once a majority has it. With
-    /// `"visible": "on_commit"`, readers then see only what the whole set has, as in Kafka.
+    /// Commit requires the whole in-sync set instead of a majority. With `"visible": "on_commit"`, readers see only
+    /// those entries, as in Kafka.
     ack_high_watermark, ACK_HIGH_WATERMARK: bool = "/protocol/ack/high_watermark", flag(false).only(ONE),
         needs: is(ACK_MODE, &["in_sync"]),
         knob: switch("high-watermark", msg!("Committed means: the whole set has it")),
@@ -95,24 +95,22 @@ options! {
         ],
         swarm: EACH.in_percent(50);
 
-    /// Whether "done" waits for the leader alone, as with Kafka's `acks=1`. The in-sync set still decides who may lead.
+    /// The leader acknowledges alone, like Kafka's `acks=1`. The in-sync set still decides who may lead.
     ack_leader_alone, ACK_LEADER_ALONE: bool = "/protocol/ack/leader_alone", flag(false).only(ONE),
         needs: is(ACK_MODE, &["in_sync"]),
         knob: switch("leader-alone", msg!("“Done” does not wait for the set")),
         change: [msg!("“done” waits for the in-sync set"), msg!("“done” does not wait for the in-sync set")],
         swarm: EACH.in_percent(30);
 
-    /// Whether the others notice at once that a process has crashed, since its connections close. A leader stops
-    /// waiting for that standby or member, and a coordinator considers that replica down. A pause, or a crash behind a
-    /// cut, is still noticed only after the timeout.
+    /// Leaders and coordinators detect a crash immediately, through closed connections, and stop waiting for that
+    /// replica. Pauses, and crashes behind a cut link, still need the timeout.
     notice_crashes, NOTICE_CRASHES: bool = "/protocol/notice_crashes", flag(false).only(ONE | NONE),
         knob: switch("notice-crashes", msg!("A crash is noticed at once"))
             .note(msg!("Its connections close. After a cut or a pause, only the timeout helps.")),
         change: [msg!("a crash is noticed after the timeout"), msg!("a crash is noticed at once")],
         swarm: EACH.in_percent(50);
 
-    /// Whether a crash stops only the process. The operating system then keeps its cache, and the replica loses nothing
-    /// that is in it. Otherwise a crash is a power cut.
+    /// A crash kills only the process, and the OS cache survives. Otherwise it is a power failure.
     crash_keeps_cache, CRASH_KEEPS_CACHE: bool = "/protocol/crash_keeps_cache", flag(false),
         needs: on(FLUSH_MS),
         knob: switch("crash-keeps-cache", msg!("A crash stops only the process"))
@@ -121,8 +119,7 @@ options! {
         change: [msg!("a crash is a power cut"), msg!("a crash stops only the process")],
         swarm: EACH.in_percent(30);
 
-    /// How long a crashed leader may take to come back, before a failover begins. It is never longer than
-    /// `failure_timeout_ms`.
+    /// Grace period before a crashed leader is replaced. Capped at `failure_timeout_ms`.
     crash_timeout_us, CRASH_TIMEOUT_MS: u64 = "/protocol/crash_timeout_ms", ms(limits::WAIT_MS).or(0).only(ONE),
         needs: on(NOTICE_CRASHES),
         knob: slider("crash-timeout", msg!("A crashed leader is replaced after"),
@@ -130,9 +127,9 @@ options! {
         change: [msg!("a crashed leader is replaced after {}")],
         swarm: between(0, 100).in_percent(50);
 
-    /// What becomes of a leader that restarts before it was replaced: `waits`, it follows whoever is promoted after the
-    /// timeout; `resumes`, it leads again at once, unless a follower has more; `overwrites`, it leads again even if it
-    /// has lost its data, and its followers copy that, as in Redis.
+    /// If a leader restarts before failover: `waits` follows whoever is promoted after the timeout; `resumes` leads
+    /// immediately, unless a follower is ahead; `overwrites` leads even after losing data, and followers copy it, as in
+    /// Redis.
     restarted_leader, RESTARTED_LEADER: RestartedLeader = "/protocol/restarted_leader",
         one_of![
             "waits" => RestartedLeader::Waits, "resumes" => RestartedLeader::Resumes,
@@ -154,9 +151,9 @@ options! {
         ],
         swarm: EACH.in_percent(70);
 
-    /// What a promoted follower does with entries that it has not applied yet: `instant`, it applies them in no time;
-    /// `applied_first`, "done" and reads that need the leader wait for them; `served_stale`, it serves at once, and shows
-    /// old data meanwhile; `discarded`, it throws them away.
+    /// A promoted follower's unapplied entries: `instant` applies them instantly; `applied_first` blocks
+    /// acknowledgements and leader reads until applied; `served_stale` serves old data meanwhile; `discarded` drops
+    /// them.
     backlog, BACKLOG: Backlog = "/protocol/backlog",
         one_of![
             "instant" => Backlog::Instant, "applied_first" => Backlog::AppliedFirst,
@@ -180,8 +177,7 @@ options! {
         ],
         swarm: EACH.in_percent(60);
 
-    /// Whether each `promote` in the script is `forced`, as in Kafka and with Redis Sentinel. Even a planned change of leader
-    /// can then lose the writes that only the old leader has.
+    /// Every `promote` is `forced`, as in Kafka and Redis Sentinel, so even a switchover can lose writes.
     forces_promote, FORCES_PROMOTE: bool = "/protocol/forces_promote", flag(false).only(ONE),
         knob: no_knob("Presets turn it on. A replica’s menu can make it lead at once."),
         change: [
@@ -190,20 +186,19 @@ options! {
         ],
         swarm: EACH.in_percent(20);
 
-    /// Whether a leader steps down if no majority has answered it for `failure_timeout_ms`. With a failover manager, it
-    /// does so one heartbeat earlier, so that it stops before it is replaced.
+    /// A leader steps down after `failure_timeout_ms` without a majority's response. With a failover manager, one
+    /// heartbeat earlier, so that it stops before being replaced.
     steps_down, STEPS_DOWN: bool = "/protocol/steps_down", flag(false).only(ONE),
         knob: switch("steps-down", msg!("A leader without a majority steps down")),
         change: [msg!("a leader without a majority goes on"), msg!("a leader without a majority steps down")],
         swarm: EACH.in_percent(50);
 
-    /// Whether a leader that steps down refuses the reads that wait there. Otherwise their clients time out.
+    /// A leader that steps down rejects pending reads. Otherwise they time out.
     refuses_waiting_reads, REFUSES_WAITING_READS: bool = "/protocol/refuses_waiting_reads", flag(false).only(ONE),
         knob: no_knob("It changes only how soon a reader hears that its read has failed."),
         swarm: EACH.in_percent(50);
 
-    /// Whether a follower starts an election only after a majority has said that it misses the leader too. So a replica
-    /// that was cut off does not unseat a working leader when it returns.
+    /// Start an election only if a majority also misses the leader, so that a rejoining replica cannot unseat it.
     pre_vote, PRE_VOTE: bool = "/protocol/pre_vote", flag(false).only(ONE),
         needs: is(PROMOTION, &["majority"]),
         knob: switch("pre-vote", msg!("Ask before an election (pre-vote)"))
@@ -211,8 +206,8 @@ options! {
         change: [msg!("an election starts without a pre-vote"), msg!("an election starts only after a pre-vote")],
         swarm: EACH.in_percent(50);
 
-    /// Whether replicas vote as in Raft. A replica refuses a candidate whose log is older than its own, and the winner
-    /// leads. Otherwise it votes for the first candidate, and the winner appoints the voter with the best log.
+    /// Voters reject candidates with older logs, and the winner leads, as in Raft. Otherwise they vote for the first
+    /// candidate, which appoints the voter with the best log.
     raft_election, RAFT_ELECTION: bool = "/protocol/raft_election", flag(false).only(ONE),
         needs: is(PROMOTION, &["majority"]),
         knob: switch("raft-election", msg!("No vote for an older log, as in Raft"))
@@ -224,35 +219,32 @@ options! {
         ],
         swarm: EACH.in_percent(90);
 
-    /// Whether the winner of Raft's election first fetches the newer entries of the replicas that it reaches, as in
-    /// MongoDB. That takes one more round trip.
+    /// The election's winner first fetches newer entries from reachable replicas, as in MongoDB. Costs one round trip.
     catches_up, CATCHES_UP: bool = "/protocol/catches_up", flag(false).only(ONE),
         needs: on(RAFT_ELECTION),
         knob: no_knob("Presets turn it on."),
         swarm: EACH.in_percent(50);
 
-    /// Whether a replica that has restarted neither stands for election nor grants a pre-vote until it has heard from a
-    /// leader. So if all restart, only a `forced` promotion forms the group again, as in MySQL Group Replication.
+    /// A restarted replica neither campaigns nor grants pre-votes until it hears from a leader. If all restart, only a
+    /// `forced` promotion recovers the group, as in MySQL Group Replication.
     needs_bootstrap, NEEDS_BOOTSTRAP: bool = "/protocol/needs_bootstrap", flag(false).only(ONE),
         needs: is(PROMOTION, &["majority"]),
         knob: no_knob("Presets turn it on.");
 
-    /// Whether the managers keep a lock for the leader, as Patroni's store does. The leader then steps down as with
-    /// `steps_down`, but counts the answers of the managers instead of the replicas. Without their answer, semi-sync does
-    /// not stop waiting. A leader that wakes from a long pause goes on for up to 500 ms before it notices.
+    /// Like `steps_down`, but counts the managers' responses, as with Patroni's leader lock. Without their response,
+    /// semi-sync does not fall back. After a long pause, a leader takes up to 500 ms to notice.
     leader_lock, LEADER_LOCK: bool = "/protocol/leader_lock", flag(false).only(ONE),
         needs: is(PROMOTION, &["reachable"]),
         knob: no_knob("Presets turn it on."),
         swarm: EACH.in_percent(40);
 
-    /// How long nobody leads in a planned change of leader, because the old one shuts down first. It is never longer than
-    /// a quarter of `failure_timeout_ms`.
+    /// Downtime in a switchover while the old leader shuts down. Capped at a quarter of `failure_timeout_ms`.
     switchover_us, SWITCHOVER_MS: u64 = "/protocol/switchover_ms", ms(limits::WAIT_MS).or(0).only(ONE),
         knob: no_knob("Presets set it."),
         swarm: between(0, 100).in_percent(30);
 
-    /// Whom a commit by majority waits for: `majority`, any majority; `briefly`, also every other member, until it has been
-    /// silent for two heartbeats; `until_expelled`, every member, until it has been silent for `failure_timeout_ms`.
+    /// A majority commit waits for: `majority`, any majority; `briefly`, every member, unless silent for two
+    /// heartbeats; `until_expelled`, every member, unless silent for `failure_timeout_ms`.
     waits_for_members, WAITS_FOR_MEMBERS: MemberWait = "/protocol/waits_for_members",
         one_of![
             "majority" => MemberWait::Majority, "briefly" => MemberWait::Briefly,
@@ -262,38 +254,37 @@ options! {
         knob: no_knob("Presets set it."),
         swarm: EACH.in_percent(50);
 
-    /// Whether each member tells all others what it has, as in Galera. So each sees for itself that a write is final, after
-    /// three trips instead of four, and only then begins to apply it.
+    /// Members broadcast acknowledgements, as in Galera. Each learns that a write is final after three message delays
+    /// instead of four, then applies it.
     acks_to_all, ACKS_TO_ALL: bool = "/protocol/acks_to_all", flag(false).only(MANY).fixed(),
         needs: is(CONFLICTS, &["refuse"]),
         knob: no_knob("Presets turn it on."),
         swarm: EACH.in_percent(70);
 
-    /// Whether the member that keeps the order lets its own writes wait for one trip, which the others need to reach it.
+    /// The sequencer delays its own writes by the time that others need to reach it.
     no_head_start, NO_HEAD_START: bool = "/protocol/no_head_start", flag(false).only(MANY),
         needs: is(CONFLICTS, &["refuse"]),
         knob: no_knob("Presets turn it on."),
         swarm: EACH.in_percent(70);
 
-    /// Whether a write that loses a conflict is tried once more, as MariaDB does with a single statement. Otherwise a write
-    /// stands for a transaction, and is refused.
+    /// Retry a conflicting write once, as MariaDB does for single statements. Otherwise it is rejected, like a
+    /// transaction.
     retries_conflicts, RETRIES_CONFLICTS: bool = "/protocol/retries_conflicts", flag(false).only(MANY),
         needs: is(CONFLICTS, &["refuse"]),
         knob: no_knob("No story is about it."),
         swarm: EACH.in_percent(50);
 
-    /// Adapts to the timeouts of real systems, which take seconds. Unless a fault is recent, the replicas count as at
-    /// rest without waiting for a timeout. And if `failure_timeout_ms` is lowered to `heartbeat_ms` or below, a heartbeat
-    /// comes four times in a timeout.
+    /// For timeouts of several seconds: replicas count as quiescent without waiting for a timeout, unless a fault is
+    /// recent. If `failure_timeout_ms` is lowered to `heartbeat_ms` or below, four heartbeats are sent per timeout.
     long_timeouts, LONG_TIMEOUTS: bool = "/protocol/long_timeouts", flag(false).only(ONE | MANY),
         needs: ONE_LOG,
         knob: no_knob("Presets turn it on. It changes nothing that a replica decides."),
         swarm: EACH.in_percent(50);
 
-    /// Whether the replicas form a [chain](#a-chain). Writes enter at the head. The tail says "done" and answers reads.
+    /// Use [chain replication](#a-chain).
     chain, CHAIN: bool = "/protocol/chain", flag(false).only(ONE).fixed(), knob: CUSTOM;
 
-    /// Whether a write waits at a replica until all that it depends on is there: see [causal delivery](#causal-delivery).
+    /// [Buffer each write](#causal-delivery) until its dependencies arrive.
     causal_delivery, CAUSAL_DELIVERY: bool = "/protocol/causal_delivery", flag(false).only(MANY).fixed(),
         needs: is_not(CONFLICTS, "refuse"),
         knob: switch("causal-delivery", msg!("A write waits for its causes (causal delivery)"))
@@ -302,8 +293,8 @@ options! {
         change: [msg!("a write shows as soon as it arrives"), msg!("a write waits for what it depends on")],
         swarm: EACH.in_percent(80);
 
-    /// Whether each copy keeps the write that reaches it last. Copies can then differ for ever. Reads and repairs still
-    /// prefer the later timestamp.
+    /// Each replica keeps the last write to arrive, so replicas can diverge permanently. Reads and repairs still prefer
+    /// the later timestamp.
     last_to_arrive, LAST_TO_ARRIVE: bool = "/protocol/last_to_arrive", flag(false).only(NONE).fixed(),
         needs: is(VERSIONS, &["timestamps"]),
         knob: switch("last-to-arrive", msg!("The last to arrive wins"))

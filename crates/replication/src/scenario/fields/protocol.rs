@@ -15,12 +15,12 @@ settings! {
             "leaderless" => ProtocolKind::Leaderless
         ].required().fixed(), knob: CUSTOM;
 
-    /// Replicas, leaders included. With regions, only their sum.
+    /// Replica count, including leaders. With regions, must equal their sum.
     NODES: u32 = "/protocol/nodes", whole(limits::NODES).or(3).fixed().own_reader(),
         default: "3, the number of `names`, or the sum of the regions", knob: CUSTOM;
 
-    /// What the replicas are called, in their order. With one leader, the first one leads. Each name once; not `leader`,
-    /// `all`, `proxy`, or the name of a manager or a client. Without `regions`, each of many leaders gets a region of its name.
+    /// Unique replica names; not `leader`, `all`, `proxy`, or a manager's or client's name. In `single_leader`, the
+    /// first leads. In `multi_leader` without `regions`, each gets a region of its name.
     NAMES: () = "/protocol/names", list(1..=*limits::NODES.end() as usize, &NAME).fixed().own_reader(),
         default: "L, F1, F2; A, B, C; or those of the regions",
         knob: no_knob("Names change nothing that happens.");
@@ -31,13 +31,13 @@ settings! {
         knob: slider("disk", msg!("Writing to disk takes"), &[0, 1, 2, 5, 10, 20, 50, 100, 200, 500]),
         swarm: among(&[0, 1, 5]);
 
-    /// The 99th percentile of `disk_ms`, as a multiple of the median.
+    /// Ratio of p99 to median for `disk_ms`.
     DISK_JITTER: f64 = "/protocol/disk_jitter", number(limits::JITTER),
         default: "as `client_jitter`",
         knob: no_knob("It follows the knob for jitter.");
 
-    /// How often disks flush their cache. A replica acknowledges a write that is only in the cache. If it crashes
-    /// before the flush, its disk does not have the write, unless `crash_keeps_cache` is on.
+    /// Disk flush interval. Replicas acknowledge unflushed writes, and lose them in a crash unless `crash_keeps_cache`
+    /// is set.
     FLUSH_MS: Option<u64> = "/protocol/flush_ms", ms(limits::TIMEOUT_MS).or_none(),
         default: "at once",
         knob: slider("flush", msg!("Disks flush their cache"),
@@ -48,8 +48,7 @@ settings! {
         change: [msg!("disks flush their cache every {}"), msg!("every write is on disk before it is acknowledged")],
         swarm: between(50, 1000).in_percent(8);
 
-    /// How long to wait for an acknowledgement before sending again. If a message takes longer than this to arrive, the
-    /// wait begins then.
+    /// Retransmission timeout. For a message that takes longer to arrive, it starts on arrival.
     RESEND_MS: u64 = "/protocol/resend_ms", ms(limits::TIMEOUT_MS).or(2000).only(ONE | MANY),
         knob: no_knob("It only matters after a loss, and no story is about it."),
         swarm: between(150, 500);
@@ -60,8 +59,7 @@ settings! {
             .note(msg!("At a follower: a write can be on its disk before reads there show it.")),
         swarm: among(&[0, 1, 20]);
 
-    /// Which leader sends to which: `all_to_all`; `ring`, each to the next, which passes it on; `star`, all through the
-    /// first region's leader.
+    /// How leaders forward writes. A `star` centres on the first region.
     TOPOLOGY: Topology = "/protocol/topology",
         one_of![
             "all_to_all" => Topology::AllToAll, "ring" => Topology::Ring, "star" => Topology::Star; or "all_to_all"
@@ -79,10 +77,8 @@ settings! {
         ]),
         swarm: EACH;
 
-    /// What happens to conflicting writes: `last_write_wins`, the higher timestamp by each leader's clock;
-    /// `highest_version`, the value edited more often; `merge`, sets and counters merge, other keys as
-    /// `last_write_wins`; `siblings`, all are kept; `refuse`, [the later one is refused](#conflicts-that-are-refused);
-    /// `edit_wins`, as in CouchDB; `last_to_arrive`, at each replica. See [which write stays](#which-write-stays).
+    /// [Conflict resolution](#conflict-resolution). `merge` merges sets and counters, and otherwise uses
+    /// `last_write_wins`; `siblings` keeps all values; `refuse` [rejects the later write](#certification).
     CONFLICTS: Conflicts = "/protocol/conflicts",
         one_of![
             "last_write_wins" => Conflicts::LastWriteWins, "highest_version" => Conflicts::HighestVersion,

@@ -6,7 +6,7 @@ use super::{COORDINATOR, KIND};
 use crate::scenario::{LeaderReads, Token};
 
 settings! {
-    /// Where reads go: see the table of policies.
+    /// Read routing policy.
     READ_POLICY: &str = "/reads/policy",
         one_of![
             "leader" => "leader", "any" => "any", "sticky" => "sticky", "nearest" => "nearest",
@@ -29,11 +29,10 @@ settings! {
             .note(msg!("Then the leader is asked.")),
         swarm: among(&[100]);
 
-    /// What a session token names: `entry`, the last entry that the session wrote or saw: if a failover lost it, the
-    /// reader is told so once. The session then forgets it, so its later reads return the old data without a word.
-    /// `position`, only how far the log reached, as PostgreSQL's LSN: after a failover other entries can take that
-    /// position, and then the reader gets old data without a word. If "done" waits for a follower, reads can also go
-    /// back in time without a failover: that follower shows a write before the leader does.
+    /// `entry` identifies the last entry that the session wrote or saw. If failover loses it, the reader is told once;
+    /// later reads silently return old data. `position` is a log offset, like PostgreSQL's LSN. Failover can reuse it,
+    /// so reads are silently stale. If writes wait for a follower, `position` reads can go backwards even without
+    /// failover, because that follower shows writes before the leader.
     TOKEN: Token = "/reads/token",
         one_of!["entry" => Token::Entry, "position" => Token::Position; or "entry"].only(ONE),
         needs: Condition::Policy("session_token"),
@@ -51,32 +50,30 @@ settings! {
         ],
         swarm: EACH.in_percent(67);
 
-    /// How often clients ask for lags.
+    /// Lag polling interval.
     REPORT_MS: u64 = "/reads/report_ms", ms(limits::TIMEOUT_MS).or(100).only(ONE),
         needs: Condition::Policy("lag_budget"),
         knob: slider("report", msg!("Lag is reported every"), &[20, 50, 100, 200, 500, 1000, 2000])
             .note(msg!("A reader knows only what it was last told.")),
         swarm: among(&[60]);
 
-    /// Nobody reads from a replica with more lag than this.
+    /// Lag above which a replica gets no reads.
     EVICT_MS: u64 = "/reads/evict_ms", ms(limits::TIMEOUT_MS).or(2000).only(ONE),
         needs: Condition::Policy("lag_budget"), knob: CUSTOM,
         swarm: among(&[400]);
 
-    /// The replica is read again once its lag is this or less; at most `evict_ms`.
+    /// Lag at which it gets reads again; at most `evict_ms`.
     RETURN_MS: u64 = "/reads/return_ms", ms(limits::TIMEOUT_MS).or(1000).only(ONE),
         default: "1000, or `evict_ms` if that is less",
         needs: Condition::Policy("lag_budget"), knob: CUSTOM,
         swarm: among(&[100]);
 
-    /// Budgets of reads: for `lag_budget`, and for the promise `bounded_staleness`. A read that names none has the
-    /// first.
+    /// Staleness budgets for `lag_budget` and the promise `bounded_staleness`. Reads default to the first.
     PATHS: () = "/reads/paths", list(limits::PATHS, &FieldForm::Object),
         default: "one, `reads`, of 500 ms, which is promised only under `lag_budget`", knob: CUSTOM;
 
-    /// What a single leader does before it answers: `local`, nothing; `lease`, it must hold a lease (needs `fencing`);
-    /// `confirmed`, a majority confirms that it leads. For `multi_leader`, see [refused
-    /// conflicts](#conflicts-that-are-refused).
+    /// Leadership check before a read: `local`, none; `lease`, a valid lease (requires `fencing`); `confirmed`, a
+    /// majority's confirmation. For `multi_leader`, see [certification](#certification).
     LEADER_READS: LeaderReads = "/reads/leader",
         one_of![
             "local" => LeaderReads::Local, "lease" => LeaderReads::Lease, "confirmed" => LeaderReads::Confirmed;
@@ -89,8 +86,7 @@ settings! {
             msg!("the leader has a majority confirm it before it answers a read"),
         ];
 
-    /// Which leader: `local`, of the client's region; `home`, of the key's home region. If that one does not answer:
-    /// the next region's.
+    /// Write to the leader of the client's region (`local`) or the key's (`home`), falling back to the next region.
     WRITE_TO_HOME: bool = "/writes/policy", one_of!["local" => false, "home" => true; or "local"].only(MANY),
         knob: pick("writes", msg!("A write goes to"), &[
             ("local", msg!(context: "option of a setting", "Nearest leader"),
@@ -106,29 +102,29 @@ settings! {
         ],
         swarm: EACH.in_percent(60);
 
-    /// For keys of the clients, the names of their regions.
+    /// Home region of each key.
     HOMES: () = "/writes/homes", form(FieldForm::Map(&NAME)).only(MANY),
-        default: "in turn, by order of first mention",
+        default: "round-robin, by first mention",
         needs: is(WRITE_TO_HOME, &["home"]),
         knob: no_knob("It is a table with a row for each key.");
 
-    /// How often.
+    /// Backup interval.
     BACKUP_EVERY_MS: u64 = "/backups/every_ms", ms(limits::TIMEOUT_MS).or(1000),
         knob: slider("backup-every", msg!("All disks are copied every"),
             &[0, 200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000])
             .off(msg!(context: "value of a setting", "never"))
             .note(msg!("A replica copies a mistake too. A backup still has the data from before."));
 
-    /// How many are kept.
+    /// Backups retained.
     BACKUP_KEEP: u32 = "/backups/keep", whole(limits::BACKUPS).or(5),
         knob: slider("backup-keep", msg!("Copies kept"), &[1, 2, 3, 4, 5, 6, 7, 8]);
 
-    /// Whether they fail without any message. The oldest is deleted all the same.
+    /// Backups fail silently. The oldest is still deleted.
     BACKUP_FAILING: bool = "/backups/failing", flag(false),
         knob: switch("backup-failing", msg!("Backups fail without a message"))
             .note(msg!("The job runs and deletes old copies, but makes no new one."));
 
-    /// Whether the log is kept too, so that a restore can stop at any moment.
+    /// Archive the log for point-in-time recovery.
     BACKUP_POINT_IN_TIME: bool = "/backups/point_in_time", flag(false).only(ONE),
         knob: switch("backup-point", msg!("Backups include the log"))
             .note(msg!("Then you can go back to any moment. Without the log, you can only go back to when a backup was \

@@ -9,17 +9,16 @@ const REPLICAS: usize = *limits::NODES.end() as usize;
 const FOLLOWERS: u64 = *limits::NODES.end() - 1;
 
 settings! {
-    /// Logs, each with a leader of its own. Keys are spread over them in turn, in order of first mention.
+    /// Number of logs, each with its own leader. Keys are assigned round-robin, in order of first mention.
     PARTITIONS: u32 = "/protocol/partitions", whole(limits::PARTITIONS).or(1).only(ONE).fixed(), knob: CUSTOM,
         swarm: among(&[1, 1, 1, 2, 3]);
 
-    /// When a client hears "done".
+    /// When writes are acknowledged.
     ACK: () = "/protocol/ack", object().only(ONE),
         default: "`async`", knob: CUSTOM;
 
-    /// How a new leader is chosen: `majority`, a vote of all replicas; `reachable`, a failover manager, which chooses
-    /// the most caught-up follower that it can reach. It waits for their answers as long as a slow round trip takes, so
-    /// a high `jitter` makes a failover longer.
+    /// `majority` elects the new leader. With `reachable`, a failover manager promotes the most up-to-date reachable
+    /// follower. It waits one slow round trip for responses, so high `jitter` lengthens failover.
     PROMOTION: Promotion = "/protocol/promotion",
         one_of![
             "majority" => Promotion::Majority, "reachable" => Promotion::Reachable; or "majority"
@@ -51,7 +50,7 @@ settings! {
                 msg!("Every replica shows a write only once it knows that a majority has it.")),
         ]);
 
-    /// How often the leader says that it is alive. It is less than `failure_timeout_ms`.
+    /// Heartbeat interval; less than `failure_timeout_ms`.
     HEARTBEAT_MS: u64 = "/protocol/heartbeat_ms", ms(limits::TIMEOUT_MS).or(100).only(ONE | MANY),
         needs: ONE_LOG,
         knob: slider("heartbeat", msg!("A heartbeat every"), &[20, 50, 100, 150, 200, 300, 500, 1000, 2000, 10_000]),
@@ -65,20 +64,18 @@ settings! {
             .note(msg!("A slow or paused leader looks the same as one that is down.")),
         swarm: between(120, 300);
 
-    /// How many failover managers there are. If there are several, more than half of them must agree that the leader
-    /// can't be reached, before one of them promotes a follower.
+    /// Number of failover managers. A majority must agree that the leader is unreachable.
     MANAGERS: u32 = "/protocol/managers", whole(limits::MANAGERS).or(1).nullable().only(ONE).fixed(),
         needs: is(PROMOTION, &["reachable"]), knob: CUSTOM;
 
-    /// The region of the failover manager. If there are several, each of the others is in the next region.
+    /// First failover manager's region. Others go in the following regions.
     MANAGER_REGION: () = "/protocol/manager_region", form(NAME).only(ONE).fixed(),
         default: "the first",
         needs: Condition::AnyOf(&[is(PROMOTION, &["reachable"]), on(CHAIN)]),
         knob: CUSTOM;
 
-    /// What a leader does after a failover manager has replaced it: `follows`, it discards what its successor does not
-    /// have, and follows, as tools like Patroni make it do; `goes_on`, it takes writes until it loses its disk, as when
-    /// somebody rebuilds it. If a majority elects, it always follows.
+    /// A replaced leader either `follows`, discarding divergent entries as under Patroni, or `goes_on` accepting writes
+    /// until it loses its disk (is rebuilt). After an election it always follows.
     REPLACED_LEADER: ReplacedLeader = "/protocol/replaced_leader",
         one_of![
             "follows" => ReplacedLeader::Follows, "goes_on" => ReplacedLeader::GoesOn; or "follows"
@@ -93,13 +90,13 @@ settings! {
                     data.")),
         ]);
 
-    /// Leases, so that an old leader stops. With `true`, its fields have their defaults.
+    /// Leases that stop an old leader. `true` uses the defaults.
     FENCING: () = "/protocol/fencing",
         form(FieldForm::Either(&[FieldForm::Flag, FieldForm::Object])).nullable().only(ONE),
         default: "`false`", knob: CUSTOM;
 
-    /// How long after a majority's answer a leader may acknowledge writes and answer reads. With less than
-    /// `heartbeat_ms`, leases run out although nothing is wrong.
+    /// How long a leader may serve after a majority's response. Below `heartbeat_ms`, leases expire even without
+    /// faults.
     LEASE_MS: u64 = "/protocol/fencing/lease_ms", ms(limits::TIMEOUT_MS),
         default: "300, or twice `heartbeat_ms` if that is more",
         knob: slider("lease", msg!("Lease"), &[50, 100, 150, 200, 300, 500, 750, 1000, 2000, 5000])
@@ -111,7 +108,7 @@ settings! {
         knob: slider("clock-error", msg!("Allowed for clocks"), &[0, 10, 20, 50, 100, 200, 500, 1000])
             .note(msg!("A new leader waits for the lease plus this long before its first “done”."));
 
-    /// How many of its last entries a log can still send. A follower that misses more gets a snapshot.
+    /// Log entries retained. A follower further behind gets a snapshot.
     LOG_KEEPS: Option<u32> = "/protocol/log_keeps",
         whole(1..=*limits::ENTRIES.end()).unit(Unit::Entries).or_none().only(ONE),
         default: "all",
@@ -152,68 +149,65 @@ settings! {
             msg!("the stream holds rows"),
         ];
 
-    /// Replicas of another storage version, by their names: `L`, `F1` and so on.
+    /// Replicas with a different storage version.
     UPGRADED: () = "/protocol/upgraded", list(0..=REPLICAS, &NAME).only(ONE),
         default: "none",
         needs: is(STREAM, &["write_ahead_log"]), knob: CUSTOM;
 
-    /// Followers that have stopped applying, by their names. Such a follower still stores and acknowledges writes, and answers
-    /// reads with what it showed before, also after a restart. A `set` in the script begins this fault, and another repairs it.
+    /// Followers whose replay is paused, even across restarts. They still store and acknowledge writes, and serve old
+    /// data. Toggle with `set` in the script.
     NOT_APPLYING: () = "/protocol/not_applying", list(0..=REPLICAS, &NAME).only(ONE),
         default: "none", knob: no_knob("It is a fault, which a story's script sets.");
 
-    /// Groups of keys that share the partition of their first. Each key is in one group at most.
+    /// Disjoint groups of keys, each stored in its first key's partition.
     TOGETHER: () = "/protocol/together",
         list(0..=limits::KEYS, &FieldForm::List(2, limits::KEYS, &NAME)).only(ONE).fixed(),
         default: "none",
         needs: several(PARTITIONS), knob: CUSTOM;
 
-    /// Which replicas have a write when its client hears "done": `async`, the leader; `semi_sync` (or `semi-sync`), the
-    /// leader and `k` followers, but after `timeout_ms` the leader alone; `sync`, every follower; `quorum`, a majority,
-    /// the leader included; `standbys`, some of a list, with no fallback; `in_sync`, each member of the [in-sync
-    /// set](#the-in-sync-set). With 1 node, `semi_sync` and `standbys` are refused.
+    /// A write waits for: `async`, the leader; `semi_sync`, also `k` followers, until `timeout_ms`; `sync`, every
+    /// follower; `quorum`, a majority including the leader; `standbys`, some of a list, without fallback; `in_sync`,
+    /// the [in-sync set](#the-in-sync-set). `semi_sync` and `standbys` require at least 2 nodes.
     ACK_MODE: &str = "/protocol/ack/mode",
         one_of![
             "async" => "async", "semi_sync" => "semi_sync", "semi-sync" => "semi_sync", "sync" => "sync",
             "quorum" => "quorum", "standbys" => "standbys", "in_sync" => "in_sync"
         ].required(), knob: CUSTOM;
 
-    /// How many followers a write waits for. At most as many as there are.
+    /// Followers to wait for; at most the follower count.
     ACK_K: u32 = "/protocol/ack/k", whole(1..=FOLLOWERS).or(1).own_reader(),
         needs: is(ACK_MODE, &["semi_sync"]), knob: CUSTOM;
 
-    /// When the leader falls back to "done" without followers, or how long a member of the in-sync set may miss a
-    /// write.
+    /// Time before falling back to asynchronous replication, or evicting a lagging in-sync member.
     ACK_TIMEOUT_MS: u64 = "/protocol/ack/timeout_ms", ms(limits::TIMEOUT_MS).or(10_000),
         needs: is(ACK_MODE, &["semi_sync", "in_sync"]), knob: CUSTOM;
 
-    /// How many standbys a write waits for. The first connected ones on the list count. For a new leader, a standby is
-    /// connected once it has answered. At most as many as the list has, and as there are followers.
+    /// Wait for this many connected standbys, in list order; at most the list's length and the follower count. A new
+    /// leader considers a standby connected once it responds.
     ACK_FIRST: u32 = "/protocol/ack/first", whole(1..=FOLLOWERS).or(1).nullable().own_reader(),
         needs: is(ACK_MODE, &["standbys"]), knob: CUSTOM;
 
-    /// How many standbys a write waits for. Any on the list count. Not together with `first`. Its limits are those of
-    /// `first`.
+    /// Like `first`, but any listed standbys count. Excludes `first`.
     ACK_ANY: u32 = "/protocol/ack/any", whole(1..=FOLLOWERS).nullable().own_reader(),
         default: "none",
         needs: is(ACK_MODE, &["standbys"]), knob: CUSTOM;
 
-    /// The list of standbys, with `L`, `F1`, …, each once.
+    /// Distinct standby names.
     ACK_OF: () = "/protocol/ack/of", list(1..=REPLICAS, &NAME).nullable(),
         default: "all replicas",
         needs: is(ACK_MODE, &["standbys"]),
         knob: no_knob("It is a list of names in an order. The page shows it.");
 
-    /// With fewer members in the in-sync set, the leader refuses writes. At most as many as there are replicas.
+    /// Minimum in-sync set size to accept writes; at most `nodes`.
     ACK_MIN: u32 = "/protocol/ack/min", whole(limits::NODES).or(1).own_reader(),
         needs: is(ACK_MODE, &["in_sync"]), knob: CUSTOM;
 
-    /// Whether another replica may lead if no member of the in-sync set can be reached.
+    /// Let another replica lead if no in-sync member is reachable.
     ACK_UNCLEAN: bool = "/protocol/ack/unclean", flag(false),
         needs: is(ACK_MODE, &["in_sync"]), knob: CUSTOM;
 
-    /// What a follower's acknowledgement means: `received`, in memory; `persisted`, on disk; `applied`, reads there
-    /// show it. With `quorum`, `received` is refused.
+    /// Followers acknowledge once a write is `received` (in memory; not with `quorum`), `persisted` or `applied`
+    /// (readable).
     ACK_WHEN: AckWhen = "/protocol/ack/when",
         one_of![
             "received" => AckWhen::Received, "persisted" => AckWhen::Persisted, "applied" => AckWhen::Applied;

@@ -27,7 +27,7 @@ const KINDS: [ProtocolKind; 3] = [
 fn meaning_of(row: &FieldDoc) -> String {
     let meaning = row.meaning.trim();
     match row.field.need() {
-        Some(need) => format!("{meaning} Counts only with {need}."),
+        Some(need) => format!("{meaning} Applies only if {need}."),
         None => meaning.to_owned(),
     }
 }

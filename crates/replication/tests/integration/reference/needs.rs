@@ -1,4 +1,4 @@
-//! Holds what the settings declare that they need against the runs.
+//! Tests each setting's declared condition against actual runs.
 
 use std::sync::Arc;
 

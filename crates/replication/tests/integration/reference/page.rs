@@ -69,6 +69,7 @@ fn written(row: &FieldDoc, marker: &str) -> String {
     let name = &field.pointer[pointer.len() + 1..];
     let name = name.strip_prefix("N/").unwrap_or(name);
     let nullable = if field.is_nullable { "°" } else { "" };
+    let fixed = if field.is_fixed { "†" } else { "" };
     let mut meaning = meaning_of(row);
     let kinds = kinds_of(field);
     let object = fields::reference().find(|row| row.field.pointer == field.object());
@@ -76,17 +77,14 @@ fn written(row: &FieldDoc, marker: &str) -> String {
     if kinds.len() < kinds_around && kind.is_empty() {
         meaning += &format!(" Only `{}`.", kinds.join("` and `"));
     }
-    if field.is_fixed {
-        meaning += " Fixed for a run.";
-    }
     let default = match (row.default, default_of(field)) {
-        _ if field.is_required => "must be given".to_owned(),
+        _ if field.is_required => "required".to_owned(),
         ("", Some(value)) if value.is_number() => value.to_string(),
         ("", Some(value)) => format!("`{}`", value.to_string().trim_matches('"')),
         (words, _) => words.to_owned(),
     };
     let allowed = allowed(&field.form, field.unit);
-    format!("| `{name}`{nullable} | {meaning} | {allowed} | {default} |\n")
+    format!("| `{name}`{nullable}{fixed} | {meaning} | {allowed} | {default} |\n")
 }
 
 fn allowed(form: &FieldForm, unit: Unit) -> String {
@@ -95,10 +93,11 @@ fn allowed(form: &FieldForm, unit: Unit) -> String {
     let range =
         |least: &dyn ToString, most: &dyn ToString| match (least.to_string(), most.to_string()) {
             (least, most) if least == most => least,
-            (least, most) => format!("{least} to {most}"),
+            (least, most) if least == format!("-{most}") => format!("±{most}"),
+            (least, most) => format!("{least}–{most}"),
         };
     match form {
-        FieldForm::Flag => "`true`, `false`".to_owned(),
+        FieldForm::Flag => "boolean".to_owned(),
         FieldForm::Whole(least, most) => format!("{}{ms}", range(least, most)),
         FieldForm::Number(least, most) => format!("{}{ms}, decimals", range(least, most)),
         FieldForm::Choice(names) => format!("`{}`", names.join("`, `")),
@@ -107,20 +106,20 @@ fn allowed(form: &FieldForm, unit: Unit) -> String {
         }
         FieldForm::Named(_) => "a name".to_owned(),
         FieldForm::Text(least, most) => format!("{} characters", range(least, most)),
-        FieldForm::Object => "an object".to_owned(),
-        FieldForm::Map(FieldForm::Any) => "an object".to_owned(),
-        FieldForm::Map(of) => format!("an object with, for each key: {}", inner(of)),
+        FieldForm::Object => "object".to_owned(),
+        FieldForm::Map(FieldForm::Any) => "object".to_owned(),
+        FieldForm::Map(of) => format!("map of keys to {}", inner(of)),
         FieldForm::List(least, most, FieldForm::Object) => {
-            format!("a list of {} objects", range(least, most))
+            format!("list of {} objects", range(least, most))
         }
         FieldForm::List(least, most, of @ FieldForm::Text(..)) => {
-            format!("a list of {} texts of {}", range(least, most), inner(of))
+            format!("list of {} strings of {}", range(least, most), inner(of))
         }
         FieldForm::List(least, most, FieldForm::Named(_)) => {
-            format!("a list of {} names", range(least, most))
+            format!("list of {} names", range(least, most))
         }
         FieldForm::List(least, most, of) => {
-            format!("a list of {}, each: {}", range(least, most), inner(of))
+            format!("list of {}, each: {}", range(least, most), inner(of))
         }
         FieldForm::Either(forms) => forms.iter().map(inner).collect::<Vec<_>>().join("; or "),
         FieldForm::Like(pointer) => format!("as `{pointer}`"),
