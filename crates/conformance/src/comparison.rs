@@ -129,7 +129,7 @@ pub fn complaints(tables: &[ComparisonTable], misses: &[Miss]) -> Vec<String> {
                     .predicted
                     .map_or("nothing".to_owned(), |it| it.to_string());
                 complaints.push(format!(
-                    "{figure}: predicted {predicted}, measured {measured:.1}; mend the model, or give the reason in {}",
+                    "{figure}: predicted {predicted}, measured {measured:.1}; fix the model, or give the reason in {}",
                     files::MISSES
                 ));
             }

@@ -200,8 +200,13 @@ impl Samples {
 pub fn rule() -> String {
     let percent = SHARE_OFF * 100.0;
     format!(
-        "A prediction agrees if a verdict is the same, or a share of stale reads is within {POINTS_OFF} points. A time or a loss \
-         agrees if it is within {percent} % of the median, or within the spread in brackets. A time may always be off by \
-         {MS_OFF} ms. The spread is the range of all samples, or of their middle half if there are {MANY} or more."
+        "A prediction agrees with a measurement in any of these cases:
+
+- a yes/no result is the same;
+- a share of stale reads is within {POINTS_OFF} percentage points;
+- a time or a count of lost writes is within {percent} % of the median, or within the spread;
+- a time is within {MS_OFF} ms.
+
+The spread, in parentheses, is the range of the n samples, or the interquartile range if n is at least {MANY}."
     )
 }

@@ -12,7 +12,8 @@ use crate::operation::ClientLogs;
 pub const PAGE: &str = "docs/reference/conformance.md";
 pub const MEASURED_PRESETS: &str = "crates/replication/measured_presets.txt";
 pub const MISSES: &str = "crates/conformance/misses.json";
-const MEASURED: &str = "crates/conformance/measured";
+pub const RESULTS: &str = "crates/conformance/results.tsv";
+pub const MEASURED: &str = "crates/conformance/measured";
 
 /// What the rig wrote about one system at one delay.
 #[derive(Deserialize)]

@@ -1,4 +1,4 @@
-//! Holds the presets against what was measured on real servers. `cargo xtask conformance` runs this program.
+//! Compares the presets with measurements of real servers. `cargo xtask conformance` runs this program.
 //!
 //! An [experiment] is a scenario. The simulator runs it, and the rig in `rig/` plays it against real servers.
 //! Both give a list of [operations](operation), and the same code reads a [figure] from either.
@@ -79,8 +79,10 @@ fn predict(delay_ms: u32) -> Result<(), String> {
 fn compare() -> Result<(), String> {
     let tables = ComparisonTable::all()?;
     files::write(files::PAGE, &page::page(&tables))?;
+    files::write(files::RESULTS, &page::results(&tables))?;
     files::write(files::MEASURED_PRESETS, &page::measured_presets(&tables))?;
-    println!("wrote {}\n\n{}", files::PAGE, page::summary(&tables));
+    println!("wrote {} and {}\n", files::PAGE, files::RESULTS);
+    println!("{}", page::summary(&tables));
     let complaints = comparison::complaints(&tables, &files::misses()?);
     match complaints.is_empty() {
         true => Ok(()),

@@ -1,38 +1,75 @@
-//! What is generated from the comparison: the page, and the list of measured presets.
+//! What is generated from the comparison: the page, the full results, and the list of measured presets.
 
 use std::collections::BTreeMap;
 
 use crate::comparison::{ComparedMetric, ComparisonTable, SEEDS};
 use crate::figure::{self, MetricUnit, Samples};
+use crate::files::{MEASURED, RESULTS};
 
 pub fn page(tables: &[ComparisonTable]) -> String {
+    let fullest = tables
+        .chunk_by(|one, next| one.delay_ms == next.delay_ms)
+        .max_by_key(|tables| tables.iter().map(|it| it.rows.len()).sum::<usize>())
+        .unwrap_or_default();
+    let (delay_ms, cores) = fullest.first().map_or((0, 0), |it| (it.delay_ms, it.cores));
+    let (rule, summary) = (figure::rule(), summary(tables));
     let mut page = format!(
         "# Predicted and measured
 
 <!-- Generated from crates/conformance/ by `cargo xtask conformance`, and by `cargo xtask fix`. -->
 
-Each experiment is a scenario with a [preset](presets.md). The simulator ran it under {SEEDS} seeds. The same file was played against three
-real nodes on one machine, with a proxy that delays each message between them. The servers had their default timeouts.
-[You can repeat this](../your-cluster.md#check-the-presets).
+## Method
 
-{}
+Each experiment is a scenario with a [preset](presets.md). The simulator runs it with {SEEDS} seeds. The same file then runs against three
+real nodes with default timeouts, on one machine, behind a proxy that adds a one-way delay. Crashes are `kill -9`.
+To repeat the measurements, see [Check the presets](../your-cluster.md#check-the-presets).
 
-{}
-",
-        figure::rule(),
-        summary(tables)
+{rule}
+
+{summary}
+
+The tables show the delay with the most metrics, {delay_ms} ms, measured on {cores} cores shared by several clusters. A **bold** prediction is a
+[miss](#misses). \"Stale reads after 50 ms\" is the share of reads, at any node, that miss the client's own write of 50 ms earlier.
+Results for all delays are in `{RESULTS}`, and the raw logs in `{MEASURED}`.
+"
     );
-    for tables in tables.chunk_by(|one, next| one.delay_ms == next.delay_ms) {
-        page += &format!("\n## {} ms one way\n", tables[0].delay_ms);
-        page.extend(tables.iter().map(section));
+    page.extend(fullest.iter().map(section));
+    page + &misses(tables)
+}
+
+/// Every metric at every delay, as tab-separated values.
+pub fn results(tables: &[ComparisonTable]) -> String {
+    let mut text = String::from(
+        "delay_ms\tsystem\tserver\tcores\tload\tmetric\tpreset\trecorded_prediction\tpredicted\tmeasured\tagrees\n",
+    );
+    for table in tables {
+        for row in &table.rows {
+            let unit = row.measured.unit;
+            let recorded = row.written_down.map(|value| shown(unit, value));
+            let cells = [
+                table.delay_ms.to_string(),
+                table.system.to_owned(),
+                table.server.clone(),
+                table.cores.to_string(),
+                format!("{:.1}", table.load),
+                row.title.clone(),
+                row.preset.clone(),
+                recorded.unwrap_or_default(),
+                shown(unit, row.predicted),
+                with_spread(&row.measured),
+                row.agrees().to_string(),
+            ];
+            text += &cells.join("\t");
+            text.push('\n');
+        }
     }
-    page
+    text
 }
 
 /// How many figures agree at each delay.
 pub fn summary(tables: &[ComparisonTable]) -> String {
     let mut lines = vec![
-        "| Delay | Numbers | Agree today | Agreed with what was written down before measuring |"
+        "| Delay | Metrics | Current model agrees | Predictions recorded before measuring that agreed |"
             .to_owned(),
         "|---|---|---|---|".to_owned(),
     ];
@@ -41,7 +78,7 @@ pub fn summary(tables: &[ComparisonTable]) -> String {
         let today = rows().filter(|row| row.agrees()).count();
         let before = rows().filter_map(|row| Some(row.measured.agree_with(row.written_down?)));
         let before = match before.clone().count() {
-            0 => "nothing was written down".to_owned(),
+            0 => "none recorded".to_owned(),
             all => format!("{} of {all}", before.filter(|agrees| *agrees).count()),
         };
         let (delay_ms, all) = (tables[0].delay_ms, rows().count());
@@ -65,47 +102,41 @@ pub fn measured_presets(tables: &[ComparisonTable]) -> String {
 }
 
 fn section(table: &ComparisonTable) -> String {
-    let ComparisonTable {
-        delay_ms,
-        system,
-        server,
-        cores,
-        load,
-        rows,
-    } = table;
-    let has_earlier = rows.iter().any(|row| row.written_down.is_some());
-    let (head, line) = match has_earlier {
-        true => (" Written down before |", "---|"),
-        false => ("", ""),
-    };
     let mut text = format!(
-        "\n### {system} {server}, {delay_ms} ms\n\n\
-         The machine had {cores} cores, and a load average of at most {load:.1}, which includes the start of the servers.\n\n\
-         | Experiment | Preset |{head} Predicted | Measured | Agree? |\n|---|---|{line}---|---|---|\n"
+        "\n## {} {}\n\n| Metric | Preset | Predicted | Measured |\n|---|---|---|---|\n",
+        table.system, table.server
     );
-    for row in rows {
-        let ComparedMetric {
-            title,
-            preset,
-            measured,
-            ..
-        } = row;
-        let earlier = match row.written_down {
-            Some(value) if measured.agree_with(value) => {
-                format!(" {} |", shown(measured.unit, value))
+    for row in &table.rows {
+        let ComparedMetric { title, preset, .. } = row;
+        let bold = if row.agrees() { "" } else { "**" };
+        let predicted = shown(row.measured.unit, row.predicted);
+        let measured = with_spread(&row.measured);
+        text += &format!("| {title} | `{preset}` | {bold}{predicted}{bold} | {measured} |\n");
+    }
+    text
+}
+
+/// The misses at all delays, grouped by system and reason.
+fn misses(tables: &[ComparisonTable]) -> String {
+    let mut groups = BTreeMap::new();
+    for table in tables {
+        for row in table.rows.iter().filter(|row| !row.agrees()) {
+            let reason = row.reason.as_deref().unwrap_or("Not yet explained.");
+            let (titles, delays): &mut (Vec<&str>, Vec<String>) =
+                groups.entry((table.system, reason)).or_default();
+            if !titles.contains(&row.title.as_str()) {
+                titles.push(row.title.as_str());
             }
-            Some(value) => format!(" {} (a miss) |", shown(measured.unit, value)),
-            None if has_earlier => " |".to_owned(),
-            None => String::new(),
-        };
-        let verdict = match (row.agrees(), &row.reason) {
-            (true, _) => "yes".to_owned(),
-            (false, Some(reason)) => format!("**No.** {reason}"),
-            (false, None) => "**No.**".to_owned(),
-        };
-        let (predicted, measured) = (shown(measured.unit, row.predicted), with_spread(measured));
-        text +=
-            &format!("| {title} | `{preset}` |{earlier} {predicted} | {measured} | {verdict} |\n");
+            delays.push(table.delay_ms.to_string());
+        }
+    }
+    let mut text = String::from(
+        "\n## Misses\n\n| System | Metrics | Delays (ms) | Reason |\n|---|---|---|---|\n",
+    );
+    for ((system, reason), (titles, mut delays)) in groups {
+        delays.dedup();
+        let (titles, delays) = (titles.join("; "), delays.join(", "));
+        text += &format!("| {system} | {titles} | {delays} | {reason} |\n");
     }
     text
 }
@@ -120,13 +151,12 @@ fn with_spread(samples: &Samples) -> String {
     let brackets = match unit {
         MetricUnit::Percent | MetricUnit::Verdict => {
             format!(
-                "{} of {count}",
+                "{}/{count}",
                 samples.sorted.iter().filter(|it| **it > 0.0).count()
             )
         }
-        _ if count == 1 => "1 sample".to_owned(),
-        _ if low == high => format!("{count} samples"),
-        _ => format!("{low} to {high}, {count} samples"),
+        _ if low == high => format!("n={count}"),
+        _ => format!("{low}–{high}, n={count}"),
     };
     format!("{value} ({brackets})")
 }

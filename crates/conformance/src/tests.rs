@@ -25,6 +25,7 @@ fn each_preset_predicts_what_was_measured_or_the_miss_is_listed() {
 #[test]
 fn the_page_shows_what_was_measured() {
     expect_file![files::whole(files::PAGE)].assert_eq(&page::page(&TABLES));
+    expect_file![files::whole(files::RESULTS)].assert_eq(&page::results(&TABLES));
 }
 
 #[test]

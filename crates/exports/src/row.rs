@@ -30,56 +30,56 @@ macro_rules! columns {
 }
 
 columns! {
-    /// The record's place in the run, from 0.
+    /// Zero-based record index.
     number,
-    /// When it happened, in milliseconds of the run.
+    /// Simulated time in milliseconds.
     ms,
-    /// The number of the record that made it happen. For a message that arrives, this is its sending.
+    /// Index of the causing record; for a delivery, the send.
     cause,
-    /// What kind of record it is.
+    /// Record kind.
     kind,
-    /// The sentence that the page shows, if there is one. It is for people, and its words can change.
+    /// Human-readable description, which may change between releases.
     says,
-    /// The client at which it happens.
+    /// Client where the event occurs.
     client,
-    /// The replica at which it happens.
+    /// Replica where the event occurs.
     node,
-    /// Another replica that it is about.
+    /// Other replica involved.
     other_node,
-    /// The number of the record with which the client's operation began.
+    /// Index of the operation's `invoked` record.
     operation,
-    /// What the operation does: read, set, add, insert, remove or call.
+    /// Operation type: read, set, add, insert, remove or call.
     does,
-    /// The kind of message.
+    /// Message kind.
     message,
-    /// Where a message comes from, or one side of the links.
+    /// Sender, or one side of the affected links.
     from,
-    /// Where a message goes, or the other side of the links.
+    /// Receiver, or the other side.
     to,
-    /// The key, or a list of keys that are read together.
+    /// Key, or list of keys read together.
     key,
-    /// The value that is written or shown: a number, a text, or a list of a set's items.
+    /// Number, string, or list of set elements.
     value,
-    /// The number of the write.
+    /// Write ID.
     write,
-    /// The number of another write, which the replica had before.
+    /// ID of the write the replica held before.
     other_write,
-    /// The value's version, in the order that the protocol itself uses.
+    /// The value's version, in the protocol's own ordering.
     version,
-    /// Which log, from 1, if there are several.
+    /// One-based partition, if there are several.
     partition,
     /// The leader's epoch.
     epoch,
-    /// The log entry, or the last one if it is about several.
+    /// Log index; the last of a batch.
     entry,
-    /// How many entries or updates the message carries.
+    /// Number of entries or updates in the message.
     entries,
-    /// How it came out, in a few words.
+    /// Short description of the outcome.
     result,
-    /// When the message is due. A message that will be lost has none.
+    /// Scheduled delivery time; absent if the message will be lost.
     due_ms,
-    /// A duration: of the message, of a link's slowdown, of a clock's lead or of a replica's lag.
+    /// Message delay, link slowdown, clock offset or replica lag.
     by_ms,
-    /// The time of a backup, or the time since which nothing has changed.
+    /// Time of the backup, or of the last change.
     since_ms,
 }

@@ -81,24 +81,22 @@ macro_rules! figures {
 
 /// How stale reads are. Each period has these figures.
 pub const READS: &[Figure; 5] = figures! {
-    /// Of the reads that began `after_us` after the newest write to the key was acknowledged: those that missed this write,
-    /// whoever made it.
+    /// Reads that missed the key's newest write, among those starting `after_us` after its acknowledgement.
     "missed_newest_write", msg!("anybody’s write"), Always, Some(Linearizable), Curve(|reads| reads.any_reads);
-    /// The same for the reader's own latest write to the key.
+    /// The same for the reader's own latest write.
     "missed_own_write", msg!("the reader’s own write"), Always, Some(ReadYourWrites), Curve(|reads| reads.own_reads);
-    /// Of all values that were read: those that missed a write that had been acknowledged before the read began.
+    /// Values read that missed a write acknowledged before the read began.
     "stale_reads", msg!("anybody’s write, at any time"), Always, Some(Linearizable), Reads(|reads| reads.stale);
-    /// Of the values that a client read after it had written that key: those that missed its latest write.
+    /// Values read that missed the reader's latest write, among keys it had written.
     "reads_without_own_write", msg!("the reader’s own write, at any time"), Always, Some(ReadYourWrites), Reads(|reads| reads.missed_own);
-    /// The values that were older than this: they missed a write that had been acknowledged for longer when the read began.
-    /// A read only counts if the first write of its run is so old.
+    /// Values read that missed a write acknowledged more than this long before. Reads count only once the run's first write is
+    /// that old.
     "older_than_{}_ms", msg!("a write that is more than {} old"), IfAny, Some(Linearizable), Ages;
 };
 
 /// How long operations take. Each period and each region with clients has these figures.
 pub const LATENCIES: &[Figure] = figures! {
-    /// How long writes took until the client heard "done": 50 %, 99 % and 99.9 % took no longer. A write without an answer
-    /// counts with `client_timeout_ms`, after which its client gives up. The table then says "over 2 s".
+    /// Time to acknowledgement. A timeout counts as `client_timeout_ms`, shown as "over 2 s".
     "write_latency", msg!(context: "plural noun", "writes"), Always, None, Latency([Timed::Writes, Timed::WritesAfterFault]);
     /// The same for reads.
     "read_latency", msg!(context: "plural noun", "reads"), Always, None, Latency([Timed::Reads, Timed::ReadsAfterFault]);
@@ -106,66 +104,61 @@ pub const LATENCIES: &[Figure] = figures! {
 
 /// Operations that did not get what they asked for.
 pub const OPERATIONS: &[Figure] = figures! {
-    /// The writes that were refused. The latencies leave them out.
+    /// Rejected writes, excluded from latencies.
     "writes_refused", msg!("writes that are refused"), IfAny, None, Part(|it| (it.writes.refused, it.writes.all()));
-    /// The writes that got no answer in time. If the run ends first, a write only counts once it has waited for half of
-    /// `client_timeout_ms`.
+    /// Writes that timed out, or had waited half of `client_timeout_ms` when the run ended.
     "writes_unanswered", msg!("writes without an answer"), IfAny, None, Part(|it| (it.writes.unanswered(), it.writes.all()));
-    /// The reads that were refused.
+    /// Rejected reads.
     "reads_refused", msg!("reads that are refused"), IfAny, None, Part(|it| (it.reads.refused, it.reads.all()));
-    /// The reads that got no answer in time, counted as for writes.
+    /// Reads that timed out, counted as for writes.
     "reads_unanswered", msg!("reads without an answer"), IfAny, None, Part(|it| (it.reads.unanswered(), it.reads.all()));
-    /// Of the reads with a lag budget: those that returned a value older than that.
+    /// Reads that exceeded their lag budget, among those with one.
     "", msg!("reads that are older than their budget"), Always, None,
     Part(|it| stats(it, BoundedStaleness).map_or((0, 0), |stats| (stats.violations, stats.tested)));
 };
 
 /// Acknowledged writes that a conflict drops.
 pub const CONFLICTS: &[Figure] = figures! {
-    /// Of the acknowledged writes: those that were dropped without a word, because another write conflicted with them. They
-    /// are not among the lost writes.
+    /// Acknowledged writes silently discarded by conflict resolution. Not counted as lost writes.
     "dropped_writes", msg!("in whole runs"), IfAny, Some(NoSilentOverwrite), Share(|it| Some(&it.dropped));
-    /// If something fails: the same until then.
+    /// The same before the first fault, if any.
     "dropped_writes_before_fault", msg!("until something fails"), Always, Some(NoSilentOverwrite),
     Share(|it| it.has_faults().then_some(&it.usually_dropped));
 };
 
 /// What a failure costs.
 pub const FAILURES: &[Figure] = figures! {
-    /// The runs that lost an acknowledged write. With many leaders, this includes the writes that only a region has whose
-    /// leader is still down when the run ends, even if a newer write has replaced them. The promise "Acknowledged writes
-    /// survive" is only broken by writes that are lost for good.
+    /// Includes multi-leader writes, even superseded ones, held only in a region whose leader is still down at the end. Only
+    /// permanent losses break "Acknowledged writes survive".
     "lost_writes_runs", msg!("Runs that lose an acknowledged write"), Always, Some(NoAckedWriteLost), Share(|it| Some(&it.lost_writes.some));
-    /// Of these runs: those in which some of the writes come back if their leader does.
+    /// Runs with recoverable losses, among runs with losses.
     "lost_writes_may_return", msg!("Of these: it returns if its leader does"), IfAny, None, Share(|it| Some(&it.may_return));
-    /// How many such writes a run lost, if it lost any: the median.
+    /// Median over runs with losses.
     "lost_writes_typical", msg!("Writes lost in such a run: median"), IfAny, None, Median(|it| &it.lost_writes);
-    /// The most that a run lost.
+    /// Maximum.
     "lost_writes_worst", msg!("Writes lost in such a run: most so far"), IfAny, Some(NoAckedWriteLost), Worst(|it| &it.lost_writes);
-    /// How far back the losses go (recovery point, RPO): from the acknowledgement of the earliest lost write to the crash.
-    /// The median of the runs that lost a write.
+    /// Recovery point (RPO): time from the earliest lost write's acknowledgement to the crash. Median over runs with losses.
     "lost_typical_us", msg!("Age of the oldest lost write: median"), IfAny, None, Median(|it| &it.lost_us);
-    /// The same in the worst run.
+    /// Maximum.
     "lost_worst_us", msg!("Age of the oldest lost write: most so far"), IfAny, Some(NoAckedWriteLost), Worst(|it| &it.lost_us);
-    /// The runs with an outage: a time in which all clients of a region can't write some key, even if nobody there wants to.
-    /// Other regions may still write. Without regions, nobody can write.
+    /// An outage is a period when no client of some region (or, without regions, no client) can write some key, whether or not
+    /// any tries.
     "outage_runs", msg!("Runs with an outage"), Detail, None, Share(|it| Some(&it.outage_us.some));
-    /// How long all outages of a run took together: the median of those runs.
+    /// Total downtime. Median over runs with outages.
     "outage_typical_us", msg!("All outages of a run together: median"), Detail, None, Median(|it| &it.outage_us);
-    /// The same in the worst run.
+    /// Maximum.
     "outage_worst_us", msg!("All outages of a run together: most"), Detail, None, Worst(|it| &it.outage_us);
-    /// The longest outage of a run (recovery time, RTO): the median of those runs. If clients are in several regions, the
-    /// label says "a region can’t write".
+    /// Recovery time (RTO): a run's longest outage. Median over runs with outages. With clients in several regions, labelled "a
+    /// region can’t write".
     "longest_outage_typical_us", msg!("Time in which nobody can write: median"), Always, None, Median(|it| &it.longest_outage_us);
-    /// The same in the worst run.
+    /// Maximum.
     "longest_outage_worst_us", msg!("Time in which nobody can write: most"), IfAny, None, Worst(|it| &it.longest_outage_us);
-    /// Of the runs with an outage: those in which it lasted until the run ended. It may take longer than was measured. Then
-    /// the table says "at least", and a longer run (`/limits/time_ms`) tells more.
+    /// Among runs with outages. Durations are then lower bounds ("at least"): raise `/limits/time_ms`.
     "outage_unended_runs", msg!("Outages that last until the run ends"), Detail, None, Share(|it| Some(&it.unended_outages));
-    /// After a failure: the longest time of a run in which a client waited for one answer, or in which all its writes or all
-    /// its reads failed. The median. This needs no outage: a client that asks a dead replica waits until it gives up.
+    /// After a fault, a run's longest wait for one response, or period in which all of a client's writes or reads failed. Can
+    /// occur without an outage, as when waiting on a dead replica.
     "longest_wait_typical_us", msg!("Longest wait of a client: median"), IfAny, None, Median(|it| &it.longest_wait_us);
-    /// The same in the worst run.
+    /// Maximum.
     "longest_wait_worst_us", msg!("Longest wait of a client: most"), Detail, None, Worst(|it| &it.longest_wait_us);
 };
 

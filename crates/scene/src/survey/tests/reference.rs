@@ -6,44 +6,37 @@ use replication::survey::{BUDGETS_US, LATE_US, MOMENTS_US};
 use crate::quantity::{duration, listed};
 use crate::survey::figures::*;
 
-const HEAD: &str = "# The numbers of a survey
+const HEAD: &str = "# Survey metrics
 
 <!-- Generated from crates/scene/src/survey/figures.rs. -->
 
-**Compare** on the page and `replicascope survey` show the same table. The page shows the main rows until you tick \
-\"Show all numbers and settings\". `--format json` and `--format csv` have the same numbers under the names below.
-
-The share of something that never happened is 0. Its amounts, such as `lost_writes_typical`, are left out. No number \
-includes a run that stopped early at a limit.
+`replicascope survey` and the web app's **Compare** report these metrics. If an event never occurred, its share is 0 and its
+amounts, such as `lost_writes_typical`, are omitted. Runs that stop early at a limit are excluded.
 ";
 
 const FIELDS: &str = "
 ## Before and after a failure
 
-Something fails if a replica crashes or is paused, or if a link is cut or slow. After that, a system has fewer replicas, \
-or no leader. So the table has stale reads and latencies twice: until something fails, and after that. The page's chart \
-shows the first period.
+The table splits stale reads and latencies at the first fault: a crash, a pause, or a cut or slow link. The web app's chart
+shows the period before it. In JSON and CSV, plain names cover whole runs, and the periods add `_before_fault` or
+`_after_fault`: `stale_reads_before_fault`, `write_latency_after_fault_p50_us`.
 
-In JSON and CSV, the plain name is about whole runs. If something fails, `_before_fault` and `_after_fault` follow it: \
-`stale_reads_before_fault`, `write_latency_after_fault_p50_us`. After a failure, only operations that got an answer have \
-a latency: outages tell more.
-
-If people write often, the newest write is only old while nobody can write. So after a failure, reads \"1 s after the \
-newest write\" may tell of outages only. The table then says \"mostly during outages\".
+Latencies after a fault cover only answered operations, so check the outages too. Under frequent writes, the newest write
+grows old only during an outage. The table marks the affected rows \"mostly during outages\".
 
 ## The fields of a measurement
 
 | Field | Meaning |
 |---|---|
-| `figure` | Its name |
-| `value` | A share from 0 to 1, microseconds, or a count. The table shows shares in percent |
-| `low`, `high` | Its confidence interval (95 %), if it has one. `high` is missing if there are too few values to know it. The table then says \"61 ms or more\" |
-| `of` | How many reads, operations or runs it is about |
-| `after_us` | Of reads after a write: the shortest and the longest time since that write. CSV has `after_from_us` and `after_to_us` |
-| `seeds` | The smallest seeds that show it, three at most. The table has the first |
-| `region` | Of latencies of one region: its name |
+| `figure` | Metric name |
+| `value` | Share from 0 to 1, microseconds, or count |
+| `low`, `high` | 95 % confidence interval, if any. With too few samples, `high` is absent and the table says \"or more\" |
+| `of` | Number of reads, operations or runs sampled |
+| `after_us` | Bounds of the time since the write. In CSV, `after_from_us` and `after_to_us` |
+| `seeds` | Up to three lowest seeds that reproduce it. The table shows the first |
+| `region` | Region of a regional latency |
 
-CSV has a row for each measurement, which begins with `file` and `title`. The JSON has a list for each scenario:
+CSV has one row per measurement, starting with `file` and `title`. JSON has one entry per scenario (abridged):
 
 ```json
 {
@@ -59,22 +52,20 @@ CSV has a row for each measurement, which begins with `file` and `title`. The JS
 }
 ```
 
-Use `figures`, and ignore names that you don't know: later versions may have more. `counts` is what `merge` needs. It has \
-only whole numbers, and can change with each version of Replicascope.
+Read `figures`, and ignore unknown names: releases may add more. `counts` holds integer counters for `merge`, and may
+change in any release.
 
 ## Confidence intervals
 
-They are over runs. What happens within one run is not independent: if a link is slow, all reads of that run may be stale. \
-So an interval takes into account how much the runs differ. If you want a narrower one, use more seeds, not longer runs. A \
-percentile has an upper end only if about five independent values lie above it: for p99.9 that takes about 5,000 of them. No \
-interval can allow for an event that is too rare to occur in any of the runs.
+Intervals are computed across runs, because events within a run are correlated: one slow link can make every read stale.
+To narrow them, use more seeds rather than longer runs. A percentile's upper bound needs about five independent samples
+above it, or about 5,000 in total for p99.9. No interval accounts for events too rare to occur in any run.
 ";
 
-const OF_LATENCIES: &str = "Latencies are exact up to 255 µs. Longer ones are within 0.4 %.
+const OF_LATENCIES: &str = "Latencies are exact up to 255 µs, and within 0.4 % above that.
 
-A client far from the leader waits longer, so the median of all clients can be a time that no client sees. If clients are \
-in several regions, the table has the latencies of each region instead. JSON and CSV have both, and the names for a region \
-begin with `region_`.";
+With clients in several regions, the table shows latencies per region, because the overall median may match no client.
+JSON and CSV have both, with the prefix `region_` for regional metrics.";
 
 fn row(figure: &Figure) -> String {
     let name = figure.name;
@@ -112,22 +103,22 @@ fn row(figure: &Figure) -> String {
 #[test]
 fn the_reference_has_each_figure() {
     let of_reads = format!(
-        "Times since a write are in ten groups for each decade: from 100 to 125 ms, to 160 ms, to 200 ms, and so on. JSON and CSV \
-         have all groups. The table has those at {}, and the group from {} on in which most reads missed the write.",
+        "Time since a write has ten buckets per decade (100, 125, 160, 200 ms, …). JSON and CSV \
+         have all buckets. The table shows those at {}, and the stalest bucket from {} up.",
         listed(&MOMENTS_US.map(duration)),
         duration(LATE_US)
     );
     let mut text = HEAD.to_owned();
     for (title, figures, notes) in [
-        ("Reads that miss a write", &READS[..], &*of_reads),
-        ("How long it takes", LATENCIES, OF_LATENCIES),
-        ("When something fails", FAILURES, ""),
-        ("In whole runs", OPERATIONS, ""),
-        ("Writes that a conflict drops", CONFLICTS, ""),
+        ("Stale reads", &READS[..], &*of_reads),
+        ("Latency", LATENCIES, OF_LATENCIES),
+        ("Data loss and outages", FAILURES, ""),
+        ("Failed operations", OPERATIONS, ""),
+        ("Conflicts", CONFLICTS, ""),
         ("Runs that break a promise", PROMISES, ""),
     ] {
         text += &format!("\n## {title}\n\n");
-        text += "| In the table | Meaning | Unit | In JSON and CSV |\n|---|---|---|---|\n";
+        text += "| Label | Meaning | Unit | JSON/CSV name |\n|---|---|---|---|\n";
         text.extend(figures.iter().map(row));
         if !notes.is_empty() {
             text += &format!("\n{notes}\n");
