@@ -299,6 +299,11 @@ fn an_explanation_names_the_fault() {
             "did not know that n2 had replaced it as the leader",
         ),
         ("old-leader.json", "L had been cut off at 1.000 s"),
+        ("comes-back.replicascope", "had gone to the old leader"),
+        (
+            "two-clocks.replicascope",
+            "newer than #2: the clock of cass2 was wrong",
+        ),
         ("stale-standby.replicascope", "was down when #2 was written"),
     ] {
         let said = replicascope(&["run", &path(file)], b"").stdout;
@@ -315,12 +320,12 @@ fn a_survey_that_does_not_show_the_story_says_so_also_after_a_merge() {
         (
             "duplicate.replicascope",
             "/seed=1",
-            "about “At most once”, which a survey does not judge",
+            "about “At most once”, which a survey does not check",
         ),
         (
             "head.replicascope",
             "/reads/policy=leader",
-            "don't play the file's story: none breaks “Causal convergent”",
+            "No run breaks “Causal convergent”, which the file's",
         ),
     ] {
         let arguments = [
@@ -395,5 +400,108 @@ fn a_time_says_if_its_preset_has_not_met_a_server() {
                 "{said}"
             );
         }
+    }
+}
+
+/// The ids of the fixes that hold, in their order. Those with a remark have a star.
+fn holding(file: &str, promise: &str) -> Vec<String> {
+    let given = replicascope(&["fixes", file, "--promise", promise, "--json"], b"");
+    let answer: Json = serde_json::from_str(&given.stdout).expect("JSON");
+    let tried = answer["tried"][promise].as_array().expect("it is broken");
+    let id = |it: &Json| {
+        it["fix"]["id"].as_str().expect("an id").to_owned()
+            + if it["remark"].is_null() { "" } else { "*" }
+    };
+    tried
+        .iter()
+        .filter(|it| it["finding"] == "holds")
+        .map(id)
+        .collect()
+}
+
+#[test]
+fn no_false_cure_holds_if_the_clients_go_on() {
+    let routes = [
+        "leader_reads",
+        "one_read",
+        "confirmed_reads",
+        "session_token",
+    ];
+    for (file, promise, real, false_ones) in trials::sweep([
+        (
+            "lost-order.replicascope",
+            "read_your_writes",
+            "semi_sync*",
+            &routes[..],
+        ),
+        (
+            "stale-standby.replicascope",
+            "read_your_writes",
+            "sync",
+            &routes,
+        ),
+        (
+            "comes-back.replicascope",
+            "linearizable",
+            "fencing",
+            &routes[..2],
+        ),
+        (
+            "isolated.replicascope",
+            "linearizable",
+            "quorum",
+            &routes[..2],
+        ),
+        (
+            "isolated.replicascope",
+            "no_acked_write_lost",
+            "quorum",
+            &["fencing"],
+        ),
+        (
+            "isolated.json",
+            "no_acked_write_lost",
+            "quorum",
+            &["fencing"],
+        ),
+        (
+            "acks-one.replicascope",
+            "linearizable",
+            "quorum",
+            &["fencing", "majority_promotion"],
+        ),
+        (
+            "killed-commit.replicascope",
+            "monotonic_reads",
+            "visible_on_ack",
+            &["majority_promotion"],
+        ),
+        (
+            "patroni-watchdog.json",
+            "no_acked_write_lost",
+            "quorum",
+            &["fencing"],
+        ),
+    ]) {
+        let all = holding(&path(file), promise);
+        let holds = |id: &&str| {
+            all.iter()
+                .any(|it| it == id || it.strip_suffix('*') == Some(id))
+        };
+        assert!(
+            holds(&real) && !false_ones.iter().any(holds),
+            "{file}: {all:?}"
+        );
+    }
+}
+
+#[test]
+fn the_cure_of_the_cause_comes_first() {
+    for (file, cure) in trials::sweep([
+        ("statement-diverges".to_owned(), "logical_rows*"),
+        (path("stuck-replay.replicascope"), "lag_budget*"),
+        (path("empty-replica.replicascope"), "refuse_stale_reads*"),
+    ]) {
+        assert_eq!(holding(&file, "linearizable")[0], cure);
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! The whole search takes seconds, and is one click further ([`crate::searches::fixes`]). This takes the first change that theory
 //! suggests, that keeps the promise in this run, in a few others and with other timings, and that breaks no other promise
-//! here. It leaves out what the scenario's real system does not have, and what fails every write.
+//! here. It leaves out what the scenario's real system does not have, and what leaves clients unable to write.
 
 use std::sync::Arc;
 
@@ -43,6 +43,7 @@ pub fn best_fix(scenario: &Scenario, broken: &dyn Run, promise: PromiseId) -> Op
     let (sure, others): (Vec<_>, Vec<_>) = fixes::candidates_in(broken, promise)
         .into_iter()
         .partition(|fix| scene::is_round(scenario) && is_sure(fix));
+    let incident = fixes::sample(broken.scenario(), broken.seed()..broken.seed() + 1);
     let all = sure.into_iter().chain(others);
     'fixes: for fix in all.filter(|fix| system.lacking(fix).is_none()) {
         let changed = Arc::new(fix.applied_to(scenario).ok()?);
@@ -53,8 +54,8 @@ pub fn best_fix(scenario: &Scenario, broken: &dyn Run, promise: PromiseId) -> Op
         }
         let is_new = |other| is_broken(own.as_ref(), other) && !is_broken(broken, other);
         let is_kept = matches!(own.foreseen_of(promise).state, State::Kept | State::AtRisk);
-        let fails_every_write = acknowledges(broken) && !acknowledges(own.as_ref());
-        if !is_kept || fails_every_write || PromiseId::all().any(is_new) {
+
+        if !is_kept || PromiseId::all().any(is_new) {
             continue;
         }
         let mut others = Sample::default();
@@ -64,7 +65,7 @@ pub fn best_fix(scenario: &Scenario, broken: &dyn Run, promise: PromiseId) -> Op
                 continue 'fixes;
             }
         }
-        let mut retimed = Retimed::new(scenario, &changed, &others);
+        let mut retimed = Retimed::new(scenario, &changed, &others).curing(&incident);
         while let Some(task) = retimed.next_task(promise) {
             let mut sample = Sample::default();
             for seed in task.range() {
@@ -72,7 +73,7 @@ pub fn best_fix(scenario: &Scenario, broken: &dyn Run, promise: PromiseId) -> Op
             }
             retimed.take(sample);
         }
-        if retimed.broken(promise).is_none() {
+        if retimed.broken(promise).is_none() && retimed.serves_writes() {
             return Some(fix);
         }
     }
@@ -87,12 +88,6 @@ fn last_reader(run: &dyn Run) -> Option<ClientId> {
             Kind::Saw { op, .. } => Some(op.client),
             _ => None,
         })
-}
-
-fn acknowledges(run: &dyn Run) -> bool {
-    run.records()
-        .iter()
-        .any(|record| matches!(record.kind, Kind::Acknowledged { .. }))
 }
 
 #[cfg(test)]

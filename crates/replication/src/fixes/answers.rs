@@ -1,62 +1,75 @@
 //! Whether clients got their answers. A promise is easy to keep if they get none, so verdicts have to know.
 
 use serde::{Deserialize, Serialize};
-use text::msg;
 
 use super::trial::Price;
-use crate::measure::Operations;
 use crate::primitives::ids::OpId;
 use crate::primitives::ordered::Ordered;
 use crate::promise::PromiseId;
 use crate::run::{End, Run};
-use crate::scenario::Does;
+use crate::scenario::{Does, limits};
 use crate::trace::{Action, Kind, Outcome, Record};
+use crate::view::Role;
 
-/// How many writes and reads of a run succeeded, and how many ended in a failure that their client knows of.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Heard {
-    ok: [u32; 2],
-    failed: [u32; 2],
+/// Whether a change keeps a promise that nothing tests any more. A conflict tests this one, and it is the system that
+/// lets two writes conflict.
+pub(super) fn avoids_conflicts(before: &Price, after: &Price, promise: PromiseId) -> bool {
+    promise == PromiseId::NoSilentOverwrite && after.writes.ok >= before.writes.ok.max(2)
 }
 
-impl Heard {
-    /// Of the run that makes the difference between two counts of writes and reads.
-    pub fn between(before: [Operations; 2], after: [Operations; 2]) -> Self {
-        let more = |count: fn(Operations) -> u32| {
-            [0, 1].map(|kind| count(after[kind]) - count(before[kind]))
-        };
-        Heard {
-            ok: more(|all| all.ok),
-            failed: more(|all| all.refused + all.unknown),
+/// What still works at the end of a run in which the clients go on.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Service {
+    /// The last write of some client was acknowledged.
+    pub writes: bool,
+    /// The last read of some client was answered.
+    reads: bool,
+    /// Some replica leads.
+    leader: bool,
+}
+
+impl Service {
+    pub fn at_end(run: &dyn Run) -> Service {
+        // By client: whether its open operation is a read, and whether its last write and its last read succeeded.
+        let mut clients = [(false, [false; 2]); *limits::CLIENTS.end()];
+        for record in run.records() {
+            match record.kind {
+                Kind::Invoked { op, action } => {
+                    clients[usize::from(op.client.0)].0 = matches!(action, Action::Read { .. })
+                }
+                Kind::Ended { op, outcome } if op.number >= OpId::SCRIPTED => {
+                    let (is_read, succeeded) = &mut clients[usize::from(op.client.0)];
+                    succeeded[usize::from(*is_read)] =
+                        matches!(outcome, Outcome::Written { .. } | Outcome::Answered);
+                }
+                _ => {}
+            }
+        }
+        let [writes, reads] = [0, 1].map(|kind| clients.iter().any(|it| it.1[kind]));
+        let leader = run
+            .nodes()
+            .iter()
+            .any(|node| node.up && node.logs.iter().any(|log| log.role == Role::Leader));
+        Service {
+            writes,
+            reads,
+            leader,
         }
     }
 
-    pub fn of(price: &Price) -> Self {
-        Heard::between(Default::default(), [price.writes, price.reads])
+    /// What works in at least one of two runs.
+    pub fn or(self, other: Service) -> Service {
+        Service {
+            writes: self.writes || other.writes,
+            reads: self.reads || other.reads,
+            leader: self.leader || other.leader,
+        }
     }
 
-    /// How a change cures a promise that nothing tests any more, in words. `None` if it only avoids the test.
-    pub fn cure(self, before: Heard, promise: PromiseId) -> Option<&'static str> {
-        // A conflict tests this promise, and it is the system that lets two writes conflict.
-        let has_no_conflict =
-            promise == PromiseId::NoSilentOverwrite && self.ok[0] >= before.ok[0].max(2);
-        has_no_conflict
-            .then_some(msg!("the writes no longer conflict"))
-            .or_else(|| self.withheld(before))
-    }
-
-    /// What a client no longer gets, if a change turns a success into a failure. The wrong answer is gone, and the client
-    /// knows that it has none.
-    fn withheld(self, before: Heard) -> Option<&'static str> {
-        let words = [
-            msg!("the client no longer hears “done”"),
-            msg!("the client gets no value instead of a wrong one"),
-        ];
-        let mut fewer = (0..2).filter(|kind| self.ok[*kind] < before.ok[*kind]);
-        let is_told = fewer
-            .clone()
-            .all(|kind| self.failed[kind] > before.failed[kind]);
-        fewer.next().filter(|_| is_told).map(|kind| words[kind])
+    /// Whether a change has left the system without a leader, or without the reads that it should cure. Writes may wait for a replica that is down:
+    /// that is the price of synchronous replication.
+    pub fn has_stopped(self, before: Service, needs_reads: bool) -> bool {
+        needs_reads && before.reads && !self.reads || before.leader && !self.leader
     }
 }
 

@@ -1,14 +1,14 @@
 //! Describes what a change did to a run.
 //!
-//! If a change leaves a promise untested, it does not keep the promise. The exceptions are a wrong answer that has
-//! become a failure, and writes that no longer conflict. If a change keeps the promise but breaks another one, the comparison says so.
+//! If a change leaves a promise untested, it does not keep the promise. The exception is writes that no
+//! longer conflict. If a change keeps the promise but breaks another one, the comparison says so.
 
 use serde::{Deserialize, Serialize};
 use text::number::count;
 use text::time::duration;
-use text::tr;
+use text::{msg, tr};
 
-use super::answers::Heard;
+use super::answers::avoids_conflicts;
 use super::trial::{Price, Standing, Trial};
 use crate::measure::{Latency, Operations};
 use crate::promise::{Promise, PromiseId, State};
@@ -36,7 +36,7 @@ pub struct Comparison {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum FixEffect {
-    /// The promise is tested and kept, or its wrong answer has become a failure. No other promise is newly broken.
+    /// The promise is tested and kept. No other promise is newly broken.
     Kept,
     /// The promise is tested and kept, but another promise is newly broken.
     KeptBut,
@@ -104,8 +104,8 @@ pub(super) fn untested_cure(
     after: &Trial,
     promise: PromiseId,
 ) -> Option<&'static str> {
-    Heard::of(&after.price)
-        .cure(Heard::of(&before.price), promise)
+    avoids_conflicts(&before.price, &after.price, promise)
+        .then_some(msg!("the writes no longer conflict"))
         .filter(|_| is_tested(before.standing(promise)) && !is_tested(after.standing(promise)))
 }
 
@@ -191,21 +191,17 @@ const PART_OF_A_TIME: u64 = 20;
 const PART_OF_ALL: u32 = 100;
 /// A share of the work that changed by fewer percentage points than this is not mentioned.
 const POINTS_OF_WORK: u32 = 5;
-/// If the share of failed operations rises by this many percentage points, a verdict mentions it.
+/// If the share of failed operations rises by this many percentage points, the price names it.
 const POINTS_OF_FAILURES: u64 = 10;
 
-/// A sentence if a change makes many more operations fail. That may be all that keeps the promise: a write that gets no
-/// "done" can't be lost, and a read that gets no value can't be stale.
-pub(super) fn failures(before: &Price, after: &Price) -> Option<String> {
-    if let Some([was, is]) = more_fail([&before.writes, &after.writes]) {
-        return Some(tr!(
-            "But {is} % of the writes get no “done” (before: {was} %)"
-        ));
-    }
-    let [was, is] = more_fail([&before.reads, &after.reads])?;
-    Some(tr!(
-        "But {is} % of the reads get no value (before: {was} %)"
-    ))
+/// A clause for writes, and one for reads, if a change makes many more of them fail.
+#[doc(hidden)]
+pub fn failures(before: &Price, after: &Price) -> Vec<String> {
+    let writes = more_fail([&before.writes, &after.writes])
+        .map(|[was, is]| tr!("{is} % of the writes fail (before: {was} %)"));
+    let reads = more_fail([&before.reads, &after.reads])
+        .map(|[was, is]| tr!("{is} % of the reads fail (before: {was} %)"));
+    writes.into_iter().chain(reads).collect()
 }
 
 /// The shares of operations that fail before and after a change, in percent, if the second one is much larger.

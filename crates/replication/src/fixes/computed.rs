@@ -31,6 +31,16 @@ pub(super) fn fitted(id: &str, mut changes: Changes, scenario: &Scenario) -> Opt
     if let Ack::InSync { min: 3.., .. } = settings.ack {
         changes.retain(|(pointer, _)| pointer != fields::ACK_MIN.pointer);
     }
+    // In a long story, the usual reports would make the runs too large to prove anything.
+    if id == "lag_budget"
+        && scenario.limits.time.0 > 100_000_000
+        && !matches!(settings.reads, ReadPolicy::LagBudget { .. })
+    {
+        changes.push((
+            fields::REPORT_MS.pointer.to_owned(),
+            json!(scenario.limits.time.0 / 200_000),
+        ));
+    }
     let means_something = match id {
         // Without faults, no leader is replaced.
         "fencing" | "lease_reads" | "quorum_and_fencing" | "majority_promotion" => {

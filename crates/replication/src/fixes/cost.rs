@@ -95,11 +95,6 @@ impl CostMeter {
         }
     }
 
-    /// How the writes and the reads of all runs so far ended.
-    pub fn ended(&self) -> [Operations; 2] {
-        self.ended
-    }
-
     fn end(&mut self, which: usize, outcome: Outcome, took_us: u64) {
         let counts = &mut self.ended[which];
         counts.pending -= 1;

@@ -5,7 +5,7 @@
 //! some do not help on some runs, and it is useful to see that. [`trial`] runs a scenario to its end, and [`compare`] says what a change did.
 //!
 //! One run proves little, because a change may keep the promise there by luck. A [`FixSearch`] tries each change
-//! on many runs, with other seeds and with other timings.
+//! on many runs, with other seeds, with its clients going on, and with other timings.
 //!
 //! ```
 //! use replication::{fixes, promise::Promise, scenario::Scenario};
@@ -27,18 +27,19 @@ use std::sync::Arc;
 use serde::Serialize;
 use serde_json::Value as Json;
 use text::language::tr_with;
-use text::{msg, tr};
+use text::tr;
 
 use crate::primitives::ids::OpId;
 use crate::primitives::time::SimTime;
 use crate::promise::{Promise, PromiseId};
 use crate::run::{self, Run};
-use crate::scenario::{ProtocolKind, Scenario, ScenarioError};
+use crate::scenario::{ProtocolKind, Scenario, ScenarioError, Stream};
 use crate::trace::{self, Kind};
 
 mod answers;
 mod applications;
 mod attempt;
+mod causes;
 mod compare;
 mod computed;
 mod cost;
@@ -55,10 +56,13 @@ mod timing;
 mod trial;
 mod variants;
 mod verdict;
+mod workload;
+
+use causes::{Causes, RIGHT_CLOCKS};
 
 pub use crate::compat::fixes::*;
 pub use attempt::{Attempt, AttemptOutcome, Locks, Unsolved, differences, from_the_start, solve};
-pub use compare::{Comparison, FixEffect, compare, compare_for, price_changes};
+pub use compare::{Comparison, FixEffect, compare, compare_for, failures, price_changes};
 pub use retimed::Retimed;
 pub use sample::{Sample, sample};
 pub use search::{Finding, FixSearch, Given, SEEDS, Seeds, Task, Tried};
@@ -135,22 +139,27 @@ pub fn candidates_for(scenario: &Scenario, promise: PromiseId) -> Vec<Fix> {
     offered(scenario, promise, None)
 }
 
-/// As [`candidates`], and also the changes that depend on which operations broke the promise in this run. The run must be
+/// As [`candidates`], and also the changes that depend on what broke the promise in this run. The cure of that cause comes first. The run must be
 /// known to its end.
 pub fn candidates_in(run: &dyn Run, promise: impl Into<PromiseId>) -> Vec<Fix> {
     offered(run.scenario(), promise.into(), Some(run))
 }
 
-/// As [`candidates_in`]. It makes the run only if that can add a change.
-fn candidates_under(scenario: &Arc<Scenario>, seed: u64, promise: PromiseId) -> Vec<Fix> {
+/// As [`candidates_in`], with the causes of the violations. It makes the run only if that can add a change.
+fn candidates_under(scenario: &Arc<Scenario>, seed: u64, promise: PromiseId) -> (Vec<Fix>, Causes) {
     let needs_run = matches!(promise, PromiseId::AtMostOnce | PromiseId::WritesResume)
-        || one_read::is_possible(scenario);
-    if scenario.structure.kind != ProtocolKind::SingleLeader || !needs_run {
-        return candidates_for(scenario, promise);
+        || one_read::is_possible(scenario)
+        || workload::has_faults(scenario)
+        || scenario.settings.stream == Stream::Statement;
+    if !needs_run {
+        return (candidates_for(scenario, promise), Causes::NONE);
     }
     let mut run = run::open(Arc::clone(scenario), seed);
     run.seek(SimTime(u64::MAX));
-    candidates_in(run.as_ref(), promise)
+    (
+        candidates_in(run.as_ref(), promise),
+        Causes::behind(run.as_ref(), promise),
+    )
 }
 
 fn offered(scenario: &Scenario, promise: PromiseId, run: Option<&dyn Run>) -> Vec<Fix> {
@@ -164,12 +173,12 @@ fn offered(scenario: &Scenario, promise: PromiseId, run: Option<&dyn Run>) -> Ve
     let known = known.unwrap_or_default();
     let mut results: Vec<Scenario> = Vec::new();
     let mut fixes = Vec::new();
-    // A wrong clock can break any promise.
-    let clocks = (
-        "right_clocks",
-        msg!("With right clocks, a later write gets a later timestamp, and a lease ends in time."),
-    );
-    for &(id, why) in promise.fixes().iter().chain([&clocks]) {
+    let causes = run.map_or(Causes::NONE, |run| Causes::behind(run, promise));
+    for (id, why) in causes
+        .cures()
+        .chain(promise.fixes().iter().copied())
+        .chain([RIGHT_CLOCKS])
+    {
         let entry = known.iter().find(|entry| entry["id"] == id);
         let Some(entry) = entry else { continue };
         let kinds = entry["kinds"].as_array().into_iter().flatten();

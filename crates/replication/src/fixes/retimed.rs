@@ -1,23 +1,29 @@
-//! Tries a change with other timings, to find one with which it breaks the promise.
+//! Tries a change with its clients going on and with other timings, to find a run that repeats the incident.
 
 use std::sync::Arc;
 
-use super::sample::Sample;
+use super::causes::Causes;
+use super::sample::{FIRST_SEEDS, Sample};
 use super::search::Task;
 use super::timing::Timing;
+use super::workload::Workload;
 use crate::promise::PromiseId;
 use crate::scenario::{Does, Scenario};
 
-/// Every timing gets this many seeds before any gets more. A change that cures nothing usually fails under them.
-const FIRST_SEEDS: u64 = 8;
-/// How many events those runs of one timing may have together, roughly.
+/// How many events the first runs of one timing may have together, roughly.
 const FIRST_EVENTS: u64 = 500_000;
+/// The same if the clients go on.
+const WORKLOAD_EVENTS: u64 = 50_000;
 
 /// The runs of a changed story with other timings. Like a [`Search`](super::FixSearch), it does not make them itself.
 #[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub struct Retimed {
     scenario: Arc<Scenario>,
     cases: Vec<Case>,
+    /// By promise: the causes that the change has to keep away.
+    incident: [Causes; PromiseId::COUNT],
+    /// The first runs in which the clients go on.
+    continued: Option<Sample>,
     /// About how many events a run with the story's own times has.
     events_each: u64,
     /// The index of the case that the last task was for.
@@ -42,6 +48,8 @@ impl Retimed {
         let mut retimed = Retimed {
             scenario: Arc::clone(changed),
             cases: Vec::new(),
+            incident: [Causes::ANY; PromiseId::COUNT],
+            continued: None,
             events_each: sample.events() / sample.len().max(1) as u64,
             at: 0,
         };
@@ -50,6 +58,9 @@ impl Retimed {
             true => 2 * sample.events(),
             false => sample.events() / 2 / paces.len() as u64,
         };
+        for timing in Timing::continued(story, changed) {
+            retimed.add(timing, sample.events() / 16, timing.has_long_faults());
+        }
         if patience_matters(sample, changed) {
             for timing in Timing::as_written(story, changed).patient(changed) {
                 retimed.add(timing, events_max, false);
@@ -61,12 +72,45 @@ impl Retimed {
         retimed
     }
 
+    /// From now on, only the causes of these runs without the change count against it.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn curing(mut self, before: &Sample) -> Self {
+        for promise in PromiseId::all().filter(|it| before.causes(*it) != Causes::NONE) {
+            self.incident[promise.number()] = before.causes(promise);
+        }
+        self
+    }
+
+    /// Also looks for what the change leaves open, with clients that are busier than the story's.
+    pub(super) fn with_bursts(mut self, story: &Scenario) -> Self {
+        for timing in Timing::busy(story, &self.scenario) {
+            self.add(timing, WORKLOAD_EVENTS, false);
+        }
+        self
+    }
+
+    /// The first runs in which the clients go on, once they are made.
+    pub(super) fn continued(&self) -> Option<&Sample> {
+        self.continued.as_ref()
+    }
+
+    /// Whether clients can still write after the story.
+    #[doc(hidden)]
+    pub fn serves_writes(&self) -> bool {
+        self.continued().is_some_and(|it| it.service().writes)
+    }
+
+    /// The causes that break the promise in any of its runs.
+    pub(super) fn causes(&self, promise: PromiseId) -> Causes {
+        self.cases
+            .iter()
+            .fold(Causes::NONE, |all, it| all.and(it.sample.causes(promise)))
+    }
+
     /// Leaves a timing out if it changes nothing, or if the scenario does not allow it.
     fn add(&mut self, timing: Timing, events_max: u64, may_need_patience: bool) {
-        let changes = timing.changes(&self.scenario);
-        let pairs = changes.iter();
-        let pairs = pairs.map(|(pointer, value)| (pointer.as_str(), value.clone()));
-        if let (Ok(scenario), false) = (self.scenario.with_all(pairs), changes.is_empty()) {
+        if let Some(scenario) = timing.applied_to(&self.scenario) {
             self.cases.push(Case {
                 timing,
                 scenario: Arc::new(scenario),
@@ -92,6 +136,10 @@ impl Retimed {
     pub fn take(&mut self, sample: Sample) {
         let case = &mut self.cases[self.at];
         case.sample.append(sample);
+        if self.at == 0 && case.timing.workload.is_some() && case.sample.len() as u64 == FIRST_SEEDS
+        {
+            self.continued = Some(case.sample.clone());
+        }
         if case.may_need_patience && patience_matters(&case.sample, &case.scenario) {
             case.may_need_patience = false;
             let (timing, events_max) = (case.timing, case.events_max);
@@ -101,14 +149,18 @@ impl Retimed {
         }
     }
 
-    /// A timing with which the promise is broken, and a seed that shows it.
+    /// A timing with which the incident happens again, and a seed that shows it.
     pub fn broken(&self, promise: PromiseId) -> Option<(Timing, u64)> {
-        let found = self.cases.iter().filter_map(|case| {
-            let seed = case
+        let cases = self
+            .cases
+            .iter()
+            .filter(|it| !matches!(it.timing.workload, Some(Workload::Bursts(_))));
+        let found = cases.filter_map(|case| {
+            let (seed, _) = case
                 .sample
-                .standings_of(promise)
-                .position(|(_, broken)| broken)?;
-            Some((case.timing, seed as u64))
+                .violations(promise)
+                .find(|(_, causes)| causes.repeat(self.incident[promise.number()]))?;
+            Some((case.timing, seed))
         });
         // This is the one that is found first, whichever promises were tried before.
         found.min_by_key(|(_, seed)| *seed >= FIRST_SEEDS)
@@ -131,8 +183,13 @@ impl Retimed {
                 .time
                 .0
                 .div_ceil(self.scenario.limits.time.0);
-            let at_once = FIRST_EVENTS / (self.events_each * longer).max(1);
-            match events < FIRST_EVENTS {
+            let first_events = if case.timing.workload.is_some() {
+                WORKLOAD_EVENTS
+            } else {
+                FIRST_EVENTS
+            };
+            let at_once = first_events / (self.events_each * longer).max(1);
+            match events < first_events || self.continued.is_none() {
                 true => FIRST_SEEDS.saturating_sub(tried).min(at_once.max(1)),
                 false => 0,
             }

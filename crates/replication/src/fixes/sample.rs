@@ -6,7 +6,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::answers::{Heard, is_cut_short, serves};
+use super::answers::{Service, is_cut_short, serves};
+use super::causes::Causes;
 use super::cost::CostMeter;
 use super::trial::Price;
 use crate::measure::{Meter, Metered};
@@ -17,14 +18,18 @@ use crate::scenario::Scenario;
 
 /// The size of a task, in events, roughly. A search can stop between two tasks.
 const TASK_EVENTS: u64 = 200_000;
+/// Every timing gets this many seeds before any gets more. A change that cures nothing usually fails under them.
+pub(super) const FIRST_SEEDS: u64 = 8;
 
 /// The results of a scenario under the first seeds, from 0 on. It needs only a few bytes for each seed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sample {
     /// By seed: which promises were tested, and which were broken, as bits.
     seeds: Vec<(u32, u32)>,
-    /// By seed: what clients heard.
-    heard: Vec<Heard>,
+    /// For each promise that a seed breaks: the seed, the number of the promise, and the causes.
+    causes: Vec<(u32, u8, Causes)>,
+    /// What works at the end of one of the first runs.
+    service: Service,
     /// Whether the time of some run was up before a client had taken all its steps.
     is_cut_short: bool,
     /// For writes and for reads: whether some run [served](serves) them. Noted only if the scenario has a goal.
@@ -58,6 +63,13 @@ impl Sample {
             let is_tested = verdict.state != State::Unknown && verdict.checked > 0;
             tested |= u32::from(is_broken || is_tested) << promise.number();
             broken |= u32::from(is_broken) << promise.number();
+            if is_broken {
+                self.causes.push((
+                    self.seeds.len() as u32,
+                    promise.number() as u8,
+                    Causes::in_run(run, promise),
+                ));
+            }
         }
         let goal = run.scenario().goal.as_ref();
         if goal.is_some_and(|goal| goal.stale_reads.is_some()) {
@@ -75,9 +87,11 @@ impl Sample {
         self.seeds.push((tested, broken));
         self.is_cut_short |= is_cut_short(run);
         self.events += run.records().len() as u64;
-        let before = self.cost.ended();
+
         self.cost.add(run.records(), run.scenario());
-        self.heard.push(Heard::between(before, self.cost.ended()));
+        if run.seed() < FIRST_SEEDS {
+            self.service = self.service.or(Service::at_end(run));
+        }
     }
 
     fn note_served(&mut self, [writes, reads]: [bool; 2]) {
@@ -91,7 +105,10 @@ impl Sample {
         self.stale
             .extend(stale.map(|(seed, reads)| (before + seed, reads)));
         self.seeds.extend(following.seeds);
-        self.heard.extend(following.heard);
+        let causes = following.causes.into_iter();
+        self.causes
+            .extend(causes.map(|(seed, promise, causes)| (before + seed, promise, causes)));
+        self.service = self.service.or(following.service);
         self.is_cut_short |= following.is_cut_short;
         self.note_served(following.served);
         self.events += following.events;
@@ -144,9 +161,23 @@ impl Sample {
         (reads, self.stale.first().map(|(seed, _)| u64::from(*seed)))
     }
 
-    /// For each seed, what clients heard.
-    pub(super) fn heard(&self) -> &[Heard] {
-        &self.heard
+    /// The seeds that break a promise, each with the causes.
+    pub(super) fn violations(&self, promise: PromiseId) -> impl Iterator<Item = (u64, Causes)> {
+        let all = self
+            .causes
+            .iter()
+            .filter(move |it| usize::from(it.1) == promise.number());
+        all.map(|(seed, _, causes)| (u64::from(*seed), *causes))
+    }
+
+    /// The causes that break a promise under any seed.
+    pub(super) fn causes(&self, promise: PromiseId) -> Causes {
+        self.violations(promise)
+            .fold(Causes::NONE, |all, (_, causes)| all.and(causes))
+    }
+
+    pub(super) fn service(&self) -> Service {
+        self.service
     }
 
     /// Whether the time of some run was up before a client had taken all its steps.

@@ -1,8 +1,9 @@
 //! Searches for changes that keep a promise, in this run and in others of its kind.
 //!
 //! A change may keep a promise on one run by luck. So each change is first tried on the run that people look
-//! at. Unless it breaks the promise there, it is tried under many other seeds, and then with other [timings](Timing). It holds
-//! if it keeps the promise in all these runs. If no single change holds, pairs of changes are tried.
+//! at. Unless it breaks the promise there, it is tried under many other seeds, then with its clients going on, and with
+//! other [timings](Timing). It holds if the incident stays away in all these runs, and the system still works afterwards.
+//! If no single change holds, pairs of changes are tried.
 //!
 //! A change can make clients wait longer. If a run then ends before they have finished, the change gets more time, and its
 //! runs begin again.
@@ -15,17 +16,21 @@ use std::sync::Arc;
 
 use serde::Serialize;
 use serde_json::Value as Json;
+
 use text::language::joined;
 use text::number::grouped;
 use text::{tr, trn};
 
-use super::compare::{self, FixEffect, does_less, failures};
+use super::answers::Service;
+use super::causes::Causes;
+use super::compare::{self, FixEffect, does_less};
 use super::pairs::{self, PAIRS_OFFERED};
 use super::retimed::Retimed;
-use super::sample::{Sample, sample};
-use super::systems::{InSystem, RealSystem};
+use super::sample::{FIRST_SEEDS, Sample, sample};
+use super::systems::{InSystem, RealSystem, changes_only_clients};
 use super::timing::Timing;
 use super::trial::{Price, Standing, Trial, trial};
+use super::workload::has_faults;
 use super::{Fix, TIME_LIMIT, candidates_under, differs};
 use crate::primitives::ordered::sort_by_key;
 use crate::promise::{Promise, PromiseId, State};
@@ -38,7 +43,7 @@ pub const SEEDS: usize = 1_000;
 const EVENTS: u64 = 4_000_000;
 /// A change holds only if it has had this many seeds. If it fails in one run of a hundred, they show that 95 times in 100.
 const SEEDS_MIN: usize = 300;
-/// The number of seeds if the runs are too large even for that, or if most of them don't test the promise.
+/// The number of seeds if the runs are too large even for that.
 const FEW_SEEDS: usize = 40;
 
 /// A search for what keeps a promise.
@@ -46,12 +51,17 @@ pub struct FixSearch {
     seed: u64,
     promise: PromiseId,
     system: RealSystem,
+    /// What has broken the promise in the run that people look at.
+    causes: Causes,
+    has_faults: bool,
     /// First the scenario as it is, then the scenario with each change that was ever tried.
     cases: Vec<Case>,
     /// The changes that are tried for the promise: single ones, then pairs. The last pair may still be on
     /// trial.
     cures: Vec<Cure>,
     singles: usize,
+    /// The runs in which the clients go on without a change. Empty if they can't be made.
+    baseline: Option<Sample>,
     /// The pairs that were not tried yet, the most likely last; `None` until all single changes have been
     /// tried.
     pairs: Option<Vec<Fix>>,
@@ -120,6 +130,8 @@ enum Due {
     /// This many further seeds.
     Seeds(u32),
     Timings,
+    /// The story without a change, with its clients going on.
+    Baseline,
 }
 
 /// The runs to make next.
@@ -161,7 +173,8 @@ impl Task {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Finding {
-    /// The promise is not broken in this run, under any other seed, or with other timings, and most of those seeds test it.
+    /// The promise is not broken in this run or under any other seed. The incident also stays away if the clients go on, and
+    /// with other timings. If another cause can still break the promise, [`FixSearch::remark`] says so.
     Holds,
     /// It holds, but breaks another promise.
     HoldsBut,
@@ -171,7 +184,7 @@ pub enum Finding {
     Luck,
     /// It does not keep the promise in this run.
     Broken,
-    /// Nothing tests the promise in this run any more, and other seeds don't show that it holds.
+    /// Nothing tests the promise in this run any more, and other runs don't show that it holds. Or the system stops working.
     Untested,
 }
 
@@ -205,7 +218,8 @@ pub struct Tried<'a> {
     pub seeds: Seeds,
     /// Promises that it breaks under other seeds at least twice as often as they are broken without it.
     pub breaks: Vec<Promise>,
-    /// The cost without the change, and with it. This counts all runs under other seeds. If there are none,
+    /// The cost without the change, and with it. If the story has faults, it is that of the runs in which the clients go on.
+    /// Otherwise it counts all runs under other seeds. If there are none,
     /// it counts only this run.
     pub prices: [Price; 2],
 }
@@ -230,7 +244,7 @@ impl Seeds {
 }
 
 impl Tried<'_> {
-    /// Whether no write is "done" any more in this run. Such a change comes after all others that keep the promise.
+    /// Whether no write is "done" any more in this run.
     pub fn fails_every_write(&self) -> bool {
         self.after.price.writes.ok == 0 && self.prices[0].writes.ok > 0
     }
@@ -249,7 +263,7 @@ impl Tried<'_> {
             Finding::Holds | Finding::HoldsBut => {
                 let others = self.seeds.counted - kept;
                 more.extend((others > 0).then(|| trn!(context: "runs", others, "The other one did not test it", "The other {others} did not test it")));
-                more.extend(failures(&self.prices[0], &self.prices[1]));
+
                 tr!(context: "said of a promise", "kept in {runs}", runs = self.seeds.share(kept))
             }
             Finding::Luck if broken == 0 => {
@@ -287,9 +301,12 @@ impl FixSearch {
             seed,
             promise,
             system: RealSystem::of(scenario),
+            causes: Causes::NONE,
+            has_faults: has_faults(scenario),
             cases: vec![Case::new(Vec::new(), Arc::clone(scenario))],
             cures: Vec::new(),
             singles: 0,
+            baseline: None,
             pairs: None,
             at: 0,
         };
@@ -317,7 +334,9 @@ impl FixSearch {
         self.cures.clear();
         self.pairs = None;
         let scenario = Arc::clone(&self.cases[0].scenario);
-        for fix in candidates_under(&scenario, self.seed, promise) {
+        let (fixes, causes) = candidates_under(&scenario, self.seed, promise);
+        self.causes = causes;
+        for fix in fixes {
             self.add(self.system.as_it_does(fix));
         }
         self.singles = self.cures.len();
@@ -379,15 +398,27 @@ impl FixSearch {
 
     /// `None` if it turns out that the story has no other timings.
     fn task(&mut self, case: usize, due: Due) -> Option<Task> {
-        let story = Arc::clone(&self.cases[0].scenario);
+        if matches!(due, Due::Timings) && self.cases[case].retimed.is_none() {
+            let [story, of] = [0, case].map(|case| &self.cases[case]);
+            let retimed = Retimed::new(&story.scenario, &of.scenario, &of.sample);
+            self.cases[case].retimed =
+                Some(retimed.curing(&story.sample).with_bursts(&story.scenario));
+        }
         let of = &mut self.cases[case];
         let (seed, seeds) = match due {
             Due::Time => (self.seed, 1),
             Due::Own => (self.seed, 0),
             Due::Seeds(seeds) => (of.sample.len() as u64, seeds),
-            Due::Timings => {
-                let new = || Retimed::new(&story, &of.scenario, &of.sample);
-                return of.retimed.get_or_insert_with(new).next_task(self.promise);
+            Due::Timings => return of.retimed.as_mut()?.next_task(self.promise),
+            Due::Baseline => {
+                let scenario =
+                    Timing::continued(&of.scenario, &of.scenario)[0].applied_to(&of.scenario);
+                self.baseline = scenario.is_none().then(Sample::default);
+                return Some(Task {
+                    scenario: Arc::new(scenario?),
+                    seed: 0,
+                    seeds: FIRST_SEEDS as u32,
+                });
             }
         };
         Some(Task {
@@ -409,6 +440,9 @@ impl FixSearch {
             }
             Given::Sample(sample) => sample,
         };
+        if self.at == 0 && self.more_seeds(0).is_none() {
+            return self.baseline = Some(sample);
+        }
         if let Some(retimed) = &mut self.cases[self.at].retimed {
             return retimed.take(sample);
         }
@@ -449,7 +483,9 @@ impl FixSearch {
             return None;
         }
         let mut open = cures().filter(|case| self.may_hold(*case));
+        let lacks_baseline = self.baseline.is_none() && self.cases[0].sample.len() >= SEEDS_MIN;
         self.more_seeds(0)
+            .or(lacks_baseline.then_some((0, Due::Baseline)))
             .or_else(|| open.find_map(|case| self.more_runs(case)))
     }
 
@@ -483,6 +519,11 @@ impl FixSearch {
         let (seeds, events_max) = match case {
             0 if events * SEEDS_MIN as u64 > EVENTS * tried => (FEW_SEEDS, EVENTS),
             0 => (SEEDS, EVENTS),
+            _ if self.own_effect(case) == Some(FixEffect::Untested)
+                && !self.is_mostly_tested(case) =>
+            {
+                (self.cases[0].sample.len().min(SEEDS_MIN), 2 * EVENTS)
+            }
             _ => (self.cases[0].sample.len(), 2 * EVENTS),
         };
         let left = (seeds as u64).saturating_sub(tried);
@@ -549,7 +590,7 @@ impl FixSearch {
         };
         let stays = match self.finding(pair.case) {
             Finding::Holds => true,
-            Finding::Unproven => {
+            _ if self.may_hold(pair.case) => {
                 self.more_runs(pair.case).is_some() && !others.iter().any(is_as_cheap)
             }
             _ => false,
@@ -570,14 +611,9 @@ impl FixSearch {
 
     /// Whether more runs could show that a change holds.
     fn may_hold(&self, case: usize) -> bool {
-        let is_worth_it = match self.own_effect(case) {
-            Some(FixEffect::Kept | FixEffect::KeptBut) => true,
-            Some(FixEffect::Untested) => {
-                let seeds = self.seeds(case);
-                (seeds.tried as usize) < FEW_SEEDS || seeds.kept * 4 > seeds.counted
-            }
-            Some(FixEffect::Broken) | None => false,
-        };
+        let is_worth_it = self
+            .own_effect(case)
+            .is_some_and(|it| it != FixEffect::Broken);
         is_worth_it && self.finding_of_others(case) == Finding::Unproven
     }
 
@@ -587,6 +623,7 @@ impl FixSearch {
             // A change may send this run's reads elsewhere. Then the other runs have to show that it holds.
             (Some(FixEffect::Untested), found @ (Finding::Holds | Finding::HoldsBut))
             | (Some(FixEffect::Kept | FixEffect::KeptBut), found) => found,
+            (Some(FixEffect::Untested), _) if self.broken_when(case).is_some() => Finding::Luck,
             (Some(FixEffect::Untested) | None, _) => Finding::Untested,
         }
     }
@@ -596,8 +633,10 @@ impl FixSearch {
         let seeds = self.seeds(case);
         if seeds.broken > 0 || self.broken_when(case).is_some() {
             Finding::Luck
-        } else if !self.is_retimed(case) || seeds.kept * 2 < seeds.counted {
+        } else if !self.is_retimed(case) || self.continued(case).is_none() {
             Finding::Unproven
+        } else if self.has_stopped(case) || !self.is_tested(case) {
+            Finding::Untested
         } else if self.breaks(case).is_empty() {
             Finding::Holds
         } else {
@@ -605,19 +644,69 @@ impl FixSearch {
         }
     }
 
+    /// The runs in which the clients go on, without the change and with it.
+    fn continued(&self, case: usize) -> Option<[&Sample; 2]> {
+        Some([
+            self.baseline.as_ref()?,
+            self.cases[case].retimed.as_ref()?.continued()?,
+        ])
+    }
+
+    fn services(&self, case: usize) -> [Service; 2] {
+        self.continued(case)
+            .map(|both| both.map(Sample::service))
+            .unwrap_or_default()
+    }
+
+    /// Whether a change keeps the promise only because the system no longer works. One that removes the cause may wait for a
+    /// replica that is down, as a clean election does.
+    fn has_stopped(&self, case: usize) -> bool {
+        let [before, after] = self.services(case);
+        after.has_stopped(
+            before,
+            self.cases[0].sample.causes(self.promise).harm_reads(),
+        ) && !self.removes_cause(case)
+    }
+
+    fn removes_cause(&self, case: usize) -> bool {
+        let mut cures = self.cures.iter().filter(|cure| cure.case == case);
+        cures.any(|cure| self.causes.cures().any(|(id, _)| id == cure.fix.id))
+    }
+
+    fn stops_writes(&self, case: usize) -> bool {
+        let [before, after] = self.services(case);
+        before.writes && !after.writes
+    }
+
+    fn is_mostly_tested(&self, case: usize) -> bool {
+        let seeds = self.seeds(case);
+        seeds.kept * 2 >= seeds.counted
+    }
+
+    /// Whether the story or the clients that go on test the promise, or would if a missing replica let them write. A change
+    /// of the clients alone has to be tested by the story: otherwise it may only lead them past the incident.
+    fn is_tested(&self, case: usize) -> bool {
+        let tests = |sample: &Sample| sample.standings_of(self.promise).any(|it| it.0);
+        let is_tested_later = self.continued(case).is_some_and(|[_, after]| tests(after))
+            || self.has_faults && self.stops_writes(case);
+        let mut cures = self.cures.iter().filter(|cure| cure.case == case);
+        self.is_mostly_tested(case)
+            || is_tested_later && !cures.any(|it| changes_only_clients(&it.fix.id, &it.fix))
+    }
+
+    fn untested_cure(&self, case: usize) -> Option<&'static str> {
+        compare::untested_cure(self.before()?, self.cases[case].own.as_ref()?, self.promise)
+    }
+
     fn broken_when(&self, case: usize) -> Option<(Timing, u64)> {
         self.cases[case].retimed.as_ref()?.broken(self.promise)
     }
 
     fn seeds(&self, case: usize) -> Seeds {
-        let standings = |case: usize| {
-            let sample = &self.cases[case].sample;
-            sample.standings_of(self.promise).zip(sample.heard())
-        };
-        let mut seeds = Seeds::default();
-        for (before, after) in standings(0).zip(standings(case)) {
-            let (((tested, was_broken), heard), ((is_tested, is_broken), hears)) = (before, after);
-            let is_kept = is_tested || hears.cure(*heard, self.promise).is_some();
+        let standings = |case: usize| self.cases[case].sample.standings_of(self.promise);
+        let (mut seeds, needs_no_test) = (Seeds::default(), self.untested_cure(case).is_some());
+        for ((tested, was_broken), (is_tested, is_broken)) in standings(0).zip(standings(case)) {
+            let is_kept = is_tested || needs_no_test;
             seeds.tried += 1;
             seeds.counted += u32::from(tested || is_broken);
             seeds.kept += u32::from(tested && is_kept && !is_broken);
@@ -639,6 +728,10 @@ impl FixSearch {
     fn prices(&self, after: &Trial, case: usize) -> [Price; 2] {
         let [before, then] = [0, case].map(|case| &self.cases[case]);
         match &before.own {
+            _ if let Some(both) = self.continued(case).filter(|_| self.has_faults) => [
+                both[0].price(&before.scenario),
+                both[1].price(&then.scenario),
+            ],
             Some(own) if then.sample.is_empty() || before.sample.len() != then.sample.len() => {
                 [own.price.clone(), after.price.clone()]
             }
@@ -704,6 +797,23 @@ impl FixSearch {
             .filter(|_| self.seeds(case).broken == 0)
     }
 
+    /// If the change with this number cures the incident, but the promise can still break: a sentence without its full stop.
+    pub fn remark(&self, number: usize) -> Option<&'static str> {
+        let case = self.cures[number].case;
+        let retimed = self.cases[case]
+            .retimed
+            .as_ref()
+            .filter(|_| self.finding(case) <= Finding::HoldsBut)?;
+        retimed.causes(self.promise).remark()
+    }
+
+    /// Whether no write succeeds after the story if the change with this number is made, although it does not remove the cause.
+    #[doc(hidden)]
+    pub fn blocks_writes(&self, number: usize) -> bool {
+        let case = self.cures[number].case;
+        self.stops_writes(case) && !self.removes_cause(case)
+    }
+
     /// The name of the scenario's real system, if that does not have the change with this number.
     pub fn not_in(&self, number: usize) -> Option<String> {
         self.system.lacking(self.fix(number))
@@ -720,23 +830,31 @@ impl FixSearch {
         self.system.says_of(self.fix(number))
     }
 
-    /// As [`Tried::verdict`]. It also names the timing that breaks the promise, or says that only a failure keeps it.
+    /// As [`Tried::verdict`]. It also names the timing that breaks the promise, or says why nothing tests it.
     pub fn verdict(&self, tried: &Tried) -> String {
+        let case = self.cures[tried.number].case;
         match self.other_timing(tried.number) {
             Some((timing, _)) if tried.finding == Finding::Luck => {
                 tr!(context: "said of a promise", "luck: kept with this story’s timing, broken if {timing}")
             }
+            _ if tried.finding <= Finding::HoldsBut && !self.is_mostly_tested(case) => {
+                tr!(context: "said of a promise", "not broken in {runs} runs of the story, and its incident stays away if clients go on", runs = grouped(tried.seeds.tried.into()))
+            }
             _ if tried.finding <= Finding::Unproven => {
-                let how = self
-                    .before()
-                    .and_then(|before| compare::untested_cure(before, tried.after, self.promise));
-                tried.verdict_with(how.map(tr))
+                tried.verdict_with(self.untested_cure(case).map(tr))
+            }
+            _ if tried.finding == Finding::Untested && self.has_stopped(case) => {
+                tr!("no cure: the system no longer works after the fault").to_owned()
+            }
+            // Compared with itself, a run has only the reason, and no other promises.
+            _ if self.own_effect(case) == Some(FixEffect::Untested) => {
+                compare::compare_for(tried.after, tried.after, self.promise).verdict
             }
             _ => tried.verdict(),
         }
     }
 
-    /// Everything that was tried, in this order: changes that hold, the cheapest first, and those that the real system
+    /// Everything that was tried, in this order: changes that hold, first the one that removes the cause and then the cheapest, and those that the real system
     /// does not have last; changes that hold but
     /// break another promise; luck; and changes that do not help. Among equals, the more likely one comes
     /// first. A pair is in the list only if it holds.
@@ -767,12 +885,15 @@ impl FixSearch {
                 prices,
             };
             let is_lacking = finding <= Finding::Unproven && self.not_in(number).is_some();
-            let fails_all = finding <= Finding::Unproven && tried.fails_every_write();
-            // One number that sorts by whether it helps, then by `fails_all`, the finding, `is_lacking` and the failures.
+            let fails_all = finding <= Finding::Unproven && self.blocks_writes(number);
+            let is_cure = finding <= Finding::Unproven && self.removes_cause(cure.case);
+            // One number that sorts by whether it helps, then by `fails_all`, the finding, `is_lacking`, `is_cure`, a remark and the failures.
             let rank = u64::from(finding > Finding::Unproven) << 37
                 | u64::from(fails_all) << 36
                 | (finding as u64) << 33
                 | u64::from(is_lacking) << 32
+                | u64::from(!is_cure) << 31
+                | u64::from(self.remark(number).is_some()) << 30
                 | failed;
             all.push(((rank, waited_us), tried));
         }

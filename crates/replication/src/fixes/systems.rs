@@ -269,7 +269,7 @@ fn cell<'a>(system: &'a Json, id: &str, whole: &Fix) -> Option<(Support, Option<
 }
 
 /// Whether a fix only changes what clients do, and where they send it.
-fn changes_only_clients(id: &str, whole: &Fix) -> bool {
+pub(super) fn changes_only_clients(id: &str, whole: &Fix) -> bool {
     let is_of_clients = |pointer: &String| {
         let mut parts = ["/clients", "/script", "/reads", "/writes", TIME_LIMIT].into_iter();
         parts.any(|part| pointer.starts_with(part)) && pointer != "/reads/leader"

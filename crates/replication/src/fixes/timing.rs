@@ -9,6 +9,7 @@ use serde_json::{Value as Json, json};
 use text::language::joined;
 use text::tr;
 
+use super::workload::{Workload, has_faults};
 use crate::primitives::delay::Delay;
 use crate::primitives::time::SimTime;
 use crate::scenario::{
@@ -30,6 +31,8 @@ pub struct Timing {
     client_timeout_ms: Option<u64>,
     /// If a fix adds failover managers: how many the story has. The others suffer each fault of the first one.
     had_managers: Option<u8>,
+    /// What clients do besides their own steps.
+    pub(super) workload: Option<Workload>,
 }
 
 /// When things happen. A factor is in halves: 1 is half as long, and 4 is twice as long.
@@ -40,10 +43,6 @@ enum Pace {
     Clients(u64),
     /// The times of the script change too.
     Story(u64),
-    /// After a write, a client's next read comes when it has just stopped reading from the leader.
-    AfterWindow {
-        window_us: u64,
-    },
     /// The first pauses between the entries of the script are longer by this much.
     LongFaults {
         by_us: u64,
@@ -52,7 +51,7 @@ enum Pace {
     SlowApply {
         us: u64,
     },
-    /// As `AfterWindow`, and followers take twice as long as the window to show a write.
+    /// A client reads when its window after a write has just ended, and followers take twice as long to show the write.
     BeyondWindow {
         window_us: u64,
     },
@@ -66,32 +65,19 @@ impl Timing {
         pace: Pace::AsWritten,
         client_timeout_ms: None,
         had_managers: None,
+        workload: None,
     };
 
     /// The other times at which things could happen in `changed`, which is `story` with a fix.
     pub(super) fn paces(story: &Scenario, changed: &Scenario) -> Vec<Timing> {
-        let mut factors = vec![1, 4];
-        // A longer timeout may only move the failover behind the end of the story. So the story grows with it.
-        let [before, after] = [story, changed].map(|of| of.settings.failure_timeout_us);
-        if after > 2 * before {
-            factors.push(2 * after.div_ceil(before));
-        }
         let has_times = changed.script.iter().any(|entry| entry.at.0 > 0);
         let mut paces = Vec::new();
-        if let ReadPolicy::LeaderAfterWrite { window_us } = changed.settings.reads {
-            paces.push(Pace::AfterWindow { window_us });
-        }
-        for halves in factors {
+
+        for halves in [1, 4] {
             paces.push(Pace::Clients(halves));
             if has_times || !changed.deliveries.is_empty() {
                 paces.push(Pace::Story(halves));
             }
-        }
-        // A leader that stops waiting for its followers may only be saved by faults that are over before then.
-        let waits_us = waits_for_followers_us(changed);
-        if waits_us > waits_for_followers_us(story) && script_times(changed).len() > 1 {
-            let by_us = 4 * waits_us;
-            paces.push(Pace::LongFaults { by_us });
         }
         if changed.structure.kind != ProtocolKind::Leaderless {
             // Clients that wait for it still get their answer, and a window after a write is still long enough.
@@ -101,16 +87,54 @@ impl Timing {
             };
             paces.extend((us > changed.settings.apply_us).then_some(Pace::SlowApply { us }));
         }
-        let lag = &changed.settings.network.replication;
-        if matches!(lag, Delay::LogNormal { p99_over_p50, .. } if *p99_over_p50 <= 1.0) {
-            paces.push(Pace::Jitter);
-        }
+        paces.extend(lacks_jitter(changed).then_some(Pace::Jitter));
         let first = Timing::as_written(story, changed);
-        if first != Timing::AS_WRITTEN {
-            paces.insert(0, Pace::AsWritten);
-        }
         let timing = |pace| Timing { pace, ..first };
         paces.into_iter().map(timing).collect()
+    }
+
+    /// The timings in which the clients of `changed` go on. The first one is that of its price.
+    pub(super) fn continued(story: &Scenario, changed: &Scenario) -> Vec<Timing> {
+        let with = |workload, pace| Timing {
+            pace,
+            workload: Some(workload),
+            ..Timing::as_written(story, changed)
+        };
+        let mut all = vec![with(Workload::Reads, Pace::AsWritten)];
+        if has_faults(story) {
+            all.insert(0, with(Workload::Writes, Pace::AsWritten));
+            // A longer timeout may only outlast the story's faults.
+            let [before_us, after_us] = [story, changed]
+                .map(|it| [waits_for_followers_us(it), it.settings.failure_timeout_us]);
+            let raised_us = (0..2)
+                .filter(|it| after_us[*it] > before_us[*it])
+                .map(|it| after_us[it])
+                .max();
+            all.extend(
+                raised_us.map(|us| with(Workload::Writes, Pace::LongFaults { by_us: 4 * us })),
+            );
+        }
+        all
+    }
+
+    /// The timings that look for what a cure leaves open.
+    pub(super) fn busy(story: &Scenario, changed: &Scenario) -> Vec<Timing> {
+        let pace = if lacks_jitter(changed) {
+            Pace::Jitter
+        } else {
+            Pace::AsWritten
+        };
+        let with = |trips| Timing {
+            pace,
+            workload: Some(Workload::Bursts(trips)),
+            ..Timing::as_written(story, changed)
+        };
+        Vec::from_iter(
+            [0, 1, 3]
+                .into_iter()
+                .filter(|_| has_faults(story))
+                .map(with),
+        )
     }
 
     /// The story's own times for `changed`, in which no manager is spared because the story does not know it.
@@ -152,6 +176,10 @@ impl Timing {
         alike.filter(|it| it.pace > self.pace).unwrap_or(self)
     }
 
+    pub(super) fn has_long_faults(self) -> bool {
+        matches!(self.pace, Pace::LongFaults { .. })
+    }
+
     fn at(pace: Pace) -> Timing {
         Timing {
             pace,
@@ -172,6 +200,17 @@ impl Timing {
             ..self
         };
         timeouts_us.into_iter().map(timing).collect()
+    }
+
+    /// The scenario with this timing. `None` if that changes nothing, or if the scenario does not allow it.
+    pub(super) fn applied_to(&self, scenario: &Scenario) -> Option<Scenario> {
+        let changes = self.changes(scenario);
+        let retimed = scenario.with_all(
+            changes
+                .iter()
+                .map(|(at, value)| (at.as_str(), value.clone())),
+        );
+        retimed.ok().filter(|_| !changes.is_empty())
     }
 
     /// What gives a scenario this timing: JSON pointers, and the new value at each. If things happen later, the run
@@ -200,7 +239,7 @@ impl Timing {
                 later_us += slow_apply(scenario, 2 * window_us, &mut changes);
             }
             Pace::Jitter => changes.push(("/network/jitter".to_owned(), json!(JITTER))),
-            Pace::AsWritten | Pace::Clients(_) | Pace::AfterWindow { .. } => {}
+            Pace::AsWritten | Pace::Clients(_) => {}
         }
         if let Some(ms) = self.client_timeout_ms {
             changes.push(("/network/client_timeout_ms".to_owned(), json!(ms)));
@@ -216,6 +255,15 @@ impl Timing {
             let end_ms = (scenario.limits.time.0 + later_us) / 1000;
             let end_ms = end_ms.min(*limits::RUN_MS.end());
             changes.push(("/limits/time_ms".to_owned(), json!(end_ms)));
+        }
+        if let Some(workload) = self.workload {
+            let retimed = Timing {
+                workload: None,
+                had_managers: None,
+                ..*self
+            }
+            .applied_to(scenario);
+            changes.extend(workload.changes(retimed.as_ref().unwrap_or(scenario)));
         }
         changes
     }
@@ -246,11 +294,7 @@ impl Pace {
                 let is_read = matches!(step.act.deed, ClientOperation::Read(_));
                 let wait_us = match self {
                     Pace::Clients(halves) | Pace::Story(halves) => step.wait_us * halves / 2,
-                    Pace::AfterWindow { window_us } | Pace::BeyondWindow { window_us }
-                        if is_read && follows_write =>
-                    {
-                        window_us
-                    }
+                    Pace::BeyondWindow { window_us } if is_read && follows_write => window_us,
                     _ => step.wait_us,
                 };
                 follows_write = !is_read;
@@ -269,8 +313,12 @@ impl Pace {
     }
 }
 
+fn lacks_jitter(scenario: &Scenario) -> bool {
+    matches!(scenario.settings.network.replication, Delay::LogNormal { p99_over_p50, .. } if p99_over_p50 <= 1.0)
+}
+
 /// After how long a leader goes on without a follower; 0 if it has no such timer.
-fn waits_for_followers_us(scenario: &Scenario) -> u64 {
+pub(super) fn waits_for_followers_us(scenario: &Scenario) -> u64 {
     match scenario.settings.ack {
         Ack::SemiSync { timeout_us, .. } | Ack::InSync { timeout_us, .. } => timeout_us,
         _ => 0,
@@ -378,10 +426,6 @@ impl fmt::Display for Timing {
                 "all waits and faults take {twice} as long",
                 twice = times(halves)
             )),
-            Pace::AfterWindow { window_us } => Some(tr!(
-                "a client reads {ms} ms after its write",
-                ms = window_us / 1000
-            )),
             Pace::LongFaults { by_us } => {
                 Some(tr!("faults last {ms} ms longer", ms = by_us / 1000))
             }
@@ -401,7 +445,13 @@ impl fmt::Display for Timing {
         let managers = self
             .had_managers
             .map(|_| tr!("the new managers suffer the same faults as the first").to_owned());
-        let all = Vec::from_iter([pace, patience, managers].into_iter().flatten());
+        let workload = self.workload.map(|workload| match workload {
+            Workload::Reads => tr!("clients go on after the story").to_owned(),
+            Workload::Writes | Workload::Bursts(_) => {
+                tr!("clients also write after each fault").to_owned()
+            }
+        });
+        let all = Vec::from_iter([workload, pace, patience, managers].into_iter().flatten());
         f.write_str(&joined(&all, &|one, other| tr!("{one}, and {other}")))
     }
 }

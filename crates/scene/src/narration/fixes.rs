@@ -3,10 +3,10 @@
 //! Every row comes from real runs. Changes that keep the promise under other seeds and timings too come first, the
 //! cheapest at the top. Changes that helped only by luck come later, and say so. The page and the command show these rows.
 
-use replication::fixes::{Finding, FixSearch, Price, Standing, Tried, compare_for};
+use replication::fixes::{Finding, FixSearch, Price, Standing, Tried, compare_for, failures};
 use replication::measure::Latency;
 use replication::promise::Promise;
-use text::language::{capital, name, tr_in};
+use text::language::{capital, name, sentences, tr_in};
 use text::{msg, tr, trn};
 
 use crate::phrases::full_stop;
@@ -19,7 +19,7 @@ pub struct FixRow {
     pub number: usize,
     /// The overall result, in a word.
     pub finding: Finding,
-    /// Whether no write is "done" with it.
+    /// Whether no write is "done" with it after the story.
     pub fails_every_write: bool,
     /// A mark for the result.
     pub mark: &'static str,
@@ -38,6 +38,8 @@ pub struct FixRow {
     pub how: Vec<String>,
     /// Which promises it breaks: "It breaks Monotonic reads"; empty if there are none.
     pub breaks: String,
+    /// What can still break the promise although the incident is cured, in a sentence; empty if nothing did.
+    pub remark: String,
     /// Which other promises it keeps; empty if there are none.
     pub also_keeps: String,
     /// What happened when the promise was first broken again, if it still is.
@@ -88,9 +90,7 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
     };
     let verdict = match finding {
         Finding::Broken => broken(search.before()?.standing(promise), standing),
-        // Compared with itself, a run has only the reason, and no other promises.
-        Finding::Untested => capital(&compare_for(tried.after, tried.after, promise).verdict),
-        Finding::Luck => capital(&search.verdict(&tried)),
+        Finding::Untested | Finding::Luck => capital(&search.verdict(&tried)),
         _ => tr!(
             "The promise is {kept_or_broken}",
             kept_or_broken = search.verdict(&tried)
@@ -106,9 +106,13 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
         breaks(&tried.breaks, &comparison.now_broken),
         price(now, then),
     );
+    let remark = search
+        .remark(tried.number)
+        .map(full_stop)
+        .unwrap_or_default();
     let gist = match (finding, search.other_timing(tried.number)) {
-        (Finding::Holds, _) => price.clone(),
-        (Finding::HoldsBut, _) => full_stop(&breaks),
+        (Finding::Holds, _) => sentences(&[&price, &remark]),
+        (Finding::HoldsBut, _) => sentences(&[&full_stop(&breaks), &price, &remark]),
         (Finding::Luck, Some((timing, _))) => tr!(context: "a promise", "Broken if {timing}."),
         (Finding::Luck, None) => {
             tr!(context: "a promise", "Broken in {some_runs}.", some_runs = tried.seeds.share(tried.seeds.broken))
@@ -119,7 +123,8 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
     Some(FixRow {
         number: tried.number,
         finding,
-        fails_every_write: tried.fails_every_write(),
+        fails_every_write: search.blocks_writes(tried.number),
+        remark,
         mark,
         name: tried.fix.name.clone(),
         why: tried.fix.why.clone(),
@@ -214,9 +219,11 @@ fn price(now: &Price, then: &Price) -> String {
         }
     }
     let failed = |price: &Price| COUNTS.iter().map(|(_, number)| number(price)).sum::<u32>();
-    if failed(then) > failed(now) {
+    let failures = failures(now, then);
+    if failures.is_empty() && failed(then) > failed(now) {
         worse.push(tr!("more requests fail").to_owned());
     }
+    worse.extend(failures);
     if let (Some(now), Some(then)) = (&now.busiest, &then.busiest)
         && then.percent() > now.percent() + 5
     {

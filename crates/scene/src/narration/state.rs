@@ -152,6 +152,14 @@ pub(super) fn disturbed_words(now: &Moment<'_>, record: &Record) -> Option<Strin
     let (_, message) = now.message(record.cause?)?;
     let (from, to) = (now.place(message.from), now.place(message.to));
     Some(match record.kind {
+        Kind::Dropped
+            if now
+                .nodes()
+                .iter()
+                .any(|it| !it.up && message.from == Place::Node(it.id)) =>
+        {
+            tr!("{from} has crashed, and its last messages are lost.")
+        }
         Kind::Dropped => tr!("A message from {from} to {to} was dropped."),
         _ => tr!("A message from {from} to {to} was held up."),
     })

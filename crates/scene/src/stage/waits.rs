@@ -81,8 +81,11 @@ impl Wait {
         };
         Wait {
             slots: acks.slots().into_iter().map(named).collect(),
+            short: match acks.leader {
+                Some(_) if need == 1 => tr!("no wait").to_owned(),
+                _ => tr!(context: "a number of copies", "waits for {need}"),
+            },
             words,
-            short: tr!(context: "a number of copies", "waits for {need}"),
         }
     }
 

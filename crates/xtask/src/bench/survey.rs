@@ -143,7 +143,7 @@ pub fn fixes(project: &Project) -> Result<Vec<Row>, String> {
         TURNS,
         &[Cores::One, Cores::All].map(|cores| timed(now, cores, fixes.clone())),
     )?;
-    Ok(vec![
+    let mut rows = vec![
         Row::new(
             "four clients, 30 s, one core",
             format!("{:.1}", seconds[0]),
@@ -154,7 +154,25 @@ pub fn fixes(project: &Project) -> Result<Vec<Row>, String> {
             seconds[0] / seconds[1],
             "times as fast",
         ),
-    ])
+    ];
+    if let Some(before) = &Build::before(project) {
+        for (what, arguments) in [
+            ("four clients", &*fixes),
+            ("a stale read", "fixes double-transfer"),
+            ("a failover", "fixes leader-crash-async"),
+        ] {
+            let seconds = best(
+                TURNS,
+                &[now, before].map(|it| timed(it, Cores::One, arguments.to_owned())),
+            )?;
+            rows.push(ratio(
+                &format!("{what}, against BEFORE"),
+                seconds[0] / seconds[1],
+                "times as long",
+            ));
+        }
+    }
+    Ok(rows)
 }
 
 /// By the clock on the wall. The shell counts processor time only in steps of 10 ms.

@@ -189,7 +189,7 @@ fn details(app: &AppContext, row: &FixRow) -> Html {
             <p>{ tr!("{clause}.", clause = row.verdict) }</p>
             if let Some(still) = &row.still { <p class="again">{ still }</p> }
             if !row.breaks.is_empty() && row.finding != Finding::HoldsBut { <p>{ tr!("{clause}.", clause = row.breaks) }</p> }
-            if helps && row.gist != row.price { <p>{ &row.price }</p> }
+            if row.finding == Finding::Unproven { <p>{ &row.price }</p> }
             if !row.also_keeps.is_empty() { <p>{ tr!("Other promises are kept, too: {promises}.", promises = row.also_keeps) }</p> }
             for truth in &row.truth { <p>{ truth }</p> }
             for how in row.how.iter().skip(helps.into()) { <p class="how">{ how }</p> }

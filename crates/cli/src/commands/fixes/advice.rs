@@ -113,8 +113,8 @@ fn say_advised(search: &mut FixSearch, say: Say<'_>) -> Result<usize, String> {
     }
 }
 
-/// The fixes that keep the promise with a drawback. Beside advised ones, only those that hold by failing every write: in a
-/// story with one write, that can be the real cure.
+/// The fixes that keep the promise with a drawback. Beside advised ones, only those that block writes while a
+/// replica is down: that can be the real cure.
 fn second_best(search: &FixSearch, advised: usize) -> Text {
     let mut rows = fix_rows(search);
     rows.retain(|row| !row.is_advised() && row.finding <= Finding::Unproven);
@@ -146,7 +146,7 @@ fn entry(row: &FixRow, is_in_full: bool) -> Text {
         row.how
             .iter()
             .chain(more.into_iter().filter(|_| is_in_full))
-            .chain([&row.price]),
+            .chain([&row.price, &row.remark]),
     );
     text
 }

@@ -65,6 +65,8 @@ pub struct FixReport {
     pub after: Trial,
     /// The overall result, other seeds included.
     pub finding: Finding,
+    /// What can still break the promise, although the fix cures the incident.
+    pub remark: Option<&'static str>,
     /// How the promise fares with it under other seeds.
     pub seeds: Seeds,
     /// A timing with which it breaks the promise, if only that shows it.
@@ -75,7 +77,7 @@ pub struct FixReport {
     pub in_system: Vec<InSystem>,
     /// Promises that it breaks under other seeds, at least twice as often as they are broken without it.
     pub breaks: Vec<Promise>,
-    /// What the fix costs over all seeds that were tried, with a phrase for each difference.
+    /// What the fix costs, with a phrase for each difference.
     pub price: Vec<String>,
     /// The result in the words of the page.
     #[serde(skip)]
@@ -183,6 +185,7 @@ fn found(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<FixRepo
             fix: tried.fix.clone(),
             after: tried.after.clone(),
             finding: tried.finding,
+            remark: search.remark(tried.number),
             seeds: tried.seeds,
             breaks: tried.breaks,
             comparison,
@@ -282,8 +285,12 @@ impl Pile {
 impl FixReport {
     fn write(&self, text: &mut Text) {
         let row = &self.row;
-        let result = [&row.verdict, &row.breaks, &row.not_in].into_iter();
-        let details = result.chain(&row.how).chain(&self.price).chain(&row.truth);
+        let result = [&row.verdict, &row.remark, &row.breaks, &row.not_in].into_iter();
+        let details = result
+            .chain(&row.how)
+            .chain((row.finding <= Finding::Unproven).then_some(&row.price))
+            .chain(&self.price)
+            .chain(&row.truth);
         write_row(text, row, details);
     }
 }

@@ -3,7 +3,7 @@
 use smallvec::{SmallVec, smallvec};
 use text::tr;
 
-use crate::primitives::ids::{Held, Version};
+use crate::primitives::ids::{Held, NodeId, Version};
 use crate::primitives::time::SimTime;
 use crate::promise::Case;
 use crate::promise::explain::cause::{Cause, Missing, Since};
@@ -20,6 +20,8 @@ pub(crate) struct Answer {
     lacking: Lacking,
     /// What the answer has of the missing write.
     instead: Instead,
+    /// If a wrong clock has put the two writes in the wrong order: the record that set it, and whose it is.
+    clock: Option<(Seq, NodeId)>,
 }
 
 /// What an answer has of a write that it should have shown.
@@ -45,7 +47,14 @@ impl Answer {
             (true, Version::Dotted { .. }) => Instead::Less,
             (true, _) => Instead::Newer,
         };
+        let clock = |version| {
+            case.clock_of(version, None, shown.last)
+                .filter(|_| instead == Instead::Newer)
+        };
+        let slow = clock(missing.version).filter(|(_, _, by_us)| *by_us < 0);
+        let fast = || clock(case.held(shown).next()?.version?).filter(|(_, _, by_us)| *by_us > 0);
         Answer {
+            clock: slow.or_else(fast).map(|(set, node, _)| (set, node)),
             shown,
             missing,
             lacking: Lacking::of(case, shown, missing),
@@ -129,7 +138,17 @@ impl Answer {
                 };
             }
         };
-        words::appended(&clause, &rest)
+        let clause = words::appended(&clause, &rest);
+        match self.clock {
+            Some((_, node)) => words::with_cause(
+                &clause,
+                &tr!(
+                    "the clock of {replica} was wrong",
+                    replica = names.node(node)
+                ),
+            ),
+            None => clause,
+        }
     }
 
     /// The records behind that sentence, including what the client saw.
@@ -137,7 +156,9 @@ impl Answer {
         // If the value is there in some form, the sentence says who answered, but not why.
         let causes = (self.instead == Instead::Nothing).then(|| self.lacking.causes());
         let looks = self.lacking.looks().chain(causes.into_iter().flatten());
-        looks.chain(self.shown.seqs())
+        looks
+            .chain(self.shown.seqs())
+            .chain(self.clock.map(|(set, _)| set))
     }
 }
 

@@ -272,6 +272,17 @@ impl Cause {
         {
             return Cause::LeftBehind { promoted };
         }
+        if let Version::Log(position) = missing.version
+            && let Some(successor) = case
+                .index
+                .successor(partition, position.epoch)
+                .filter(|it| it.seq < invoked.min(before))
+        {
+            return Cause::Hindered(Obstacle::OldLeader {
+                by: successor.node,
+                promoted: successor.seq,
+            });
+        }
         let now = case.at(before);
         let mut cause = if missing.taken_by() == Some(node) {
             Cause::NotStored

@@ -686,6 +686,14 @@ impl Index {
             .copied()
     }
 
+    /// The first promotion that replaced the leader of an epoch.
+    pub(crate) fn successor(&self, partition: PartitionId, epoch: u32) -> Option<Promotion> {
+        self.promotions[usize::from(partition.0)]
+            .iter()
+            .find(|it| it.epoch > epoch)
+            .copied()
+    }
+
     /// The record of the last in-sync set before this one.
     pub(crate) fn in_sync_set(&self, partition: PartitionId, before: Seq) -> Option<Seq> {
         let sets = &self.sets[usize::from(partition.0)];

@@ -20,6 +20,8 @@ pub(crate) enum Obstacle {
         promoted: Seq,
         cut: Option<Seq>,
     },
+    /// The leader that took the write had already been replaced.
+    OldLeader { by: NodeId, promoted: Seq },
     /// The link from the leader that took the write was cut.
     CutOff {
         from: NodeId,
@@ -67,7 +69,9 @@ impl Obstacle {
     /// The records that prove it.
     pub(super) fn evidence(self) -> [Option<Seq>; 3] {
         match self {
-            Obstacle::Down { crashed } => [Some(crashed), None, None],
+            Obstacle::Down { crashed: seq } | Obstacle::OldLeader { promoted: seq, .. } => {
+                [Some(seq), None, None]
+            }
             Obstacle::Replaced {
                 led, promoted, cut, ..
             } => [Some(led), Some(promoted), cut],
@@ -94,6 +98,11 @@ impl Obstacle {
             ),
             Obstacle::Replaced { by, promoted, .. } => tr!(
                 "{replica} still acted as the leader, although {leader} had replaced it at {when}",
+                when = moment(promoted),
+                leader = names.node(by)
+            ),
+            Obstacle::OldLeader { by, promoted } => tr!(
+                "{write} had gone to the old leader, although {leader} had replaced it at {when}",
                 when = moment(promoted),
                 leader = names.node(by)
             ),

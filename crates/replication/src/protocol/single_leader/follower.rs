@@ -350,6 +350,13 @@ impl Group {
         }
     }
 
+    /// Whether it has no working stream from a leader.
+    pub(super) fn is_disconnected(&self, ctx: GroupCtx<'_, '_>) -> bool {
+        self.leader.is_none()
+            || self.follower.catching_up
+            || self.silent_us(ctx.now, ctx.settings) > 2 * ctx.settings.heartbeat_us
+    }
+
     /// How far behind it is, as far as it knows. The time counts from when it first heard of an entry that it does
     /// not show, or from when it last heard from its leader, whichever is earlier.
     pub(super) fn lag(&self, ctx: &Ctx<'_, super::SingleLeader>) -> Lag {

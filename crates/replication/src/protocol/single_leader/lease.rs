@@ -2,7 +2,8 @@
 //!
 //! A leader holds a lease while a majority, itself included, answers its heartbeats. The lease ends `lease_us` after
 //! the answered heartbeat was *sent*, by the leader's own clock. Without a lease, the leader neither says "done" nor
-//! answers reads. Writes that already wait go on waiting.
+//! answers reads. Writes that already wait go on waiting. If the managers keep a lock, the majority is theirs:
+//! Patroni feeds its watchdog whenever it renews the lock.
 //!
 //! A new leader serves only once every lease of its predecessor must be over. It waits for `lease_us` plus the bound
 //! on clock differences, from when a majority had left the old leader. If a majority elects, it left when it promised
@@ -14,7 +15,7 @@ use super::{Group, GroupCtx, Progress, Timer};
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
-use crate::scenario::{Backlog, Promotion};
+use crate::scenario::{Backlog, Promotion, Settings};
 use crate::trace::Kind;
 use crate::view::Role;
 
@@ -64,6 +65,23 @@ impl Lease {
         }
     }
 
+    /// The lease of a leader that has restarted: none, until a majority answers. It also can't know whether it had already
+    /// waited for its predecessor's lease.
+    pub(super) fn after_restart(epoch: u32, settings: &Settings) -> Self {
+        let fenced = settings.fencing.is_some();
+        // Without a predecessor, the first check records that the lease is lost.
+        let state = if fenced && epoch > 1 {
+            State::Waiting
+        } else {
+            State::Held
+        };
+        Lease {
+            state,
+            fenced,
+            ..Lease::default()
+        }
+    }
+
     pub(super) fn is_held(self) -> bool {
         self.state == State::Held
     }
@@ -88,7 +106,10 @@ impl Group {
                 (lease.fenced, lease.granted) = (true, Some(ctx.now));
             }
             let sent = |progress: &Progress| progress.answered.map_or(i64::MIN, |sent| sent.0);
-            let answered = self.reached_by_majority(sent, ctx.now.0);
+            let answered = match &self.leading.lock {
+                Some(lock) => lock.renewed(ctx.structure).map_or(i64::MIN, |sent| sent.0),
+                None => self.reached_by_majority(sent, ctx.now.0),
+            };
             if answered > i64::MIN {
                 lease.granted = lease.granted.max(Some(LocalTime(answered)));
             }

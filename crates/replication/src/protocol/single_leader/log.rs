@@ -209,10 +209,9 @@ impl Group {
         self.answer_parked(ctx);
     }
 
-    /// Whether it is a follower that has stopped applying. It notices that at the first entry up to `limit` that it should show.
+    /// Whether it has stopped applying. It notices that at the first entry up to `limit` that it should show.
     fn is_stalled(&mut self, limit: u32, ctx: GroupCtx<'_, '_>) -> bool {
-        let is_stalled =
-            ctx.options().not_applying & self.id.bit() != 0 && self.role != Role::Leader;
+        let is_stalled = ctx.options().not_applying & self.id.bit() != 0 && self.can_stall(ctx);
         if is_stalled != self.follower.stalled_on_disk {
             self.follower.stalled_on_disk = is_stalled;
             ctx.persist(self.change(WhatChanged::StalledAt(is_stalled.then_some(self.applied))));

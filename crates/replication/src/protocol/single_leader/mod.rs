@@ -432,7 +432,7 @@ impl Replica for SingleLeader {
             groups
                 .iter_mut()
                 .filter(|group| group.follower.stalled)
-                .for_each(|group| group.apply(ctx));
+                .for_each(|group| group.resume_applying(ctx));
         }
     }
 
@@ -664,6 +664,7 @@ impl Group {
             group.leading = Leading {
                 on_disk: true,
                 agreed: Agreed::alone(id, disk.in_sync),
+                lease: Lease::after_restart(epoch, settings),
                 ..Leading::of(group.last(), structure, settings)
             };
         }

@@ -58,6 +58,10 @@ impl Group {
                 return self.not_leader(read.op, self.nobody_known(), ctx);
             }
         }
+        if !leads && ctx.options().refuses_stale_reads && self.is_disconnected(ctx) {
+            let (op, partition) = (read.op, self.partition);
+            return ctx.reply(op.client, Reply::TooStale { op, partition });
+        }
         let is_confirmed = ctx.settings.leader_reads == LeaderReads::Confirmed
             && (read.by_leader || ctx.options().followers_confirm);
         if is_confirmed && leads {

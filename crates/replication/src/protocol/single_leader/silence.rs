@@ -170,7 +170,7 @@ impl Group {
                     self.report_log_position(manager, 0, ctx);
                 }
             }
-        } else if ctx.options().backlog == Backlog::AppliedFirst {
+        } else if ctx.options().backlog == Backlog::AppliedFirst && self.leading.lease.is_held() {
             // With this option, each later leader says when it serves.
             ctx.note(Kind::Serving {
                 node,

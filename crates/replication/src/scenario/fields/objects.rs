@@ -338,6 +338,8 @@ objects! {
         "drops_messages": flag(false);
         /// `crash`: clients notice immediately, and avoid the node until it restarts.
         "tells_clients": flag(false);
+        /// `client`: it first asks all replicas who leads, unless it has a pool.
+        "finds_leader": flag(false);
         /// From its time on, the entry [waits for an operation](#scriptnonce).
         "once": object(), default: "none";
         /// `skew`: clock offset, in whole ms. `slow`, `delay`: extra delay in ms.

@@ -22,6 +22,7 @@ impl Options {
     pub(crate) fn minds_silence(&self) -> bool {
         self.steps_down
             || self.pre_vote
+            || self.refuses_stale_reads
             || self.leader_lock
             || self.waits_for_members != MemberWait::Majority
     }
@@ -66,6 +67,11 @@ options! {
         knob: switch("followers-confirm", msg!("Followers confirm a read with the leader")),
         change: [msg!("followers answer reads without asking"), msg!("followers confirm each read with the leader")],
         swarm: EACH.in_percent(70);
+
+    /// Whether a follower rejects reads until it has caught up after a restart, and while its leader has been silent for
+    /// two heartbeats. The client then asks the leader.
+    refuses_stale_reads, REFUSES_STALE_READS: bool = "/protocol/refuses_stale_reads", flag(false).only(ONE),
+        knob: no_knob("A fix turns it on.");
 
     /// Append a write only after the previous write to its key is acknowledged.
     row_locks, ROW_LOCKS: bool = "/protocol/row_locks", flag(false).only(ONE),

@@ -25,7 +25,7 @@ const ACTIONS: [&str; 14] = [
 ];
 
 /// Fields that only entries of some kinds may have.
-const BESIDE: [(&str, &[&str]); 9] = [
+const BESIDE: [(&str, &[&str]); 10] = [
     ("lose_disk", &["crash"]),
     ("within_ms", &["crash"]),
     ("drops_messages", &["crash", "cut"]),
@@ -35,10 +35,11 @@ const BESIDE: [(&str, &[&str]); 9] = [
     ("one_way", &["cut"]),
     ("as_of_ms", &["restore"]),
     ("forced", &["promote"]),
+    ("finds_leader", &["client"]),
 ];
 
 /// Fields that are looked up by the time of their entry.
-const NEED_A_TIME: [&str; 5] = ["set", "say", "via", "ask", "read_policy"];
+const NEED_A_TIME: [&str; 6] = ["set", "say", "finds_leader", "via", "ask", "read_policy"];
 
 /// Reads the script, in order of time.
 pub(crate) fn read(

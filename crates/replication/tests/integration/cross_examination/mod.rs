@@ -1,6 +1,7 @@
 //! A run, a survey, the search and the fixes all answer whether a promise can break. These tests hold their answers
 //! against each other, over all that is shipped and over small random scenarios.
 
+mod cures;
 mod fixes;
 mod monitors;
 mod search;

@@ -19,7 +19,7 @@ pub fn scenario(number: u64) -> (Arc<Scenario>, FaultBounds) {
     }
 }
 
-fn pick<T: Into<Json> + Copy>(random: &mut Random, of: &[T]) -> Json {
+pub fn pick<T: Into<Json> + Copy>(random: &mut Random, of: &[T]) -> Json {
     of[random.below(of.len() as u32) as usize].into()
 }
 

@@ -70,9 +70,18 @@ impl Scenario {
         (route != Route::default()).then_some(route)
     }
 
-    /// Whether an operation of this client has `ask` or `via`.
+    /// Whether a client asks who leads before this operation.
+    pub(crate) fn finds_leader(&self, op: OpId) -> bool {
+        op_field(self, op, "finds_leader").is_some_and(|at| at.json() == Some(&Json::Bool(true)))
+    }
+
+    /// Whether an operation of this client has `ask`, `via` or `finds_leader`.
     pub(crate) fn pins_routes(&self, client: ClientId) -> bool {
-        let has_one = |written: &Json| written.get("ask").or(written.get("via")).is_some();
+        let has_one = |written: &Json| {
+            ["ask", "via", "finds_leader"]
+                .iter()
+                .any(|it| written.get(it).is_some())
+        };
         let steps = self.document["clients"][usize::from(client.0)]["does"].as_array();
         let name = &*self.clients[usize::from(client.0)].name;
         let script = self.document["script"].as_array().into_iter().flatten();
@@ -135,6 +144,12 @@ fn check_one<'a>(
     let Some(operation) = operation else {
         return Ok(());
     };
+    if let Some(at) = field("finds_leader")
+        && at.boolean()?
+        && scenario.structure.kind != ProtocolKind::SingleLeader
+    {
+        return Err(at.refuse("only single_leader has one leader to find; false"));
+    }
     let (ask, via) = (field("ask"), field("via"));
     let route = route(scenario, ask.as_ref(), via.as_ref())?;
     let structure = &scenario.structure;

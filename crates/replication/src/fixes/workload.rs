@@ -1,0 +1,365 @@
+//! Lets the clients of a story go on.
+//!
+//! A story has only the few operations that show its incident. A change can make one of them fail, or suit their order, and
+//! cure nothing. So the same clients get more operations, as entries of the script, until the system has settled.
+//!
+//! While a cut or a pause lasts, clients keep to the replicas that the story gives them. Otherwise they use the newest
+//! leader that they can reach. In the end, cuts heal and pauses end, but a crashed replica stays down.
+
+use std::sync::Arc;
+
+use serde_json::{Value as Json, json};
+
+use super::TIME_LIMIT;
+use super::timing::waits_for_followers_us;
+use crate::engine::quiescence::settle_us;
+use crate::primitives::ids::KeyId;
+use crate::primitives::time::SimTime;
+use crate::run;
+use crate::scenario::read::clients::{ACTS, TERMS};
+use crate::scenario::{
+    Does, Intervention, ProtocolKind, RandomChanges, ReadPolicy, Scenario, limits,
+};
+use crate::trace::Kind;
+
+/// After how many faults clients write, at most.
+const FAULTS_MAX: usize = 8;
+/// How many different reads a client repeats, at most.
+const READS_MAX: usize = 3;
+/// Added writes store numbers from here on, so that none looks like the retry of another.
+const FIRST_VALUE: usize = 1_000_000;
+
+/// What clients do besides their own steps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Workload {
+    /// They repeat their reads after the story. No write comes before that, since it could hide a lost one.
+    Reads,
+    /// They also write just after each fault, and go on reading and writing.
+    Writes,
+    /// They all read and write in bursts, which begin this many round trips before each fault.
+    Bursts(u64),
+}
+
+impl Workload {
+    /// The changes that add it to a scenario.
+    pub fn changes(self, scenario: &Scenario) -> Vec<(String, Json)> {
+        let timeout_us = scenario.settings.client_timeout_us;
+        let longest_us = limits::RUN_MS.end() * 1000;
+        let settle_us = settling_time_us(scenario).min(longest_us / 8);
+        let end_us = scenario.limits.time.0.min(longest_us - 3 * settle_us);
+        let mut script = Script::of(scenario, self);
+        let faults = if self == Workload::Reads {
+            Vec::new()
+        } else {
+            fault_times_us(scenario)
+        };
+        for (index, &fault_us) in faults.iter().enumerate().take(FAULTS_MAX) {
+            let begin_us = match self {
+                Workload::Bursts(trips) => fault_us.saturating_sub(trips * round_trip_us(scenario)),
+                _ => fault_us,
+            };
+            script.add_round(begin_us + 1000, Route::Known, true);
+            // No write comes just before the next fault: losing it would be another incident.
+            let next_us = faults.get(index + 1).copied();
+            let pause_us = next_us.map_or(settle_us, |us| us - fault_us);
+            if next_us.is_none() || pause_us >= 2 * timeout_us {
+                for at_us in [fault_us + pause_us / 4, fault_us + pause_us / 4 * 3] {
+                    script.add_round(at_us, Route::at(scenario, at_us), false);
+                    script.add_round(at_us, Route::at(scenario, at_us), true);
+                }
+            }
+        }
+        script.stop_random_clients(end_us);
+        let mut at_us = end_us + settle_us;
+        script.add_round(end_us, Route::at(scenario, end_us), false);
+        if Route::at(scenario, at_us) == Route::Pinned {
+            script.add_round(at_us - timeout_us.min(settle_us), Route::Pinned, false);
+            script.reconnect(at_us);
+            at_us += settle_us;
+        }
+        // The last operations show whether the system still works. The first try may go to a replica that is down.
+        for writes in [false, true, true] {
+            script.add_round(at_us, Route::Newest, writes);
+            at_us += 2 * timeout_us;
+        }
+        vec![
+            ("/script".to_owned(), script.entries.into()),
+            (TIME_LIMIT.to_owned(), (at_us.min(longest_us) / 1000).into()),
+        ]
+    }
+}
+
+/// Where an added operation goes, if there is one leader.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Route {
+    /// To the leader that its client knows.
+    Known,
+    /// Where the story has sent it.
+    Pinned,
+    /// To the newest leader that its client can reach.
+    Newest,
+}
+
+impl Route {
+    fn at(scenario: &Scenario, at_us: u64) -> Route {
+        let (mut is_cut, mut paused) = (false, 0);
+        for entry in scenario.script.iter().filter(|it| it.at.0 <= at_us) {
+            match entry.does {
+                Intervention::Cut { .. } => is_cut = true,
+                Intervention::Heal { from: None, .. } => is_cut = false,
+                Intervention::Pause(_) => paused += 1,
+                Intervention::Resume(_) => paused -= 1,
+                _ => {}
+            }
+        }
+        if is_cut || paused > 0 {
+            Route::Pinned
+        } else {
+            Route::Newest
+        }
+    }
+}
+
+/// The operations that a client repeats, as entries of a script without their time.
+#[derive(Default)]
+struct Operations {
+    writes: Vec<Json>,
+    reads: Vec<Json>,
+    /// Reads that follow a hand-over. No added write is handed over, so they are not repeated after one.
+    handed_reads: Vec<Json>,
+}
+
+impl Operations {
+    fn of(scenario: &Scenario, client: usize) -> Operations {
+        let (plan, document, names) = (
+            &scenario.clients[client],
+            &scenario.document,
+            &scenario.names,
+        );
+        let mut all = Operations::default();
+        if let Does::Random { keys, changes } = &plan.does {
+            let rates = scenario.settings.rates[client];
+            let keys = Vec::from_iter(keys.iter().map(|key| names.key(*key)));
+            all.reads
+                .extend((rates.reads_per_s > 0.0).then(|| json!({ "read": keys })));
+            all.writes
+                .extend((rates.writes_per_s > 0.0).then(|| match changes {
+                    RandomChanges::Write => json!({ "write": { keys[0]: 1 } }),
+                    RandomChanges::Add => json!({ "add": { keys[0]: 1 } }),
+                    RandomChanges::Items => json!({ "insert": { keys[0]: names.items.first() } }),
+                }));
+        }
+        let steps = document["clients"][client]["does"]
+            .as_array()
+            .into_iter()
+            .flatten();
+        let script = document["script"].as_array().into_iter().flatten();
+        for step in steps.chain(script.filter(|it| it["client"] == plan.name)) {
+            let mut operation = Json::Null;
+            for field in ACTS.into_iter().chain(TERMS) {
+                // A script can't have a lag budget of its own.
+                if let Some(value) = step
+                    .get(field)
+                    .filter(|it| field != "idempotency_key" && *it != "lag_budget")
+                {
+                    operation[field] = value.clone();
+                }
+            }
+            let list = match (step.get("read"), step.get("after")) {
+                (None, _) => &mut all.writes,
+                (_, None) => &mut all.reads,
+                _ => &mut all.handed_reads,
+            };
+            if !list.contains(&operation) {
+                list.push(operation);
+            }
+        }
+        all
+    }
+}
+
+/// A story's script, with the entries that were added so far.
+struct Script<'a> {
+    scenario: &'a Scenario,
+    entries: Vec<Json>,
+    clients: Vec<Operations>,
+    has_bursts: bool,
+    write_rounds: usize,
+}
+
+impl<'a> Script<'a> {
+    fn of(scenario: &'a Scenario, workload: Workload) -> Self {
+        let mut clients =
+            Vec::from_iter((0..scenario.clients.len()).map(|it| Operations::of(scenario, it)));
+        let has_bursts = matches!(workload, Workload::Bursts(_));
+        if has_bursts {
+            let keys = Vec::from_iter(
+                (0..scenario.structure.keys).map(|key| scenario.names.key(KeyId(key))),
+            );
+            let write = clients.iter().find_map(|it| it.writes.first()).cloned();
+            for client in &mut clients {
+                client.reads.push(json!({ "read": keys }));
+                client.writes.extend(write.clone());
+            }
+        }
+        let entries = scenario.document["script"]
+            .as_array()
+            .cloned()
+            .unwrap_or_default();
+        Script {
+            scenario,
+            entries,
+            clients,
+            has_bursts,
+            write_rounds: 0,
+        }
+    }
+
+    /// Each client makes its reads, after one of its writes if `writes` is set.
+    fn add_round(&mut self, at_us: u64, route: Route, writes: bool) {
+        for _ in 0..if self.has_bursts { 2 } else { 1 } {
+            self.write_rounds += usize::from(writes);
+            for client in 0..self.clients.len() {
+                let own = &self.clients[client];
+                let write = own
+                    .writes
+                    .iter()
+                    .cycle()
+                    .nth(self.write_rounds)
+                    .filter(|_| writes);
+                let handed = own.handed_reads.iter().filter(|_| self.write_rounds == 0);
+                let reads = &own.reads[own.reads.len().saturating_sub(READS_MAX)..];
+                let all = write.into_iter().chain(reads).chain(handed.take(READS_MAX));
+                for operation in Vec::from_iter(all.cloned()) {
+                    self.add_operation(at_us, route, client, operation);
+                }
+            }
+        }
+    }
+
+    fn add_operation(&mut self, at_us: u64, route: Route, client: usize, mut operation: Json) {
+        for verb in ["write", "add"] {
+            let values = operation.get_mut(verb).and_then(Json::as_object_mut);
+            for value in values.into_iter().flat_map(|it| it.values_mut()) {
+                if !value.is_array() && value.get("call").is_none() {
+                    *value = (FIRST_VALUE + self.entries.len()).into();
+                }
+            }
+        }
+        if self.scenario.structure.kind == ProtocolKind::SingleLeader && route != Route::Pinned {
+            operation
+                .as_object_mut()
+                .and_then(|it| it.shift_remove("via"));
+            operation["finds_leader"] = (route == Route::Newest).into();
+        }
+        operation["client"] = self.scenario.clients[client].name.as_str().into();
+        self.add(at_us, operation);
+    }
+
+    /// Random clients at their full rate would make the longer run too large.
+    fn stop_random_clients(&mut self, at_us: u64) {
+        let mut entry = Json::Null;
+        for (client, plan) in self.scenario.clients.iter().enumerate() {
+            if let Does::Random { .. } = plan.does {
+                for kind in ["reads", "writes"] {
+                    entry["set"][format!("/clients/{client}/random/{kind}_per_s")] = 0.into();
+                }
+            }
+        }
+        if !entry.is_null() {
+            self.add(at_us, entry);
+        }
+    }
+
+    /// Ends all cuts and pauses.
+    fn reconnect(&mut self, at_us: u64) {
+        self.add(at_us, json!({ "heal": "all" }));
+        let script = self.scenario.document["script"]
+            .as_array()
+            .into_iter()
+            .flatten();
+        for paused in script.filter_map(|it| it.get("pause")) {
+            self.add(at_us, json!({ "resume": paused }));
+        }
+    }
+
+    fn add(&mut self, at_us: u64, mut entry: Json) {
+        entry["at_us"] = at_us.min(limits::TIME_MS.end() * 1000).into();
+        self.entries.push(entry);
+    }
+}
+
+/// Whether anything goes wrong in a story besides the usual lag.
+pub(super) fn has_faults(scenario: &Scenario) -> bool {
+    scripted_faults_us(scenario).next().is_some()
+}
+
+/// The times at which the script begins or ends a fault.
+fn scripted_faults_us(scenario: &Scenario) -> impl Iterator<Item = u64> {
+    let is_stalled = |at| {
+        scenario
+            .structure
+            .replicas()
+            .any(|node| scenario.has_stopped_applying(node, at))
+    };
+    let faults = scenario
+        .script
+        .iter()
+        .filter(move |entry| match entry.does {
+            Intervention::Do { .. } | Intervention::Drop(_) | Intervention::Delay { .. } => false,
+            Intervention::Set(_) => is_stalled(entry.at),
+            _ => true,
+        });
+    is_stalled(SimTime::ZERO)
+        .then_some(0)
+        .into_iter()
+        .chain(faults.map(|entry| entry.at.0))
+}
+
+/// When faults begin or end, in order. If the script leaves a time open, the story's own run has it.
+fn fault_times_us(scenario: &Scenario) -> Vec<u64> {
+    let is_open = scenario
+        .script
+        .iter()
+        .any(|it| scenario.trigger(it.entry).is_some());
+    let mut times = Vec::from_iter(scripted_faults_us(scenario).filter(|_| !is_open));
+    if is_open {
+        let mut run = run::open(Arc::new(scenario.clone()), scenario.seed);
+        run.seek(SimTime(u64::MAX));
+        let faults = run.records().iter().filter(|it| {
+            matches!(
+                it.kind,
+                Kind::Crashed { .. }
+                    | Kind::Restarted { .. }
+                    | Kind::Cut { .. }
+                    | Kind::Healed { .. }
+                    | Kind::Paused { .. }
+                    | Kind::Resumed { .. }
+                    | Kind::Ordered { .. }
+            )
+        });
+        times.extend(faults.map(|it| it.at.0));
+    }
+    times.dedup();
+    times
+}
+
+/// How long it takes until a failover is over and every timer of a fix has run out.
+fn settling_time_us(scenario: &Scenario) -> u64 {
+    let settings = &scenario.settings;
+    let window_us = match settings.reads {
+        ReadPolicy::LeaderAfterWrite { window_us } => window_us,
+        _ => 0,
+    };
+    let lease_us = settings
+        .fencing
+        .map_or(0, |it| it.lease_us + it.clock_error_us);
+    let failover_us =
+        settle_us(settings, &scenario.structure, 0) + lease_us + waits_for_followers_us(scenario);
+    window_us.max(failover_us * u64::from(has_faults(scenario))) + 2 * settings.client_timeout_us
+}
+
+/// The time of a request and its answer, if nothing waits.
+pub(super) fn round_trip_us(scenario: &Scenario) -> u64 {
+    2 * scenario.settings.network.client.seldom_more_us() + 1000
+}
