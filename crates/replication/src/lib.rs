@@ -1,4 +1,15 @@
-//! Simulates replicas, clients and the network between them, and judges which promises hold.
+//! Simulates replicas, clients and the network between them, and checks which promises (consistency guarantees) hold.
+//!
+//! Most programs need only these:
+//!
+//! | Item | Purpose |
+//! |---|---|
+//! | [`scenario::Scenario`] | Parses the description of a run |
+//! | [`run::open`], [`run::Run`] | Runs it with a seed, and seeks in time |
+//! | [`promise::Promise`], [`promise::Violation`] | What is checked, and what went wrong |
+//! | [`trace::Record`] | One event of a run |
+//! | [`survey`] | Statistics over many seeds |
+//! | [`custom`] | Tests a protocol of your own |
 //!
 //! Alice writes to the leader, hears "done", and reads from a follower that lags:
 //!
@@ -27,8 +38,6 @@
 //! }
 //! # Ok::<(), replication::scenario::ScenarioError>(())
 //! ```
-//!
-//! A [`scenario::Scenario`] describes a run, [`run::open`] starts it, and each [`trace::Record`] says what happened.
 //!
 //! The crate is pure: no screen, no wall clock, no threads, no I/O. The same scenario and the same seed give the same
 //! records, bit for bit, on every machine and in wasm.

@@ -3,7 +3,9 @@
 //! A monitor reads only records. A violation names the few records that prove it. Beside each monitor stands
 //! the declaration of its promise: all its words and its fixes. The methods of [`PromiseId`] give them out.
 //!
-//! All promises are per key, as in most checkers. (Terry's session guarantees are about the whole database.)
+//! Read your writes, monotonic reads and linearizability are checked per key, as in most checkers. The promises
+//! about the order of writes, such as consistent prefix and causal consistency, span keys.
+//!
 //! "Equals or supersedes" means [`Version::covers`](crate::primitives::ids::Version::covers). That is the order
 //! of the log, of last-write-wins stamps, of revisions or of version vectors. It is never the order of real
 //! time. If a read returns siblings, one of them must equal or supersede.

@@ -212,10 +212,10 @@ impl Replica for MultiLeader {
         let Some(peer) = self.peers.iter().position(|peer| peer.id == from) else {
             return;
         };
-        let is_new = self.peers[peer].is_new(message.life);
+        let is_new = self.peers[peer].observe_incarnation(message.life);
         match message.body {
             Body::Replicate { updates, question } => {
-                self.peers[peer].has_sent(&updates);
+                self.peers[peer].record_sent(&updates);
                 self.take_updates(from, message.topic, updates, question, ctx);
             }
             Body::Replicated {
@@ -471,7 +471,8 @@ impl MultiLeader {
     fn may_lack_own_updates(&mut self) -> bool {
         let is_back = |peer: &Peer| {
             let mut own = peer.has_of(self.id);
-            peer.question().is_none() && own.all(|(stream, count)| self.taken.get(stream) >= count)
+            peer.pending_nonce().is_none()
+                && own.all(|(stream, count)| self.taken.get(stream) >= count)
         };
         self.rejoining = self.rejoining && !self.peers.iter().all(is_back);
         self.rejoining
@@ -762,13 +763,13 @@ impl MultiLeader {
         ctx: &mut Ctx<'_, Self>,
     ) {
         let known = &mut self.peers[peer];
-        if !answers.is_some_and(|question| known.has_answered(question, counts)) {
-            known.has_said(counts);
+        if !answers.is_some_and(|question| known.finish_resync(question, counts)) {
+            known.record_ack(counts);
         }
         let progress = known.settle(self.id, &self.store.log);
         self.replicate_to(peer, ctx);
         let known = &self.peers[peer];
-        if known.question().is_some() {
+        if known.pending_nonce().is_some() {
             return;
         }
         if known.in_flight == 0 {
@@ -816,7 +817,7 @@ impl MultiLeader {
     /// Asks a peer what it has. The message also tells the peer of this replica's new life.
     fn ask(&mut self, peer: usize, ctx: &mut Ctx<'_, Self>) {
         self.asked = self.asked.wrapping_add(1);
-        self.peers[peer].ask(self.asked);
+        self.peers[peer].begin_resync(self.asked);
         self.repeat_question(peer, self.asked, ctx);
     }
 
@@ -836,7 +837,7 @@ impl MultiLeader {
 
     fn retransmit(&mut self, peer: usize, ctx: &mut Ctx<'_, Self>) {
         let known = &mut self.peers[peer];
-        if let Some(question) = known.question() {
+        if let Some(question) = known.pending_nonce() {
             known.attempt += 1;
             self.repeat_question(peer, question, ctx);
         } else if known.in_flight > 0 {

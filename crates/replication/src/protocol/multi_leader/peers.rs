@@ -8,25 +8,26 @@ use crate::scenario::{Structure, Topology};
 
 /// How many updates are sent at once.
 const BATCH: usize = 64;
-/// How many updates may be on their way to one peer.
+/// How many updates may be unacknowledged, so that a slow peer does not fill the network.
 const WINDOW: u32 = 256;
 
 /// Another replica, as this one knows it.
 ///
-/// What a peer says it has only counts for the life in which it said so. In another life it may have less, since its
-/// disk may have been lost or restored. So a replica that hears of a new life asks the peer, and believes the answer,
-/// which can't be older than the question.
+/// A peer's acknowledgements are valid only within one incarnation, from its start to its crash: after a restart it may
+/// have less, since its disk may have been lost or restored. So a replica that sees a new incarnation resynchronises. It sends
+/// a request with a fresh nonce, and ignores acknowledgements until one echoes that nonce. Otherwise a delayed
+/// acknowledgement from before the crash could hide updates that the peer has lost, and they would never be sent again.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Peer {
     /// The peer's id.
     pub id: NodeId,
     link: Link,
-    /// Its life, as last heard of. `None` if this replica itself has just started.
-    life: Option<i64>,
-    /// The question that it has not answered yet.
-    question: Option<i64>,
+    /// Its last known incarnation. `None` if this replica itself has just started.
+    incarnation: Option<i64>,
+    /// The nonce of the pending resync request.
+    nonce: Option<i64>,
     /// What it has, as far as is known.
-    has: Counts,
+    acked: Counts,
     /// The index in this replica's log up to which the peer has everything that it should get.
     base: u32,
     /// The index in this replica's log from which updates are still to be sent.
@@ -54,9 +55,9 @@ pub fn peers_of(id: NodeId, structure: &Structure) -> Vec<Peer> {
         Some(Peer {
             id: other,
             link: link(id, other, structure)?,
-            life: Some(Incarnation::FIRST),
-            question: None,
-            has: Counts::default(),
+            incarnation: Some(Incarnation::FIRST),
+            nonce: None,
+            acked: Counts::default(),
             base: 0,
             next: 0,
             in_flight: 0,
@@ -86,50 +87,52 @@ fn link(from: NodeId, to: NodeId, structure: &Structure) -> Option<Link> {
 impl Peer {
     /// The state after this replica has restarted: it knows nothing about the other one.
     pub fn forgotten(self) -> Self {
-        Peer { life: None, ..self }
+        Peer {
+            incarnation: None,
+            ..self
+        }
     }
 
-    /// The question that it has not answered yet.
-    pub fn question(&self) -> Option<i64> {
-        self.question
+    /// The nonce of the pending resync request. No updates are sent until it is answered.
+    pub fn pending_nonce(&self) -> Option<i64> {
+        self.nonce
     }
 
-    /// Notes that the peer was asked what it has.
-    pub fn ask(&mut self, question: i64) {
-        self.question = Some(question);
+    /// Records that a resync request with this nonce was sent.
+    pub fn begin_resync(&mut self, nonce: i64) {
+        self.nonce = Some(nonce);
         self.in_flight = 0;
     }
 
-    /// Notes that a message of this life has come. Returns whether the life is new. If so, the peer must be asked.
-    pub fn is_new(&mut self, life: i64) -> bool {
+    /// Records the incarnation of a message. Returns whether it has changed, which calls for a resync.
+    pub fn observe_incarnation(&mut self, incarnation: i64) -> bool {
         // If this replica has just started itself, it has already asked.
-        let before = self.life.replace(life);
-        before.is_some_and(|before| before != life)
+        let before = self.incarnation.replace(incarnation);
+        before.is_some_and(|before| before != incarnation)
     }
 
-    /// Notes that the peer has sent these updates, so it has them.
-    pub fn has_sent(&mut self, updates: &[Arc<Update>]) {
-        if self.question.is_none() {
+    /// Records updates that the peer has sent: they need not be sent back.
+    pub fn record_sent(&mut self, updates: &[Arc<Update>]) {
+        if self.nonce.is_none() {
             updates
                 .iter()
-                .for_each(|update| self.has.raise(update.stream, update.number));
+                .for_each(|update| self.acked.raise(update.stream, update.number));
         }
     }
 
-    /// Notes what the peer says it has, in a life that is already known.
-    pub fn has_said(&mut self, counts: &Counts) {
-        if self.question.is_none() {
-            self.has.join(counts);
+    /// Records an acknowledgement from the known incarnation.
+    pub fn record_ack(&mut self, counts: &Counts) {
+        if self.nonce.is_none() {
+            self.acked.join(counts);
         }
     }
 
-    /// Notes an answer. Returns whether it answers the open question. If so, it replaces everything that was known
-    /// before.
-    pub fn has_answered(&mut self, question: i64, counts: &Counts) -> bool {
-        let open = self.question == Some(question);
+    /// Returns whether a reply has the pending nonce. If so, its counts replace the known ones, which may be too high.
+    pub fn finish_resync(&mut self, nonce: i64, counts: &Counts) -> bool {
+        let open = self.nonce == Some(nonce);
         if open {
-            self.question = None;
-            self.has = counts.clone();
+            self.nonce = None;
+            self.acked = counts.clone();
             (self.base, self.next, self.in_flight) = (0, 0, 0);
         }
         open
@@ -137,27 +140,27 @@ impl Peer {
 
     /// How many of a leader's own updates it has, by stream.
     pub fn has_of(&self, origin: NodeId) -> impl Iterator<Item = (Incarnation, u32)> {
-        self.has.of(origin)
+        self.acked.of(origin)
     }
 
     /// Whether the peer should get an update, and lacks it.
     fn lacks(&self, update: &Update, me: NodeId) -> bool {
-        let Incarnation { origin, life } = update.stream;
-        // Updates that the peer took in this life are on its disk.
-        let took_it = origin == self.id && self.life == Some(life);
+        let origin = update.stream.origin;
+        // Updates that the peer took in this incarnation are on its disk.
+        let took_it = origin == self.id && self.incarnation == Some(update.stream.life);
         let gets_it = match self.link {
             Link::All => true,
             Link::Own => origin == me || origin == self.id,
             Link::Back => origin == self.id,
         };
-        gets_it && !took_it && !self.has.has(update)
+        gets_it && !took_it && !self.acked.has(update)
     }
 
     /// The next updates to send, if any may be sent.
     pub fn batch(&mut self, me: NodeId, log: &[Arc<Update>]) -> Batch {
         let mut batch = Batch::new();
         let room = WINDOW.saturating_sub(self.in_flight).min(BATCH as u32) as usize;
-        if self.question.is_some() {
+        if self.nonce.is_some() {
             return batch;
         }
         while batch.len() < room

@@ -88,7 +88,7 @@ impl Agreed {
     }
 
     /// Whether enough keepers keep a set of this leader.
-    pub(super) fn is_agreed(&self) -> bool {
+    pub(super) fn seek_agreement(&self) -> bool {
         self.members != 0
     }
 
@@ -118,7 +118,7 @@ impl Group {
         let progress = self.leading.progress.iter().enumerate();
         let of_members = progress.filter(|(node, _)| members & 1 << node != 0);
         let counted = of_members.map(|(_, progress)| progress.counted(settings.ack_when));
-        let own = if self.leading.agreed.is_agreed() {
+        let own = if self.leading.agreed.seek_agreement() {
             self.persisted
         } else {
             0

@@ -312,7 +312,7 @@ impl Group {
                 }
                 Ack::SemiSync { .. } => counted || index <= self.leading.timed_out,
                 Ack::InSync { .. } if ctx.options().ack_leader_alone => true,
-                Ack::InSync { .. } => counted && self.leading.agreed.is_agreed(),
+                Ack::InSync { .. } => counted && self.leading.agreed.seek_agreement(),
                 _ => counted,
             }
     }

@@ -66,7 +66,7 @@ impl Group {
     }
 
     /// Whether it has just woken from such a pause, and hears of no successor yet.
-    pub(super) fn is_waking(&mut self, ctx: GroupCtx<'_, '_>) -> bool {
+    pub(super) fn check_waking(&mut self, ctx: GroupCtx<'_, '_>) -> bool {
         self.notice_pause(ctx);
         self.leading
             .lock

@@ -188,7 +188,7 @@ impl Group {
     /// Shows all entries that may be shown by now.
     pub(super) fn apply(&mut self, ctx: GroupCtx<'_, '_>) {
         let limit = self.limit(ctx.settings);
-        if self.is_stalled(limit, ctx) || limit <= self.applied {
+        if self.update_stall(limit, ctx) || limit <= self.applied {
             return;
         }
         self.evaluate(limit, ctx);
@@ -210,7 +210,7 @@ impl Group {
     }
 
     /// Whether it has stopped applying. It notices that at the first entry up to `limit` that it should show.
-    fn is_stalled(&mut self, limit: u32, ctx: GroupCtx<'_, '_>) -> bool {
+    fn update_stall(&mut self, limit: u32, ctx: GroupCtx<'_, '_>) -> bool {
         let is_stalled = ctx.options().not_applying & self.id.bit() != 0 && self.can_stall(ctx);
         if is_stalled != self.follower.stalled_on_disk {
             self.follower.stalled_on_disk = is_stalled;

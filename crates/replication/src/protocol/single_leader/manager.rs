@@ -253,7 +253,7 @@ impl Watch {
             let later_us = ctx.settings.heartbeat_us;
             return ctx.set_timer(Timer::Choose(self.partition), later_us);
         };
-        if self.is_agreed(heard, ctx) {
+        if self.seek_agreement(heard, ctx) {
             self.appoint(to, heard, ctx);
         }
     }

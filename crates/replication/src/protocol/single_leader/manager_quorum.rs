@@ -49,7 +49,7 @@ impl Ballot {
 
 impl Watch {
     /// Whether enough managers agree. If not, it asks them, when it is its turn.
-    pub(super) fn is_agreed(&mut self, heard: u32, ctx: GroupCtx<'_, '_>) -> bool {
+    pub(super) fn seek_agreement(&mut self, heard: u32, ctx: GroupCtx<'_, '_>) -> bool {
         if ctx.structure.managers < 2 || self.has_majority(ctx.structure) {
             return true;
         }

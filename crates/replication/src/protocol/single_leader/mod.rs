@@ -706,7 +706,8 @@ impl Group {
                 return self.refuse(from, body, ctx);
             }
             if epoch > self.epoch
-                && (self.ignores_newer_epochs(ctx.structure, ctx.settings) || self.is_waking(ctx))
+                && (self.ignores_newer_epochs(ctx.structure, ctx.settings)
+                    || self.check_waking(ctx))
             {
                 return;
             }

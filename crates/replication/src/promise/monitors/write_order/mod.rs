@@ -38,43 +38,44 @@ pub(crate) struct WriteOrder {
     /// By write, from #1.
     writes: Vec<Write>,
     sessions: Vec<Session>,
-    /// By session and node: how many writes from the beginning of `Session::earlier` are all there.
-    there: Vec<u32>,
-    /// Changes of this moment that still have to be judged.
-    unsettled: Vec<Unsettled>,
+    /// By session and node: the length of the prefix of `Session::earlier` that the replica holds. A check starts there,
+    /// so that a run takes linear time.
+    held_prefix: Vec<u32>,
+    /// Checks that wait for the end of this moment: a batch may store a write just before its dependency.
+    pending: Vec<PendingCheck>,
     /// The number of tests. A pair of a write and a replica is a test if the write's session needed something
     /// on that replica.
     pub checked: u32,
 }
 
-clone_in_place!(WriteOrder: nodes, disks, operations, writes, sessions, there, unsettled, checked);
+clone_in_place!(WriteOrder: nodes, disks, operations, writes, sessions, held_prefix, pending, checked);
 
 /// A write.
 #[derive(Clone, Copy, Debug, Default)]
 struct Write {
     /// Set when the write is invoked.
-    begun: Option<Begun>,
+    invocation: Option<Invocation>,
     /// Whether a session knows that the write took effect.
     known: bool,
     /// Whether its version has appeared.
-    placed: bool,
+    is_order_checked: bool,
     /// The replicas whose disks hold it, as bits.
     held_by: u16,
     /// The replicas where it has counted as a test, as bits.
-    tested_at: u16,
+    checked_at: u16,
     /// The replicas that held it without an earlier write, as bits.
     broken_at: u16,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Begun {
+struct Invocation {
     client: ClientId,
     key: KeyId,
     invoked: Seq,
     /// How many writes from the beginning of `Session::earlier` must come before this one.
-    needs: u32,
+    dependencies: u32,
     /// The keys of those writes.
-    needs_keys: KeySet,
+    dependency_keys: KeySet,
     /// The index of the last of them that has the same key as this write.
     of_key: Option<u32>,
 }
@@ -120,7 +121,7 @@ pub(crate) struct Earlier {
 }
 
 #[derive(Clone, Copy, Debug)]
-enum Unsettled {
+enum PendingCheck {
     /// The store's order puts a write before an earlier one, which is at index `earlier` of its session's
     /// list.
     Misplaced {
@@ -129,7 +130,7 @@ enum Unsettled {
         at: Seq,
     },
     /// A write has reached a disk.
-    Came {
+    Persisted {
         write: WriteId,
         node: NodeId,
         at: Seq,
@@ -137,7 +138,7 @@ enum Unsettled {
     /// A disk no longer has the last entry of a key.
     Discarded { node: NodeId, key: KeyId, at: Seq },
     /// An older version replaced a newer one.
-    WentBack { node: NodeId, key: KeyId, at: Seq },
+    RolledBack { node: NodeId, key: KeyId, at: Seq },
 }
 
 /// A disk lost something of a key. From index `first` of a session's list on, writes may be missing there.
@@ -190,8 +191,8 @@ impl WriteOrder {
             operations: Sessions::new(clients),
             writes: Vec::new(),
             sessions: vec![session; clients],
-            there: vec![0; clients * nodes],
-            unsettled: Vec::new(),
+            held_prefix: vec![0; clients * nodes],
+            pending: Vec::new(),
             checked: 0,
         }
     }
@@ -208,7 +209,7 @@ impl WriteOrder {
                 }
             }
             Kind::Recognised { op, earlier, .. } => self.operations.recognise(op, earlier, seq),
-            Kind::Saw { .. } => self.show(what),
+            Kind::Saw { .. } => self.on_read(what),
             Kind::Ended { op, outcome } => {
                 let open = self.operations.end(op)?;
                 // A repeated request keeps the place of the first one.
@@ -216,7 +217,7 @@ impl WriteOrder {
                     && let (Action::Write { write, .. }, Outcome::Written { version }) =
                         (open.action, outcome)
                 {
-                    self.tell(write, version, seq);
+                    self.on_acknowledged(write, version, seq);
                 }
                 return Some(open);
             }
@@ -229,12 +230,12 @@ impl WriteOrder {
     /// A session makes a write. Everything that the session knows now must come before it.
     fn begin(&mut self, client: ClientId, write: WriteId, key: KeyId, invoked: Seq) {
         let session = &mut self.sessions[usize::from(client.0)];
-        let begun = Begun {
+        let invocation = Invocation {
             client,
             key,
             invoked,
-            needs: session.earlier.len() as u32,
-            needs_keys: session.keys,
+            dependencies: session.earlier.len() as u32,
+            dependency_keys: session.keys,
             of_key: session.of_key[usize::from(key.0)].last,
         };
         let count = write.0 as usize;
@@ -242,8 +243,8 @@ impl WriteOrder {
             self.writes.resize(count, Write::default());
         }
         let write_of = &mut self.writes[count - 1];
-        if write_of.begun.is_none() {
-            write_of.begun = Some(begun);
+        if write_of.invocation.is_none() {
+            write_of.invocation = Some(invocation);
             session.writes.push(write);
         }
     }
@@ -256,7 +257,7 @@ impl WriteOrder {
             version,
             ..
         } = earlier;
-        if let Some(write) = self.writes.get_mut(place(write)) {
+        if let Some(write) = self.writes.get_mut(write_index(write)) {
             write.known = true;
         }
         let session = &mut self.sessions[usize::from(client.0)];
@@ -281,24 +282,29 @@ impl WriteOrder {
 
     /// The invocation of this write, if it is the session's own and nobody knows yet that it took effect.
     pub fn own_in_doubt(&self, client: ClientId, write: WriteId) -> Option<Seq> {
-        let write = self.writes.get(place(write)).filter(|write| !write.known);
-        let begun = write?.begun.filter(|begun| begun.client == client)?;
-        Some(begun.invoked)
+        let write = self
+            .writes
+            .get(write_index(write))
+            .filter(|write| !write.known);
+        let invocation = write?
+            .invocation
+            .filter(|invocation| invocation.client == client)?;
+        Some(invocation.invoked)
     }
 
-    /// A client hears the version of its write.
-    fn tell(&mut self, write: WriteId, version: Version, at: Seq) {
-        self.checked += u32::from(self.rank(write, version, at));
+    /// A write is acknowledged with this version.
+    fn on_acknowledged(&mut self, write: WriteId, version: Version, at: Seq) {
+        self.checked += u32::from(self.check_version_order(write, version, at));
     }
 
     /// A client sees what a read returned for one key.
-    fn show(&mut self, saws: &[Record]) {
+    fn on_read(&mut self, saws: &[Record]) {
         let mut tested = false;
         for saw in saws {
             if let Some(held) = read_value::held_in(saw)
                 && let (Some(write), Some(version)) = (held.write, held.version)
             {
-                tested |= self.rank(write, version, saw.seq);
+                tested |= self.check_version_order(write, version, saw.seq);
             }
         }
         self.checked += u32::from(tested);
@@ -306,26 +312,26 @@ impl WriteOrder {
 
     /// Checks a write's place in the store's own order when its version appears for the first time. Returns
     /// whether the write is in the wrong place.
-    fn rank(&mut self, write: WriteId, version: Version, at: Seq) -> bool {
-        let Some(of) = self.writes.get_mut(place(write)) else {
+    fn check_version_order(&mut self, write: WriteId, version: Version, at: Seq) -> bool {
+        let Some(of) = self.writes.get_mut(write_index(write)) else {
             return false;
         };
-        let Some(begun) = of.begun.filter(|_| !of.placed) else {
+        let Some(invocation) = of.invocation.filter(|_| !of.is_order_checked) else {
             return false;
         };
-        of.placed = true;
+        of.is_order_checked = true;
         // Merged writes have no order: each one adds its part.
         if self.disks.merge() && matches!(version, Version::Dotted { .. }) {
             return false;
         }
-        let earlier = &self.sessions[usize::from(begun.client.0)].earlier;
-        let mut next = begun.of_key;
-        while let Some(place) = next {
-            let (one, before) = &earlier[place as usize];
+        let earlier = &self.sessions[usize::from(invocation.client.0)].earlier;
+        let mut next = invocation.of_key;
+        while let Some(index) = next {
+            let (one, before) = &earlier[index as usize];
             if one.version.supersedes(&version) {
-                let earlier = place;
-                self.unsettled
-                    .push(Unsettled::Misplaced { write, earlier, at });
+                let earlier = index;
+                self.pending
+                    .push(PendingCheck::Misplaced { write, earlier, at });
                 return true;
             }
             // If all versions have one order, the last write that the session knows is the newest, so one
@@ -341,13 +347,14 @@ impl WriteOrder {
         let Record { seq, kind, .. } = what[0];
         match kind {
             Kind::Persisted { .. } | Kind::Stored { .. } => {
-                let misplaced = self.rank_stored(&what[0]);
-                let came = self.take_in(&what[0]);
-                let tested = came.is_some_and(|(write, node)| self.test(write, node));
+                let misplaced = self.check_stored_version(&what[0]);
+                let persisted = self.apply_to_disk(&what[0]);
+                let tested = persisted.is_some_and(|(write, node)| self.mark_checked(write, node));
                 self.checked += u32::from(tested || misplaced);
-                if let Some((write, node)) = came {
+                if let Some((write, node)) = persisted {
                     let at = seq;
-                    self.unsettled.push(Unsettled::Came { write, node, at });
+                    self.pending
+                        .push(PendingCheck::Persisted { write, node, at });
                 }
             }
             Kind::TombstoneGone { key, version, .. } => self.disks.forget(key, version),
@@ -357,11 +364,11 @@ impl WriteOrder {
                 write: Some(write),
                 ..
             } => {
-                if let Some(Begun { key, .. }) = self.begun(write) {
-                    self.writes[place(write)].held_by &= !node.bit();
+                if let Some(Invocation { key, .. }) = self.invocation(write) {
+                    self.writes[write_index(write)].held_by &= !node.bit();
                     if self.disks.discard(node, key, position) {
                         let at = seq;
-                        self.goes_back(Unsettled::Discarded { node, key, at });
+                        self.queue_rollback(PendingCheck::Discarded { node, key, at });
                     }
                 }
             }
@@ -373,11 +380,12 @@ impl WriteOrder {
                 self.wipe(node, &what[0]);
                 let mut tested = false;
                 for record in &what[1..] {
-                    tested |= self.rank_stored(record);
-                    if let Some((write, node)) = self.take_in(record) {
-                        tested |= self.test(write, node);
+                    tested |= self.check_stored_version(record);
+                    if let Some((write, node)) = self.apply_to_disk(record) {
+                        tested |= self.mark_checked(write, node);
                         let at = record.seq;
-                        self.unsettled.push(Unsettled::Came { write, node, at });
+                        self.pending
+                            .push(PendingCheck::Persisted { write, node, at });
                     }
                 }
                 self.checked += u32::from(tested);
@@ -388,28 +396,28 @@ impl WriteOrder {
 
     /// Call this when all records of one moment have been observed.
     pub fn settle(&mut self, found: &mut Vec<Finding>) {
-        if !self.unsettled.is_empty() {
-            self.judge_unsettled(found);
+        if !self.pending.is_empty() {
+            self.run_pending_checks(found);
         }
     }
 
     #[inline(never)]
-    fn judge_unsettled(&mut self, found: &mut Vec<Finding>) {
-        let unsettled = std::mem::take(&mut self.unsettled);
+    fn run_pending_checks(&mut self, found: &mut Vec<Finding>) {
+        let pending = std::mem::take(&mut self.pending);
         // The order matters here. First come the writes in a wrong place of the store's order: each is one
         // violation, on whatever replicas it is. Then come the losses of disks, because everything else is
         // judged by what the disks still have. Last come the writes that have just arrived.
         let mut losses: SmallVec<[Loss; 2]> = SmallVec::new();
-        for one in &unsettled {
+        for one in &pending {
             match *one {
-                Unsettled::Discarded { node, key, at } => {
-                    self.set_back(node, key, at, true, &mut losses);
+                PendingCheck::Discarded { node, key, at } => {
+                    self.rewind_prefixes(node, key, at, true, &mut losses);
                 }
-                Unsettled::WentBack { node, key, at } => {
-                    self.set_back(node, key, at, false, &mut losses);
+                PendingCheck::RolledBack { node, key, at } => {
+                    self.rewind_prefixes(node, key, at, false, &mut losses);
                 }
-                Unsettled::Misplaced { write, earlier, at } => {
-                    self.writes[place(write)].broken_at = u16::MAX;
+                PendingCheck::Misplaced { write, earlier, at } => {
+                    self.writes[write_index(write)].broken_at = u16::MAX;
                     let wrong = Wrong::Misplaced { earlier };
                     found.push(Finding {
                         later: write,
@@ -417,53 +425,54 @@ impl WriteOrder {
                         wrong,
                     });
                 }
-                Unsettled::Came { .. } => {}
+                PendingCheck::Persisted { .. } => {}
             }
         }
-        for one in &unsettled {
-            if let Unsettled::Came { write, node, at } = *one {
-                self.judge(write, node, at, None, found);
+        for one in &pending {
+            if let PendingCheck::Persisted { write, node, at } = *one {
+                self.check_dependencies(write, node, at, None, found);
             }
         }
         for loss in losses {
-            self.judge_anew(loss, found);
+            self.recheck_dependents(loss, found);
         }
         // Keeps the list's memory for the next moment.
-        self.unsettled = unsettled;
-        self.unsettled.clear();
+        self.pending = pending;
+        self.pending.clear();
     }
 
     /// A disk loses something. If it loses several writes to a key at one moment, only the last loss is kept.
-    fn goes_back(&mut self, now: Unsettled) {
-        let of = |one: &Unsettled| match *one {
-            Unsettled::Discarded { node, key, .. } | Unsettled::WentBack { node, key, .. } => {
-                Some((node, key))
-            }
-            Unsettled::Came { .. } | Unsettled::Misplaced { .. } => None,
+    fn queue_rollback(&mut self, now: PendingCheck) {
+        let of = |one: &PendingCheck| match *one {
+            PendingCheck::Discarded { node, key, .. }
+            | PendingCheck::RolledBack { node, key, .. } => Some((node, key)),
+            PendingCheck::Persisted { .. } | PendingCheck::Misplaced { .. } => None,
         };
-        let mut others = self.unsettled.iter_mut();
+        let mut others = self.pending.iter_mut();
         match others.find(|other| of(other) == of(&now)) {
             Some(other) => *other = now,
-            None => self.unsettled.push(now),
+            None => self.pending.push(now),
         }
     }
 
     /// Checks a write whose version may first appear on a disk. The disk may also drop the write, because it
     /// has a newer one.
-    fn rank_stored(&mut self, record: &Record) -> bool {
+    fn check_stored_version(&mut self, record: &Record) -> bool {
         match record.kind {
             Kind::Persisted {
                 position,
                 write: Some(write),
                 ..
-            } => self.rank(write, Version::Log(position), record.seq),
-            Kind::Stored { version, write, .. } => self.rank(write, version, record.seq),
+            } => self.check_version_order(write, Version::Log(position), record.seq),
+            Kind::Stored { version, write, .. } => {
+                self.check_version_order(write, version, record.seq)
+            }
             _ => false,
         }
     }
 
     /// Updates the disks. If a write reached a replica's disk, returns the write and the replica.
-    fn take_in(&mut self, record: &Record) -> Option<(WriteId, NodeId)> {
+    fn apply_to_disk(&mut self, record: &Record) -> Option<(WriteId, NodeId)> {
         let (node, write) = match record.kind {
             Kind::Persisted {
                 node,
@@ -471,7 +480,7 @@ impl WriteOrder {
                 write: Some(write),
                 ..
             } => {
-                let Begun { key, .. } = self.begun(write)?;
+                let Invocation { key, .. } = self.invocation(write)?;
                 self.disks.append(node, key, position);
                 (node, write)
             }
@@ -484,38 +493,38 @@ impl WriteOrder {
             } if self.disks.is_replica(node) => {
                 let writes = &mut self.writes;
                 let mut gone = |write: WriteId| {
-                    if let Some(write) = writes.get_mut(place(write)) {
+                    if let Some(write) = writes.get_mut(write_index(write)) {
                         write.held_by &= !node.bit();
                     }
                 };
                 if self.disks.store(record, &mut gone) {
                     let at = record.seq;
-                    self.goes_back(Unsettled::WentBack { node, key, at });
+                    self.queue_rollback(PendingCheck::RolledBack { node, key, at });
                 }
                 (node, write)
             }
             _ => return None,
         };
-        self.begun(write)?;
-        self.writes[place(write)].held_by |= node.bit();
+        self.invocation(write)?;
+        self.writes[write_index(write)].held_by |= node.bit();
         Some((write, node))
     }
 
-    /// Whether this is the first test of the promise for this write on this replica.
-    fn test(&mut self, write: WriteId, node: NodeId) -> bool {
-        let write = &mut self.writes[place(write)];
-        let needs = write
-            .begun
-            .map_or(KeySet::default(), |begun| begun.needs_keys);
-        let first = write.tested_at & node.bit() == 0 && self.disks.store_some(node, needs);
-        write.tested_at |= node.bit() * u16::from(first);
+    /// Marks a write as checked on a replica. Returns whether that is new, since a write may be stored there twice.
+    fn mark_checked(&mut self, write: WriteId, node: NodeId) -> bool {
+        let write = &mut self.writes[write_index(write)];
+        let dependencies = write
+            .invocation
+            .map_or(KeySet::default(), |invocation| invocation.dependency_keys);
+        let first = write.checked_at & node.bit() == 0 && self.disks.store_some(node, dependencies);
+        write.checked_at |= node.bit() * u16::from(first);
         first
     }
 
     /// Checks whether a replica holds a write but misses one that must come first. Each case is found only
     /// once. If the replica has just lost a write, `key` is the key of that write, and only missing writes to
     /// this key count.
-    fn judge(
+    fn check_dependencies(
         &mut self,
         later: WriteId,
         node: NodeId,
@@ -523,34 +532,37 @@ impl WriteOrder {
         key: Option<KeyId>,
         found: &mut Vec<Finding>,
     ) {
-        let write = self.writes[place(later)];
-        let Some(begun) = write.begun else { return };
+        let write = self.writes[write_index(later)];
+        let Some(invocation) = write.invocation else {
+            return;
+        };
         if write.held_by & node.bit() == 0 || write.broken_at & node.bit() != 0 {
             return;
         }
-        let pair = self.pair(begun.client, node);
-        let earlier = &self.sessions[usize::from(begun.client.0)].earlier[..begun.needs as usize];
-        let is_there =
+        let pair = self.prefix_index(invocation.client, node);
+        let earlier = &self.sessions[usize::from(invocation.client.0)].earlier
+            [..invocation.dependencies as usize];
+        let is_held =
             |(one, _): &&(Earlier, Option<u32>)| !self.disks.lack(node, one.key, &one.version);
-        let Some(open) = earlier.get(self.there[pair] as usize..) else {
+        let Some(open) = earlier.get(self.held_prefix[pair] as usize..) else {
             return;
         };
-        let more = open.iter().take_while(is_there).count();
-        self.there[pair] += more as u32;
+        let more = open.iter().take_while(is_held).count();
+        self.held_prefix[pair] += more as u32;
         let finding = Finding {
             later,
             at,
             wrong: Wrong::Without { node, lost: key },
         };
         if more < open.len() && (key.is_none() || self.earlier(&finding).is_some()) {
-            self.writes[place(later)].broken_at |= node.bit();
+            self.writes[write_index(later)].broken_at |= node.bit();
             found.push(finding);
         }
     }
 
     /// A disk has lost something. Finds for each session the first index from which writes may be missing
     /// now.
-    fn set_back(
+    fn rewind_prefixes(
         &mut self,
         node: NodeId,
         key: KeyId,
@@ -564,17 +576,17 @@ impl WriteOrder {
             if is_log {
                 let mut next = session.of_key[usize::from(key.0)].last;
                 // Entries of one key are in the order of the log.
-                while let Some(place) = next {
-                    let (one, before) = &session.earlier[place as usize];
+                while let Some(index) = next {
+                    let (one, before) = &session.earlier[index as usize];
                     if !self.disks.lack(node, key, &one.version) {
                         break;
                     }
-                    first = Some(place);
+                    first = Some(index);
                     next = *before;
                 }
             }
-            if let Some(first) = first.filter(|first| *first < self.there[pair]) {
-                self.there[pair] = first;
+            if let Some(first) = first.filter(|first| *first < self.held_prefix[pair]) {
+                self.held_prefix[pair] = first;
                 let client = ClientId(client as u8);
                 losses.push(Loss {
                     client,
@@ -588,7 +600,7 @@ impl WriteOrder {
     }
 
     /// Judges again all writes of a session that may need the lost one.
-    fn judge_anew(&mut self, loss: Loss, found: &mut Vec<Finding>) {
+    fn recheck_dependents(&mut self, loss: Loss, found: &mut Vec<Finding>) {
         let Loss {
             client,
             node,
@@ -597,16 +609,16 @@ impl WriteOrder {
             at,
         } = loss;
         let client = usize::from(client.0);
-        let needs_it = |writes: &[Write], write: WriteId| {
-            let begun = writes[place(write)].begun;
-            begun.is_some_and(|begun| begun.needs > first)
+        let depends_on_it = |writes: &[Write], write: WriteId| {
+            let invocation = writes[write_index(write)].invocation;
+            invocation.is_some_and(|invocation| invocation.dependencies > first)
         };
         let start = self.sessions[client]
             .writes
-            .partition_point(|write| !needs_it(&self.writes, *write));
+            .partition_point(|write| !depends_on_it(&self.writes, *write));
         for number in start..self.sessions[client].writes.len() {
             let later = self.sessions[client].writes[number];
-            self.judge(later, node, at, Some(key), found);
+            self.check_dependencies(later, node, at, Some(key), found);
         }
     }
 
@@ -619,21 +631,21 @@ impl WriteOrder {
             .iter_mut()
             .for_each(|write| write.held_by &= !node.bit());
         for client in 0..self.sessions.len() {
-            self.there[client * self.nodes + usize::from(node.0)] = 0;
+            self.held_prefix[client * self.nodes + usize::from(node.0)] = 0;
         }
     }
 
     /// The session and the invocation of the later write.
     pub fn later(&self, finding: &Finding) -> Option<(ClientId, Seq)> {
-        let begun = self.begun(finding.later)?;
-        Some((begun.client, begun.invoked))
+        let invocation = self.invocation(finding.later)?;
+        Some((invocation.client, invocation.invoked))
     }
 
     /// The write that should come before the later one. If the replica misses several, this is the last one
     /// that the session learnt of.
     pub fn earlier(&self, finding: &Finding) -> Option<Earlier> {
-        let begun = self.begun(finding.later)?;
-        let session = &self.sessions[usize::from(begun.client.0)];
+        let invocation = self.invocation(finding.later)?;
+        let session = &self.sessions[usize::from(invocation.client.0)];
         let (node, lost) = match finding.wrong {
             Wrong::Without { node, lost } => (node, lost),
             Wrong::Misplaced { earlier } => {
@@ -643,19 +655,19 @@ impl WriteOrder {
         let lacks = |one: &Earlier| {
             lost.is_none_or(|key| key == one.key) && self.disks.lack(node, one.key, &one.version)
         };
-        let needs = session.earlier[..begun.needs as usize].iter();
-        needs.rev().map(|(one, _)| *one).find(lacks)
+        let dependencies = session.earlier[..invocation.dependencies as usize].iter();
+        dependencies.rev().map(|(one, _)| *one).find(lacks)
     }
 
-    fn begun(&self, write: WriteId) -> Option<Begun> {
-        self.writes.get(place(write))?.begun
+    fn invocation(&self, write: WriteId) -> Option<Invocation> {
+        self.writes.get(write_index(write))?.invocation
     }
 
-    fn pair(&self, client: ClientId, node: NodeId) -> usize {
+    fn prefix_index(&self, client: ClientId, node: NodeId) -> usize {
         usize::from(client.0) * self.nodes + usize::from(node.0)
     }
 }
 
-fn place(write: WriteId) -> usize {
+fn write_index(write: WriteId) -> usize {
     (write.0 as usize).wrapping_sub(1)
 }
