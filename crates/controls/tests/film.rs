@@ -72,7 +72,7 @@ fn part_of_page() -> String {
     out + "</div>\n"
 }
 
-/// `web/js/page/boot.js` keeps what the visitor does here, and does it again on the page. After a reload, Firefox would
+/// `web/js/page/recording.js` keeps what the visitor does here, and does it again on the page. After a reload, Firefox would
 /// bring the old values back, unless `autocomplete` is off.
 fn toolbar(setup: Setup) -> String {
     let mut out =

@@ -1,6 +1,6 @@
 //! A recording of the playground plays until the program is loaded. Then the run continues from the same moment.
 //!
-//! `scene::export::film` made the recording. `web/js/page/boot.js` shows it, and removes it as soon as the stage is drawn.
+//! `scene::export::film` made the recording. `web/js/page/recording.js` shows it, and removes it as soon as the stage is drawn.
 
 use std::hint::black_box;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ use crate::app::stories;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
-/// The event that `boot.js` sends just before it removes the recording.
+/// The event that `recording.js` sends just before it removes the recording.
 const HANDOVER: &str = "handover";
 
 /// Does the work of the first picture once, in short steps, and throws the result away.

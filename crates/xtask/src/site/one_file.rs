@@ -43,12 +43,13 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
         };
         text = text.replace(tag, &inline);
     }
-    let start = text.find("<script ").ok_or("the page has no script")?;
-    let end = text[start..]
-        .find("</script>")
-        .ok_or("a script has no end")?
-        + start;
-    text.replace_range(start..end + "</script>".len(), "");
+    while let Some(start) = text.find("<script ") {
+        let end = text[start..]
+            .find("</script>")
+            .ok_or("a script has no end")?
+            + start;
+        text.replace_range(start..end + "</script>".len(), "");
+    }
 
     let app = "<div id=app>";
     let start = text.find(app).ok_or("the page has no place for the app")?;

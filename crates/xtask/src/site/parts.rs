@@ -66,6 +66,7 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
     let scripts = [
         &script,
         "boot.js",
+        "recording.js",
         "chips.js",
         "docs.js",
         "worker.js",
