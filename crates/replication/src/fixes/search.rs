@@ -67,6 +67,8 @@ pub struct FixSearch {
     pairs: Option<Vec<Fix>>,
     /// The index of the case that the last task was for.
     at: usize,
+    /// What that task was for.
+    pending: Due,
 }
 
 /// A scenario, and the results for it.
@@ -122,6 +124,7 @@ struct Cure {
 }
 
 /// What a case needs next.
+#[derive(Clone, Copy, PartialEq)]
 enum Due {
     /// The run that people look at.
     Own,
@@ -309,6 +312,7 @@ impl FixSearch {
             baseline: None,
             pairs: None,
             at: 0,
+            pending: Due::Own,
         };
         search.turn_to_promise(promise);
         search
@@ -381,7 +385,7 @@ impl FixSearch {
                 None => self.count_luck()?,
             };
             if let Some(task) = self.task(case, due) {
-                self.at = case;
+                (self.at, self.pending) = (case, due);
                 return Some(task);
             }
         }
@@ -398,7 +402,7 @@ impl FixSearch {
 
     /// `None` if it turns out that the story has no other timings.
     fn task(&mut self, case: usize, due: Due) -> Option<Task> {
-        if matches!(due, Due::Timings) && self.cases[case].retimed.is_none() {
+        if due == Due::Timings && self.cases[case].retimed.is_none() {
             let [story, of] = [0, case].map(|case| &self.cases[case]);
             let retimed = Retimed::new(&story.scenario, &of.scenario, &of.sample);
             self.cases[case].retimed =
@@ -440,10 +444,12 @@ impl FixSearch {
             }
             Given::Sample(sample) => sample,
         };
-        if self.at == 0 && self.more_seeds(0).is_none() {
+        if self.pending == Due::Baseline {
             return self.baseline = Some(sample);
         }
-        if let Some(retimed) = &mut self.cases[self.at].retimed {
+        if let Some(retimed) = &mut self.cases[self.at].retimed
+            && self.pending == Due::Timings
+        {
             return retimed.take(sample);
         }
         if self.at > 0 && sample.is_cut_short() && self.lengthen() {
@@ -662,10 +668,15 @@ impl FixSearch {
     /// replica that is down, as a clean election does.
     fn has_stopped(&self, case: usize) -> bool {
         let [before, after] = self.services(case);
-        after.has_stopped(
-            before,
-            self.cases[0].sample.causes(self.promise).harm_reads(),
-        ) && !self.removes_cause(case)
+        // If the wrong read came from a lost write, saving that write is a cure that needs no read to show it.
+        let loses = |case: usize| self.cases[case].sample.broken(Promise::NoAckedWriteLost) > 0;
+        let saves_write = loses(0)
+            && !loses(case)
+            && self
+                .continued(case)
+                .is_some_and(|[_, it]| it.broken(Promise::NoAckedWriteLost) == 0);
+        let needs_reads = self.cases[0].sample.causes(self.promise).harm_reads() && !saves_write;
+        after.has_stopped(before, needs_reads) && !self.removes_cause(case)
     }
 
     fn removes_cause(&self, case: usize) -> bool {

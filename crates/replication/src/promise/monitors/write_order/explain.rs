@@ -10,7 +10,7 @@ use crate::promise::explain::answer::Lacking;
 use crate::promise::explain::cause::{Missing, Since};
 use crate::promise::explain::evidence::Look;
 use crate::promise::explain::words;
-use crate::promise::monitors::write_order::{Earlier, Finding, WriteOrder, Wrong, place};
+use crate::promise::monitors::write_order::{Earlier, Finding, WriteOrder, Wrong, write_index};
 use crate::trace::{Kind, Record, Seq};
 
 impl WriteOrder {
@@ -79,7 +79,7 @@ impl WriteOrder {
             }
             _ if self.holds(node, earlier.write) => {
                 evidence.extend(self.on_disk(case, node, earlier.write, Seq(0), at));
-                evidence.extend(self.begun(earlier.write).map(|begun| begun.invoked));
+                evidence.extend(self.invocation(earlier.write).map(|begun| begun.invoked));
                 tr!(
                     "{replica} had {later_write} on its disk at {when}, without all that was merged into {earlier_write}."
                 )
@@ -109,7 +109,7 @@ impl WriteOrder {
         // later write came.
         let covers = |position: Position, write: WriteId| {
             let of_key = self
-                .begun(write)
+                .invocation(write)
                 .is_some_and(|begun| begun.key == missing.key);
             of_key && Version::Log(position).covers(&missing.version)
         };
@@ -151,7 +151,7 @@ impl WriteOrder {
                 .max_by_key(|stay| stay.until);
             let Some(stay) = next else { return };
             evidence.extend([stay.from, stay.until]);
-            evidence.extend(self.begun(stay.write).map(|begun| begun.invoked));
+            evidence.extend(self.invocation(stay.write).map(|begun| begun.invoked));
             covered = stay.until;
         }
     }
@@ -165,7 +165,7 @@ impl WriteOrder {
         after: Seq,
         before: Seq,
     ) -> Option<Seq> {
-        let partition = case.scenario.partition_of(self.begun(write)?.key);
+        let partition = case.scenario.partition_of(self.invocation(write)?.key);
         let mut records = case.of_replica(node, partition, after, before);
         let is_it = |record: &&Record| match record.kind {
             Kind::Persisted { write: of, .. } => of == Some(write),
@@ -180,7 +180,7 @@ impl WriteOrder {
     }
 
     fn holds(&self, node: NodeId, write: WriteId) -> bool {
-        let write = self.writes.get(place(write));
+        let write = self.writes.get(write_index(write));
         write.is_some_and(|write| write.held_by & node.bit() != 0)
     }
 }
