@@ -24,6 +24,14 @@ const UNRECORDED: u32 = 5;
 /// The stories that are false since a preset was corrected. All others must run with the edition of 1.1.0.
 const NEED_THEIR_EDITION: &[&str] = &["1.0.0 no catch-up", "1.0.0 no catch-up, as a verdict"];
 
+/// The presets that were corrected after 1.1.0. Only their links say that they run with its edition.
+const CORRECTED: [&str; 4] = [
+    "patroni",
+    "mysql-group-replication",
+    "mysql-group-replication-eventual",
+    "mysql-multi-primary",
+];
+
 fn of_link(link: &str) -> Address {
     let (address, damage) = run_of(&Fragment::of_hash(link.split_once('#').unwrap().1));
     assert_eq!(damage, None, "{link}");
@@ -105,9 +113,14 @@ fn each_story_opens_and_gives_its_run_under_its_edition() {
     for story in Published::all("story") {
         for address in addresses(&story) {
             let mut saved = open(&story, &address, text_of(&address));
-            older.extend(saved.edition_notice().map(|_| story.label()));
+            match text_form::preset_of(text_of(&address)) {
+                Some(name) if CORRECTED.contains(&&*name) => {
+                    assert_eq!(saved.older_preset, Some(format!("{name}@{UNRECORDED}")))
+                }
+                _ => older.extend(saved.edition_notice().map(|_| story.label())),
+            }
             if story.edition < UNRECORDED
-                && let Some(text) = text_form::with_edition(&saved.text, story.edition)
+                && let Some(text) = text_form::with_edition(text_of(&address), story.edition)
             {
                 saved = open(&story, &address, &text);
             }
@@ -130,7 +143,7 @@ fn a_new_link_records_the_edition_that_its_run_has() {
         ("1.1.0 etcd: write", format!("etcd@{NEWEST_EDITION}")),
         (
             "1.1.0 patroni: failover in JSON",
-            format!("patroni@{NEWEST_EDITION}"),
+            format!("patroni@{UNRECORDED}"),
         ),
     ] {
         let story = all.iter().find(|story| story.label() == label).unwrap();

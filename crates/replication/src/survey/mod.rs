@@ -321,7 +321,12 @@ impl Survey {
     /// A survey without runs.
     pub fn new(scenario: &Scenario, asked: Asked) -> Self {
         let mut hasher = SipHasher13::new();
-        hasher.write(scenario.document.to_string().as_bytes());
+        let mut document = scenario.document.to_string();
+        // Presets spell these defaults out since edition 6. Their surveys can still be merged with those of edition 5.
+        for default in [",\"lock_retry_ms\":0,", ",\"rejoin_needs_majority\":false,"] {
+            document = document.replace(default, ",");
+        }
+        hasher.write(document.as_bytes());
         let promises = Promise::ALL.into_iter();
         let promises = promises.filter(|promise| asked.promises.contains(promise));
         let asked = Asked {

@@ -155,9 +155,13 @@ fn lock_times(scenario: &Scenario) -> Limit {
             .any(|side| side.places.iter().any(is_manager)),
         _ => false,
     });
-    let said = "Here a primary without its store goes on for as long as Patroni allows. A real one can stop several seconds sooner, so the outage can be that much longer.";
-    (hits_store && scenario.first_options().leader_lock)
-        .then(|| (fields::LEADER_LOCK.pointer, said.to_owned()))
+    let options = scenario.first_options();
+    let said = if options.lock_retry_us == 0 {
+        "Here a primary without its store goes on until its lock is about to expire. Patroni stops after loop_wait + retry_timeout, however long its ttl is: for that, set /protocol/lock_retry_ms."
+    } else {
+        "Here a primary without its store steps down loop_wait + retry_timeout (heartbeat_ms + lock_retry_ms) after it last renewed its lock. A real one can give up several seconds sooner."
+    };
+    (hits_store && options.leader_lock).then(|| (fields::LEADER_LOCK.pointer, said.to_owned()))
 }
 
 fn wait(scenario: &Scenario) -> Limit {

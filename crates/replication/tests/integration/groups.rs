@@ -51,6 +51,56 @@ fn patroni_needs_most_of_its_store_and_leads_again_soon_after_that_is_back() {
 }
 
 #[test]
+fn patroni_steps_down_after_loop_wait_and_retry_timeout_however_long_its_ttl_is() {
+    let outage_s = |preset: &str, protocol: Json| {
+        let store = ["manager", "manager 2", "manager 3"];
+        let script = [each(5_000, "pause", store), each(65_000, "resume", store)].concat();
+        let document = json!({
+            "preset": preset, "protocol": protocol, "script": script, "limits": { "time_ms": 80_000 },
+            "clients": [{ "name": "App", "does": [{ "wait_ms": 75_000, "write": { "x": 1 } }] }],
+        });
+        measure_run(ran(document, 1).as_ref()).rto_ms / 1000
+    };
+    let ttl = json!({ "failure_timeout_ms": 120_000 });
+    // The last renewal is at 0 s, so it steps down at 20 s. It leads again within one loop after 65 s.
+    assert!((45..=55).contains(&outage_s("patroni", ttl.clone())));
+    assert_eq!(outage_s("patroni@5", ttl), 0);
+    let patient = json!({ "failure_timeout_ms": 150_000, "lock_retry_ms": 70_000 });
+    assert_eq!(outage_s("patroni", patient), 0);
+}
+
+#[test]
+fn restarted_members_stay_offline_unless_their_group_has_a_majority_without_them() {
+    let restarts = |nodes: [&str; 2], second_ms: u64| {
+        Vec::from_iter(
+            nodes
+                .into_iter()
+                .zip([5_000, second_ms])
+                .flat_map(|(node, at_ms)| {
+                    [
+                        json!({ "at_ms": at_ms, "crash": node }),
+                        json!({ "at_ms": at_ms + 500, "restart": node }),
+                    ]
+                }),
+        )
+    };
+    let (group, secondaries) = ("mysql-group-replication", ["F1", "F2"]);
+    for (preset, nodes) in [
+        (group, secondaries),
+        ("mysql-multi-primary", ["node-2", "node-3"]),
+    ] {
+        let together = metrics(preset, &restarts(nodes, 5_000));
+        assert_eq!(together.rto_ms / 1000, 95, "{preset}");
+        let in_turn = metrics(preset, &restarts(nodes, 30_000));
+        assert!(in_turn.rto_ms < 5_000, "{preset}: {in_turn:?}");
+    }
+    let mut script = restarts(secondaries, 5_000);
+    assert!(metrics("mysql-group-replication@5", &script).rto_ms < 5_000);
+    script.push(json!({ "at_ms": 50_000, "promote": "F1", "forced": true }));
+    assert_eq!(metrics(group, &script).rto_ms / 1000, 45);
+}
+
+#[test]
 fn the_stall_of_galera_counts_as_an_outage_each_time_that_a_member_goes() {
     let script = [(5_000, "crash"), (20_000, "restart"), (40_000, "pause")]
         .map(|(at_ms, action)| json!({ "at_ms": at_ms, action: "node-3" }));

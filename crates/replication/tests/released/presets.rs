@@ -8,6 +8,7 @@ use replication::primitives::time::SimTime;
 use replication::run;
 use replication::scenario::Scenario;
 use replication::scenario::presets::Preset;
+use replication::survey::{Asked, Survey};
 use replication::trace::fingerprint;
 use serde_json::{Value as Json, json};
 
@@ -18,7 +19,11 @@ const FIFTH: &str = include_str!("presets-of-1f9b7b2a.txt");
 
 /// The presets whose runs in 1f9b7b2a were wrong, with their fingerprints since the correction. The changelog names each
 /// correction. A preset is here only if its correction shows in these scenarios.
-const CORRECTED: &[&str] = &[];
+const CORRECTED: &[&str] = &[
+    "mysql-group-replication 85365eb5303ccbc7 29a0c1f4ec4fc6a4 97fdd8c7728389e9",
+    "mysql-group-replication-eventual 85365eb5303ccbc7 1ecdbc97914595e0 344085b31d03ec20",
+    "mysql-multi-primary ad7bdcaa5ccbddb3 4f24be3ebd28a8e1 7ec5327cacc06e9a",
+];
 
 /// No fault, a crash, and a crash with a restart after the longest timeouts.
 fn scenarios(preset: &Preset) -> [Json; 3] {
@@ -84,4 +89,17 @@ fn the_fifth_edition_gives_the_runs_of_1f9b7b2a() {
 #[test]
 fn a_bare_name_changes_only_to_correct_a_wrong_result() {
     assert_eq!(changed(FIFTH, ""), CORRECTED, "see CONTRIBUTING.md");
+}
+
+#[test]
+fn surveys_of_the_fifth_edition_can_be_merged_unless_their_preset_was_corrected() {
+    let hash = |name: &str| {
+        let [quiet, ..] = scenarios(&Preset::named(name).unwrap());
+        Survey::new(&Scenario::from_document(quiet).unwrap(), Asked::all()).scenario
+    };
+    let is_same = |name| hash(name) == hash(&format!("{name}@5"));
+    assert_eq!(
+        ["etcd", "galera", "patroni"].map(is_same),
+        [true, true, false]
+    );
 }

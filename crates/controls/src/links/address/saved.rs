@@ -1,12 +1,13 @@
 //! Opens a story that somebody has saved or published, perhaps with an earlier release.
 
-use replication::scenario::presets::NEWEST_EDITION;
+use replication::scenario::presets::{NEWEST_EDITION, Preset, without_edition};
 use text::address::Page;
 use text::language::in_english;
 use text::tr;
 use text_form::{edition_of, editions, preset_of, with_edition};
 
 use super::{Address, LinkedMoment, Opened, StorySource, open_story};
+use crate::editing::presets::holds;
 use crate::writing;
 
 /// The edition of an address that records none: that of 1.1.0, the last release that made such addresses.
@@ -90,6 +91,12 @@ pub fn in_editor(text: &str) -> String {
     )
 }
 
+/// Whether a preset has been corrected since this edition of it. Most presets stay the same from one edition to the next.
+fn is_outdated(edition: &str) -> bool {
+    let both = [edition, without_edition(edition)].map(Preset::named);
+    !matches!(both, [Ok(then), Ok(today)] if holds(&today, &then.fields()))
+}
+
 /// An address and its story, in which each bare name of a preset stands for one edition.
 struct InEdition {
     address: Address,
@@ -101,15 +108,20 @@ impl InEdition {
     fn of(address: &Address, text: &str, edition: u32) -> Self {
         let (mut address, mut text, mut older_preset) = (address.clone(), text.to_owned(), None);
         if edition != NEWEST_EDITION {
-            if let Some(pinned) = with_edition(&text, edition) {
-                (older_preset, text) = (preset_of(&pinned), pinned);
+            if let Some(pinned) = with_edition(&text, edition)
+                && let Some(name) = preset_of(&pinned)
+                && is_outdated(&name)
+            {
+                (older_preset, text) = (Some(name), pinned);
             }
             let changes = address
                 .changes
                 .iter_mut()
                 .chain(address.beside.iter_mut().flatten());
             for (_, name) in changes.filter(|(pointer, _)| pointer == PRESET) {
-                if let Some(pinned) = name.as_str().and_then(|name| edition_of(name, edition)) {
+                if let Some(pinned) = name.as_str().and_then(|name| edition_of(name, edition))
+                    && is_outdated(&pinned)
+                {
                     (*name, older_preset) = (pinned.as_str().into(), Some(pinned));
                 }
             }

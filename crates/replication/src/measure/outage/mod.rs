@@ -22,8 +22,8 @@ use crate::primitives::ids::{ClientId, KeyId, NodeId, PartitionId, Place, Region
 use crate::primitives::time::SimTime;
 use crate::protocol::routing;
 use crate::scenario::{
-    Ack, AckWhen, Backlog, Intervention, MemberWait, Options, ProtocolKind, Quorum, Scenario,
-    Settings, Structure, fields,
+    Ack, AckWhen, Backlog, Intervention, MemberWait, Options, Promotion, ProtocolKind, Quorum,
+    Scenario, Settings, Structure, fields,
 };
 use crate::trace::{Kind, Record};
 
@@ -60,6 +60,8 @@ pub struct Outages {
     unchained: u16,
     /// The replicas that have stopped applying until they are repaired, as bits.
     stalled: u16,
+    /// The members that have restarted, and that their group has not admitted again, as bits.
+    offline: u16,
     links: Faults,
     /// The entry of the script that last changed the settings.
     changed: Option<u16>,
@@ -180,6 +182,7 @@ impl Outages {
                     },
                 });
                 self.stopped &= !node.bit();
+                self.offline &= !node.bit();
             }
             Kind::SteppedDown {
                 node, partition, ..
@@ -204,10 +207,14 @@ impl Outages {
                 partition,
                 of,
                 connected,
-            } => self.update(node, partition, |lead| match connected {
-                true => lead.disconnected &= !of.bit(),
-                false => lead.disconnected |= of.bit(),
-            }),
+            } => {
+                if connected {
+                    self.offline &= !of.bit();
+                    self.update(node, partition, |lead| lead.disconnected &= !of.bit());
+                } else {
+                    self.update(node, partition, |lead| lead.disconnected |= of.bit());
+                }
+            }
             Kind::InSync { node, members, .. }
                 if scenario.is_some_and(|scenario| scenario.structure.is_manager(node)) =>
             {
@@ -231,7 +238,12 @@ impl Outages {
                 self.stopped &= !node.bit();
                 self.resign(node, None);
             }
-            Kind::Restarted { node } => self.down &= !node.bit(),
+            Kind::Restarted { node } => {
+                self.down &= !node.bit();
+                if scenario.is_some_and(|scenario| self.keeps_offline(scenario, record.at)) {
+                    self.offline |= node.bit();
+                }
+            }
             Kind::Paused { node } => self.paused |= node.bit(),
             Kind::Resumed { node } => self.paused &= !node.bit(),
             Kind::Cut { .. } | Kind::Healed { .. } => self.links.follow_cuts(&record.kind),
@@ -267,6 +279,16 @@ impl Outages {
         if let Some(lead) = leaders.find(|lead| (lead.node, lead.partition) == (node, partition)) {
             change(lead);
         }
+    }
+
+    /// Whether a replica that restarts now is offline until its group admits it.
+    fn keeps_offline(&self, scenario: &Scenario, at: SimTime) -> bool {
+        // Reading all options takes time.
+        let is_on = match self.changed {
+            None => fields::REJOIN_NEEDS_MAJORITY.get(&scenario.document),
+            Some(_) => scenario.options(at).rejoin_needs_majority,
+        };
+        is_on && scenario.structure.promotion == Promotion::Majority
     }
 
     /// The current settings.
@@ -357,6 +379,7 @@ impl Outages {
     fn meets_its_rule(&self, lead: &Lead, structure: &Structure, settings: &Settings) -> bool {
         let answers = |node: &NodeId| {
             self.runs(*node)
+                && self.offline & node.bit() == 0
                 && self.are_linked(Place::Node(lead.node), Place::Node(*node))
                 && (settings.ack_when != AckWhen::Applied
                     || (self.stopped | self.stalled) & node.bit() == 0)

@@ -4,7 +4,7 @@ use smallvec::SmallVec;
 
 use super::log::{Entry, Row};
 use super::wire::{Pulse, Reached};
-use super::{Body, Group, GroupCtx, Pending, Progress, Timer, WhatChanged, members};
+use super::{Body, Group, GroupCtx, Pending, Progress, Timer, WhatChanged, members, rejoin};
 use crate::primitives::ids::{KeyId, NodeId, OpId, Position, Version, WriteId};
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::write_wait::replicas_needed;
@@ -167,7 +167,9 @@ impl Group {
             sent: ctx.now,
         };
         let settings = ctx.settings;
+        let confirmed = self.confirmed_heartbeat(ctx);
         let answer = for_read
+            || rejoin::needs_majority(ctx)
             || ctx.options().steps_down
             || members::patience_us(ctx).is_some()
             || settings.fencing.is_some()
@@ -180,6 +182,7 @@ impl Group {
             newest: self.newest(settings),
             answer,
             in_sync: self.to_keep(to, ctx.structure, settings),
+            confirmed,
         };
         for follower in ctx.structure.replicas() {
             if follower != self.id {

@@ -93,7 +93,12 @@ impl Watch {
         // The managers have split the votes before. A random draw decides who asks first now, or they might split
         // them for ever.
         let draw = ctx.draw(DrawAddress::election(self.id, self.partition, self.round));
-        turn_us + drawn_part_us(draw, patience_us / 3)
+        let mut spread_us = patience_us / 3;
+        if ctx.options().leader_lock && ctx.options().lock_retry_us > 0 {
+            // Patroni tries to take the lock in each loop, however long its ttl is.
+            spread_us = spread_us.min(ctx.settings.heartbeat_us);
+        }
+        turn_us + drawn_part_us(draw, spread_us)
     }
 
     /// Another manager wants to appoint a leader.

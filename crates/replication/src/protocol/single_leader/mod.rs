@@ -49,6 +49,7 @@ mod manager;
 mod manager_quorum;
 mod members;
 mod reads;
+mod rejoin;
 mod shared_acks;
 mod silence;
 mod state_reduction;
@@ -135,6 +136,8 @@ struct Following {
     /// Whether it has just started and must tell the leader where its log ends, and when it last did so.
     catching_up: bool,
     asked_at: Option<LocalTime>,
+    /// Whether its group has admitted it since it restarted.
+    membership: rejoin::Membership,
     /// What it last acknowledged, and how often.
     acked: u32,
     ack_repeats: u32,
@@ -412,10 +415,13 @@ impl Replica for SingleLeader {
             Part::Replica(groups) if !forced => {
                 groups.iter_mut().for_each(|group| group.hand_over(to, ctx));
             }
-            Part::Replica(groups) if elects && to == self.id => {
-                groups
-                    .iter_mut()
-                    .for_each(|group| group.start_election(ctx));
+            Part::Replica(groups) if elects => {
+                for group in groups {
+                    group.force_rejoin();
+                    if to == self.id {
+                        group.start_election(ctx);
+                    }
+                }
             }
             // If there are several managers, one is enough.
             Part::Manager(watches) if forced && ctx.structure.manager() == Some(self.id) => {
@@ -694,12 +700,19 @@ impl Group {
             self.apply(ctx);
         }
         if self.epoch_at_restart > 0 {
+            self.go_offline(ctx);
             self.announce_restart(ctx);
         }
     }
 
     fn on_message(&mut self, from: NodeId, envelope: Envelope, ctx: GroupCtx<'_, '_>) {
         let Envelope { epoch, body, .. } = envelope;
+        if self.follower.membership != rejoin::Membership::Online {
+            self.try_to_rejoin(from, epoch, &body, ctx);
+            if self.is_offline(ctx) {
+                return;
+            }
+        }
         // Fencing: a message from an older epoch may come from a leader that was replaced.
         if !body.is_of_any_epoch() {
             if epoch < self.epoch {
@@ -730,6 +743,7 @@ impl Group {
                 newest,
                 answer,
                 in_sync,
+                ..
             } => {
                 if self.follow(from, epoch, ctx) {
                     self.heartbeat(committed, newest, answer.then_some(pulse), in_sync, ctx);

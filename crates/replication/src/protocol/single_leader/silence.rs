@@ -49,7 +49,7 @@ impl Group {
         } else if ctx.structure.promotion == Promotion::Reachable {
             // The timer is from its time as a leader.
             self.ask_for_lock(ctx);
-        } else if self.is_outside(ctx) {
+        } else if self.is_outside(ctx) || self.is_offline(ctx) {
             self.wait_for_leader(ctx);
         } else if ctx.options().pre_vote {
             self.ask_for_pre_votes(ctx);
@@ -67,6 +67,9 @@ impl Group {
         if !ctx.options().steps_down && !has_lock {
             self.leading.counts_since = None;
             return false;
+        }
+        if let Some(lock) = &mut self.leading.lock {
+            lock.retry_us = ctx.options().lock_retry_us;
         }
         self.leading.counts_since.get_or_insert(ctx.now);
         self.notice_pause(ctx);
@@ -93,6 +96,11 @@ impl Group {
         // A manager counts from the last heartbeat, which may be that much older than the last answer.
         if structure.managers > 0 && patience_us >= 3 * heartbeat_us {
             patience_us -= heartbeat_us;
+        }
+        if let Some(retry_us @ 1..) = lock.map(|lock| lock.retry_us) {
+            // Patroni enforces `loop_wait + 2 * retry_timeout <= ttl`.
+            let retry_us_max = settings.failure_timeout_us.saturating_sub(heartbeat_us) / 2;
+            patience_us = patience_us.min(heartbeat_us + retry_us.min(retry_us_max));
         }
         Some(LocalTime(heard.max(since.0) + patience_us as i64))
             .max(lock.and_then(|lock| lock.waking_until))

@@ -63,6 +63,8 @@ pub(super) enum Body {
         answer: bool,
         /// The in-sync set, if the receiver has to keep it.
         in_sync: Option<InSync>,
+        /// When the latest heartbeat that a majority has answered was sent: see `rejoin.rs`.
+        confirmed: LocalTime,
     },
     /// I have heard this heartbeat, and keep this in-sync set on disk.
     Alive(Pulse, InSync),

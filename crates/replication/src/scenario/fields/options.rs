@@ -237,12 +237,24 @@ options! {
         needs: is(PROMOTION, &["majority"]),
         knob: no_knob("Presets turn it on.");
 
+    /// Whether a replica that has restarted stays offline until a leader has a majority without it, as in MySQL Group
+    /// Replication. So if a majority restarts, writes stop. With one leader, a `forced` promotion forms the group again.
+    rejoin_needs_majority, REJOIN_NEEDS_MAJORITY: bool = "/protocol/rejoin_needs_majority", flag(false).only(ONE | MANY),
+        needs: Condition::AnyOf(&[is(PROMOTION, &["majority"]), is(CONFLICTS, &["refuse"])]),
+        knob: no_knob("Presets turn it on.");
+
     /// Like `steps_down`, but counts the managers' responses, as with Patroni's leader lock. Without their response,
     /// semi-sync does not fall back. After a long pause, a leader takes up to 500 ms to notice.
     leader_lock, LEADER_LOCK: bool = "/protocol/leader_lock", flag(false).only(ONE),
         needs: is(PROMOTION, &["reachable"]),
         knob: no_knob("Presets turn it on."),
         swarm: EACH.in_percent(40);
+
+    /// How long a leader retries a failed renewal of its lock before it steps down: Patroni's `retry_timeout`. It is never
+    /// longer than half of (`failure_timeout_ms` − `heartbeat_ms`). With 0, it retries until the lock is about to expire.
+    lock_retry_us, LOCK_RETRY_MS: u64 = "/protocol/lock_retry_ms", ms(limits::WAIT_MS).or(0).only(ONE),
+        needs: on(LEADER_LOCK),
+        knob: no_knob("Presets set it.");
 
     /// Downtime in a switchover while the old leader shuts down. Capped at a quarter of `failure_timeout_ms`.
     switchover_us, SWITCHOVER_MS: u64 = "/protocol/switchover_ms", ms(limits::WAIT_MS).or(0).only(ONE),
