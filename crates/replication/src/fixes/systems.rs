@@ -11,7 +11,8 @@
 //! | none | as in the system that it is `like`. Otherwise the application does it if only clients change |
 //!
 //! If a system can wait for its followers only in one way, `waits` has the settings that say how. If a setting does less than
-//! the fix, `only_for` lists the promises that it keeps. `real_settings_sources.json` has a source for each entry.
+//! the fix, `only_for` lists the promises that it keeps. If several fixes fail only one promise, `not_for` lists them
+//! under it. `real_settings_sources.json` has a source for each entry.
 //!
 //! A scenario keeps the settings of its preset, and not the name. Without the name, the system is recognised by them.
 
@@ -39,6 +40,9 @@ pub struct RealSystem {
     entries: Vec<Json>,
     nodes: u8,
     copies: u8,
+    heartbeat_ms: u64,
+    /// Whether its leader gives up its lock after `lock_retry_ms`.
+    has_lock_retry: bool,
     /// The promise that its fixes are to keep, if that is known.
     promise: Option<PromiseId>,
 }
@@ -124,6 +128,14 @@ impl RealSystem {
                 fix.changes.push((pointer.clone(), value.clone()));
             }
         }
+        let (timeout_ms, retry) = (
+            number_in(&fix, fields::FAILURE_TIMEOUT_MS.pointer),
+            fields::LOCK_RETRY_MS.pointer,
+        );
+        if self.has_lock_retry && timeout_ms > 0 && !is_set(&fix, retry) {
+            fix.changes
+                .push((retry.to_owned(), (1000 * self.retry_s(timeout_ms)).into()));
+        }
         fix
     }
 
@@ -154,6 +166,8 @@ impl RealSystem {
             entries,
             nodes: scenario.structure.nodes,
             copies: scenario.structure.copies,
+            heartbeat_ms: scenario.settings.heartbeat_us / 1000,
+            has_lock_retry: scenario.first_options().lock_retry_us > 0,
             promise: None,
         }
     }
@@ -161,6 +175,13 @@ impl RealSystem {
     fn in_system(&self, entry: &Json, fix: &Fix) -> Option<InSystem> {
         let half = |id: &str| match (entry["only_for"][id].as_array(), self.promise) {
             (Some(kept), Some(promise)) if !kept.iter().any(|name| name == promise.name()) => {
+                Some((Support::Lacking, None))
+            }
+            (_, Some(promise))
+                if entry["not_for"][promise.name()]
+                    .as_array()
+                    .is_some_and(|fixes| fixes.iter().any(|other| other == id)) =>
+            {
                 Some((Support::Lacking, None))
             }
             _ => cell(entry, id, fix),
@@ -189,12 +210,14 @@ impl RealSystem {
         })
     }
 
+    /// The longest `retry_timeout` that Patroni allows with this `ttl`.
+    fn retry_s(&self, ttl_ms: u64) -> u64 {
+        (ttl_ms.saturating_sub(self.heartbeat_ms) / 2000).max(1)
+    }
+
     /// Puts the numbers of the scenario and the fix into a setting.
     fn filled_in(&self, how: &str, fix: &Fix) -> String {
-        let set = |pointer: &str| {
-            let change = fix.changes.iter().find(|(place, _)| place == pointer);
-            change.and_then(|(_, value)| value.as_u64()).unwrap_or(0)
-        };
+        let set = |pointer| number_in(fix, pointer);
         let (nodes, copies) = (u64::from(self.nodes), u64::from(self.copies));
         let level = |count: u64| match count {
             _ if count == copies => "ALL",
@@ -216,6 +239,7 @@ impl RealSystem {
                 ("half", &(nodes / 2)),
                 ("timeout_ms", &timeout_ms),
                 ("timeout_s", &timeout_ms.div_ceil(1000)),
+                ("retry_s", &self.retry_s(timeout_ms)),
                 ("w", &w),
                 ("r", &r),
                 ("w_level", &level(w)),
@@ -235,6 +259,12 @@ impl std::fmt::Display for InSystem {
             (Support::Setting, Some(how)) => tr!("In {system}: {how}"),
         })
     }
+}
+
+/// The number that a fix sets at a pointer, or 0.
+fn number_in(fix: &Fix, pointer: &str) -> u64 {
+    let change = fix.changes.iter().find(|(place, _)| place == pointer);
+    change.and_then(|(_, value)| value.as_u64()).unwrap_or(0)
 }
 
 /// The table. Each system also has the entries of the earlier one that it is like.
@@ -382,6 +412,12 @@ mod tests {
         for system in &systems {
             let is_like = |other: &Json| other["name"] == system["like"];
             assert!(system["like"].is_null() || systems.iter().any(is_like));
+            for (promise, ids) in system["not_for"].as_object().into_iter().flatten() {
+                assert!(PromiseId::named(promise).is_some(), "{promise}");
+                for id in ids.as_array().unwrap() {
+                    assert!(fixes.iter().any(|fix| fix["id"] == *id), "{id}");
+                }
+            }
             for (id, cell) in system["fixes"].as_object().unwrap() {
                 assert!(fixes.iter().any(|fix| fix["id"] == *id), "{id}");
                 let is_text = cell.is_string() || cell["application"].is_string();
@@ -432,6 +468,36 @@ mod tests {
         };
         assert_eq!(of(PromiseId::Linearizable), "Not available in Redis");
         assert!(of(PromiseId::NoAckedWriteLost).contains("min-replicas-to-write"));
+    }
+
+    #[test]
+    fn only_a_consistent_read_is_linearizable_in_consul() {
+        let scenario = like("consul").with("/reads/policy", json!("any")).unwrap();
+        let of =
+            |promise, id| said(&RealSystem::of(&scenario).keeping(promise), &scenario, id).concat();
+        assert_eq!(
+            of(PromiseId::Linearizable, "leader_reads"),
+            "Not available in Consul"
+        );
+        assert!(of(PromiseId::Linearizable, "confirmed_reads").ends_with("?consistent"));
+        assert!(of(PromiseId::ReadYourWrites, "leader_reads").ends_with("without ?stale"));
+    }
+
+    #[test]
+    fn a_longer_timeout_comes_with_the_settings_that_it_needs() {
+        let mut fix = Fix::named("leader_reads").unwrap();
+        fix.id = "patience".to_owned();
+        fix.changes = vec![("/protocol/failure_timeout_ms".to_owned(), json!(80_000))];
+        let [patroni, sql_server] =
+            ["patroni", "sql-server-synchronous"].map(|id| RealSystem::of(&like(id)));
+        let how = |system: &RealSystem| system.says_of(&fix)[0].to_string();
+        assert!(how(&patroni).ends_with("ttl: 80, retry_timeout: 35"));
+        assert!(how(&sql_server).contains("CrossSubnetThreshold = 80"));
+        assert!(how(&sql_server).ends_with("LeaseTimeout = 80000"));
+        assert_eq!(
+            number_in(&patroni.as_it_does(fix), "/protocol/lock_retry_ms"),
+            35_000
+        );
     }
 
     #[test]
