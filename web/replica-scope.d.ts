@@ -14,12 +14,13 @@ export interface ReplicaScopeEvents {
   'replica-picture': CustomEvent<{ svg: string }>;
   /** Somebody has changed the run. */
   'replica-changed': CustomEvent<{ address: string; seed: number }>;
-  /** The run is over. */
-  'replica-ended': CustomEvent<{ verdicts: Record<string, 'kept' | 'broken' | 'unknown'> }>;
+  /** The run is over. A promise that only the real system can break is 'unknown', and is listed in `unsure`. */
+  'replica-ended': CustomEvent<{ verdicts: Record<string, 'kept' | 'broken' | 'unknown'>; unsure?: string[] }>;
   /** Many runs are made: how many tested each promise, how many broke it, and whether the goal is reached if there is one. */
   'replica-result': CustomEvent<{
     seeds: number;
     reached: boolean | null;
+    unsure?: string[];
     promises: Record<string, { tested: number; broken: number }>;
     /** What was tried, by JSON pointer: the story's knobs, and all else that differs from the story. */
     settings: Record<string, unknown>;

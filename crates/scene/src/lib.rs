@@ -46,7 +46,7 @@ pub use narration::fixes::{BeforeAfter, FixRow, fix_rows};
 pub use narration::reading_time::reading_ms;
 pub use narration::text_alternative::{text_alternative, true_values};
 pub use phrases::events::{event_words, foremost_event, log_words};
-pub use phrases::promises::plain_words;
+pub use phrases::promises::{plain_words, unsure_promises, unsure_words};
 pub use phrases::settings::{
     ack_when_words, ack_words, leader_reads_words, quorum_words, reads_words, with_amount,
 };

@@ -4,12 +4,12 @@ use std::fmt;
 
 use anstyle::Style;
 use replication::facts::stranded::writes_away;
-use replication::fixes::has_unchecked_times;
+use replication::fixes::RealSystem;
 use replication::measure::{Latency, Metrics, Operations, measure_run};
 use replication::promise::{Promise, PromiseId, State};
 use replication::run::{End, Run};
 use replication::trace::{Seq, fingerprint};
-use replication::warning::beyond_the_model;
+use replication::warning::{beyond_the_model, is_unsure};
 use scene::survey::UNCHECKED;
 use serde::{Serialize, Serializer};
 
@@ -43,6 +43,9 @@ pub struct RunReport {
     /// Whether its times rest on a preset that has not met its server.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub unchecked_times: bool,
+    /// If its preset does not count as measured: why, and what the preset leaves out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub caveat: Option<String>,
 }
 
 /// The verdict on a promise.
@@ -50,6 +53,9 @@ pub struct RunReport {
 pub struct PromiseReport {
     /// Whether it was kept or broken.
     pub state: State,
+    /// Whether `state` holds only in the model: the real system can break the promise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub unsure: bool,
     /// How often it was tested.
     pub checked: u32,
     /// How often it was broken.
@@ -94,6 +100,7 @@ impl RunReport {
     /// Reports on a run that has ended.
     pub fn of(run: &dyn Run) -> Self {
         let (ended, at) = run.ended().expect("the run has been to its end");
+        let caveat = RealSystem::caveat(run.scenario());
         Self {
             scenario: run.scenario().title.clone(),
             seed: run.seed(),
@@ -109,7 +116,8 @@ impl RunReport {
             metrics: measure_run(run),
             acked_writes_away: writes_away(run.scenario(), run.records()),
             beyond_the_model: beyond_the_model(run.scenario()),
-            unchecked_times: has_unchecked_times(run.scenario()),
+            unchecked_times: caveat.is_some(),
+            caveat,
         }
     }
 }
@@ -122,6 +130,7 @@ fn judged(run: &dyn Run, promise: PromiseId) -> PromiseReport {
         .find(|violation| violation.promise == promise);
     PromiseReport {
         state: verdict.state,
+        unsure: is_unsure(run.scenario(), promise, verdict.state),
         checked: verdict.checked,
         violations: verdict.violations,
         first: first.map(|violation| First {
@@ -147,6 +156,7 @@ pub fn unmet(run: &dyn Run) -> Vec<String> {
         let is = match verdict.state {
             State::Broken => "broken",
             _ if verdict.checked == 0 => "unknown",
+            state if is_unsure(run.scenario(), promise, state) => NOT_MODELLED,
             _ => "kept",
         };
         (is != expected)
@@ -171,6 +181,7 @@ impl RunReport {
             text,
             "\nseed {seed}, fingerprint {fingerprint}, ended at {ended}: {why}\n"
         );
+        text.append(caveat(self.caveat.as_deref()));
         self.verdicts(&mut text);
         writeln!(text);
         for (name, value) in self.measurements() {
@@ -184,7 +195,7 @@ impl RunReport {
         for (promise, judged) in &self.promises.0 {
             let title = promise.title();
             let (style, name) = match judged.state {
-                State::Kept if self.beyond_the_model.contains(promise) => (UNSURE, NOT_MODELLED),
+                State::Kept if judged.unsure => (UNSURE, NOT_MODELLED),
                 state => (state_style(state), state_name(state)),
             };
             text.label(style, name, 9);
@@ -249,6 +260,16 @@ impl RunReport {
             ("reads during writes", during_writes),
         ]
     }
+}
+
+/// The paragraph above the verdicts, if there is a [`RealSystem::caveat`].
+pub fn caveat(caveat: Option<&str>) -> Text {
+    let mut text = Text::default();
+    if let Some(caveat) = caveat {
+        text.styled(UNSURE, caveat);
+        writeln!(text, "\n");
+    }
+    text
 }
 
 /// The limit that a run reached before its time was up; `None` if it was not stopped.

@@ -22,5 +22,6 @@ mod round_trip;
 mod stories;
 mod survey;
 mod terminal;
+mod unsure;
 mod users_text;
 mod watch;

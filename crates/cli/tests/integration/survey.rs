@@ -285,7 +285,7 @@ fn a_table_has_a_row_for_each_figure() {
     let header = lines.next().expect("there is a header");
     assert_eq!(
         header,
-        "file,title,figure,after_from_us,after_to_us,value,low,high,of,seeds,region"
+        "file,title,figure,after_from_us,after_to_us,value,low,high,of,seeds,region,unsure,remarks"
     );
     let names: Vec<&str> = lines
         .filter_map(|line| line.split("\",").nth(2)?.split(',').next())

@@ -312,7 +312,8 @@ fn the_table_of_a_survey_guards_file_title_and_region() {
     );
     let survey = survey.stdout.replace("standard input", "-file");
     let table = replicascope(&["merge", "-", "--csv"], survey.as_bytes()).stdout;
-    let is_it =
-        |row: &str| row.starts_with("\"'-file\",\"'=1+1\",") && row.ends_with(",\"'@SUM(A1)\"");
+    let is_it = |row: &str| {
+        row.starts_with("\"'-file\",\"'=1+1\",") && row.ends_with(",\"'@SUM(A1)\",false,")
+    };
     assert!(table.lines().any(is_it), "{table}");
 }

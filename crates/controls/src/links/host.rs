@@ -6,9 +6,10 @@ use std::collections::BTreeSet;
 
 use replication::fixes::{Attempt, AttemptOutcome};
 use replication::primitives::time::SimTime;
-use replication::promise::{Promise, State};
+use replication::promise::{Promise, PromiseId, State};
 use replication::run::Run;
 use replication::scenario::limits;
+use replication::warning::beyond_the_model;
 use serde::{Serialize, Serializer};
 use serde_json::Value as Json;
 
@@ -149,11 +150,15 @@ pub enum HostEvent {
     },
     Ended {
         verdicts: ByPromise<&'static str>,
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        unsure: Vec<PromiseId>,
     },
     Result {
         seeds: usize,
         reached: Option<bool>,
         promises: ByPromise<RunCounts>,
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        unsure: Vec<PromiseId>,
         settings: Json,
         locked: Vec<String>,
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -194,6 +199,8 @@ impl HostEvent {
     /// The result of many runs, their settings, and whether the goal is reached, if there is one.
     pub fn result(attempt: &Attempt) -> Self {
         let sample = attempt.sample();
+        let mut unsure = beyond_the_model(attempt.scenario());
+        unsure.retain(|promise| sample.broken_of(*promise) == 0);
         let (outcome, locked) = (attempt.outcome(), attempt.locked().to_vec());
         HostEvent::Result {
             seeds: sample.len(),
@@ -204,6 +211,7 @@ impl HostEvent {
             settings: Json::Object(attempt.settings().iter().cloned().collect()),
             locked,
             moves: None,
+            unsure,
             promises: ByPromise::new(|promise| RunCounts {
                 tested: sample
                     .standings(promise)
@@ -226,6 +234,7 @@ impl HostEvent {
             settings: Json::Object(serde_json::Map::new()),
             locked: Vec::new(),
             moves: Some(moves),
+            unsure: Vec::new(),
         }
     }
 
@@ -281,12 +290,15 @@ impl HostState {
         }
         self.broken = broken;
         if has_ended && !self.has_ended {
+            let unsure = scene::unsure_promises(run);
             let verdicts = ByPromise::new(|promise| match run.verdict(promise).state {
                 State::Broken => "broken",
                 State::Unknown => "unknown",
+                // Host pages know only these three verdicts.
+                _ if unsure.contains(&promise.into()) => "unknown",
                 _ => "kept",
             });
-            news.push(HostEvent::Ended { verdicts });
+            news.push(HostEvent::Ended { verdicts, unsure });
         }
         self.has_ended = has_ended;
         news

@@ -1,7 +1,8 @@
-//! All promises in three groups. As on the lamps, the earlier rounds of the playground count too.
+//! All promises in four groups. As on the lamps, the earlier rounds of the playground count too.
 
 use replication::promise::State;
 use replication::run::Run;
+use replication::warning::is_unsure;
 use scene::{PromiseRow, SceneIndex};
 use text::tr;
 
@@ -14,6 +15,8 @@ pub struct Verdicts {
     pub broken: Vec<PromiseRow>,
     /// Those that are kept so far, even if they are at risk.
     pub kept: Vec<PromiseRow>,
+    /// Those that are kept here, but that the real system can break.
+    pub unsure: Vec<PromiseRow>,
     /// Those that nothing has tested.
     pub untested: Vec<PromiseRow>,
 }
@@ -30,9 +33,13 @@ impl Verdicts {
             } else if lamp.is_tested && row.state == State::Unknown {
                 row.note = tr!(context: "a promise", "kept so far").to_owned();
                 (row.state, row.mark) = (State::Kept, "✓");
+                if is_unsure(run.scenario(), row.promise, row.state) {
+                    row.mark_unsure();
+                }
             }
             match row.state {
                 State::Broken => verdicts.broken.push(row),
+                _ if row.is_unsure => verdicts.unsure.push(row),
                 State::Kept | State::AtRisk => verdicts.kept.push(row),
                 State::Unknown => verdicts.untested.push(row),
             }
@@ -51,6 +58,24 @@ mod tests {
     use super::*;
     use crate::playback::cached_run::CachedRun;
     use crate::playground::opening;
+
+    #[test]
+    fn an_unsure_promise_is_not_among_the_kept_ones() {
+        let text = "leader a followers b, c  preset consul\nApp writes x = 1\ncut a from b, c\nwait\nApp reads x from b";
+        let (scenario, _) = crate::writing::read_with_figure(text).unwrap();
+        let seed = scenario.seed;
+        let mut cached = CachedRun::of(run::open(Arc::new(scenario), seed));
+        cached.seek(SimTime(u64::MAX));
+        let run = cached.run.as_ref();
+        let all = Verdicts::of(run, &cached.index, &EarlierBreaks::default());
+        let unsure = Vec::from_iter(all.unsure.iter().map(|row| (row.title, row.mark)));
+        assert_eq!(unsure, [("Linearizable", "?")]);
+        assert!(scene::verdict_words(run).starts_with("Unsure"));
+        let news = crate::links::host::HostState::default().news(run, "", true);
+        let ended = serde_json::json!(news.last().unwrap().message());
+        assert_eq!(ended["verdicts"]["linearizable"], "unknown");
+        assert_eq!(ended["unsure"][0], "linearizable");
+    }
 
     #[test]
     fn a_new_round_begins_with_the_verdicts_of_the_last_one() {

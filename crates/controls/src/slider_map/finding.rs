@@ -13,6 +13,8 @@ pub enum FieldFinding {
     Refused,
     /// No run has tested the promise.
     Untested,
+    /// No run has broken it, but the real system can.
+    Unsure,
     /// No run has broken it.
     Kept {
         /// How many have tested it.
@@ -34,7 +36,7 @@ impl FieldFinding {
     pub fn sign(self) -> String {
         match self {
             Self::Waiting => String::new(),
-            Self::Hidden => "?".to_owned(),
+            Self::Hidden | Self::Unsure => "?".to_owned(),
             Self::Refused | Self::Untested => "–".to_owned(),
             Self::Kept { .. } => "✓".to_owned(),
             Self::Broken { hits, runs, .. } => match (hits * 200 + runs) / (runs * 2) {
@@ -52,6 +54,10 @@ impl FieldFinding {
             Self::Hidden => tr!("try it to find out").to_owned(),
             Self::Refused => tr!("not possible with the other settings").to_owned(),
             Self::Untested => tr!("no run tests this promise").to_owned(),
+            Self::Unsure => {
+                tr!(context: "a promise", "unsure: kept here, but the real system can break it")
+                    .to_owned()
+            }
             Self::Kept { runs } => trn!(
                 runs,
                 "broken in none of {runs} run",
@@ -84,6 +90,9 @@ impl FieldFinding {
             .iter()
             .any(|it| matches!(it, Self::Untested | Self::Refused));
         let untested = is_untested.then(|| tr!("– Not tested").to_owned());
-        Vec::from_iter(kept.into_iter().chain(untested)).join(" · ")
+        let unsure = all
+            .contains(&Self::Unsure)
+            .then(|| format!("? {}", Self::Unsure.words()));
+        Vec::from_iter([kept, unsure, untested].into_iter().flatten()).join(" · ")
     }
 }

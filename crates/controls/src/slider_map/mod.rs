@@ -8,9 +8,10 @@ mod finding;
 #[cfg(test)]
 mod tests;
 
-use replication::promise::Promise;
+use replication::promise::{Promise, PromiseId};
 use replication::scenario::Scenario;
 use replication::survey::{PromiseStats, Survey};
+use replication::warning::beyond_the_model;
 
 use crate::survey::SeedBatch;
 
@@ -49,6 +50,7 @@ struct MapField {
     is_busy: bool,
     /// Its scenario, from the first batch on.
     document: Option<String>,
+    beyond_the_model: Vec<PromiseId>,
     runs: u64,
     promises: Vec<PromiseStats>,
 }
@@ -112,8 +114,11 @@ impl SliderMap {
             let fields = self.fields.iter_mut().enumerate();
             let open = fields.filter(|(_, it)| it.gets_runs() && !it.is_busy && it.runs < RUNS);
             let (place, field) = open.min_by_key(|(place, it)| (it.runs, *place != self.here))?;
-            if field.document.is_none() {
-                field.document = self.axes.scenario(place).map(|it| it.document.to_string());
+            if field.document.is_none()
+                && let Some(scenario) = self.axes.scenario(place)
+            {
+                field.document = Some(scenario.document.to_string());
+                field.beyond_the_model = beyond_the_model(&scenario);
             }
             let Some(document) = field.document.clone() else {
                 field.is_refused = true;
@@ -180,6 +185,7 @@ impl MapField {
         };
         match (share.tests, share.seeds.seeds().first()) {
             (0, _) => FieldFinding::Untested,
+            (_, None) if self.beyond_the_model.contains(&promise.into()) => FieldFinding::Unsure,
             (runs, None) => FieldFinding::Kept { runs },
             (runs, Some(&seed)) => FieldFinding::Broken {
                 hits: share.hits,

@@ -18,10 +18,12 @@ use std::mem::discriminant;
 use std::ops::Range;
 use std::sync::Arc;
 
-use replication::fixes::has_unchecked_times;
+use replication::fixes::RealSystem;
+use replication::promise::PromiseId;
 use replication::scenario::presets::Preset;
 use replication::scenario::{ProtocolKind, Scenario};
 use replication::survey::{Asked, SeedSet, Survey, Surveyor};
+use replication::warning::beyond_the_model;
 use text::{msg, tr, trn};
 
 use crate::edits::untold;
@@ -60,8 +62,10 @@ pub struct Line {
     pub label: String,
     /// The real system that has these settings, if there is one.
     pub preset: Option<Preset>,
-    /// Whether its times rest on a preset that has not met its server.
-    pub has_unchecked_times: bool,
+    /// What to say if its preset does not count as measured.
+    pub caveat: Option<String>,
+    /// The promises that the real system can break in a way that the model leaves out.
+    beyond_the_model: Vec<PromiseId>,
     /// The settings that the visitor chose.
     settings: Arc<Scenario>,
     /// The name and the settings before the panel changed them.
@@ -128,6 +132,12 @@ impl Lab {
         &self.lines
     }
 
+    /// For each line, the promises that no run has broken, but that the real system can break.
+    pub fn unsure(&self) -> Vec<Vec<PromiseId>> {
+        let unsure = |line: &Line| scene::survey::unsure_in(&line.survey, &line.beyond_the_model);
+        self.lines.iter().map(unsure).collect()
+    }
+
     /// The place of the line that the panel changes.
     pub fn current(&self) -> usize {
         self.current
@@ -152,7 +162,8 @@ impl Lab {
             id: self.next_id,
             name: name.to_owned(),
             label: lines::label_of(name),
-            has_unchecked_times: has_unchecked_times(settings),
+            caveat: RealSystem::caveat(settings),
+            beyond_the_model: beyond_the_model(&scenario),
             preset: lines::preset_of(settings, name),
             settings: Arc::clone(settings),
             origin: (name.to_owned(), Arc::clone(settings)),

@@ -120,7 +120,7 @@ fn the_real_systems_pay_different_prices_for_a_crash() {
     assert!(!lab.has_other_worlds());
     assert!(lab.lines.iter().all(|line| line.preset.is_some()));
     let surveys = surveys(&lab, 30);
-    let board = scoreboard(&Vec::from_iter(&surveys), &names(&lab));
+    let board = scoreboard(&Vec::from_iter(&surveys), &names(&lab), &[]);
     let nones = board
         .rows
         .iter()
@@ -155,7 +155,7 @@ fn a_split_loses_writes_where_both_sides_take_them() {
     assert_eq!(runs(|it| it.unended_outages.hits), [0; 4]);
     assert!(surveys[2].failed_writes.hits > 0);
     let most = surveys[0].lost_writes.worst.expect("writes are lost").seed;
-    let worst = scoreboard(&[&surveys[0]], &[""]).rows[0].worst;
+    let worst = scoreboard(&[&surveys[0]], &[""], &[]).rows[0].worst;
     assert_eq!(worst, Some((most, Some(Promise::NoAckedWriteLost))));
 }
 

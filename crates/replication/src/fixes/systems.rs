@@ -18,14 +18,14 @@
 
 use serde::Serialize;
 use serde_json::Value as Json;
-use text::language::{joined, tr_with};
+use text::language::{joined, sentences, tr_with};
 use text::{msg, tr};
 
 use super::{Fix, TIME_LIMIT};
 use crate::primitives::time::SimTime;
 use crate::promise::PromiseId;
 use crate::scenario::measured::server_of;
-use crate::scenario::presets::is_default;
+use crate::scenario::presets::{Preset, is_default};
 use crate::scenario::read::lenient_json;
 use crate::scenario::read::systems::{may_be_missing, without_edition};
 use crate::scenario::{Scenario, fields, text_of};
@@ -83,6 +83,18 @@ impl RealSystem {
     /// The system of this preset, whatever the scenario has changed.
     pub fn named(scenario: &Scenario, preset: &str) -> Self {
         Self::with_presets(scenario, &[preset])
+    }
+
+    /// What to say above the verdicts on a scenario with [`has_unchecked_times`]: why it does not count as measured, and what
+    /// its preset leaves out.
+    #[doc(hidden)]
+    pub fn caveat(scenario: &Scenario) -> Option<String> {
+        let (id, why) = unchecked_preset(scenario)?;
+        let preset = Preset::named(&id).ok()?;
+        Some(sentences(&[
+            &tr_with(why, &[("preset", &id)]),
+            tr(&preset.leaves_out),
+        ]))
     }
 
     /// Whether the settings are those of no real system.
@@ -318,18 +330,55 @@ pub(super) fn changes_only_clients(id: &str, whole: &Fix) -> bool {
 }
 
 /// Whether a scenario's times and outages rest on a preset that was never compared with a real server. An earlier edition of
-/// a preset that has been corrected since is such a one.
+/// a preset that has been corrected since is such a one, and so is a preset whose timeouts were changed.
 pub fn has_unchecked_times(scenario: &Scenario) -> bool {
+    unchecked_preset(scenario).is_some()
+}
+
+/// The id of such a preset, and the template of a sentence that says which of these it is.
+fn unchecked_preset(scenario: &Scenario) -> Option<(String, &'static str)> {
     let document = scenario.in_force(SimTime(u64::MAX));
-    nearest_presets(&document).iter().any(|preset| {
-        let mut changes = preset["changes"].as_object().into_iter().flatten();
-        let is_earlier = changes.any(|(pointer, value)| {
+    nearest_presets(&document).iter().find_map(|preset| {
+        let (id, changes) = (preset["id"].as_str()?, preset["changes"].as_object()?);
+        let is_missing = |(pointer, value): (&String, &Json)| {
             document.pointer(pointer).is_none()
                 && may_be_missing(pointer)
                 && !is_default(pointer, value)
-        });
-        is_earlier || preset["id"].as_str().and_then(server_of).is_none()
+        };
+        let why = if server_of(id).is_none() {
+            msg!("The preset {preset} was not checked against a real server.")
+        } else if changes.iter().any(is_missing) {
+            msg!("This is an older edition of the preset {preset}, which has been corrected since.")
+        } else if changes
+            .iter()
+            .any(|(pointer, value)| has_other_timeout(&document, pointer, value))
+        {
+            msg!("With these timeouts, the preset {preset} was not checked against a real server.")
+        } else {
+            return None;
+        };
+        Some((id.to_owned(), why))
     })
+}
+
+/// Whether a setting of a preset is a timeout or contains one, and the document has changed that.
+fn has_other_timeout(document: &Json, pointer: &str, value: &Json) -> bool {
+    // A file with its own `failure_timeout_ms` also gets a crash timeout, even if it has no use for one.
+    let is_idle = pointer == fields::CRASH_TIMEOUT_MS.pointer
+        && document["protocol"]["notice_crashes"] != true;
+    let is_timeout = pointer.ends_with("_ms") && pointer != fields::FLUSH_MS.pointer && !is_idle;
+    let timeout = |value: &Json| {
+        if is_timeout {
+            value.as_f64()
+        } else {
+            value["timeout_ms"].as_f64()
+        }
+    };
+    let both = document
+        .pointer(pointer)
+        .and_then(timeout)
+        .zip(timeout(value));
+    both.is_some_and(|(own, usual)| own != usual)
 }
 
 /// The entries of `presets.json` whose settings are nearest to those of a document. There are none if all are far from it.
@@ -514,6 +563,24 @@ mod tests {
             ["patroni@4", "postgresql@4"].map(|id| has_unchecked_times(&like(id))),
             [true, false]
         );
+    }
+
+    #[test]
+    fn a_preset_with_other_timeouts_no_longer_counts_as_measured() {
+        for (id, pointer, value, is_unchecked) in [
+            ("patroni", "/protocol/failure_timeout_ms", 120_000, true),
+            ("patroni", "/protocol/failure_timeout_ms", 30_000, false),
+            ("patroni", "/network/replication_lag_ms", 7, false),
+            ("etcd", "/protocol/heartbeat_ms", 50, true),
+            ("mysql-after-sync", "/protocol/ack/timeout_ms", 500, true),
+        ] {
+            let caveat = RealSystem::caveat(&like(id).with(pointer, json!(value)).unwrap());
+            assert_eq!(
+                caveat.map(|said| said.starts_with("With these timeouts")),
+                is_unchecked.then_some(true),
+                "{id}: {pointer}"
+            );
+        }
     }
 
     #[test]

@@ -4,11 +4,10 @@
 
 use super::{Warning, WarningKind};
 use crate::primitives::ids::Place;
-use crate::promise::PromiseId;
-use crate::scenario::presets::Preset;
+use crate::promise::{PromiseId, State};
 use crate::scenario::{
     Ack, AckWhen, Intervention, LeaderReads, MemberWait, Promotion, Scenario, Target, Targets,
-    fields,
+    Winner, fields,
 };
 
 /// What the scenario shows of a limit: the setting to look at, and what to know about it.
@@ -25,6 +24,7 @@ pub(super) fn all(scenario: &Scenario) -> impl Iterator<Item = Warning> {
         wait,
         old_lease,
         group_disks,
+        key_order,
     ];
     limits.into_iter().filter_map(move |limit| {
         let (pointer, said) = limit(scenario)?;
@@ -38,12 +38,23 @@ pub fn beyond_the_model(scenario: &Scenario) -> Vec<PromiseId> {
     let loses_writes = hand_over(scenario)
         .or(unsent(scenario))
         .or(group_disks(scenario));
+    let reorders = key_order(scenario).is_some();
     let all = [
-        (PromiseId::NoAckedWriteLost, loses_writes),
-        (PromiseId::Linearizable, old_lease(scenario)),
+        (PromiseId::MonotonicWrites, reorders),
+        (PromiseId::WritesFollowReads, reorders),
+        (PromiseId::ConsistentPrefix, reorders),
+        (PromiseId::Causal, reorders),
+        (PromiseId::NoAckedWriteLost, loses_writes.is_some()),
+        (PromiseId::Linearizable, old_lease(scenario).is_some()),
     ];
-    let met = all.into_iter().filter(|(_, limit)| limit.is_some());
+    let met = all.into_iter().filter(|(_, is_met)| *is_met);
     met.map(|(promise, _)| promise).collect()
+}
+
+/// Whether a verdict is "unsure": the model has kept the promise, but that is [`beyond_the_model`].
+#[doc(hidden)]
+pub fn is_unsure(scenario: &Scenario, promise: PromiseId, state: State) -> bool {
+    matches!(state, State::Kept | State::AtRisk) && beyond_the_model(scenario).contains(&promise)
 }
 
 fn count(scenario: &Scenario, is_it: fn(&Intervention) -> bool) -> usize {
@@ -100,8 +111,8 @@ fn unsent(scenario: &Scenario) -> Limit {
     let said = format!(
         "Here followers get a write soon, and the lag only delays when they show it. With Kafka’s acks=1, the lag is at the leader, and more writes are lost: for that, set {pointer} to {{\"unsent\": 1}}."
     );
-    let is_alone = scenario.first_options().ack_leader_alone;
-    (is_alone && is_assumed && count(scenario, ends_leader) > 0).then_some((pointer, said))
+    let is_alone = || scenario.first_options().ack_leader_alone;
+    (is_assumed && count(scenario, ends_leader) > 0 && is_alone()).then_some((pointer, said))
 }
 
 /// Whether the script cuts a replica from some of the others, and not from all.
@@ -177,13 +188,14 @@ fn wait(scenario: &Scenario) -> Limit {
 
 /// Consul's leases are Raft's: a leader that hears from no majority steps down, and the next one does not wait for that.
 fn old_lease(scenario: &Scenario) -> Limit {
+    (count(scenario, is_silence) > 0).then_some(())?;
     let (settings, options) = (&scenario.settings, scenario.first_options());
     let has_rafts_lease = settings.leader_reads == LeaderReads::Lease
         && (options.raft_election || options.steps_down);
-    (has_rafts_lease && is_real_group(scenario) && count(scenario, is_silence) > 0).then_some(())?;
+    (has_rafts_lease && is_real_group(scenario)).then_some(())?;
     Some((
         fields::FENCING.pointer,
-        Preset::named("consul").ok()?.leaves_out,
+        "In Consul the next leader does not wait for the old lease, so a read may be stale for a short time, but here it waits.".to_owned(),
     ))
 }
 
@@ -196,8 +208,18 @@ fn group_disks(scenario: &Scenario) -> Limit {
     (is_real_group(scenario) && (options.row_locks || !is_other)).then_some(())?;
     Some((
         fields::ACK_WHEN.pointer,
-        Preset::named("mysql-group-replication").ok()?.leaves_out,
+        "In MySQL the majority need not have the write on disk when it agrees, but here it does."
+            .to_owned(),
     ))
+}
+
+/// Anybody can choose CouchDB's rule for conflicts, but only a preset also spells out `long_timeouts`.
+fn key_order(scenario: &Scenario) -> Limit {
+    (scenario.structure.keys > 1).then_some(())?;
+    fields::LONG_TIMEOUTS.written(&scenario.document)?;
+    let said = "Here a server’s writes reach another one in their order. CouchDB replicates documents in any order, so an answer can show before its question.";
+    (scenario.first_options().winner == Winner::Edit)
+        .then(|| (fields::CONFLICTS.pointer, said.to_owned()))
 }
 
 /// Whether a majority acknowledges writes and elects leaders, with the timeouts of a real system.

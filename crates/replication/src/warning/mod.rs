@@ -18,7 +18,7 @@ use text::language::in_english;
 
 use crate::scenario::Scenario;
 
-pub use left_out::beyond_the_model;
+pub use left_out::{beyond_the_model, is_unsure};
 pub(crate) use lints::too_late;
 pub use thousands::of_text;
 

@@ -12,7 +12,7 @@ use text::{tr, trn};
 use crate::narration::stale_read::why_old;
 use crate::narration::state::state_words;
 use crate::phrases::full_stop;
-use crate::phrases::promises::tally;
+use crate::phrases::promises::{tally, unsure_promises, unsure_words};
 use crate::picture::label::{Face, width};
 use crate::picture::tone::Tone;
 use crate::quantity::listed;
@@ -53,7 +53,9 @@ pub struct PromiseRow {
     pub title: &'static str,
     /// How it stands.
     pub state: State,
-    /// The same as a sign: ✓ ✗ ! –
+    /// Whether the real system can break it, although this run has not. Then it does not count as kept.
+    pub is_unsure: bool,
+    /// How it stands, as a sign: ✓ ✗ ! ? –
     pub mark: &'static str,
     /// The same in words: "kept so far · 12 checked".
     pub note: String,
@@ -61,6 +63,16 @@ pub struct PromiseRow {
     pub violations: u32,
     /// Its colour.
     pub tone: Tone,
+}
+
+impl PromiseRow {
+    /// Takes the tick away from a promise that the real system can break.
+    pub fn mark_unsure(&mut self) {
+        (self.is_unsure, self.mark, self.tone) = (true, "?", Tone::Warn);
+        self.note =
+            tr!(context: "a promise", "unsure: kept here, but the real system can break it")
+                .to_owned();
+    }
 }
 
 /// What a caption is about.
@@ -244,6 +256,7 @@ pub fn verdict_words(run: &dyn Run) -> String {
         .collect();
     match (tested.count(), broken.len()) {
         (0, _) => tr!("This run tested no promise.").to_owned(),
+        (_, 0) if let Some(unsure) = unsure_words(&unsure_promises(run)) => unsure,
         (_, 0) if others => tr!("The promises that this story is about were kept.").to_owned(),
         (_, 0) => tr!("No promise was broken.").to_owned(),
         // More of them are seen at a glance among the promises.
@@ -270,6 +283,7 @@ pub fn promise_rows(run: &dyn Run, index: &SceneIndex) -> Vec<PromiseRow> {
     } else {
         tr!(context: "a promise", "kept so far")
     };
+    let unsure = unsure_promises(run);
     let row = |promise: PromiseId| {
         let verdict = run.verdict_of(promise);
         let (checked, violations) = (verdict.checked, verdict.violations);
@@ -291,15 +305,20 @@ pub fn promise_rows(run: &dyn Run, index: &SceneIndex) -> Vec<PromiseRow> {
             State::AtRisk => ("!", Tone::Warn, risk_words(&now)),
             State::Broken => ("✗", Tone::Bad, tally(promise, verdict)),
         };
-        PromiseRow {
+        let mut row = PromiseRow {
             promise,
             title: tr(promise.title()),
             state: verdict.state,
+            is_unsure: false,
             mark,
             note,
             violations,
             tone,
+        };
+        if unsure.contains(&promise) {
+            row.mark_unsure();
         }
+        row
     };
     run.scenario().promises().map(row).collect()
 }

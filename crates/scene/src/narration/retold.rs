@@ -7,11 +7,13 @@ use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
 use replication::scenario::NarrationEvent;
 use replication::trace::{Action, Kind, Outcome};
+use replication::warning::beyond_the_model;
 use text::language::{sentences, story_text};
 use text::{tr, trn};
 
 use crate::narration::branches::change_words;
 use crate::narration::captions::{Caption, first_sentence};
+use crate::phrases::promises::unsure_words;
 use crate::quantity::{duration, listed};
 use crate::query::beats::{
     NarrationLine, first_breaks, first_of, is_about, numbered, set_off, step_lines, told_breaks,
@@ -65,7 +67,7 @@ pub fn answer(
         Some((_, say)) => say,
         None if is_kept => {
             let broken = lit.map(|lit| still_breaks(&[lit.promise]));
-            sentences(&[keeps(&[violation.promise]), broken.unwrap_or_default()])
+            sentences(&[keeps(run, &[violation.promise]), broken.unwrap_or_default()])
         }
         None => return None,
     };
@@ -214,7 +216,7 @@ fn end(
     let kept = saved(now.run, before.run);
     let first = match (by, kept.is_empty()) {
         (ChangedBy::Reader, false) => keeps_with_odds(now.run, &kept, others),
-        _ => keeps(&kept),
+        _ => keeps(now.run, &kept),
     };
     let mut said = vec![
         first,
@@ -238,7 +240,7 @@ fn end(
 fn keeps_with_odds(run: &dyn Run, kept: &[PromiseId], others: Option<&Sample>) -> String {
     // The other runs judge only the standard promises.
     let Some(others) = others.filter(|_| kept.iter().all(|it| it.standard().is_some())) else {
-        return keeps(kept);
+        return keeps(run, kept);
     };
     let broken = |promise: PromiseId| promise.standard().map_or(0, |it| others.broken(it));
     let (sure, lucky): (Vec<_>, Vec<_>) = kept.iter().partition(|it| broken(**it) == 0);
@@ -262,11 +264,11 @@ fn keeps_with_odds(run: &dyn Run, kept: &[PromiseId], others: Option<&Sample>) -
     });
     match luck {
         None => sentences(&[
-            keeps(&sure),
+            keeps(run, &sure),
             tr!("{we_ran_it}, and the result was the same."),
         ]),
         Some(luck) if sure.iter().any(|promise| is_meant(&promise)) => {
-            sentences(&[keeps(&sure), luck])
+            sentences(&[keeps(run, &sure), luck])
         }
         Some(luck) => tr!(
             "This run went well, but that was luck. {sentence}",
@@ -283,8 +285,15 @@ fn this_run(promises: &[PromiseId], say: fn(String) -> String) -> String {
     }
 }
 
-fn keeps(promises: &[PromiseId]) -> String {
-    this_run(promises, |promises| tr!("This run keeps {promises}."))
+fn keeps(run: &dyn Run, promises: &[PromiseId]) -> String {
+    let beyond = beyond_the_model(run.scenario());
+    let (unsure, kept): (Vec<_>, Vec<_>) = promises
+        .iter()
+        .partition(|promise| beyond.contains(promise));
+    sentences(&[
+        this_run(&kept, |promises| tr!("This run keeps {promises}.")),
+        unsure_words(&unsure).unwrap_or_default(),
+    ])
 }
 
 fn still_breaks(promises: &[PromiseId]) -> String {

@@ -5,9 +5,11 @@ use replication::primitives::ids::{ClientId, Held, KeyId, NodeId, Value};
 use replication::promise::{AnyViolation, PromiseId, Verdict};
 use replication::run::Run;
 use replication::trace::{Action, Kind};
+use replication::warning::{beyond_the_model, is_unsure};
 use text::language::{sentences, tr_with};
 use text::{tr, trn};
 
+use crate::quantity::listed;
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
 
@@ -162,6 +164,28 @@ fn lost(now: &Moment<'_>, violation: &AnyViolation) -> Option<String> {
     Some(tr!(
         "{who} changed “{key}”, and heard “done”. But the change is lost, and nobody said so."
     ))
+}
+
+/// The promises that a run has kept up to its cursor, but that the real system can break.
+pub fn unsure_promises(run: &dyn Run) -> Vec<PromiseId> {
+    let mut all = beyond_the_model(run.scenario());
+    all.retain(|promise| is_unsure(run.scenario(), *promise, run.verdict_of(*promise).state));
+    all
+}
+
+/// One sentence about such promises, if there are any.
+pub fn unsure_words(promises: &[PromiseId]) -> Option<String> {
+    let titles = Vec::from_iter(
+        promises
+            .iter()
+            .map(|promise| tr!("“{title}”", title = tr(promise.title()))),
+    );
+    (!titles.is_empty()).then(|| {
+        tr!(
+            "Unsure: the real system can break {promises} in a way that the model leaves out.",
+            promises = listed(&titles)
+        )
+    })
 }
 
 #[cfg(test)]

@@ -11,12 +11,14 @@ mod scoreboard;
 mod table;
 #[cfg(test)]
 mod tests;
+mod unsure;
 
 use replication::promise::{Promise, PromiseId};
 use replication::survey::{Period, Survey};
 use text::language::tr_with;
 use text::{msg, tr, trn};
 
+use crate::phrases::promises::unsure_words;
 use crate::quantity::listed;
 
 pub use against::against;
@@ -28,18 +30,21 @@ pub use designs::{DESIGNS, designs, reads_go_to};
 pub use scale::Tick;
 pub use scoreboard::{ARE_TIMES, SCORES, Score, ScoreRow, Scoreboard, scoreboard};
 pub use table::{RowGroup, SurveyRow, shows_failures, table};
+pub use unsure::{mark_unsure, unsure_in};
 
 /// What stands beside a time or an outage whose preset has not met its server.
 pub const UNCHECKED: &str = msg!("not checked against a real server");
 
 /// What the runs say about these settings, in a few sentences. If there are several settings, all sentences are about
 /// the same moment. Empty until a run has come to its end.
-pub fn sentences(survey: &Survey, all: &[&Survey]) -> Vec<String> {
-    sentences_without(survey, all, &[])
-}
-
-/// The same, if the scenario is about promises that a survey does not judge. Then it can't say that none is broken.
-pub fn sentences_without(survey: &Survey, all: &[&Survey], unjudged: &[PromiseId]) -> Vec<String> {
+///
+/// If the scenario is about promises that are `unjudged` by a survey, or if some are `unsure`, it can't say that none is broken.
+pub fn sentences(
+    survey: &Survey,
+    all: &[&Survey],
+    unjudged: &[PromiseId],
+    unsure: &[PromiseId],
+) -> Vec<String> {
     let runs = survey.ended.whole;
     if runs == 0 {
         return Vec::new();
@@ -58,7 +63,10 @@ pub fn sentences_without(survey: &Survey, all: &[&Survey], unjudged: &[PromiseId
                 promise = tr(stats.promise.title())
             ))
         }
-        None => (survey.promises.len() == Promise::ALL.len() && unjudged.is_empty()).then(|| {
+        None => (survey.promises.len() == Promise::ALL.len()
+            && unjudged.is_empty()
+            && unsure.is_empty())
+        .then(|| {
             trn!(
                 runs,
                 "No promise is broken in {runs} run.",
@@ -86,7 +94,9 @@ pub fn sentences_without(survey: &Survey, all: &[&Survey], unjudged: &[PromiseId
             length,
         ])
     });
-    let sentences = [promise].into_iter().chain(of_reads(survey, all));
+    let sentences = [promise, unsure_words(unsure)]
+        .into_iter()
+        .chain(of_reads(survey, all));
     sentences.chain([failed]).flatten().collect()
 }
 

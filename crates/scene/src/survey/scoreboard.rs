@@ -1,6 +1,6 @@
 //! Designs at a glance: one number for each design and each question, and what these numbers say together.
 
-use replication::promise::Promise;
+use replication::promise::{Promise, PromiseId};
 use replication::survey::{Period, Proportion, Survey, Timed};
 use text::{msg, tr, trn};
 
@@ -56,8 +56,8 @@ pub struct Score {
     pub bar: f64,
 }
 
-/// The scoreboard of these surveys, which have these names.
-pub fn scoreboard(surveys: &[&Survey], names: &[&str]) -> Scoreboard {
+/// The scoreboard of these surveys, which have these names. `unsure` has the promises of each that get no tick.
+pub fn scoreboard(surveys: &[&Survey], names: &[&str], unsure: &[Vec<PromiseId>]) -> Scoreboard {
     let row = |survey: &&Survey| ScoreRow {
         scores: [stale, write, lost, outage].map(|score| {
             let score = score(survey);
@@ -70,6 +70,22 @@ pub fn scoreboard(surveys: &[&Survey], names: &[&str]) -> Scoreboard {
         worst: worst(survey),
     };
     let mut rows: Vec<ScoreRow> = surveys.iter().map(row).collect();
+    let mut is_unsure = false;
+    for (row, unsure) in rows.iter_mut().zip(unsure) {
+        let [stale, _, lost, _] = &mut row.scores;
+        for (score, promise) in [
+            (stale, PromiseId::Linearizable),
+            (lost, PromiseId::NoAckedWriteLost),
+        ] {
+            if score.is_none && unsure.contains(&promise) {
+                *score = Score {
+                    value: tr!("unsure").to_owned(),
+                    ..Score::default()
+                };
+                is_unsure = true;
+            }
+        }
+    }
     for question in 0..SCORES.len() {
         let bars = rows.iter().map(|row| row.scores[question].bar);
         let longest = bars.fold(f64::MIN_POSITIVE, f64::max);
@@ -79,6 +95,10 @@ pub fn scoreboard(surveys: &[&Survey], names: &[&str]) -> Scoreboard {
     }
     let is_ready = surveys.iter().all(|survey| survey.seeds.len() >= RUNS_MIN);
     let (headline, price) = match is_ready {
+        true if is_unsure => (
+            tr!("Unsure: a real system can do worse than these runs.").to_owned(),
+            None,
+        ),
         true => (headline(&rows), price(&rows, surveys, names)),
         false => (tr!("Making the first runs…").to_owned(), None),
     };

@@ -1,10 +1,12 @@
 //! What opens below the table: all figures, and what they assume.
 
 use controls::survey::{Lab, Line, control_name, settings};
-use replication::promise::single_runs_only;
+use replication::promise::{PromiseId, single_runs_only};
 use replication::survey::Survey;
 use replication::warning::WarningKind;
-use scene::survey::{DESIGNS, RowGroup, against, assumptions, designs, sentences, table, warnings};
+use scene::survey::{
+    DESIGNS, RowGroup, against, assumptions, designs, mark_unsure, sentences, table, warnings,
+};
 use text::tr;
 use yew::prelude::*;
 
@@ -17,6 +19,8 @@ pub fn figures(lab: &Lab, surveys: &[&Survey], handle: &LabHandle) -> Html {
     let (lines, has_details) = (lab.lines(), lab.unfolded.details);
     // About more designs, a table is easier to read.
     let has_sentences = has_details || lines.len() <= 2;
+    let (mut groups, unsure) = (table(surveys, has_details), lab.unsure());
+    mark_unsure(&mut groups, &unsure);
     let ondetails = handle.does(move |lab| lab.unfolded.details = !has_details);
     html! {
         <section class={classes!("figures", (!has_sentences).then_some("brief"))} aria-label={tr!("Curves and all figures")}>
@@ -31,12 +35,12 @@ pub fn figures(lab: &Lab, surveys: &[&Survey], handle: &LabHandle) -> Html {
                     for (place, line) in lines.iter().enumerate() {
                         <li class={format!("c{place}")}>
                             if lines.len() > 1 { <b>{ &line.label }</b>{ " " } }
-                            { in_words(line, &lines[0], surveys) }
+                            { in_words(line, &lines[0], surveys, &unsure[place]) }
                         </li>
                     }
                 </ul>
             }
-            { grid(&table(surveys, has_details), lines, &handle.app) }
+            { grid(&groups, lines, &handle.app) }
             if has_details {
                 <h3>{ tr!("Settings of these runs") }</h3>
                 <ul class="quiet-words">
@@ -78,7 +82,7 @@ pub fn assumed(lab: &Lab, surveys: &[&Survey], app: &AppContext) -> Html {
             </ul>
             <ul class="of-rows">
                 for line in lines {
-                    if let Some(preset) = &line.preset { { about(line, tr(&preset.leaves_out)) } }
+                    if let (Some(preset), None) = (&line.preset, &line.caveat) { { about(line, tr(&preset.leaves_out)) } }
                 }
             </ul>
             { grid(&Vec::from_iter(groups), lines, app) }
@@ -87,8 +91,8 @@ pub fn assumed(lab: &Lab, surveys: &[&Survey], app: &AppContext) -> Html {
 }
 
 /// The results of one design, and what it costs compared with the first.
-fn in_words(line: &Line, first: &Line, surveys: &[&Survey]) -> String {
-    let mut said = sentences(&line.survey, surveys);
+fn in_words(line: &Line, first: &Line, surveys: &[&Survey], unsure: &[PromiseId]) -> String {
+    let mut said = sentences(&line.survey, surveys, &[], unsure);
     said.extend(against(&first.survey, &line.survey, line.is_as_long(first)));
     text::language::sentences(&said)
 }

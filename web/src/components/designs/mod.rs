@@ -24,6 +24,7 @@ use yew::prelude::*;
 use crate::app::context::{AppContext, AppProps};
 use crate::app::links;
 use crate::app::stories::write_address;
+use crate::components::results::caveat;
 use crate::platform;
 use crate::platform::files;
 use crate::workers::pool::with_lab;
@@ -97,7 +98,9 @@ pub fn Designs(props: &AppProps) -> Html {
     with_lab(|lab| {
         let surveys = Vec::from_iter(lab.lines().iter().map(|line| &line.survey));
         let names = Vec::from_iter(lab.lines().iter().map(|line| &*line.label));
-        let board = scoreboard(&surveys, &names);
+        let board = scoreboard(&surveys, &names, &lab.unsure());
+        let mut caveats = Vec::from_iter(lab.lines().iter().map(|line| line.caveat.as_deref()));
+        caveats.dedup();
         let unfolds = |name: &'static str, fold: fn(&mut Unfolded) -> &mut bool| {
             let is_open = *fold(&mut { lab.unfolded });
             let onclick = handle.does(move |lab| *fold(&mut lab.unfolded) = !is_open);
@@ -117,6 +120,7 @@ pub fn Designs(props: &AppProps) -> Html {
                             <p>{ &board.price }</p>
                         }
                     </div>
+                    <div>{ for caveats.into_iter().map(caveat::paragraph) }</div>
                     { rows::table(lab, &board, &presets, &menu, &handle) }
                     <div class="below">
                         if lab.has_room() { <button type="button" onclick={add}>{ tr!("+ Add a design") }</button> }

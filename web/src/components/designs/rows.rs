@@ -154,7 +154,7 @@ fn score(name: &'static str, score: &Score, is_time: bool, line: &Line) -> Html 
                 if score.bar > 0.0 { <rect width={number(score.bar.max(3.0)) + "%"} height="8" rx="4"/> }
             </svg>
             <small>{ &score.note }</small>
-            if is_time && line.has_unchecked_times { <small>{ tr(UNCHECKED) }</small> }
+            if is_time && line.caveat.is_some() { <small>{ tr(UNCHECKED) }</small> }
         </div>
     }
 }

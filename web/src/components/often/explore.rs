@@ -6,6 +6,7 @@ use std::rc::Rc;
 use controls::searches::explore::{Exploration, SearchFinding, SearchReport, Searches};
 use controls::slider_map::FieldFinding;
 use replication::promise::Promise;
+use replication::warning::beyond_the_model;
 use text::tr;
 use yew::prelude::*;
 
@@ -173,6 +174,16 @@ fn chip(
             tr!("Yes. Show a run of the map"),
             show(props.subject.scenario.clone(), seed),
         ),
+        (SearchFinding::Never, _)
+            if beyond_the_model(&props.subject.scenario).contains(&case.promise) =>
+        {
+            (
+                "",
+                "(?)",
+                tr!(context: "a promise", "unsure: kept here, but the real system can break it"),
+                unfold,
+            )
+        }
         (SearchFinding::Never, _) => (
             "none",
             "✓",

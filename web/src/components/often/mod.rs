@@ -17,6 +17,7 @@ use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
 use crate::app::stories;
+use crate::components::results::caveat::use_caveat;
 use crate::platform;
 use explore::Ever;
 use grid::Grid;
@@ -78,6 +79,7 @@ pub fn Often(props: &AppProps) -> Html {
     let subject = use_subject(app);
     let promise = use_promise(app);
     let work = use_map(&subject);
+    let caveat = use_caveat(Arc::clone(&subject.scenario));
     let onchange = {
         let promise = promise.clone();
         Callback::from(move |event: Event| {
@@ -100,6 +102,7 @@ pub fn Often(props: &AppProps) -> Html {
     html! {
         <div class="how-often">
             <h2>{ tr!("How many runs break it?") }</h2>
+            { caveat }
             <select aria-label={tr!("Promise")} {onchange}>
                 for (place, it) in Promise::ALL.into_iter().enumerate() {
                     // A list that the visitor has used ignores the attribute, so the chosen option is made anew.

@@ -1,5 +1,6 @@
 //! The results of the run: the panel's tabs “Why” and “Fixes”, and the verdicts on paper.
 
+pub mod caveat;
 pub mod fixes;
 mod measured;
 pub mod paper;

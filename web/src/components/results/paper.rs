@@ -18,7 +18,7 @@ pub fn on_paper(app: &AppContext) -> Html {
         .partition(|row| app.player().cached().tests(row.promise));
     let others: Vec<&str> = others.iter().map(|row| row.title).collect();
     let view = |row: &PromiseRow| {
-        let note = match is_short && row.state == State::Kept {
+        let note = match is_short && row.state == State::Kept && !row.is_unsure {
             true => {
                 let checked = app.with(|run, _| run.verdict_of(row.promise).checked);
                 trn!(

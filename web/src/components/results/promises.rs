@@ -10,7 +10,12 @@ use crate::app::context::AppContext;
 use crate::components::dialogs::terms::Prose;
 
 /// A row for each broken promise, which leads to its violation, and a line for each group of the others.
-pub(super) fn promises(app: &AppContext, verdicts: &Verdicts, is_unfolded: bool) -> Html {
+pub(super) fn promises(
+    app: &AppContext,
+    verdicts: &Verdicts,
+    caveat: Html,
+    is_unfolded: bool,
+) -> Html {
     let (kept, untested) = (&verdicts.kept, &verdicts.untested);
     let at_risk = kept.iter().filter(|row| row.state == State::AtRisk).count();
     let kept_name = html! {
@@ -36,7 +41,9 @@ pub(super) fn promises(app: &AppContext, verdicts: &Verdicts, is_unfolded: bool)
     html! {
         <section class="promises" aria-labelledby="promises-title">
             <h3 id="promises-title">{ tr!("All promises") }</h3>
+            { caveat }
             <div>{ for verdicts.broken.iter().map(|row| broken(app, row)) }</div>
+            <div class="all-unsure">{ for verdicts.unsure.iter().map(unbroken) }</div>
             { group("all-kept", kept_name, kept) }
             { group("all-untested", untested_name, untested) }
         </section>
@@ -73,6 +80,7 @@ pub(super) fn name(row: &PromiseRow) -> Html {
 pub(super) fn class_of(row: &PromiseRow) -> &'static str {
     match row.state {
         State::Unknown => "promise unknown",
+        State::Kept if row.is_unsure => "promise risk",
         State::Kept => "promise kept",
         State::AtRisk => "promise risk",
         State::Broken => "promise broken",

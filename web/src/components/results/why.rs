@@ -6,6 +6,7 @@ use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, Part, Turning, use_turns};
+use crate::components::results::caveat::use_caveat;
 use crate::components::results::measured::Measured;
 use crate::components::results::promises::promises;
 use crate::components::results::violation::{ToldCase, exactly, violation};
@@ -21,6 +22,8 @@ const POINTED_AT: &str = ".results .lists:hover";
 pub fn Why(props: &Turning) -> Html {
     let app = &use_turns(&props.app, props.part);
     let shown = use_mut_ref(|| (None::<ToldCase>, Verdicts::default()));
+    let scenario = app.store().scenario.clone();
+    let caveat = use_caveat(scenario);
     // The measurements take time, so they are made only while they are unfolded.
     let measures = use_state_eq(|| false);
     let ontoggle = {
@@ -45,7 +48,7 @@ pub fn Why(props: &Turning) -> Html {
             }
             <div class="lists">
                 if let Some(case) = case { { exactly(app, case) } }
-                { promises(app, verdicts, case.is_none()) }
+                { promises(app, verdicts, caveat, case.is_none()) }
                 { true_values(app) }
                 { discarded(app) }
                 { backups(app) }

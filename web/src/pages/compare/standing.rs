@@ -1,6 +1,7 @@
 //! Above each stage: whether its run keeps the promise, and the run's own clock.
 
 use replication::promise::State;
+use replication::warning::is_unsure;
 use scene::narration::compare::verdicts;
 use scene::quantity::clock;
 use text::tr;
@@ -22,14 +23,21 @@ pub struct Props {
 #[component]
 pub fn Standing(props: &Props) -> Html {
     let app = use_turns(&props.app, Part::Player);
-    let ((promise, state), now) = app.with(|first, _| {
+    let (promise, state, unsure, now) = app.with(|first, _| {
         props.other.with(|second, _| {
             let run = [first, second][props.side];
-            (verdicts(first, second)[props.side], run.now())
+            let (promise, state) = verdicts(first, second)[props.side];
+            (
+                promise,
+                state,
+                is_unsure(run.scenario(), promise, state),
+                run.now(),
+            )
         })
     });
     let (class, sign, word) = match state {
         State::Unknown => ("unknown", "–", tr!(context: "a promise", "not tested yet")),
+        State::Kept if unsure => ("lucky", "?", tr!("unsure")),
         State::Kept => ("kept", "✓", tr!(context: "a promise", "kept")),
         State::AtRisk => ("unknown", "!", tr!(context: "a promise", "at risk")),
         State::Broken => ("broken lit", "✗", tr!(context: "a promise", "broken")),

@@ -12,6 +12,7 @@ use std::sync::Arc;
 use controls::playground::is_round;
 use controls::writing::{self, EXAMPLE, EXTENSION};
 use replication::scenario::limits::FILE_BYTES;
+use replication::warning::{beyond_the_model, is_unsure};
 use text::address::Page;
 use text::tr;
 use web_sys::Element;
@@ -219,7 +220,13 @@ fn verdicts(picture: &AppContext) -> Html {
         };
         scene::first_breaks(run).filter_map(lamp).collect()
     });
-    let is_clean = broken.is_empty() && picture.player().is_known();
+    let unsure = picture.with(|run, _| {
+        let mut unsure = beyond_the_model(run.scenario());
+        unsure
+            .retain(|promise| is_unsure(run.scenario(), *promise, run.foreseen_of(*promise).state));
+        unsure
+    });
+    let is_clean = broken.is_empty() && unsure.is_empty() && picture.player().is_known();
     html! {
         <div class="outcome" lang="en">
             <button type="button" class="play" onclick={picture.does(AppContext::toggle)}>
@@ -228,6 +235,7 @@ fn verdicts(picture: &AppContext) -> Html {
             <div class="broken-promises" role="status">
                 if is_clean { <span class="lamp kept"><i aria-hidden="true">{ "✓" }</i>{ "No promise is broken" }</span> }
                 <>{ for broken }</>
+                for promise in unsure { <span class="lamp lucky"><i aria-hidden="true">{ "?" }</i>{ promise.title() }{ ": unsure" }</span> }
             </div>
         </div>
     }

@@ -7,8 +7,10 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use replication::explore::{Answer, Bounds, Found, LeftOut, Limit, Progress, Search, SearchTarget};
+use replication::fixes::RealSystem;
 use replication::promise::PromiseId;
 use replication::scenario::{ClientOperation, Does, Promotion, ProtocolKind, Scenario};
+use replication::warning::beyond_the_model;
 use serde::Serialize;
 use serde_json::Value as Json;
 
@@ -17,7 +19,7 @@ use crate::arguments::{ExploreArguments, TIMERS_MS_MAX, TWO_LEADERS};
 use crate::commands::survey::{progress::spinner, stop_with_ctrl_c};
 use crate::input::no_effect;
 use crate::input::source::load;
-use crate::output::{self, Audience, BAD, GOOD, Text, UNSURE, files};
+use crate::output::{self, Audience, BAD, GOOD, Text, UNSURE, files, report};
 use crate::{INTERRUPTED, Outcome, UNMET, changed, json, shown, warn_of};
 
 mod one_more;
@@ -34,6 +36,12 @@ struct Entry {
     sought: &'static str,
     answer: &'static str,
     sentence: String,
+    /// Whether "never" holds only in the model: the real system can break the promise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    unsure: bool,
+    /// If its preset does not count as measured: why, and what the preset leaves out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    caveat: Option<String>,
     /// If nothing was found: whether one more read would change that.
     #[serde(skip_serializing_if = "Option::is_none")]
     one_more: Option<String>,
@@ -99,6 +107,7 @@ fn search(
         .map_or_else(|| usual(scenario), |it| vec![it]);
     let mut outcome = Outcome::fine(String::new());
     let mut entries = Vec::new();
+    let (caveat, beyond) = (RealSystem::caveat(scenario), beyond_the_model(scenario));
     for sought in sought {
         let bounds = arguments.bounds(scenario.seed);
         let search = Search::after_own_run(scenario, sought, bounds);
@@ -135,6 +144,11 @@ fn search(
             _ => None,
         };
         entries.push(Entry {
+            unsure: matches!(search.answer(), Answer::Never)
+                && sought
+                    .promise()
+                    .is_some_and(|promise| beyond.contains(&promise)),
+            caveat: caveat.clone(),
             one_more,
             untried,
             left_out: LeftOut::of(scenario, &bounds),
@@ -146,7 +160,7 @@ fn search(
     }
     let notes = notes(&entries, arguments);
     match audience {
-        Audience::People => outcome.print = text(&entries, &notes),
+        Audience::People => outcome.print = text(caveat.as_deref(), &entries, &notes),
         Audience::Programs if !arguments.prints_the_run() => outcome.print = json(&entries).into(),
         // The standard output has only the run.
         Audience::Programs => {
@@ -154,7 +168,7 @@ fn search(
                 .iter()
                 .map(|it| format!("{}: {}", it.sought, it.said()));
             let said = answers.chain(notes.into_iter().map(str::to_owned));
-            outcome.complaints.extend(said);
+            outcome.complaints.extend(caveat.into_iter().chain(said));
         }
     }
     Ok(outcome)
@@ -309,6 +323,8 @@ fn entry(search: &Search, sought: SearchTarget) -> Entry {
         sought: sought.promise().map_or(TWO_LEADERS, PromiseId::name),
         answer,
         sentence: search.sentence(),
+        unsure: false,
+        caveat: None,
         one_more: None,
         untried: None,
         left_out: Vec::new(),
@@ -324,17 +340,20 @@ fn entry(search: &Search, sought: SearchTarget) -> Entry {
 impl Entry {
     /// The answer on one line. The search has the user's own names, because it may write them to a file.
     fn said(&self) -> String {
-        let sentences = [&self.sentence].into_iter().chain(&self.one_more);
+        let unsure = self
+            .unsure
+            .then(|| "Unsure: the real system can break it. In the model:".to_owned());
+        let sentences = unsure.iter().chain([&self.sentence]).chain(&self.one_more);
         output::line(&sentences.cloned().collect::<Vec<_>>().join(" "))
     }
 }
 
-fn text(entries: &[Entry], notes: &[&str]) -> Text {
-    let mut text = Text::default();
+fn text(caveat: Option<&str>, entries: &[Entry], notes: &[&str]) -> Text {
+    let mut text = report::caveat(caveat);
     for entry in entries {
         let style = match entry.answer {
             "broken" => BAD,
-            "never" => GOOD,
+            "never" if !entry.unsure => GOOD,
             _ => UNSURE,
         };
         text.styled(style, entry.sought);

@@ -3,6 +3,7 @@
 use replication::explore::{
     Bounds, FinalValue, Found, Got, LeftOut, Limit, OutcomeSearch, Possible, ReadResult,
 };
+use replication::fixes::RealSystem;
 use replication::primitives::ids::Value;
 use replication::scenario::{Names, Scenario};
 use serde_json::{Value as Json, json};
@@ -10,7 +11,7 @@ use textwrap::core::display_width;
 
 use super::{finish, save, untried};
 use crate::arguments::ExploreArguments;
-use crate::output::{self, Audience, FAINT, GOOD, TITLE, Text, UNSURE};
+use crate::output::{self, Audience, FAINT, GOOD, TITLE, Text, UNSURE, report};
 use crate::{Outcome, UNMET, json, shown};
 
 /// The version of the JSON.
@@ -58,8 +59,10 @@ pub fn list(
         (arguments.output.path.is_none() && !runs.is_empty())
             .then_some("To watch a run, add --pick NUMBER -o FILE, and open FILE in the web app."),
     ];
+    let caveat = RealSystem::caveat(scenario);
     match audience {
         Audience::People => {
+            outcome.print.append(report::caveat(caveat.as_deref()));
             if LeftOut::of(scenario, &bounds).contains(&LeftOut::Script) {
                 writeln!(
                     outcome.print,
@@ -70,10 +73,16 @@ pub fn list(
             (notes.iter().flatten()).for_each(|note| writeln!(outcome.print, "{note}"));
         }
         Audience::Programs if !arguments.prints_the_run() => {
-            outcome.print = json(&document(&outcomes, scenario, &bounds)).into();
+            let mut document = document(&outcomes, scenario, &bounds);
+            if let Some(caveat) = caveat {
+                document["caveat"] = caveat.into();
+            }
+            outcome.print = json(&document).into();
         }
         // The standard output has only the run.
-        Audience::Programs => outcome.complaints.push(outcomes.sentence()),
+        Audience::Programs => outcome
+            .complaints
+            .extend(caveat.into_iter().chain([outcomes.sentence()])),
     }
     Ok(outcome)
 }

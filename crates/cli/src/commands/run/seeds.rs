@@ -5,6 +5,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use replication::facts::stranded::Stranded;
+use replication::fixes::RealSystem;
 use replication::measure::measure_run;
 use replication::promise::{Promise, PromiseId, State};
 use replication::run::{End, Run};
@@ -25,6 +26,9 @@ pub struct ManySeeds {
     /// The promises that the real system can break in a way that the model leaves out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub beyond_the_model: Vec<PromiseId>,
+    /// If its preset does not count as measured: why, and what the preset leaves out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub caveat: Option<String>,
     /// Which seeds.
     pub seeds: SeedRange,
     /// How the runs ended.
@@ -69,6 +73,9 @@ pub struct EndCounts {
 pub struct Tally {
     /// In how many runs it was kept.
     pub kept: u64,
+    /// Whether `kept` and `at_risk` hold only in the model: the real system can break the promise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub unsure: bool,
     /// In how many runs it was kept but at risk at the end.
     pub at_risk: u64,
     /// In how many runs it was broken.
@@ -136,10 +143,14 @@ impl ManySeeds {
                 .reduce(Self::merge)
         });
         let all = parts.into_iter().flatten().reduce(Self::merge);
-        ManySeeds {
-            beyond_the_model: beyond_the_model(scenario),
-            ..all.expect("`--seeds` has at least one seed")
+        let mut all = all.expect("`--seeds` has at least one seed");
+        all.caveat = RealSystem::caveat(scenario);
+        all.beyond_the_model = beyond_the_model(scenario);
+        for (promise, tally) in &mut all.promises.0 {
+            tally.unsure =
+                tally.kept + tally.at_risk > 0 && all.beyond_the_model.contains(&(*promise).into());
         }
+        all
     }
 
     fn of_run(run: &dyn Run) -> Self {
@@ -154,6 +165,7 @@ impl ManySeeds {
             let is = |state| u64::from(verdict.state == state);
             let tally = Tally {
                 kept: is(State::Kept),
+                unsure: false,
                 at_risk: is(State::AtRisk),
                 broken: is(State::Broken),
                 unknown: is(State::Unknown),
@@ -167,6 +179,7 @@ impl ManySeeds {
         ManySeeds {
             scenario: run.scenario().title.clone(),
             beyond_the_model: Vec::new(),
+            caveat: None,
             seeds: SeedRange {
                 from: seed,
                 to: seed + 1,
@@ -284,6 +297,9 @@ impl fmt::Display for ManySeeds {
             writeln!(f, "the first that stopped early is seed {seed}")?;
         }
         writeln!(f)?;
+        if let Some(caveat) = &self.caveat {
+            writeln!(f, "{caveat}\n")?;
+        }
         for (promise, tally) in &self.promises.0 {
             let states = [
                 (tally.kept, State::Kept),
@@ -293,7 +309,7 @@ impl fmt::Display for ManySeeds {
             ];
             let states = states.into_iter().filter(|(seeds, _)| *seeds > 0);
             let name = |state| match state {
-                State::Kept if self.beyond_the_model.contains(&(*promise).into()) => NOT_MODELLED,
+                State::Kept if tally.unsure => NOT_MODELLED,
                 state => state_name(state),
             };
             let states: Vec<String> = states

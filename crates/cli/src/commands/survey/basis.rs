@@ -1,7 +1,9 @@
 //! What a reader must know about a scenario to understand the figures of its survey.
 
-use replication::fixes::has_unchecked_times;
+use replication::fixes::RealSystem;
+use replication::promise::PromiseId;
 use replication::scenario::Scenario;
+use replication::warning::beyond_the_model;
 use scene::survey::reads_go_to;
 use serde::{Deserialize, Serialize};
 
@@ -13,6 +15,13 @@ pub struct Basis {
     pub reads_go_to: String,
     /// Whether its times rest on a preset that has not met its server.
     pub unchecked_times: bool,
+    /// If its preset does not count as measured: why, and what the preset leaves out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub caveat: Option<String>,
+    /// The promises that the real system can break in a way that the model leaves out.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(deserialize_with = "super::story::promises")]
+    pub beyond_the_model: Vec<PromiseId>,
 }
 
 impl Basis {
@@ -37,9 +46,24 @@ impl Basis {
         } else {
             ""
         };
+        let caveat = RealSystem::caveat(scenario);
         Basis {
             reads_go_to: reads_go_to(scenario) + unless,
-            unchecked_times: has_unchecked_times(scenario),
+            unchecked_times: caveat.is_some(),
+            caveat,
+            beyond_the_model: beyond_the_model(scenario),
         }
+    }
+
+    /// Adds what another part knows. A part from an earlier release knows less.
+    pub fn merge(&mut self, other: Basis) {
+        if self.reads_go_to.is_empty() {
+            self.reads_go_to = other.reads_go_to;
+        }
+        if self.beyond_the_model.is_empty() {
+            self.beyond_the_model = other.beyond_the_model;
+        }
+        self.unchecked_times |= other.unchecked_times;
+        self.caveat = self.caveat.take().or(other.caveat);
     }
 }

@@ -8,9 +8,10 @@ use super::records::records;
 /// The table as CSV, with a header.
 pub fn csv(surveys: &[OfFile]) -> String {
     let mut text =
-        "file,title,figure,after_from_us,after_to_us,value,low,high,of,seeds,region\n".to_owned();
-    for OfFile { file, survey, .. } in surveys {
-        for figure in records(survey) {
+        "file,title,figure,after_from_us,after_to_us,value,low,high,of,seeds,region,unsure,remarks\n".to_owned();
+    for of_file @ OfFile { file, survey, .. } in surveys {
+        let remarks = Some(of_file.remarks().join(" ")).filter(|remarks| !remarks.is_empty());
+        for figure in records(survey, &of_file.unsure()) {
             let number = |number: Option<f64>| number.map_or(String::new(), |it| it.to_string());
             let [from, to] = match figure.after_us {
                 Some(after) => after.map(|us| us.to_string()),
@@ -29,6 +30,8 @@ pub fn csv(surveys: &[OfFile]) -> String {
                 figure.of.to_string(),
                 seeds.join(" "),
                 figure.region.as_deref().map_or(String::new(), quoted_cell),
+                figure.unsure.to_string(),
+                remarks.as_deref().map_or(String::new(), quoted_cell),
             ];
             text += &cells.join(",");
             text.push('\n');

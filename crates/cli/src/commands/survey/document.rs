@@ -119,9 +119,7 @@ impl Document {
                     .retain(|stats| !counting.left_out.contains(&stats.promise));
             }
             mine.counting = Some(counting);
-            if mine.basis.reads_go_to.is_empty() {
-                mine.basis = theirs.basis;
-            }
+            mine.basis.merge(theirs.basis);
             mine.not_shown.merge(theirs.not_shown);
             let merged = mine.counts.merge(&theirs.counts);
             merged.map_err(|error| {
@@ -153,7 +151,7 @@ pub fn text(surveys: &[OfFile]) -> String {
         not_shown: &it.not_shown,
         basis: &it.basis,
         counting: &it.counting,
-        figures: records(&it.survey),
+        figures: records(&it.survey, &it.unsure()),
         counts: &it.survey,
     });
     crate::json(&Written {

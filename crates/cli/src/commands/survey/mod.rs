@@ -17,6 +17,7 @@ use std::process;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use replication::promise::PromiseId;
 use replication::scenario::Scenario;
 use replication::survey::{Asked, Survey, Surveyor};
 
@@ -48,6 +49,22 @@ pub struct OfFile {
     pub basis: Basis,
     /// By which rules its promises were counted.
     pub counting: Counting,
+}
+
+impl OfFile {
+    /// The promises that no run has broken, but that the real system can break.
+    fn unsure(&self) -> Vec<PromiseId> {
+        scene::survey::unsure_in(&self.survey, &self.basis.beyond_the_model)
+    }
+
+    /// What a reader must know before the figures.
+    fn remarks(&self) -> Vec<String> {
+        let caveat = self.basis.caveat.as_deref().map(output::line);
+        caveat
+            .into_iter()
+            .chain(self.not_shown.sentences())
+            .collect()
+    }
 }
 
 /// Runs each scenario under many seeds. It reads all files first, so that a bad one stops everything.

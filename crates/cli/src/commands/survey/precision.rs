@@ -58,7 +58,7 @@ pub fn next_look(runs: u64) -> u64 {
 impl Precision {
     /// How precise the main figures of a survey are.
     pub fn of(self, survey: &Survey) -> Reached {
-        self.of_figures(records(survey), survey.seeds.len())
+        self.of_figures(records(survey, &[]), survey.seeds.len())
     }
 
     fn of_figures(self, figures: Vec<FigureRecord>, runs: u64) -> Reached {

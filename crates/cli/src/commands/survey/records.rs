@@ -1,5 +1,6 @@
 //! The figures of a survey as records, for JSON and CSV.
 
+use replication::promise::PromiseId;
 use replication::survey::{BUDGETS_US, Estimate, Period, Proportion, Survey};
 use scene::survey::figures::{self, Figure, PERCENTILES, Source};
 use serde::Serialize;
@@ -28,10 +29,13 @@ pub struct FigureRecord {
     /// The smallest known seeds of runs that show it.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub seeds: Vec<u64>,
+    /// Whether no run broke its promise, but the real system can.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub unsure: bool,
 }
 
 /// All figures of a survey. If something was not measured or never happened, it has no record.
-pub fn records(survey: &Survey) -> Vec<FigureRecord> {
+pub fn records(survey: &Survey, unsure: &[PromiseId]) -> Vec<FigureRecord> {
     let mut all = Vec::new();
     let mut add = |figures: &[Figure], periods: &[Period], region| {
         for figure in figures.iter().filter(|figure| !figure.name.is_empty()) {
@@ -62,6 +66,13 @@ pub fn records(survey: &Survey) -> Vec<FigureRecord> {
     add(figures::CONFLICTS, whole, None);
     add(figures::FAILURES, whole, None);
     add(figures::PROMISES, whole, None);
+    for record in &mut all {
+        let promise = match &*record.figure {
+            "lost_writes_runs" => Some(PromiseId::NoAckedWriteLost),
+            name => name.strip_prefix("broken_").and_then(PromiseId::named),
+        };
+        record.unsure = promise.is_some_and(|promise| unsure.contains(&promise));
+    }
     all
 }
 

@@ -2,7 +2,7 @@
 
 use replication::survey::{Asked, Survey};
 use scene::survey::{
-    Cell, RowGroup, UNCHECKED, assumptions, sentences_without, shows_failures, table, warnings,
+    Cell, RowGroup, UNCHECKED, assumptions, mark_unsure, sentences, shows_failures, table, warnings,
 };
 use text::number::count;
 
@@ -28,17 +28,22 @@ pub fn text(files: &[OfFile]) -> String {
         let mut lines = vec![title, runs];
         let reached = of_file.reached.iter().filter(|_| survey.ended.whole > 0);
         lines.extend(reached.flat_map(Reached::sentences));
-        lines.extend(of_file.not_shown.sentences());
-        lines.extend(sentences_without(
+        lines.extend(of_file.remarks());
+        lines.extend(sentences(
             survey,
             &surveys,
             &of_file.not_shown.unjudged,
+            &of_file.unsure(),
         ));
         lines.extend(without_failure(survey).map(str::to_owned));
         blocks.push(lines);
     }
-    let groups = table(&surveys, true).into_iter();
-    let groups = Vec::from_iter(groups.chain(assumptions(&surveys)));
+    let mut groups = table(&surveys, true);
+    mark_unsure(
+        &mut groups,
+        &Vec::from_iter(files.iter().map(OfFile::unsure)),
+    );
+    groups.extend(assumptions(&surveys));
     blocks.push(aligned(&groups, &numbers, files));
     let warnings = warnings(&surveys, &numbers).into_iter();
     blocks.push(warnings.map(|it| format!("Warning: {it}")).collect());

@@ -90,7 +90,7 @@ impl NotShown {
     }
 }
 
-fn promises<'de, D: Deserializer<'de>>(list: D) -> Result<Vec<PromiseId>, D::Error> {
+pub fn promises<'de, D: Deserializer<'de>>(list: D) -> Result<Vec<PromiseId>, D::Error> {
     let named = |name: String| {
         PromiseId::named(&name)
             .ok_or_else(|| de::Error::custom(format!("{name:?} is not a promise")))

@@ -7,7 +7,7 @@ mod verdict;
 
 use replication::fixes::Trial;
 use replication::measure::{Metrics, measure_run};
-use replication::promise::{Promise, State};
+use replication::promise::{Promise, PromiseId, State};
 use replication::run::Run;
 use replication::trace::{Kind, Record, fingerprint};
 use text::language::{is_translating, name, reworded, sentences};
@@ -16,6 +16,7 @@ use text::{tr, trn};
 use crate::charts::Ending;
 use crate::narration::fixes::measured;
 use crate::phrases::events::words;
+use crate::phrases::promises::unsure_promises;
 use crate::quantity::{duration, moment, uncapitalised};
 use crate::query::index::SceneIndex;
 use crate::query::moment::Moment;
@@ -69,6 +70,8 @@ impl Course {
 pub struct RunSummary {
     /// Promises, price and truth.
     pub trial: Trial,
+    /// The promises that it has kept, but that the real system can break.
+    pub unsure: Vec<PromiseId>,
     /// More measurements.
     pub metrics: Metrics,
     /// How the run ended; `None` if that is not known.
@@ -83,6 +86,7 @@ impl RunSummary {
         let records = &run.records()[..run.happened()];
         RunSummary {
             trial: Trial::of_run(run),
+            unsure: unsure_promises(run),
             metrics: measure_run(run),
             ending: Ending::of(run),
             fingerprint: fingerprint(records),
@@ -363,8 +367,8 @@ pub fn outcome_rows(left: &RunSummary, right: &RunSummary) -> Vec<OutcomeRow> {
         if broken.0 || broken.1 || one.state != other.state {
             rows.push(OutcomeRow {
                 name: tr(promise.title()).to_owned(),
-                left: standing(one),
-                right: standing(other),
+                left: standing(left, promise),
+                right: standing(right, promise),
                 bad: broken,
             });
         }
@@ -440,9 +444,11 @@ fn milliseconds(ms: u64) -> String {
     }
 }
 
-fn standing(standing: &replication::fixes::Standing) -> String {
+fn standing(run: &RunSummary, promise: Promise) -> String {
+    let standing = run.trial.of(promise);
     let (checked, violations) = (standing.checked, standing.violations);
     match standing.state {
+        _ if run.unsure.contains(&promise.into()) => format!("? {}", tr!("unsure")),
         State::Unknown => tr!(context: "a promise", "– not tested").to_owned(),
         State::Kept => {
             trn!(context: "a promise", checked, "✓ kept, {checked} checked", "✓ kept, {checked} checked")

@@ -36,7 +36,7 @@ fn the_sentences_say_how_often_and_how_sure_that_is() {
     let stale = survey.any_reads.at(120_000).expect("each run has a read");
     assert!(stale.missed > 0 && stale.missed < 400, "{stale:?}");
     let (percent, _) = percent(Some(stale.share));
-    let said = sentences(&survey, &[&survey]);
+    let said = sentences(&survey, &[&survey], &[], &[]);
     assert_eq!(said.len(), 2, "{said:?}");
     assert!(
         said[0].starts_with(&format!(
@@ -56,13 +56,16 @@ fn the_sentences_say_how_often_and_how_sure_that_is() {
 fn runs_without_anything_wrong_say_so() {
     let survey = survey(&reads_after(5000), 20);
     assert_eq!(
-        sentences(&survey, &[&survey]),
+        sentences(&survey, &[&survey], &[], &[]),
         [
             "No promise is broken in 20 runs.",
             "No read missed a write that was “done” before it began.",
         ]
     );
-    assert_eq!(sentences(&self::survey(&reads_after(1), 0), &[]), [""; 0]);
+    assert_eq!(
+        sentences(&self::survey(&reads_after(1), 0), &[], &[], &[]),
+        [""; 0]
+    );
 }
 
 #[test]
@@ -210,7 +213,7 @@ fn a_system_that_refuses_a_region_is_not_called_better() {
     assert!(said.concat().contains(dropped), "{said:?}");
     let other = against(&local, &leader, true).join(" ");
     assert!(other.contains("fewer reads fail ("), "{other}");
-    let alone = sentences(&local, &[&local]).join(" ");
+    let alone = sentences(&local, &[&local], &[], &[]).join(" ");
     assert!(alone.contains("fail: they are refused or get no answer."));
     let groups = table(&[&leader, &local], true);
     let cells = |name: &str| {
@@ -409,12 +412,12 @@ fn the_headline_says_only_what_the_runs_have_shown() {
     let unread = survey(r#""does": [ { "write": { "x": 1 } } ]"#, 30);
     let unmade = survey(&reads_after(10), 29);
     assert!(
-        scoreboard(&[&unmade], &["a"]).rows[0]
+        scoreboard(&[&unmade], &["a"], &[]).rows[0]
             .scores
             .iter()
             .all(|score| !score.is_none)
     );
-    let said = |surveys: &[&Survey]| scoreboard(surveys, &["a", "b", "c"]).headline;
+    let said = |surveys: &[&Survey]| scoreboard(surveys, &["a", "b", "c"], &[]).headline;
     assert!(said(&[&stale]).starts_with("This design had stale reads, but"));
     assert!(said(&[&stale, &stale]).starts_with("Each of these"));
     assert!(said(&[&stale, &fresh]).starts_with("Only one of these"));
@@ -422,7 +425,9 @@ fn the_headline_says_only_what_the_runs_have_shown() {
     assert!(said(&[&fresh, &fresh]).starts_with("None of these"));
     assert!(said(&[&fresh, &unread]).contains("too few reads"));
     assert!(said(&[&fresh, &unmade]).starts_with("Making"));
-    let board = scoreboard(&[&stale, &fresh], &["a", "b"]);
+    let unsure = scoreboard(&[&fresh], &["a"], &[vec![Promise::Linearizable.into()]]);
+    assert!(unsure.headline.starts_with("Unsure") && !unsure.rows[0].scores[0].is_none);
+    let board = scoreboard(&[&stale, &fresh], &["a", "b"], &[]);
     // Their writes are equally fast.
     assert_eq!(board.price, "");
     let none = &board.rows[1].scores[0];
@@ -444,7 +449,7 @@ fn each_score_is_a_figure_of_the_table() {
         "Runs that lose an acknowledged write",
         "Time in which nobody can write: median",
     ];
-    let board = scoreboard(&[&survey], &["a"]);
+    let board = scoreboard(&[&survey], &["a"], &[]);
     for (score, name) in board.rows[0].scores.iter().zip(names) {
         let value = score.value.replace('≥', "at least").replace("none", "0 %");
         let is_it = |row: &SurveyRow| row.name == name && row.cells[0].value == value;

@@ -35,6 +35,8 @@ grows old only during an outage. The table marks the affected rows \"mostly duri
 | `after_us` | Bounds of the time since the write. In CSV, `after_from_us` and `after_to_us` |
 | `seeds` | Up to three lowest seeds that reproduce it. The table shows the first |
 | `region` | Region of a regional latency |
+| `unsure` | `true` if no run broke the promise, but the real system can break it in a way that the model leaves out |
+| `remarks` | Only in CSV: what the text says above its table about the preset, and about what these runs don't show |
 
 CSV has one row per measurement, starting with `file` and `title`. JSON has one entry per scenario (abridged):
 
