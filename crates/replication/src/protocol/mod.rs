@@ -203,6 +203,11 @@ pub trait Disk: Clone + Debug + PartialEq {
     /// An empty one.
     fn empty(structure: &Structure) -> Self;
 
+    /// The one that takes the place of a lost disk.
+    fn replacement(structure: &Structure) -> Self {
+        Self::empty(structure)
+    }
+
     /// Resets it to what [`Disk::empty`] returns. It may keep its allocated memory.
     fn renew(&mut self, structure: &Structure) {
         *self = Self::empty(structure);

@@ -5,11 +5,12 @@
 use crate::primitives::delay::Delay;
 use crate::run::ENGINE;
 use crate::scenario::{
-    Ack, Conflicts, Intervention, ProtocolKind, ReadPolicy, Scenario, Settings, Versions,
+    Ack, Backlog, Conflicts, Intervention, ProtocolKind, ReadPolicy, ReplacedLeader, Scenario,
+    Settings, Versions,
 };
 
 const _: () = assert!(
-    ENGINE == 4,
+    ENGINE == 5,
     "say below which scenarios the new version changes"
 );
 
@@ -17,6 +18,9 @@ const _: () = assert!(
 ///
 /// Version 4 also changed what the names of some presets stand for. But a scenario has the settings, and those run as before.
 pub(super) fn of(scenario: &Scenario) -> u32 {
+    if has_changed_in_5(scenario) {
+        return 5;
+    }
     let structure = &scenario.structure;
     let mut script = scenario.script.iter();
     if structure.managers > 1
@@ -48,4 +52,34 @@ pub(super) fn of(scenario: &Scenario) -> u32 {
         true => 3,
         false => 2,
     }
+}
+
+/// Version 5 corrected leases, the backlog of a replica that does not apply, and first values after a forgotten deletion.
+fn has_changed_in_5(scenario: &Scenario) -> bool {
+    let mut in_force = vec![(&scenario.settings, scenario.first_options())];
+    let mut restarts = false;
+    for entry in &scenario.script {
+        match &entry.does {
+            Intervention::Set(settings) => in_force.push((settings, scenario.options(entry.at))),
+            Intervention::Restart(_) | Intervention::Restore { .. } => restarts = true,
+            _ => {}
+        }
+    }
+    // A setting may have its effect after the script has changed it again.
+    let [
+        mut fences,
+        mut loses_lease,
+        mut stops,
+        mut has_backlog,
+        mut forgets,
+    ] = [false; 5];
+    for (settings, options) in &in_force {
+        fences |= settings.fencing.is_some();
+        loses_lease |=
+            options.leader_lock || restarts && settings.replaced_leader == ReplacedLeader::GoesOn;
+        stops |= options.not_applying != 0;
+        has_backlog |= options.backlog != Backlog::Instant;
+        forgets |= settings.tombstone_expires_us.is_some() && !options.first_values.is_empty();
+    }
+    fences && loses_lease || stops && has_backlog || forgets
 }

@@ -206,7 +206,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let waiting = std::mem::take(&mut machine.waiting);
         self.record_persisted_meanwhile(node, &waiting);
         if disk_lost {
-            let empty = R::Disk::empty(&self.world.scenario.structure);
+            let empty = R::Disk::replacement(&self.world.scenario.structure);
             self.world.nodes[index(node)].disk = empty;
         }
         let crashed = self.record(Kind::Crashed { node, disk_lost });

@@ -43,8 +43,8 @@ impl Leaderless {
         let turn = usize::from(self.id.0) + self.rounds as usize;
         let other = others[turn % others.len()];
         let keys = shared(self.id, other, ctx.structure);
-        let mine = keys.map(|key| (key, self.disk.held[usize::from(key.0)].clone()));
-        ctx.send(other, Envelope(Leg::Compare(self.rounds, mine.collect())));
+        let mine = keys.map(|key| (key, self.versions(key, ctx))).collect();
+        ctx.send(other, Envelope(Leg::Compare(self.rounds, mine)));
         self.rounds = self.rounds.wrapping_add(1);
     }
 
@@ -58,7 +58,7 @@ impl Leaderless {
     ) {
         let mut missing = Vec::new();
         for (key, theirs) in theirs {
-            let mine = &self.disk.held[usize::from(key.0)];
+            let mine = &self.versions(key, ctx);
             let lacks: Siblings = mine
                 .iter()
                 .filter(|one| !has(&theirs, one))

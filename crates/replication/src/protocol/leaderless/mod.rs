@@ -45,7 +45,7 @@ use coordinator::WriteUnderWay;
 use failure_detector::FailureDetector;
 use reads::ReadUnderWay;
 use stamp::Stamps;
-use store::{IncomingVersions, Made, Siblings, Waiter, copied, take_from, take_in};
+use store::{IncomingVersions, Made, Siblings, Waiter, take_from, take_in};
 pub use store::{Store, StoreChange};
 pub use wire::Envelope;
 use wire::{About, Leg, Sent};
@@ -389,10 +389,11 @@ impl Leaderless {
         whose: Waiter,
         ctx: &mut Ctx<'_, Self>,
     ) {
-        let here = &self.disk.held[usize::from(key.0)];
         match whose {
             // They are on its disk already, so there is nothing to wait for.
-            Waiter::Reader(..) | Waiter::Nobody if store::has_all(here, &came) => {
+            Waiter::Reader(..) | Waiter::Nobody
+                if store::has_all(&self.versions(key, ctx), &came) =>
+            {
                 self.acknowledge_to(whose, key, ctx);
             }
             _ => ctx.persist(StoreChange::Take(IncomingVersions { key, came, whose })),
@@ -408,6 +409,8 @@ impl Leaderless {
         let (node, held) = (self.id, &mut self.disk.held[usize::from(key.0)]);
         for &one in &came {
             let (Some(version), Some(write)) = (one.version, one.write) else {
+                // A first value comes back. No write has made it, so there is nothing to record.
+                take_in(held, one);
                 continue;
             };
             // A version that comes again is not recorded. One that comes too late is, if the sender asked to store
@@ -471,7 +474,7 @@ impl Leaderless {
     /// What a read finds here. If this replica holds no copy of the key, that includes the hints that it keeps for
     /// the copies.
     fn look_up(&mut self, op: OpId, key: KeyId, ctx: &mut Ctx<'_, Self>) -> Siblings {
-        let mut versions = copied(&self.disk.held[usize::from(key.0)]);
+        let mut versions = self.versions(key, ctx);
         if !ctx.structure.copies_of(key).any(|copy| copy == self.id) {
             for one in self.disk.hints.versions_of(key) {
                 take_in(&mut versions, one);
@@ -483,7 +486,11 @@ impl Leaderless {
                 node,
                 op,
                 key,
-                held: ctx.options().or_first(key, Held::default()),
+                held: if self.disk.forgotten.contains(key) {
+                    Held::default()
+                } else {
+                    ctx.options().or_first(key, Held::default())
+                },
             });
         }
         for held in &versions {

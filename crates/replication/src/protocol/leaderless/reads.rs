@@ -412,6 +412,10 @@ impl Leaderless {
                 .iter()
                 .filter(has)
                 .fold(0, |have, (from, _)| have | from.bit());
+            // All copies began with a first value, so it needs no write-back unless one has lost it.
+            if found[0].version.is_none() && of.have == of.answered() {
+                continue;
+            }
             let whom = if repair == Repair::Contacted {
                 of.must = copies & of.answered();
                 of.must

@@ -37,6 +37,8 @@ pub struct Store {
     pub(super) made: Vec<Made>,
     /// Dotted versions: whether a replica has started on this disk. If not, the disk is new, or was lost or restored.
     pub(super) started: bool,
+    /// Whether it has taken the place of a lost disk. Then it has no first values to pass on.
+    pub(super) is_replacement: bool,
 }
 
 /// The versions of one key that a coordinator has made.
@@ -172,6 +174,14 @@ impl Disk for Store {
             hints: Hints::default(),
             made: vec![Made::default(); keys],
             started: false,
+            is_replacement: false,
+        }
+    }
+
+    fn replacement(structure: &Structure) -> Self {
+        Store {
+            is_replacement: true,
+            ..Store::empty(structure)
         }
     }
 
@@ -183,6 +193,7 @@ impl Disk for Store {
             hints,
             made,
             started,
+            is_replacement,
         } = self;
         for held in held {
             *held = Siblings::new();
@@ -194,7 +205,7 @@ impl Disk for Store {
         for made in made {
             made.clear();
         }
-        *started = false;
+        (*started, *is_replacement) = (false, false);
     }
 
     fn apply(&mut self, change: &StoreChange) {

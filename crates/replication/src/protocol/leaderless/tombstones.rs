@@ -6,9 +6,9 @@
 use crate::primitives::ids::{Held, KeyId, Value, Version};
 use crate::primitives::time::LocalTime;
 use crate::protocol::Ctx;
-use crate::protocol::leaderless::store::tombstone_gone;
+use crate::protocol::leaderless::store::{Siblings, copied, tombstone_gone};
 use crate::protocol::leaderless::{Leaderless, StoreChange, Timer};
-use crate::scenario::Settings;
+use crate::scenario::{Settings, Versions};
 
 /// How long a tombstone is still kept, in microseconds, and its version. `None` if this is no tombstone, or if it
 /// never expires. Version vectors have no time, so tombstones with them never expire.
@@ -24,6 +24,26 @@ pub(super) fn left_us(held: &Held, now: LocalTime, settings: &Settings) -> Optio
 }
 
 impl Leaderless {
+    /// What it has of a key, for a read or a repair.
+    ///
+    /// Only a forgotten deletion can take a first value away without putting a version in its place. So only if tombstones
+    /// expire does that value travel. It has no version, and every version covers it.
+    #[inline]
+    pub(super) fn versions(&self, key: KeyId, ctx: &Ctx<'_, Self>) -> Siblings {
+        let held = &self.disk.held[usize::from(key.0)];
+        if held.is_empty()
+            && ctx.settings.tombstone_expires_us.is_some()
+            && ctx.structure.versions == Versions::Timestamps
+            && ctx.options().first_value(key) != Value::Absent
+            && !self.disk.is_replacement
+            && !self.disk.forgotten.contains(key)
+            && ctx.structure.copies_of(key).any(|copy| copy == self.id)
+        {
+            return copied(&[ctx.options().or_first(key, Held::default())]);
+        }
+        copied(held)
+    }
+
     /// Sets the timer for the next tombstone that expires.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(super) fn schedule_tombstone_expiry(&self, ctx: &mut Ctx<'_, Self>) {

@@ -151,8 +151,12 @@ impl Message for Envelope {
     }
 }
 
+/// How many writes these are. A first value is none.
 fn count(sets: &[(KeyId, Siblings)]) -> u16 {
-    sets.iter().map(|(_, set)| set.len() as u16).sum()
+    sets.iter()
+        .flat_map(|(_, set)| set)
+        .filter(|held| held.write.is_some())
+        .count() as u16
 }
 
 fn latest(versions: &Siblings) -> Option<WriteId> {
