@@ -145,7 +145,10 @@ fn a_saved_survey_can_be_merged_with_new_runs_of_its_scenario() {
     );
     assert_eq!(
         counts_without(&given.stdout, &[]),
-        counts_without(&survey("0..90"), &["read_your_writes", "monotonic_reads"])
+        counts_without(
+            &survey("0..90"),
+            &["read_your_writes", "monotonic_reads", "no_acked_write_lost"]
+        )
     );
 }
 

@@ -12,6 +12,7 @@ pub mod stranded;
 
 pub use frontier::{Frontier, Versioned};
 pub use logs::{ReplicaLog, ReplicaLogs};
+pub(crate) use lost::Acknowledgement;
 pub use lost::{Loss, LostWrite};
 pub use registers::{Registers, Stored};
 

@@ -7,6 +7,7 @@
 use serde::{Deserialize, Serialize};
 
 pub use crate::compat::measure::*;
+use crate::facts::Acknowledgement;
 pub use crate::facts::Loss;
 use crate::facts::acknowledged::Acknowledged;
 use crate::primitives::ids::{KeyId, OpId};
@@ -35,7 +36,7 @@ pub struct Metrics {
     pub acked_writes_lost: u32,
     /// How far back the losses go (recovery point), in milliseconds, rounded up. This is the time from the
     /// acknowledgement of the earliest lost write to that of the last one. If the last crash before the last
-    /// loss was later, the time ends there. 0 if nothing was lost.
+    /// loss was later, the time ends there. Each failure counts by itself, and this is the largest. 0 if nothing was lost.
     pub rpo_ms: u64,
     /// The longest outage (recovery time), in milliseconds, rounded up: the longest time in which no write
     /// would have been accepted, even if nobody wrote. [`outage`] defines it. 0 if there was none.
@@ -280,17 +281,22 @@ impl Loss {
         crashes: &[Seq],
         lost: impl Iterator<Item = &'a Violation>,
     ) -> Loss {
-        let crashes: Vec<_> = crashes
+        let lost = Vec::from_iter(lost.map(|violation| {
+            let mut evidence = violation.evidence.iter().map(|seq| &records[seq.index()]);
+            (
+                evidence
+                    .find(|record| is_acknowledgement(record))
+                    .map(Acknowledgement::of),
+                violation.at,
+            )
+        }));
+        let end = lost.iter().map(|(_, at)| at.index()).max().unwrap_or(0);
+        let cuts = records
             .iter()
-            .map(|seq| (*seq, records[seq.index()].at))
-            .collect();
-        let mut loss = Loss::default();
-        for violation in lost {
-            let evidence = violation.evidence.iter().map(|seq| &records[seq.index()]);
-            let acked = evidence.filter(|record| is_acknowledgement(record));
-            loss.add(acked.map(|record| record.at).min(), violation.at, &crashes);
-        }
-        loss
+            .take(end)
+            .filter(|record| matches!(record.kind, Kind::Cut { .. }));
+        let faults = crashes.iter().map(|seq| &records[seq.index()]).chain(cuts);
+        Loss::new(&lost, &Vec::from_iter(faults.copied()))
     }
 }
 
@@ -648,9 +654,9 @@ mod tests {
         history.lost(acknowledged[2], promoted);
         let measured = history.measured(2000);
         assert_eq!((measured.acked_writes_lost, measured.rpo_ms), (2, 150));
-        // A crash counts if it is the loss itself, because it destroys the last disk.
+        // A crash counts if it is the loss itself, because it destroys the last disk. It is another failure.
         history.lost(acknowledged[2], crashed);
-        assert_eq!(history.measured(2000).rpo_ms, 700);
+        assert_eq!(history.measured(2000).rpo_ms, 600);
     }
 
     #[test]

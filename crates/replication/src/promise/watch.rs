@@ -15,7 +15,7 @@ use crate::promise::{
     AnyViolation, Monitor, Promise, PromiseId, State, Verdict, Violation, monitors,
 };
 use crate::scenario::Scenario;
-use crate::trace::{Kind, Record, Seq};
+use crate::trace::{Kind, MessageKind, Record, Seq};
 
 /// How many violations of one promise are explained and kept. After that, only the first of each second is. So
 /// people still see for how long the promise is broken.
@@ -26,8 +26,7 @@ pub const DETAILS_MAX: u32 = 1_000;
 pub struct RecordFilter(u8);
 
 impl RecordFilter {
-    /// Records that no monitor needs. Most are messages: if a message has an effect, other records tell of
-    /// it.
+    /// Records that no monitor needs.
     pub const NOTHING: RecordFilter = RecordFilter(0);
     /// What clients do and see.
     pub const CLIENTS: RecordFilter = RecordFilter(1);
@@ -41,6 +40,8 @@ impl RecordFilter {
     pub const CONFLICTS: RecordFilter = RecordFilter(16);
     /// The cluster comes to rest. Also everything that can keep replicas from becoming equal while it lasts.
     pub const REST: RecordFilter = RecordFilter(32);
+    /// The messages that may bring writes to a disk or answer for them, and what becomes of messages.
+    pub(crate) const MESSAGES: RecordFilter = RecordFilter(64);
 
     /// The groups of both sets.
     pub const fn and(self, other: RecordFilter) -> RecordFilter {
@@ -54,6 +55,7 @@ impl RecordFilter {
 
     /// The group of a record.
     pub(super) fn of(kind: &Kind) -> RecordFilter {
+        use MessageKind as M;
         match kind {
             Kind::Invoked { .. }
             | Kind::Saw { .. }
@@ -81,6 +83,26 @@ impl RecordFilter {
             | Kind::Stopped { .. }
             | Kind::Evaluated { .. }
             | Kind::Changed { .. } => RecordFilter::REST,
+            Kind::Sent {
+                message:
+                    M::Write
+                    | M::Read
+                    | M::Done
+                    | M::Answer
+                    | M::NotLeader
+                    | M::TooStale
+                    | M::PositionLost
+                    | M::Refused
+                    | M::Ask
+                    | M::Told
+                    | M::Heartbeat
+                    | M::Fetch
+                    | M::Fetched,
+                ..
+            } => RecordFilter::NOTHING,
+            Kind::Sent { .. } | Kind::Delivered | Kind::Undelivered | Kind::Dropped => {
+                RecordFilter::MESSAGES
+            }
             _ => RecordFilter::NOTHING,
         }
     }

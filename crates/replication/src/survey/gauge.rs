@@ -10,12 +10,13 @@ use super::waits::Waits;
 use super::{Asked, Outcomes, Period, Premises, Rate, Timed};
 use crate::facts::acknowledged::{Acknowledged, covers};
 use crate::facts::stranded::Stranded;
-use crate::facts::{Loss, grown};
+use crate::facts::{Acknowledgement, Loss, grown};
 use crate::measure::outage::Outages;
 use crate::primitives::ids::{KeyId, OpId, Version, WriteId};
 use crate::primitives::time::SimTime;
 use crate::promise::counted::Count;
 use crate::promise::counters::Counters;
+use crate::promise::monitors::no_acked_write_lost::needs_messages;
 use crate::promise::{Promise, belongs};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq, Sink};
@@ -35,6 +36,8 @@ pub(super) struct Gauge {
     counters: Option<Box<Counters>>,
     /// The monitors at the start of a run. A copy is quicker than new ones, which read the scenario.
     fresh: Option<Box<Counters>>,
+    /// Whether a monitor needs the records of messages.
+    needs_messages: bool,
     outages: Outages,
     /// Many leaders, if losses are asked for and something can fail.
     stranded: Option<Stranded>,
@@ -54,9 +57,10 @@ pub(super) struct Gauge {
     /// By client and key: its latest acknowledged write.
     own: Vec<Option<Acked>>,
     done: Vec<Done>,
-    /// By write, from #1: when it was first acknowledged.
-    acknowledged: Vec<Option<SimTime>>,
-    crashes: Vec<(Seq, SimTime)>,
+    /// By write, from #1: its first acknowledgement.
+    acknowledged: Vec<Option<Acknowledgement>>,
+    /// The crashes and cuts.
+    faults: Vec<Record>,
     /// What nobody began, because clients waited.
     absents: Absents,
     /// Whether an operation has ended since the last call of [`Gauge::may_be_complete`].
@@ -114,8 +118,7 @@ struct Acked {
 #[derive(Clone, Copy, Debug)]
 struct Done {
     told: Seq,
-    /// When the write was acknowledged.
-    since: SimTime,
+    acked: Acknowledgement,
 }
 
 impl Gauge {
@@ -128,6 +131,8 @@ impl Gauge {
         let promises = asked.watched();
         let mut gauge = Gauge {
             fresh: (!promises.is_empty()).then(|| Box::new(Counters::new(scenario, promises))),
+            needs_messages: promises.contains(Promise::NoAckedWriteLost)
+                && needs_messages(scenario),
             region: by_client.collect(),
             has_failed: false,
             first_done: None,
@@ -145,7 +150,7 @@ impl Gauge {
             own: Vec::new(),
             done: Vec::new(),
             acknowledged: Vec::new(),
-            crashes: Vec::new(),
+            faults: Vec::new(),
             absents: Absents::new(scenario, regions.len()),
             has_ended: false,
             waits: Waits::default(),
@@ -182,7 +187,7 @@ impl Gauge {
         self.own.resize(clients * keys, None);
         self.done.clear();
         self.acknowledged.clear();
-        self.crashes.clear();
+        self.faults.clear();
         self.absents.clear();
         self.waits.begin(clients);
         self.run.clear();
@@ -271,12 +276,11 @@ impl Gauge {
         if let Some(stranded) = &self.stranded {
             self.run.writes_away = stranded.add_to(&mut lost) as u64;
         }
-        let mut loss = Loss::default();
-        for lost in &lost {
+        let lost = lost.iter().map(|lost| {
             let done = self.done.binary_search_by_key(&lost.told, |done| done.told);
-            let acked = done.ok().map(|place| self.done[place].since);
-            loss.add(acked, lost.at, &self.crashes);
-        }
+            (done.ok().map(|place| self.done[place].acked), lost.at)
+        });
+        let loss = Loss::new(&Vec::from_iter(lost), &self.faults);
         self.run.lost_writes = loss.writes.into();
         self.run.lost_us = loss.goes_back_us();
     }
@@ -324,9 +328,10 @@ impl Gauge {
                 }
             }
             Kind::Acknowledged { write, .. } if self.asked.losses => {
-                grown(&mut self.acknowledged, write.0 as usize).get_or_insert(record.at);
+                grown(&mut self.acknowledged, write.0 as usize)
+                    .get_or_insert(Acknowledgement::of(record));
             }
-            _ if is_routine(&record.kind) => {}
+            _ if is_routine(&record.kind) || is_about_a_message(&record.kind) => {}
             _ => self.take_rare(record),
         }
     }
@@ -345,8 +350,8 @@ impl Gauge {
                 hits: dropped.into(),
             });
         }
-        if let Kind::Crashed { .. } = record.kind {
-            self.crashes.push((record.seq, record.at));
+        if let Kind::Crashed { .. } | Kind::Cut { .. } = record.kind {
+            self.faults.push(*record);
         }
     }
 
@@ -459,9 +464,12 @@ impl Gauge {
                 if self.asked.losses {
                     let write = open.again.unwrap_or(write);
                     let said = self.acknowledged.get(write.0 as usize);
-                    let since = said.copied().flatten().unwrap_or(record.at);
+                    let acked = said
+                        .copied()
+                        .flatten()
+                        .unwrap_or(Acknowledgement::of(record));
                     let told = record.seq;
-                    self.done.push(Done { told, since });
+                    self.done.push(Done { told, acked });
                 }
             }
             (_, Outcome::Answered) => {
@@ -561,7 +569,7 @@ fn is_routine(kind: &Kind) -> bool {
     )
 }
 
-/// Most records are about messages, and nothing here depends on them.
+/// Most records are about messages, and no measurement depends on them.
 fn is_about_a_message(kind: &Kind) -> bool {
     matches!(
         kind,
@@ -573,7 +581,10 @@ impl Sink for Gauge {
     // Inlined into the world's code, so that unneeded records are not even created.
     #[inline(always)]
     fn record(&mut self, record: &Record) {
-        if is_about_a_message(&record.kind) || self.counters.is_none() && is_routine(&record.kind) {
+        if is_about_a_message(&record.kind)
+            && !(self.needs_messages && Counters::hears(&record.kind))
+            || self.counters.is_none() && is_routine(&record.kind)
+        {
             return;
         }
         // Records that belong together have the same time, so they stay in one batch.

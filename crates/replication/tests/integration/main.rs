@@ -18,6 +18,7 @@ mod pins;
 mod presets_page;
 mod reference;
 mod regressions;
+mod relations;
 mod reported;
 mod statistics;
 mod targets;

@@ -6,10 +6,11 @@ use serde::{Deserialize, Serialize};
 use super::basis::Basis;
 
 /// Each version of the rules, with a promise whose counts it has changed. Version 1 is that of 1.0.0, and 2 that of 1.1.0.
-const CHANGES: [(u32, Promise); 3] = [
+const CHANGES: [(u32, Promise); 4] = [
     (2, Promise::ReadYourWrites),
     (2, Promise::MonotonicReads),
     (3, Promise::MonotonicReads),
+    (3, Promise::NoAckedWriteLost),
 ];
 const VERSION: u32 = CHANGES[CHANGES.len() - 1].0;
 

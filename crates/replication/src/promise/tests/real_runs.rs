@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use serde_json::{Value as Json, json};
 
-use crate::primitives::ids::{KeyId, NodeId, OpId, PartitionId, Position, Version, WriteId};
+use crate::primitives::ids::{KeyId, NodeId, OpId, PartitionId, Place, Position, Version, WriteId};
 use crate::primitives::time::SimTime;
 use crate::promise::monitors::linearizable::linearizable;
 use crate::promise::tests::histories::assert_sound;
 use crate::promise::watch::together;
 use crate::promise::{Judgement, Promise, State, Violation, Watch};
 use crate::run;
-use crate::scenario::{ProtocolKind, Scenario};
+use crate::scenario::{Intervention, ProtocolKind, Scenario};
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
 /// How many violations of a run are checked in detail.
@@ -648,13 +648,13 @@ impl Held {
                     .replicas()
                     .filter(|node| self.up[usize::from(node.0)] && !holds(node))
                     .count();
-                lack >= structure.majority() || holders == 1
+                lack >= structure.majority() || holders <= 1
             }
             ProtocolKind::MultiLeader | ProtocolKind::Leaderless => {
                 let replaces = |(_, of, other): &(WriteId, KeyId, Version)| {
                     *of == key && other.supersedes(&version)
                 };
-                holders == 1 && !self.acked.iter().any(replaces)
+                holders <= 1 && !self.acked.iter().any(replaces)
             }
         }
     }
@@ -689,7 +689,7 @@ fn lost_by_definition(trace: &[Record], scenario: &Scenario) -> Vec<(Seq, WriteI
                 .into_iter()
                 .find(|(of, _)| *of == position)
         };
-        let is_lost_at = |place: usize| {
+        let is_left_behind = |place: usize| {
             let leader = trace[..=place]
                 .iter()
                 .enumerate()
@@ -705,23 +705,17 @@ fn lost_by_definition(trace: &[Record], scenario: &Scenario) -> Vec<(Seq, WriteI
             let (epoch, node, last, promoted) = leader.max_by_key(|(epoch, ..)| *epoch).unwrap();
             // The entries that the leader had when it was promoted.
             let has = entry(promoted + 1, node).is_some() && position.index <= last.index;
-            // The replacement of a disk and its new content count as one event.
-            let end = match trace[place].kind {
-                Kind::Restored { .. } => place + together(&trace[place..]),
-                _ => place + 1,
-            };
-            let on_a_disk = || {
-                scenario
-                    .structure
-                    .replicas()
-                    .any(|node| entry(end, node).is_some_and(|(_, on_disk)| on_disk))
-            };
-            epoch > position.epoch && !has || !on_a_disk()
+            epoch > position.epoch && !has
         };
-        let moments = (ended..trace.len()).filter(|place| {
-            *place == ended
+        // While no disk has the entry, any record may decide.
+        let mut is_in_flight = false;
+        let mut place = ended;
+        while let Some(record) = trace.get(place) {
+            let end = place + together(&trace[place..]);
+            if is_in_flight
+                || place == ended
                 || matches!(
-                    trace[*place].kind,
+                    record.kind,
                     Kind::Promoted { .. }
                         | Kind::Discarded { .. }
                         | Kind::Restored { .. }
@@ -730,16 +724,77 @@ fn lost_by_definition(trace: &[Record], scenario: &Scenario) -> Vec<(Seq, WriteI
                             ..
                         }
                 )
-        });
-        lost.extend(
-            moments
-                .into_iter()
-                .find(|place| is_lost_at(*place))
-                .map(|place| (Seq(place as u32), write)),
-        );
+            {
+                is_in_flight = !scenario
+                    .structure
+                    .replicas()
+                    .any(|node| entry(end, node).is_some_and(|(_, on_disk)| on_disk));
+                if is_left_behind(place)
+                    || is_in_flight && !can_arrive(&trace[..end], partition, position, scenario)
+                {
+                    lost.push((record.seq, write));
+                    break;
+                }
+            }
+            // The replacement of a disk and its new content count as one event.
+            place = end;
+        }
     }
     lost.sort();
     lost
+}
+
+/// Whether a message with an entry is on the wire after these records, or its receiver may still store it.
+fn can_arrive(
+    trace: &[Record],
+    partition: PartitionId,
+    position: Position,
+    scenario: &Scenario,
+) -> bool {
+    let restores_all = |record: &Record| {
+        matches!(record.kind, Kind::Restored { .. })
+            && scenario.script.iter().any(|entry| {
+                entry.at == record.at
+                    && matches!(entry.does, Intervention::Restore { node: None, .. })
+            })
+    };
+    trace.iter().any(|sent| {
+        let Kind::Sent {
+            to: to @ Place::Node(node),
+            carries,
+            arrives: Some(_),
+            ..
+        } = sent.kind
+        else {
+            return false;
+        };
+        let has_it = carries.from.zip(carries.upto).is_some_and(|(first, last)| {
+            (first..=last).contains(&position)
+                && (first.index..=last.index).contains(&position.index)
+        });
+        if !has_it || carries.partition != Some(partition) {
+            return false;
+        }
+        let mut is_delivered = false;
+        trace[sent.seq.index()..]
+            .iter()
+            .all(|record| match record.kind {
+                Kind::Delivered => {
+                    is_delivered |= record.cause == Some(sent.seq);
+                    true
+                }
+                Kind::Dropped | Kind::Undelivered => record.cause != Some(sent.seq),
+                _ if !is_delivered => !restores_all(record),
+                Kind::Crashed { node: crashed, .. } => crashed != node,
+                Kind::Sent {
+                    from,
+                    to: Place::Node(_),
+                    ..
+                } if from == to => log_at(&trace[..record.seq.index()], node, partition)
+                    .contains(&(position, false)),
+                _ => true,
+            })
+    })
 }
 
 /// The entries of a replica's log, and whether each is on its disk.

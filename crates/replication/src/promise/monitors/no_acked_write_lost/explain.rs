@@ -4,19 +4,21 @@ use smallvec::SmallVec;
 use text::language::sentences;
 use text::tr;
 
-use crate::primitives::ids::{NodeId, Version};
+use crate::primitives::ids::{NodeId, Version, WriteId};
 use crate::promise::explain::answer::Lacking;
 use crate::promise::explain::cause::{Missing, Since};
 use crate::promise::explain::evidence::{Look, in_order};
 use crate::promise::explain::words;
-use crate::promise::monitors::no_acked_write_lost::holdings::{Holding, cover, of_node};
-use crate::promise::monitors::no_acked_write_lost::{Acked, Finding};
+use crate::promise::monitors::no_acked_write_lost::holdings::{
+    Holding, cover, cover_since, of_node,
+};
+use crate::promise::monitors::no_acked_write_lost::{Acked, Finding, Gap};
 use crate::promise::sessions::Again;
 use crate::promise::{Case, Promise, Violation};
 use crate::scenario::{Ack, Intervention};
 use crate::trace::{Kind, Record, Seq};
 
-pub(super) fn violation(case: &Case<'_>, finding: &Finding) -> Violation {
+pub(super) fn violation(case: &Case<'_>, finding: &Finding, gaps: &[Gap]) -> Violation {
     let Finding {
         acked,
         at,
@@ -59,19 +61,33 @@ pub(super) fn violation(case: &Case<'_>, finding: &Finding) -> Violation {
             },
             said,
             at,
+            back: None,
         };
+        let mut told = Vec::new();
+        for gap in gaps
+            .iter()
+            .filter(|gap| gap.write == acked.write && gap.since >= acked.ended)
+        {
+            let before = Lost {
+                at: gap.since,
+                upto: gap.since,
+                ..lost
+            };
+            told.extend(before.with_its_disks(case, &heard, &mut evidence));
+            told.push(in_a_message(case, gap, at, &mut evidence));
+            lost.back = Some(gap.until);
+        }
         let rests = |record: &Record| matches!(record.kind, Kind::Rested { .. });
         if older.is_some() || case.record(at).is_some_and(rests) {
             lost.upto = lost.ceased(case);
         }
-        let mut told = match promoted {
-            Some(promoted) => lost.to_a_leader(case, &heard, promoted, &mut evidence),
-            None if at == acked.ended => vec![
-                words::full_stop(&heard),
-                lost.before_it_was_told(case, &mut evidence),
-            ],
-            None => lost.with_its_disks(case, &heard, &mut evidence),
-        };
+        told.extend(match (promoted, lost.back) {
+            (Some(promoted), None) => lost.to_a_leader(case, &heard, promoted, &mut evidence),
+            (None, back) if back != Some(at) => lost.with_its_disks(case, &heard, &mut evidence),
+            _ => Vec::from_iter(
+                took_over(case, at, acked.write).map(|clause| words::full_stop(&clause)),
+            ),
+        });
         told.extend(older.map(|older| lost.an_older_value(case, older, &mut evidence)));
         sentence = sentences(&told);
     }
@@ -86,6 +102,33 @@ pub(super) fn violation(case: &Case<'_>, finding: &Finding) -> Violation {
         .to_owned(),
         sentence,
     }
+}
+
+/// What became of the message that had the write during a gap. The write is lost from the record `lost` on.
+fn in_a_message(case: &Case<'_>, gap: &Gap, lost: Seq, evidence: &mut Vec<Seq>) -> String {
+    evidence.extend([gap.since, gap.carrier.sent, gap.until]);
+    let (write, replica) = (words::chip(gap.write), case.names().node(gap.carrier.to));
+    if gap.until != lost || took_over(case, lost, gap.write).is_some() {
+        return tr!("{write} was still on its way to {replica}.");
+    }
+    evidence.extend(gap.carrier.delivered);
+    tr!("{write} was still on its way to {replica}, but never reached its disk.")
+}
+
+/// If the record is a promotion: the clause that the new leader missed the write.
+fn took_over(case: &Case<'_>, promoted: Seq, write: WriteId) -> Option<String> {
+    let record = case.record(promoted)?;
+    let Kind::Promoted { node, epoch, .. } = record.kind else {
+        return None;
+    };
+    let (leader, when, write) = (
+        case.names().node(node),
+        words::moment(record.at),
+        words::chip(write),
+    );
+    Some(tr!(
+        "{leader} became leader of epoch {epoch} at {when}, without {write}"
+    ))
 }
 
 /// The acknowledgement by a leader or coordinator.
@@ -118,6 +161,8 @@ struct Lost {
     at: Seq,
     /// When the last disk lost it.
     upto: Seq,
+    /// The end of its last gap. What came before that has been told.
+    back: Option<Seq>,
 }
 
 /// The sentence for a clause that ends with the replica that said "done". It tells if that replica had the write.
@@ -192,7 +237,7 @@ impl Lost {
                 clause =
                     tr!("{leader} had become leader of epoch {epoch} at {when}, without {write}")
             ),
-            false => tr!("{leader} became leader of epoch {epoch} at {when}, without {write}"),
+            false => took_over(case, promoted, acked.write).unwrap_or_default(),
         };
         if let Some(lacking) = lacking
             && let Some(cause) = lacking.describe_causes(case, missing, Since::JustTold)
@@ -294,10 +339,30 @@ impl Lost {
             upto,
             ..
         } = self;
-        let first = self.said.and_then(|said| self.held_by(case, said.node));
+        if at == acked.ended {
+            return vec![
+                words::full_stop(heard),
+                self.before_it_was_told(case, evidence),
+            ];
+        }
         let last = case.record(upto).and_then(|record| node_of(record.kind));
-        let chain = cover(case, missing, (acked.ended, upto), first, last);
-        let mut told = vec![which_had_it(case, heard, first.is_some())];
+        let (chain, mut told) = if let Some(back) = self.back {
+            let chain = cover_since(
+                case,
+                missing,
+                Some(Seq(back.0 - 1)),
+                (back, upto),
+                None,
+                last,
+            );
+            (chain.unwrap_or_default(), Vec::new())
+        } else {
+            let first = self.said.and_then(|said| self.held_by(case, said.node));
+            (
+                cover(case, missing, (acked.ended, upto), first, last),
+                vec![which_had_it(case, heard, first.is_some())],
+            )
+        };
         for holding in &chain {
             evidence.push(holding.since);
             let Some(until) = holding.until else {
@@ -399,9 +464,11 @@ impl Lost {
 }
 
 /// The replica that a record is about.
-fn node_of(kind: Kind) -> Option<NodeId> {
+pub(super) fn node_of(kind: Kind) -> Option<NodeId> {
     match kind {
-        Kind::Discarded { node, .. }
+        Kind::Persisted { node, .. }
+        | Kind::HintKept { node, .. }
+        | Kind::Discarded { node, .. }
         | Kind::Crashed { node, .. }
         | Kind::Restored { node, .. }
         | Kind::Stored { node, .. }

@@ -122,7 +122,7 @@ pub(super) fn cover(
 }
 
 /// The same, but only with records from `since` on. `None` if they do not cover the span.
-fn cover_since(
+pub(super) fn cover_since(
     case: &Case<'_>,
     missing: Missing,
     since: Option<Seq>,

@@ -112,21 +112,16 @@ impl InLogs {
         let Version::Log(position) = acked.version else {
             return;
         };
-        let partition = self.partition_by_key[usize::from(acked.key.0)];
-        let of = &mut self.partitions[usize::from(partition.0)];
-        let behind = of.leader.filter(|leader| {
-            leader.epoch > position.epoch
-                && !self.logs.of(partition)[usize::from(leader.node.0)].has(position)
-                && !of.leader_had.has(position)
-        });
-        if behind.is_some() || self.logs.holders(partition, position) == 0 {
-            let promoted = behind.map(|leader| leader.promoted);
+        let partition = self.partition_of(&acked);
+        let promoted = self.promoted_without(&acked);
+        if promoted.is_some() || self.logs.holders(partition, position) == 0 {
             found.push(Finding {
                 promoted,
                 ..Finding::on_no_disk(acked, acked.ended)
             });
             return;
         }
+        let of = &mut self.partitions[usize::from(partition.0)];
         // Clients hear "done" almost in the order of the log, so the place is near the end.
         let is_before = |other: &Acked| other.position() <= Some(position);
         let before = of.acked.iter().rposition(is_before);
@@ -136,6 +131,38 @@ impl InLogs {
             of.acked.insert(place, acked);
             self.update_risk(partition);
         }
+    }
+
+    /// Watches an entry again that was on no disk, if one has it now. Returns whether one does.
+    pub fn take_back(&mut self, acked: Acked, found: &mut Vec<Finding>) -> bool {
+        let is_back = acked
+            .position()
+            .is_some_and(|position| self.logs.holders(self.partition_of(&acked), position) > 0);
+        if is_back {
+            self.acknowledge(acked, found);
+        }
+        is_back
+    }
+
+    /// The promotion of the leader, if it has a higher epoch than an entry and misses it.
+    pub fn promoted_without(&self, acked: &Acked) -> Option<Seq> {
+        let (partition, position) = (self.partition_of(acked), acked.position()?);
+        let of = &self.partitions[usize::from(partition.0)];
+        let leader = of.leader?;
+        let misses = leader.epoch > position.epoch
+            && !self.logs.of(partition)[usize::from(leader.node.0)].has(position)
+            && !of.leader_had.has(position);
+        misses.then_some(leader.promoted)
+    }
+
+    /// Whether a replica has an entry only in its memory.
+    pub fn is_persisting(&self, node: NodeId, partition: PartitionId, position: Position) -> bool {
+        let log = self.logs.of(partition).get(usize::from(node.0));
+        log.is_some_and(|log| log.has(position) && !log.has_on_disk(position))
+    }
+
+    pub fn partition_of(&self, acked: &Acked) -> PartitionId {
+        self.partition_by_key[usize::from(acked.key.0)]
     }
 
     /// When a leader of a higher epoch is promoted, all acknowledged entries that it misses are lost.

@@ -26,6 +26,9 @@
 //! returns. If the last to arrive wins, a write may be on no disk for a while, and then reach one more copy. So it is
 //! lost only when every copy has had it, or when the cluster rests.
 //!
+//! *In flight.* If messages carry a write when it leaves its last disk, it is only at risk. It is lost when none of them
+//! can bring it to a disk any more, or when a leader is promoted without it.
+//!
 //! A few records can't prove that no disk holds a write, because that depends on all disks. The evidence
 //! proves that a client heard "done" for the write. It also proves that a leader took over without it, or how
 //! the disks that held it from then on lost it, the last one now. It does not prove that no other disk held
@@ -47,10 +50,14 @@ use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
 mod explain;
 mod holdings;
+mod in_flight;
 mod logs;
 mod registers;
 #[cfg(test)]
 mod tests;
+
+pub(crate) use in_flight::needs_messages;
+use in_flight::{Carrier, InFlight};
 
 #[rustfmt::skip]
 impl Declared for NoAckedWriteLost {
@@ -68,6 +75,7 @@ impl Declared for NoAckedWriteLost {
             "With one leader, a write is lost when a new leader takes over without it, even if other disks have it. It is also lost with the last disk that has it.",
             "With many leaders or none, a write is lost when no disk has it or a newer one. A hint counts as having it.",
             "The disk of a crashed replica still holds its content.",
+            "A write that no disk has is only at risk while a message can still bring it to one. If the run ends before that is decided, it does not count as lost.",
         ],
         source: None,
         story: "leader-crash-async",
@@ -111,10 +119,16 @@ impl Declared for NoAckedWriteLost {
 pub(crate) struct NoAckedWriteLost {
     sessions: Sessions,
     disks: Disks,
+    /// `None` if the scenario [needs no messages](needs_messages).
+    in_flight: Option<InFlight>,
+    /// The writes that only messages have: how each left its last disk, and those messages.
+    undecided: Vec<(Finding, Vec<Carrier>)>,
+    /// The gaps that have ended, in order.
+    gaps: Vec<Gap>,
     checked: u32,
 }
 
-clone_in_place!(NoAckedWriteLost: sessions, disks, checked);
+clone_in_place!(NoAckedWriteLost: sessions, disks, in_flight, undecided, gaps, checked);
 
 /// The acknowledged writes, and what the replicas hold.
 #[derive(Debug)]
@@ -146,6 +160,18 @@ impl Acked {
     }
 }
 
+/// A time in which only messages had an acknowledged write.
+#[derive(Clone, Copy, Debug)]
+struct Gap {
+    write: WriteId,
+    /// The record from which no disk had it.
+    since: Seq,
+    /// The record that brought it to a disk, or from which it is lost.
+    until: Seq,
+    /// A message that had it all this time.
+    carrier: Carrier,
+}
+
 /// An acknowledged write that was lost.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Finding {
@@ -167,6 +193,16 @@ impl Finding {
             older: None,
         }
     }
+
+    /// Whether a leader or an older value has won over the write with this record, so that no message helps.
+    fn is_final(&self, kind: &Kind) -> bool {
+        let version = self.acked.version;
+        self.promoted.is_some()
+            || self.older.is_some()
+            || version.wins_by_arrival()
+            || version.revision_hash() == Some(0)
+            || matches!(kind, Kind::Stored { .. } | Kind::TombstoneGone { .. })
+    }
 }
 
 impl NoAckedWriteLost {
@@ -177,10 +213,77 @@ impl NoAckedWriteLost {
             sessions: Sessions::new(scenario.clients.len()),
             disks: match structure.has_one_log() {
                 true => Disks::Logs(InLogs::new(structure)),
-                false => Disks::Registers(InRegisters::new(structure)),
+                false => Disks::Registers(InRegisters::new(scenario)),
             },
+            in_flight: needs_messages(scenario).then(|| InFlight::new(scenario)),
+            undecided: Vec::new(),
+            gaps: Vec::new(),
             checked: 0,
         }
+    }
+
+    /// Holds back the findings from `first_new` on whose writes are in flight, and decides those that were held back.
+    fn follow_messages(&mut self, record: &Record, found: &mut Vec<Finding>, first_new: usize) {
+        let Some(in_flight) = &mut self.in_flight else {
+            return;
+        };
+        in_flight.take(record, &self.disks);
+        if found.len() == first_new && self.undecided.is_empty() {
+            return;
+        }
+        for finding in found.split_off(first_new) {
+            let write = finding.acked.write;
+            // A repeated request may be acknowledged again.
+            if self
+                .undecided
+                .iter()
+                .any(|(other, _)| other.acked.write == write)
+            {
+                continue;
+            }
+            let mut carriers = in_flight.carrying(&finding.acked, &record.kind, &self.disks);
+            // A message brings a write only once.
+            carriers.retain(|carrier| {
+                !self
+                    .gaps
+                    .iter()
+                    .any(|gap| (gap.write, gap.carrier.sent) == (write, carrier.sent))
+            });
+            if carriers.is_empty() || finding.is_final(&record.kind) {
+                found.push(finding);
+            } else {
+                self.undecided.push((finding, carriers));
+            }
+        }
+        self.undecided.retain_mut(|(finding, carriers)| {
+            let acked = finding.acked;
+            let (is_back, is_left_behind) = match &mut self.disks {
+                Disks::Logs(logs) => (
+                    logs.take_back(acked, found),
+                    logs.promoted_without(&acked).is_some(),
+                ),
+                Disks::Registers(registers) => (registers.take_back(&acked), false),
+            };
+            let receiver = explain::node_of(record.kind);
+            let carrier = *carriers
+                .iter()
+                .find(|carrier| Some(carrier.to) == receiver)
+                .unwrap_or(&carriers[0]);
+            carriers.retain_mut(|carrier| in_flight.refresh(carrier));
+            if !is_back && !is_left_behind && !carriers.is_empty() {
+                return true;
+            }
+            self.gaps.push(Gap {
+                write: acked.write,
+                since: finding.at,
+                until: record.seq,
+                carrier,
+            });
+            if !is_back {
+                found.push(Finding::on_no_disk(acked, record.seq));
+            }
+            false
+        });
     }
 }
 
@@ -188,11 +291,13 @@ impl Monitor for NoAckedWriteLost {
     type Finding = Finding;
     const HEARS: RecordFilter = RecordFilter::CLIENTS
         .and(RecordFilter::DISKS)
-        .and(RecordFilter::REST);
+        .and(RecordFilter::REST)
+        .and(RecordFilter::MESSAGES);
 
     fn observe(&mut self, what: &[Record], found: &mut Vec<Finding>) {
-        let record = &what[0];
+        let (record, first_new) = (&what[0], found.len());
         match record.kind {
+            Kind::Sent { .. } | Kind::Delivered | Kind::Undelivered | Kind::Dropped => {}
             Kind::Invoked { op, action } => self.sessions.begin(op, action, record.seq),
             Kind::Recognised { op, earlier, .. } => {
                 self.sessions.recognise(op, earlier, record.seq)
@@ -224,6 +329,7 @@ impl Monitor for NoAckedWriteLost {
                 Disks::Registers(registers) => registers.observe(what, found),
             },
         }
+        self.follow_messages(record, found, first_new);
     }
 
     fn checked(&self) -> u32 {
@@ -231,10 +337,11 @@ impl Monitor for NoAckedWriteLost {
     }
 
     fn at_risk(&self) -> bool {
-        match &self.disks {
-            Disks::Logs(logs) => logs.at_risk > 0,
-            Disks::Registers(registers) => !registers.at_risk.is_empty(),
-        }
+        !self.undecided.is_empty()
+            || match &self.disks {
+                Disks::Logs(logs) => logs.at_risk > 0,
+                Disks::Registers(registers) => !registers.at_risk.is_empty(),
+            }
     }
 
     fn lost_write(finding: &Finding) -> Option<LostWrite> {
@@ -249,6 +356,6 @@ impl Monitor for NoAckedWriteLost {
     }
 
     fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
-        explain::violation(case, finding)
+        explain::violation(case, finding, &self.gaps)
     }
 }

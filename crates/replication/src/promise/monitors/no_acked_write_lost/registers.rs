@@ -1,10 +1,10 @@
 //! Acknowledged writes in a system without one log.
 
 use crate::facts::{Frontier, Registers, Versioned, grown, wiped};
-use crate::primitives::ids::{KeyId, KeySet, NodeId, Version};
+use crate::primitives::ids::{KeyId, KeySet, NodeId, Value, Vector, Version};
 use crate::primitives::in_place::clone_in_place;
 use crate::promise::monitors::no_acked_write_lost::{Acked, Finding};
-use crate::scenario::Structure;
+use crate::scenario::Scenario;
 use crate::trace::{Kind, Record, Seq};
 
 /// The newest acknowledged versions, and the disks that should hold them.
@@ -12,7 +12,11 @@ use crate::trace::{Kind, Record, Seq};
 pub(super) struct InRegisters {
     nodes: u8,
     has_copies: bool,
-    disks: Registers,
+    pub disks: Registers,
+    /// The keys that have a first value.
+    with_first_value: KeySet,
+    /// By node: the keys whose first value it has replaced, or lost with its disk, as bits.
+    overwritten: [u32; Vector::NODES],
     /// By key.
     newest: Vec<Frontier<Watched>>,
     /// By write, if the last to arrive wins: the replicas that it has reached, as bits.
@@ -22,7 +26,7 @@ pub(super) struct InRegisters {
     pub at_risk: KeySet,
 }
 
-clone_in_place!(InRegisters: nodes, has_copies, disks, newest, reached, is_resting, at_risk);
+clone_in_place!(InRegisters: nodes, has_copies, disks, with_first_value, overwritten, newest, reached, is_resting, at_risk);
 
 #[derive(Clone, Copy, Debug)]
 struct Watched {
@@ -37,8 +41,14 @@ impl Versioned for Watched {
 }
 
 impl InRegisters {
-    pub fn new(structure: &Structure) -> Self {
+    pub fn new(scenario: &Scenario) -> Self {
+        let structure = &scenario.structure;
+        let keys = (0..structure.keys).map(KeyId);
         InRegisters {
+            with_first_value: keys
+                .filter(|key| scenario.first_value(*key) != Value::Absent)
+                .collect(),
+            overwritten: [0; Vector::NODES],
             nodes: structure.nodes,
             has_copies: structure.copies > 1,
             disks: Registers::new(structure),
@@ -53,15 +63,24 @@ impl InRegisters {
         let mut went_back = false;
         for record in what {
             went_back |= self.disks.take(record);
-            if let Kind::Stored {
-                node,
-                version,
-                write,
-                ..
-            } = record.kind
-                && version.wins_by_arrival()
-            {
-                *grown(&mut self.reached, write.0 as usize) |= node.bit();
+            match record.kind {
+                Kind::Stored {
+                    node,
+                    key,
+                    version,
+                    write,
+                    ..
+                } => {
+                    self.overwritten[usize::from(node.0)] |= 1 << key.0;
+                    if version.wins_by_arrival() {
+                        *grown(&mut self.reached, write.0 as usize) |= node.bit();
+                    }
+                }
+                Kind::Crashed {
+                    node,
+                    disk_lost: true,
+                } if node.0 < self.nodes => self.overwritten[usize::from(node.0)] = u32::MAX,
+                _ => {}
             }
         }
         let seq = what[0].seq;
@@ -97,6 +116,21 @@ impl InRegisters {
         }
     }
 
+    /// Watches a version again that was on no disk, if one has it now. Returns whether one does, or it was replaced.
+    pub fn take_back(&mut self, acked: &Acked) -> bool {
+        let is_back = self.holders(acked).next().is_some();
+        let newest = &mut self.newest[usize::from(acked.key.0)];
+        let Some(place) = newest
+            .iter()
+            .position(|watched| watched.acked.write == acked.write)
+        else {
+            return true;
+        };
+        newest.get_mut(place).is_lost = !is_back;
+        self.update_risk(acked.key);
+        is_back
+    }
+
     /// An acknowledged version is lost when no disk has it any more.
     fn check(&mut self, key: KeyId, at: Seq, found: &mut Vec<Finding>) {
         for place in 0..self.newest[usize::from(key.0)].len() {
@@ -107,7 +141,7 @@ impl InRegisters {
             let forgotten = self.disks.last_forgotten(key);
             let is_forgotten = forgotten.is_some_and(|last| last.covers(&acked.version));
             let older = self.any_on_disk(key).filter(|_| is_forgotten);
-            if is_forgotten && older.is_none() {
+            if is_forgotten && older.is_none() && !self.has_first_value(key) {
                 continue; // The deletion still has its effect: the key has no value.
             }
             self.newest[usize::from(key.0)].get_mut(place).is_lost = true;
@@ -125,6 +159,14 @@ impl InRegisters {
         let mut copies = self.disks.copies(acked.key);
         !self.is_resting
             && reached.is_some_and(|reached| copies.any(|node| reached & node.bit() == 0))
+    }
+
+    /// Whether some copy still has the key's first value.
+    fn has_first_value(&self, key: KeyId) -> bool {
+        let mut copies = self.disks.copies(key);
+        copies.any(|copy| {
+            (self.with_first_value.0 & !self.overwritten[usize::from(copy.0)]) >> key.0 & 1 == 1
+        })
     }
 
     /// A version that some disk holds for a key, if any does.

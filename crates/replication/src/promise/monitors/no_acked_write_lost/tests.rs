@@ -490,3 +490,57 @@ fn a_merged_write_survives_on_a_disk_that_gets_an_earlier_one_after_it() {
     history.at(70).lost_its_disk(F1);
     assert_eq!(history.verdict(PROMISE).violations, 1);
 }
+
+/// The only disk with a write is lost while the write is on its way to F1. Also returns the sending.
+fn only_in_a_message() -> (HistoryBuilder, Written, Seq) {
+    let script = serde_json::json!([{ "at_ms": 4100, "crash": "L", "lose_disk": true }]);
+    let mut history = HistoryBuilder::of(one_leader(3).with("/script", script).unwrap());
+    let write = on_the_leader(&mut history);
+    let sent = history.appends(L, F1, write, Some(4_500));
+    history.appends(L, F2, write, None);
+    history.at(4_045).told_done(write);
+    history.at(4_100).lost_its_disk(L);
+    assert_eq!(history.at(4_500).verdict(PROMISE).state, State::AtRisk);
+    (history, write, sent)
+}
+
+fn assert_lost_now(history: &HistoryBuilder, ending: &str) {
+    let violation = history.violation(PROMISE);
+    assert_eq!(violation.at.index(), history.trace.len() - 1);
+    assert!(violation.sentence.ends_with(ending), "{violation:?}");
+}
+
+#[test]
+fn a_write_in_flight_is_lost_with_its_last_message() {
+    for end in [Kind::Dropped, Kind::Undelivered, Kind::Delivered] {
+        let (mut history, write, sent) = only_in_a_message();
+        history.push(Some(sent), end);
+        if end == Kind::Delivered {
+            history.appended(F1, write);
+            history.crashed(F1);
+        }
+        assert_lost_now(&history, "on its way to F1, but never reached its disk.");
+    }
+}
+
+#[test]
+fn a_write_in_flight_is_lost_to_a_leader_without_it() {
+    let (mut history, ..) = only_in_a_message();
+    history.promoted(F2, 2, 0);
+    assert_lost_now(
+        &history,
+        "F2 became leader of epoch 2 at 4.500 s, without #1.",
+    );
+}
+
+#[test]
+fn a_write_that_a_message_has_saved_can_be_lost_later() {
+    let (mut history, write, sent) = only_in_a_message();
+    history.push(Some(sent), Kind::Delivered);
+    on_disk(&mut history, F1, write);
+    history.at(4_600).lost_its_disk(F1);
+    assert_lost_now(
+        &history,
+        "F1 lost its disk at 4.600 s, and no other disk has it.",
+    );
+}
