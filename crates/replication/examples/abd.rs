@@ -8,7 +8,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
 
-use replication::custom::{ClientRequest, Host, NodeId, Protocol, Tagged, check};
+use replication::custom::{
+    ClientRequest, Host, NodeId, Protocol, RandomFaults, Tagged, check_with_faults,
+};
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 
@@ -86,7 +88,7 @@ impl<const WRITE_BACK: bool> Abd<WRITE_BACK> {
     }
 }
 
-/// Three nodes on a bad network. One crashes, and later another is cut off.
+/// Three nodes on a bad network. Each seed adds its own crashes, pauses and partitions.
 pub(crate) const SCENARIO: &str = r#"{
     "version": 1, "title": "ABD",
     "protocol": { "kind": "leaderless", "coordinator": "node", "nodes": 3 },
@@ -96,28 +98,24 @@ pub(crate) const SCENARIO: &str = r#"{
         { "name": "Bob", "random": { "keys": ["x"], "writes_per_s": 2, "reads_per_s": 30 } },
         { "name": "Carol", "random": { "keys": ["x"], "reads_per_s": 30 } }
     ],
-    "script": [
-        { "at_ms": 500, "crash": "A" }, { "at_ms": 800, "restart": "A" },
-        { "at_ms": 1500, "cut": "C" }, { "at_ms": 1800, "heal": "all" }
-    ],
     "limits": { "time_ms": 3000 }
 }"#;
 
 fn main() -> Result<(), Box<dyn Error>> {
     let scenario = Scenario::from_bytes(SCENARIO.as_bytes())?;
+    let faults = RandomFaults::default();
 
-    let report = check::<Abd<true>>(&scenario, 1..=200)?;
+    let report = check_with_faults::<Abd<true>>(&scenario, faults, 1..=200)?;
     println!("With the write-back: {report}");
 
-    let report = check::<Abd<false>>(&scenario, 1..=200)?;
+    let report = check_with_faults::<Abd<false>>(&scenario, faults, 1..=200)?;
     println!("Without the write-back: {report}");
 
     if let Some(run) = report.first_failure(Promise::Linearizable) {
         std::fs::write("abd.jsonl", &run.history)?;
-        println!("Saved seed {} as abd.jsonl.", run.seed);
-        println!(
-            "Open it on the page with “Judge a history”, or run: replicascope history abd.jsonl"
-        );
+        std::fs::write("abd.log", &run.transcript)?;
+        println!("Saved the messages of seed {} as abd.log.", run.seed);
+        println!("For the operations that prove it, run: replicascope history abd.jsonl");
     }
     Ok(())
 }

@@ -5,12 +5,13 @@ use std::fmt::Debug;
 
 use super::Protocol;
 use super::host::{ClientRequest, Host, HostCommand, Payload, Tagged};
+use super::transcript::HostedEvent;
 use crate::primitives::ids::{KeyId, KeySet, NodeId, OpId, PartitionId, Position, Value};
 use crate::primitives::rng::Topic;
 use crate::primitives::time::LocalTime;
 use crate::protocol::{Ctx, Disk, Message, Replica, Reply, Request};
 use crate::scenario::{Settings, Structure};
-use crate::trace::{Action, Kind, MessageKind};
+use crate::trace::{Action, Carries, Kind, MessageKind};
 use crate::view::{NodeView, Role};
 
 /// A node may send itself so many messages in one event. They take no time, so no limit of the run would end a loop.
@@ -27,6 +28,8 @@ pub(super) struct Hosted<P: Protocol> {
     reads: BTreeMap<OpId, OpenRead>,
     sent: u32,
     started_ms: u32,
+    /// Taken after each step, so a crash loses none.
+    events: Vec<HostedEvent<P::Message>>,
 }
 
 type Outbox<M> = Vec<(NodeId, Payload<M>)>;
@@ -67,6 +70,7 @@ impl<P: Protocol> Replica for Hosted<P> {
             reads: BTreeMap::new(),
             sent: 0,
             started_ms: 0,
+            events: Vec::new(),
         }
     }
 
@@ -91,6 +95,7 @@ impl<P: Protocol> Replica for Hosted<P> {
     }
 
     fn on_timer(&mut self, timer: u32, ctx: &mut Ctx<'_, Self>) {
+        self.events.push(HostedEvent::Timer(timer));
         self.handle(ctx, |protocol, host| protocol.on_timer(timer, host));
     }
 
@@ -156,6 +161,10 @@ impl<P: Protocol> Replica for Hosted<P> {
 }
 
 impl<P: Protocol> Hosted<P> {
+    pub(super) fn take_events(&mut self) -> Vec<HostedEvent<P::Message>> {
+        std::mem::take(&mut self.events)
+    }
+
     /// Lets the protocol handle an event, and carries out its commands.
     fn handle(&mut self, ctx: &mut Ctx<'_, Self>, event: impl FnOnce(&mut P, &mut Host<P>)) {
         self.host.now_us = ctx.now.0;
@@ -170,6 +179,7 @@ impl<P: Protocol> Hosted<P> {
                         own_messages < OWN_MESSAGES_MAX,
                         "{to:?} never stops sending to itself: {message:?}"
                     );
+                    self.events.push(HostedEvent::SentToItself(message.clone()));
                     self.protocol.on_message(to, message, &mut self.host);
                 }
                 HostCommand::Send(to, payload) => match self.unsynced.back_mut() {
@@ -199,6 +209,8 @@ impl<P: Protocol> Hosted<P> {
             partition: PartitionId(0),
             attempt: self.started_ms,
         };
+        self.events
+            .push(HostedEvent::Sent(self.sent, payload.clone()));
         ctx.send(to, Envelope { topic, payload });
     }
 
@@ -244,6 +256,18 @@ impl<M: Clone + Debug + PartialEq> Message for Envelope<M> {
 
     fn topic(&self) -> Topic {
         self.topic
+    }
+
+    // The transcript finds a record's payload by its position among the sender's messages.
+    fn carries(&self) -> Carries {
+        let upto = Some(Position {
+            epoch: 0,
+            index: self.topic.number,
+        });
+        Carries {
+            upto,
+            ..Carries::default()
+        }
     }
 }
 

@@ -160,7 +160,7 @@ impl VersionOrder {
             Some(known) if known == version => return Ok(()),
             Some(_) => {
                 return Err(
-                    "One write got two versions. Tag it once, even if its message arrives twice.",
+                    "One write got two versions. The checks need one version for each write, so they skip such a run.",
                 );
             }
             None => {}

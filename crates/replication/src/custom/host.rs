@@ -1,12 +1,14 @@
 //! What a [`Protocol`] works with: requests, tagged values, and the machine that it runs on.
 
 use std::collections::VecDeque;
+use std::fmt;
 
 use super::Protocol;
+use super::transcript::op_label;
 use crate::primitives::ids::{Held, KeyId, NodeId, OpId, Value, Version, WriteId};
 
 /// A client's read or write of one key. It can travel in a message, and be the key of a map.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ClientRequest {
     pub(super) op: OpId,
     pub(super) key: KeyId,
@@ -44,7 +46,7 @@ impl ClientRequest {
 /// A key's value with its version. Of two values of one key, the greater is the newer.
 ///
 /// The version number decides. In a tie, the higher client wins, and then its later request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Tagged {
     key: KeyId,
     number: u32,
@@ -92,6 +94,33 @@ impl Tagged {
             value,
             write: Some(write),
         }
+    }
+}
+
+/// Short, because a transcript has it in most lines: `write(c0#3 k0=7)`.
+impl fmt::Debug for ClientRequest {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (op, key) = (op_label(self.op), self.key.0);
+        match self.write {
+            Some((_, value)) => write!(f, "write({op} k{key}={})", value_label(value)),
+            None => write!(f, "read({op} k{key})"),
+        }
+    }
+}
+
+/// The key, the value and the version number: `k0=7@v2`.
+impl fmt::Debug for Tagged {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let value = self.writer.map(|_| value_label(self.held().value));
+        let value = value.as_deref().unwrap_or("initial");
+        write!(f, "k{}={value}@v{}", self.key.0, self.number)
+    }
+}
+
+fn value_label(value: Value) -> String {
+    match value {
+        Value::Number(number) => number.to_string(),
+        other => format!("{other:?}"),
     }
 }
 

@@ -1,7 +1,46 @@
 //! Runs a protocol of your own under the faults of a scenario, and judges its promises.
 //!
-//! Implement [`Protocol`], and give it to [`check`]. `examples/abd.rs` does that, and `docs/own-protocol.md` explains it.
+//! Implement [`Protocol`], and give it to [`check_with_faults`] or [`check`]. `examples/abd.rs` does that, and `docs/own-protocol.md` explains it.
 //! The stage, surveys and the search know only the protocols of [`crate::protocol`].
+//!
+//! # Example
+//!
+//! One node serves all requests, but keeps its value only in memory. Random crashes find that bug.
+//!
+//! ```
+//! use replication::custom::{ClientRequest, Host, NodeId, Protocol, RandomFaults, Tagged, check_with_faults};
+//! use replication::promise::Promise;
+//! use replication::scenario::Scenario;
+//!
+//! #[derive(Clone, Debug, Default, PartialEq)]
+//! struct Forgetful(Option<Tagged>);
+//!
+//! impl Protocol for Forgetful {
+//!     type Message = ClientRequest;
+//!
+//!     fn on_request(&mut self, request: ClientRequest, host: &mut Host<Self>) {
+//!         host.send(NodeId(0), request);
+//!     }
+//!
+//!     fn on_message(&mut self, _from: NodeId, request: ClientRequest, host: &mut Host<Self>) {
+//!         let value = self.0.get_or_insert(host.get(request.key()));
+//!         if request.is_write() {
+//!             *value = request.tagged(value.number() + 1); // `host.store(*value)` is missing.
+//!         }
+//!         host.reply(request, *value);
+//!     }
+//! }
+//!
+//! let scenario = Scenario::from_bytes(br#"{
+//!     "version": 1, "title": "Forgetful",
+//!     "protocol": { "kind": "leaderless", "coordinator": "node" },
+//!     "clients": [{ "name": "Alice", "random": { "keys": ["x"], "writes_per_s": 5, "reads_per_s": 20 } }]
+//! }"#)?;
+//! let report = check_with_faults::<Forgetful>(&scenario, RandomFaults::default(), 1..=5)?;
+//! let run = report.first_failure(Promise::Linearizable).expect("a crash loses the value");
+//! println!("{report}{}", run.transcript);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 //!
 //! # What a replica must note
 //!
@@ -11,7 +50,8 @@
 //! | Promises | What the replica must note | Judged by |
 //! |---|---|---|
 //! | `linearizable`, `causal`, `read_your_writes`, `monotonic_reads`, `consistent_prefix`, `no_stale_refill` | Nothing. But each reply must name the write, its value and its one version | [`check`], [`check_replica`] |
-//! | `no_acked_write_lost`, `convergence`, `monotonic_writes`, `writes_follow_reads` | Each change of its disk: `Stored`, `HintKept`, `HintGone` and `TombstoneGone`. With a log: `Appended`, `Persisted`, `Discarded` and `Promoted` | [`check`], where the [`Host`] notes it |
+//! | `monotonic_writes`, `writes_follow_reads` | For a `Session`, as in the next row | [`check`], by what clients see |
+//! | `no_acked_write_lost`, `convergence` | Each change of its disk: `Stored`, `HintKept`, `HintGone` and `TombstoneGone`. With a log: `Appended`, `Persisted`, `Discarded` and `Promoted` | [`check`], where the [`Host`] notes it |
 //! | `bounded_staleness` | `Served` and `Acknowledged` | neither |
 //! | `no_silent_overwrite` | `Stored`, also for a write that loses, and `Conflict` | neither |
 //! | `one_leader_at_a_time` | `Acknowledged`, with its epoch | neither |
@@ -26,13 +66,20 @@
 
 mod adapter;
 mod audit;
+mod faults;
 mod host;
 mod report;
+mod transcript;
+mod verdicts;
+mod write_order;
 
 use std::fmt::Debug;
 
+pub use faults::RandomFaults;
 pub use host::{ClientRequest, Host, Tagged};
-pub use report::{CheckReport, FailedRun, check, check_replica};
+pub use report::{
+    CheckReport, FailedRun, check, check_replica, check_replica_with_faults, check_with_faults,
+};
 
 pub use crate::primitives::ids::{KeyId, NodeId};
 

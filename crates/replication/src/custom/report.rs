@@ -5,12 +5,13 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::adapter::Hosted;
-use super::{Protocol, audit};
+use super::transcript::{self, HostedEvent, LoggedEvent};
+use super::verdicts::{self, UserTrait};
+use super::{Protocol, RandomFaults, audit};
 use crate::engine::world::World;
 use crate::history::history;
 use crate::primitives::time::SimTime;
-use crate::promise::counters::Counters;
-use crate::promise::{PromiseId, State, together};
+use crate::promise::{PromiseId, State};
 use crate::protocol::Replica;
 use crate::run::notes::ABOUT_CLIENTS;
 use crate::scenario::{Coordinator, ProtocolKind, Scenario, Versions};
@@ -18,19 +19,37 @@ use crate::trace::{Kind, Outcome, Record};
 use crate::view::End;
 
 /// The promises that need every change of every disk.
-const ABOUT_DISKS: &[PromiseId] = &[
-    PromiseId::MonotonicWrites,
-    PromiseId::WritesFollowReads,
-    PromiseId::NoAckedWriteLost,
-    PromiseId::Convergence,
-];
+const ABOUT_DISKS: &[PromiseId] = &[PromiseId::NoAckedWriteLost, PromiseId::Convergence];
 
-/// Runs a protocol once for each seed, and judges the promises about clients and disks.
+/// The promises that [`super::write_order`] checks.
+const ABOUT_WRITE_ORDER: &[PromiseId] = &[PromiseId::MonotonicWrites, PromiseId::WritesFollowReads];
+
+/// Runs a protocol once for each seed, with only the faults of the scenario, and checks its promises.
 ///
 /// # Errors
 /// If the scenario's nodes are not equals that each hold all keys. The error says what to write.
 pub fn check<P: Protocol>(
     scenario: &Scenario,
+    seeds: impl IntoIterator<Item = u64>,
+) -> Result<CheckReport, String> {
+    check_protocol::<P>(scenario, None, seeds)
+}
+
+/// As [`check`], with other crashes, pauses and partitions for each seed.
+///
+/// # Errors
+/// As [`check`] and [`RandomFaults::apply`].
+pub fn check_with_faults<P: Protocol>(
+    scenario: &Scenario,
+    faults: RandomFaults,
+    seeds: impl IntoIterator<Item = u64>,
+) -> Result<CheckReport, String> {
+    check_protocol::<P>(scenario, Some(faults), seeds)
+}
+
+fn check_protocol<P: Protocol>(
+    scenario: &Scenario,
+    faults: Option<RandomFaults>,
     seeds: impl IntoIterator<Item = u64>,
 ) -> Result<CheckReport, String> {
     let structure = &scenario.structure;
@@ -42,8 +61,13 @@ pub fn check<P: Protocol>(
         return Err("Set /protocol/kind to `leaderless` and /protocol/coordinator to `node`, even if your protocol has a leader. \
             Leave out `copies` and `versions`.".to_owned());
     }
-    let judged = [ABOUT_CLIENTS, ABOUT_DISKS].concat();
-    Ok(run_seeds::<Hosted<P>>(scenario, seeds, &judged))
+    run_seeds(
+        scenario,
+        faults,
+        seeds,
+        UserTrait::Protocol,
+        Hosted::<P>::take_events,
+    )
 }
 
 /// As [`check`], for a replica with a disk of its own, such as a log. It judges only the promises about clients, and only if
@@ -52,7 +76,22 @@ pub fn check_replica<R: Replica>(
     scenario: &Scenario,
     seeds: impl IntoIterator<Item = u64>,
 ) -> CheckReport {
-    run_seeds::<R>(scenario, seeds, ABOUT_CLIENTS)
+    run_seeds::<R, ()>(scenario, None, seeds, UserTrait::Replica, |_| Vec::new())
+        .expect("only random faults can be rejected")
+}
+
+/// As [`check_replica`], with other crashes, pauses and partitions for each seed.
+///
+/// # Errors
+/// As [`RandomFaults::apply`].
+pub fn check_replica_with_faults<R: Replica>(
+    scenario: &Scenario,
+    faults: RandomFaults,
+    seeds: impl IntoIterator<Item = u64>,
+) -> Result<CheckReport, String> {
+    run_seeds::<R, ()>(scenario, Some(faults), seeds, UserTrait::Replica, |_| {
+        Vec::new()
+    })
 }
 
 /// The verdicts of many runs. It prints as a table.
@@ -79,6 +118,9 @@ pub struct FailedRun {
     pub history: String,
     /// All that happened in it.
     pub records: Vec<Record>,
+    /// One line for each event up to the violation. A [`Protocol`]'s messages are in their `Debug` form, and a
+    /// [`Replica`]'s show their kind.
+    pub transcript: String,
 }
 
 /// How many runs tested and broke one promise.
@@ -88,6 +130,7 @@ struct RunTally {
     broken: u64,
     /// Whether a problem may have hidden a violation.
     is_in_doubt: bool,
+    has_torn_read: bool,
     first_failure: Option<FailedRun>,
 }
 
@@ -97,7 +140,9 @@ impl CheckReport {
     pub fn state(&self, promise: impl Into<PromiseId>) -> State {
         match self.judged.get(&promise.into()) {
             Some(tally) if tally.broken > 0 => State::Broken,
-            Some(tally) if tally.tested > 0 && !tally.is_in_doubt => State::Kept,
+            Some(tally) if tally.tested > 0 && !tally.is_in_doubt && !tally.has_torn_read => {
+                State::Kept
+            }
             _ => State::Unknown,
         }
     }
@@ -122,7 +167,14 @@ impl CheckReport {
         }
     }
 
-    fn add_run(&mut self, scenario: &Scenario, seed: u64, records: &[Record]) {
+    fn add_run(
+        &mut self,
+        scenario: &Scenario,
+        seed: u64,
+        records: &[Record],
+        user_trait: UserTrait,
+        transcript: &dyn Fn(SimTime) -> String,
+    ) {
         self.runs += 1;
         for record in records {
             match record.kind {
@@ -137,78 +189,86 @@ impl CheckReport {
         if let Err(problem) = audit::replies(scenario, records) {
             return self.add_problem(seed, problem, PromiseId::ALL);
         }
-        let judges_disks = ABOUT_DISKS
-            .iter()
-            .any(|promise| self.judged.contains_key(promise));
+        let judges_disks = user_trait == UserTrait::Protocol;
         if judges_disks && audit::bypasses_disks(records) {
-            let problem =
-                "A reply had a value that no node stored. Call `host.store` before `host.reply`.";
+            let problem = "A reply had a value that no node stored, so the disks don't show all that the nodes hold.";
             self.add_problem(seed, problem, ABOUT_DISKS);
         }
         if judges_disks && audit::numbers_a_write_too_low(records) {
-            let problem = "A write was “done” with an older version than one that a client already knew. \
-                So an earlier write may have replaced it. Give a new write a higher number.";
+            let problem = "A write was acknowledged with an older version than one that a client already knew. \
+                no_acked_write_lost goes by versions, so it can't tell whether that write survived.";
             self.add_problem(seed, problem, &[PromiseId::NoAckedWriteLost]);
         }
-        self.judge(scenario, seed, records);
-    }
-
-    /// The monitors only count here. Their explanations would blame the mechanisms of our own protocols.
-    fn judge(&mut self, scenario: &Scenario, seed: u64, records: &[Record]) {
-        let mut monitors = Counters::new(scenario, self.judged.keys().copied().collect());
-        for mut moment in records.chunk_by(|one, next| one.at == next.at) {
-            let at = moment[0].at;
-            while !moment.is_empty() {
-                let (group, rest) = moment.split_at(together(moment));
-                monitors.observe(group);
-                moment = rest;
-            }
-            monitors.settle();
-            for (promise, tally) in &mut self.judged {
-                if monitors.count(*promise).broken > 0 {
-                    tally.first_failure.get_or_insert_with(|| FailedRun {
-                        seed,
-                        at,
-                        history: history(scenario, records).text,
-                        records: records.to_vec(),
-                    });
-                }
+        let verdicts = verdicts::of(scenario, records, self.judged.keys().copied(), user_trait);
+        for (promise, tally) in &mut self.judged {
+            let verdict = verdicts[promise];
+            tally.tested += u64::from(verdict.is_tested);
+            tally.has_torn_read |= verdict.has_torn_read;
+            if let Some(at) = verdict.broken_at {
+                tally.broken += 1;
+                tally.first_failure.get_or_insert_with(|| FailedRun {
+                    seed,
+                    at,
+                    history: history(scenario, records).text,
+                    records: records.to_vec(),
+                    transcript: transcript(at),
+                });
             }
         }
-        for (promise, tally) in &mut self.judged {
-            let count = monitors.count(*promise);
-            tally.tested += u64::from(count.tested > 0);
-            tally.broken += u64::from(count.broken > 0);
+    }
+
+    fn verdict_text(&self, promise: PromiseId) -> String {
+        let (tally, runs) = (&self.judged[&promise], self.runs);
+        if let Some(FailedRun { seed, at, .. }) = &tally.first_failure {
+            let (broken, at_ms) = (tally.broken, at.0 / 1_000);
+            // A quorum protocol is correct without equal disks.
+            let verdict = if promise == PromiseId::Convergence {
+                "disks differ"
+            } else {
+                "BROKEN"
+            };
+            format!("{verdict} in {broken} of {runs} runs, first with seed {seed} at {at_ms} ms")
+        } else if self.state(promise) == State::Kept {
+            format!("kept, tested in {} of {runs} runs", tally.tested)
+        } else if tally.is_in_doubt {
+            "unknown: see below".to_owned()
+        } else if tally.has_torn_read {
+            "unknown: each key of a read is a separate request, so no snapshot is expected"
+                .to_owned()
+        } else {
+            let test = match promise {
+                PromiseId::MonotonicWrites => "A client writes a key twice.",
+                PromiseId::WritesFollowReads => "A client reads a written key, and then writes it.",
+                PromiseId::ConsistentPrefix => {
+                    "A node answers a read of several written keys at once."
+                }
+                _ => promise.tested_by(),
+            };
+            format!("unknown: no run tested it. What would: {test}")
         }
     }
 }
 
 impl fmt::Display for CheckReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let runs = self.runs;
         writeln!(
             f,
             "{} of {} operations succeeded.",
             self.answered, self.operations
         )?;
-        for (promise, tally) in &self.judged {
-            write!(f, "  {:21}", promise.name())?;
-            if let Some(FailedRun { seed, at, .. }) = &tally.first_failure {
-                let (broken, at_ms) = (tally.broken, at.0 / 1_000);
-                writeln!(
-                    f,
-                    "BROKEN in {broken} of {runs} runs, first with seed {seed} at {at_ms} ms"
-                )?;
-            } else if self.state(*promise) == State::Kept {
-                writeln!(f, "kept, tested in {} of {runs} runs", tally.tested)?;
-            } else if tally.is_in_doubt {
-                writeln!(f, "unknown: see below")?;
-            } else {
-                writeln!(
-                    f,
-                    "unknown: no run tested it. What would: {}",
-                    promise.tested_by()
-                )?;
+        let (disks, clients): (Vec<PromiseId>, Vec<PromiseId>) = self
+            .judged
+            .keys()
+            .partition(|promise| ABOUT_DISKS.contains(promise));
+        for (heading, promises) in [
+            ("What clients saw:", clients),
+            ("What disks held, whether or not a client saw it:", disks),
+        ] {
+            if !promises.is_empty() {
+                writeln!(f, "{heading}")?;
+            }
+            for promise in promises {
+                writeln!(f, "  {:21}{}", promise.name(), self.verdict_text(promise))?;
             }
         }
         let names = Vec::from_iter(self.not_judged.iter().map(|promise| promise.name()));
@@ -223,11 +283,17 @@ impl fmt::Display for CheckReport {
     }
 }
 
-fn run_seeds<R: Replica>(
+fn run_seeds<R: Replica, M: fmt::Debug>(
     scenario: &Scenario,
+    faults: Option<RandomFaults>,
     seeds: impl IntoIterator<Item = u64>,
-    judged: &[PromiseId],
-) -> CheckReport {
+    user_trait: UserTrait,
+    take_events: fn(&mut R) -> Vec<HostedEvent<M>>,
+) -> Result<CheckReport, String> {
+    let judged = match user_trait {
+        UserTrait::Protocol => [ABOUT_CLIENTS, ABOUT_WRITE_ORDER, ABOUT_DISKS].concat(),
+        UserTrait::Replica => ABOUT_CLIENTS.to_vec(),
+    };
     let mut report = CheckReport::default();
     for promise in scenario.promises() {
         if judged.contains(&promise) {
@@ -238,17 +304,41 @@ fn run_seeds<R: Replica>(
     }
     let scenario = Arc::new(scenario.clone());
     for seed in seeds {
+        let scenario = match faults {
+            Some(faults) => Arc::new(faults.apply(&scenario, seed)?),
+            None => Arc::clone(&scenario),
+        };
         let mut world = World::<R>::new(Arc::clone(&scenario), seed);
-        let mut records = Vec::new();
+        let (mut records, mut log, mut step_start) = (Vec::<Record>::new(), Vec::new(), 0);
         world.start(&mut records);
-        while world.ended().is_none() {
-            world.step(&mut records);
+        loop {
+            // A host's events come after what caused the step, and before what it sent.
+            let is_sending = |index: &usize| matches!(records[*index].kind, Kind::Sent { .. });
+            let before_record = (step_start..records.len())
+                .find(is_sending)
+                .unwrap_or(records.len());
+            let at = world.now();
+            for node in scenario.structure.replicas() {
+                for event in world.replica_mut(node).map(take_events).unwrap_or_default() {
+                    log.push(LoggedEvent {
+                        before_record,
+                        at,
+                        node,
+                        event,
+                    });
+                }
+            }
+            step_start = records.len();
+            if !world.step(&mut records) {
+                break;
+            }
         }
         if matches!(world.ended(), Some(End::Records | End::InFlight)) {
             let problem = "The run ended early, with too many records or messages. Send less, or raise /limits.";
             report.add_problem(seed, problem, PromiseId::ALL);
         }
-        report.add_run(&scenario, seed, &records);
+        let transcript = |until| transcript::text(&scenario, &records, &log, until);
+        report.add_run(&scenario, seed, &records, user_trait, &transcript);
     }
-    report
+    Ok(report)
 }

@@ -29,6 +29,7 @@ const ATTEMPT_MASK: u32 = (1 << PARTITION_SHIFT) - 1;
 // The purposes. That of a message is its kind, which is below all of these.
 /// The first of the purposes of a [`ClientChoice`].
 const CHOICE: u64 = 0x80;
+const RANDOM_FAULT: u64 = 0xf9;
 const SCRIPTED: u64 = 0xfa;
 const SPIKES: u64 = 0xfb;
 const DISK: u64 = 0xfc;
@@ -122,6 +123,12 @@ impl DrawAddress {
             stream: SCRIPTED << PURPOSE_SHIFT,
             number: entry.into(),
         }
+    }
+
+    /// One choice in a random fault schedule.
+    pub(crate) fn random_fault(number: u32) -> Self {
+        let stream = RANDOM_FAULT << PURPOSE_SHIFT;
+        DrawAddress { stream, number }
     }
 
     /// How fast a node's disk is.

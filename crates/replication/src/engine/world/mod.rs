@@ -590,6 +590,11 @@ impl<R: Replica> World<R> {
         self.records
     }
 
+    /// A node's replica, unless it is down.
+    pub(crate) fn replica_mut(&mut self, node: NodeId) -> Option<&mut R> {
+        self.nodes[index(node)].replica.as_mut()
+    }
+
     /// How many details it has noted.
     pub(crate) fn details(&self) -> usize {
         self.details as usize

@@ -1,4 +1,6 @@
-use replication::custom::{ClientRequest, Host, NodeId, Protocol, Tagged, check};
+use replication::custom::{
+    ClientRequest, Host, NodeId, Protocol, RandomFaults, Tagged, check_with_faults,
+};
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 
@@ -33,16 +35,16 @@ pub const SCENARIO: &str = r#"{
         { "name": "Alice", "random": { "keys": ["x"], "writes_per_s": 10, "reads_per_s": 10 } },
         { "name": "Bob", "random": { "keys": ["x"], "writes_per_s": 5, "reads_per_s": 20 } }
     ],
-    "script": [{ "at_ms": 1000, "crash": "A" }, { "at_ms": 1300, "restart": "A" }],
     "limits": { "time_ms": 3000 }
 }"#;
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     let scenario = Scenario::from_bytes(SCENARIO.as_bytes())?;
-    let report = check::<Gossip>(&scenario, 1..=100)?;
+    let report = check_with_faults::<Gossip>(&scenario, RandomFaults::default(), 1..=100)?;
     println!("{report}");
     if let Some(run) = report.first_failure(Promise::Linearizable) {
         std::fs::write("failure.jsonl", &run.history)?;
+        std::fs::write("failure.log", &run.transcript)?;
     }
     Ok(())
 }

@@ -13,6 +13,7 @@ pub enum Bug {
     NeverResends,
     StoresOnlyFirstWrite,
     CountsDown,
+    OnlyBackupsStore,
 }
 
 thread_local! {
@@ -64,7 +65,11 @@ impl Protocol for PrimaryBackup {
                     self.unstored.insert(key, value);
                     return host.reply(request, value);
                 }
-                host.store(value);
+                if BUG.get() == Bug::OnlyBackupsStore {
+                    self.unstored.insert(key, value);
+                } else {
+                    host.store(value);
+                }
                 self.waiting.insert((request, value), BTreeSet::new());
                 host.broadcast(Update(request, value));
                 if BUG.get() != Bug::NeverResends {
@@ -75,7 +80,9 @@ impl Protocol for PrimaryBackup {
                 }
             }
             Update(request, value) => {
-                host.store(value.max(host.get(value.key())));
+                if from != host.id() {
+                    host.store(value.max(host.get(value.key())));
+                }
                 host.send(from, Ack(request, value));
             }
             Ack(request, value) => {

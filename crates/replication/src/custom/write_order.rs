@@ -1,0 +1,98 @@
+//! Monotonic writes and writes follow reads, as clients observe them.
+//!
+//! The built-in monitors demand that every disk receives a write after its dependencies. A quorum protocol does not do
+//! that, and no client can tell. Here, as in the history checker, the promise breaks in two ways:
+//!
+//! - A write is ordered before a dependency on its own key.
+//! - A client has read a write, and a later read of another key misses a dependency of that write.
+
+use std::collections::BTreeMap;
+
+use super::verdicts::RunVerdict;
+use crate::primitives::ids::{ClientId, KeyId, Version, WriteId, covers};
+use crate::trace::{Action, Kind, Outcome, Record};
+
+/// What a write must come after.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum DependsOn {
+    /// Its client's acknowledged writes: monotonic writes.
+    Writes,
+    /// What its client has read: writes follow reads.
+    Reads,
+}
+
+type NewestByKey = BTreeMap<KeyId, Version>;
+
+#[derive(Default)]
+struct ClientKnowledge {
+    open_write: Option<(WriteId, KeyId)>,
+    /// The dependencies of its next write.
+    past: NewestByKey,
+    /// The dependencies of the writes that it has read.
+    implied: NewestByKey,
+    /// `implied` when its operation began. The keys of one read are concurrent, so they demand nothing of each other.
+    required: NewestByKey,
+}
+
+pub(super) fn check(records: &[Record], depends_on: DependsOn) -> RunVerdict {
+    let mut verdict = RunVerdict::default();
+    let mut clients: BTreeMap<ClientId, ClientKnowledge> = BTreeMap::new();
+    let mut dependencies: BTreeMap<WriteId, NewestByKey> = BTreeMap::new();
+    for record in records {
+        let Some(client) = record.kind.client() else {
+            continue;
+        };
+        let client = clients.entry(client).or_default();
+        let mut demand = |version: Option<Version>, at_least: Option<&Version>| {
+            verdict.add(
+                record.at,
+                at_least.is_some(),
+                !covers(version, at_least.copied()),
+            );
+        };
+        match record.kind {
+            Kind::Invoked {
+                action: Action::Write { write, key, .. },
+                ..
+            } => {
+                client.open_write = Some((write, key));
+                dependencies.insert(write, client.past.clone());
+            }
+            Kind::Invoked { .. } => client.required.clone_from(&client.implied),
+            Kind::Ended {
+                outcome: Outcome::Written { version },
+                ..
+            } => {
+                let (write, key) = client.open_write.expect("the audit has matched each reply");
+                demand(Some(version), dependencies[&write].get(&key));
+                if depends_on == DependsOn::Writes {
+                    raise(&mut client.past, key, version);
+                }
+            }
+            Kind::Saw { key, held, .. } => {
+                demand(held.version, client.required.get(&key));
+                let Some((write, version)) = held.write.zip(held.version) else {
+                    continue;
+                };
+                for (&other_key, dependency) in &dependencies[&write] {
+                    if other_key == key {
+                        demand(Some(version), Some(dependency));
+                    } else {
+                        raise(&mut client.implied, other_key, *dependency);
+                    }
+                }
+                if depends_on == DependsOn::Reads {
+                    raise(&mut client.past, key, version);
+                }
+            }
+            _ => {}
+        }
+    }
+    verdict
+}
+
+fn raise(newest: &mut NewestByKey, key: KeyId, version: Version) {
+    if covers(Some(version), newest.get(&key).copied()) {
+        newest.insert(key, version);
+    }
+}
