@@ -1,6 +1,8 @@
 //! What the figures of a survey take for granted, if that matters for them.
 
 use super::Survey;
+use crate::scenario::fields;
+use serde_json::Value as Json;
 use text::time::duration;
 use text::{msg, tr};
 
@@ -19,7 +21,7 @@ pub struct Assumption {
 /// What is assumed about a subject, if it matters for a survey.
 type Assumed = fn(&Survey) -> Option<String>;
 
-const SUBJECTS: [(&str, &str, Assumed); 6] = [
+const SUBJECTS: [(&str, &str, Assumed); 7] = [
     (msg!("Lag not sent yet"), "/network/lag_split", |survey| {
         let premises = &survey.premises;
         let loses = survey.lost_writes.some.hits > 0;
@@ -79,6 +81,12 @@ const SUBJECTS: [(&str, &str, Assumed); 6] = [
     ),
     (msg!("Keys that can conflict"), "/clients", |survey| {
         (survey.dropped.hits > 0).then(|| survey.premises.written_keys.to_string())
+    }),
+    (msg!("Spread of delays"), "/network/jitter", |survey| {
+        let jitter = fields::JITTER.get(&Json::Null) as u32;
+        survey
+            .assumes_jitter
+            .then(|| tr!("not given, so p99 = {jitter} × median"))
     }),
 ];
 

@@ -137,6 +137,9 @@ pub struct Survey {
     /// What the scenario says about the results.
     #[serde(default)]
     pub premises: Premises,
+    /// Whether delays between replicas have the default jitter. [`Premises`] is released, and can't get this field.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    assumes_jitter: bool,
     /// What was measured.
     pub asked: Asked,
     /// The seeds of the runs.
@@ -338,6 +341,7 @@ impl Survey {
             title: scenario.title.clone(),
             scenario: format!("{:016x}-{}", hasher.finish(), engine_version::of(scenario)),
             premises: Premises::of(scenario),
+            assumes_jitter: premises::assumes_jitter(scenario),
             seeds: SeedSet::default(),
             ended: Ends::default(),
             runs_with_faults: 0,
@@ -394,6 +398,8 @@ impl Survey {
         if let Some(seed) = self.seeds.common(&other.seeds) {
             return Err(MergeError::Seed(seed));
         }
+        // Surveys from 1.1 and earlier don't record it.
+        self.assumes_jitter |= other.assumes_jitter;
         self.seeds.merge(&other.seeds);
         self.ended.merge(&other.ended);
         self.runs_with_faults = self.runs_with_faults.saturating_add(other.runs_with_faults);

@@ -11,7 +11,7 @@ use crate::primitives::delay::Delay;
 use crate::primitives::ids::{KeyId, KeySet, NodeId, Place, RegionId};
 use crate::scenario::{
     Ack, AckWhen, Act, ClientOperation, Does, Intervention, Promotion, ProtocolKind, QuorumScope,
-    ReadPolicy, Scenario, Token, Visible,
+    ReadPolicy, Scenario, Token, Visible, fields,
 };
 use crate::warning::too_late;
 
@@ -182,6 +182,14 @@ impl Premises {
             local_copies: local_copies(scenario),
         }
     }
+}
+
+/// Whether some delay between replicas has a spread that the scenario does not give.
+pub(super) fn assumes_jitter(scenario: &Scenario) -> bool {
+    let network = &scenario.settings.network;
+    let has_default_leg = network.w == network.replication
+        || [&network.a, &network.r, &network.s].contains(&&network.peer);
+    fields::JITTER.written(&scenario.document).is_none() && has_default_leg
 }
 
 /// Whether a crash of the leader loses more or less depending on where replication lag is, and the scenario does not say

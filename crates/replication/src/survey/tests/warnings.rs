@@ -55,7 +55,14 @@ fn crash(at_ms: u32) -> (&'static str, Json) {
 
 #[test]
 fn an_ordinary_survey_has_no_remark() {
-    assert_eq!(survey(&[]).remarks(&[]), [""; 0]);
+    let survey = survey(&[("/network/jitter", json!(2))]);
+    assert_eq!(survey.remarks(&[]), [""; 0]);
+}
+
+#[test]
+fn a_jitter_that_is_not_given_is_named() {
+    let value = assumed(&survey(&[]), "/network/jitter");
+    assert_eq!(value.unwrap(), "not given, so p99 = 2 × median");
 }
 
 #[test]

@@ -307,7 +307,7 @@ fn what_is_true_of_several_settings_is_said_once() {
         let document = format!(
             r#"{{
                 "version": 1, "title": "T", "protocol": {{ "kind": "single_leader" }},
-                "network": {{ "replication_lag_ms": {lag_ms}, "lag_spikes": {{ "to_ms": 5000 }} }},
+                "network": {{ "replication_lag_ms": {lag_ms}, "jitter": 2, "lag_spikes": {{ "to_ms": 5000 }} }},
                 "clients": [ {{ "name": "Ann", "random": {{ "writes_per_s": 1, "reads_per_s": 1, "keys": ["a"] }} }} ]
             }}"#
         );
