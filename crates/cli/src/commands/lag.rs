@@ -1,6 +1,8 @@
 //! Turns rows of `pg_stat_replication` into the lag of a scenario.
 
-use replication::scenario::pg_stat_replication::{self, BYTES_MAX, EMPTY, Standby, StandbyLag};
+use replication::scenario::pg_stat_replication::{
+    self, BYTES_MAX, EMPTY, SAMPLES_MIN, Standby, StandbyLag,
+};
 use serde_json::{Value as Json, json};
 use text::file::{self, Unreadable};
 use text::time::duration;
@@ -16,7 +18,9 @@ const VERSION: u32 = 1;
 pub fn lag(arguments: &LagArguments) -> Result<Outcome, String> {
     let bytes = bytes_of(&arguments.file, BYTES_MAX)?;
     let file = shown(&arguments.file);
-    let (standbys, warnings) = standbys_in(bytes).map_err(|why| format!("{file}: {why}"))?;
+    let in_file = |why| format!("{file}: {why}");
+    let text = decode(bytes).map_err(in_file)?;
+    let (standbys, warnings) = pg_stat_replication::read_with_warnings(&text).map_err(in_file)?;
     warn_of(&file, warnings);
     let is_garbled = |it: &&Standby| it.name().contains(char::REPLACEMENT_CHARACTER);
     if let Some(standby) = standbys.iter().find(is_garbled) {
@@ -27,39 +31,66 @@ pub fn lag(arguments: &LagArguments) -> Result<Outcome, String> {
     }
     let lags = standbys.iter().map(|it| (it, it.lag(arguments.rtt)));
     if arguments.output.format == ReportFormat::Json {
-        let standbys: Vec<Json> = lags.map(|(it, lag)| in_json(it, lag)).collect();
-        let all = json!({ "version": VERSION, "standbys": standbys });
+        let rows = pg_stat_replication::read(&text).map_err(in_file)?;
+        let rows = Vec::from_iter(rows.iter().map(|row| in_json(row, row.lag(arguments.rtt))));
+        let mut all = json!({ "version": VERSION, "standbys": rows });
+        if standbys.len() < rows.len() {
+            all["summary"] = lags.map(|(standby, lag)| in_json(standby, lag)).collect();
+        }
         return Ok(Outcome::fine(crate::json(&all)));
     }
     let mut print = Text::default();
-    for (standby, lag) in lags {
+    for (standby, lag) in lags.clone() {
         print.styled(TITLE, &output::line(standby.name()));
         match lag {
             Some(lag) => describe(&mut print, lag),
             None => writeln!(print, " has an empty lag. {EMPTY}."),
         }
     }
+    if lags
+        .filter_map(|(_, lag)| lag)
+        .any(|lag| lag.spread.is_none())
+    {
+        writeln!(
+            print,
+            "To measure jitter too, give at least {SAMPLES_MIN} different rows for each standby, as from psql's \\watch."
+        );
+    }
     Ok(Outcome::fine(print))
 }
 
-fn standbys_in(bytes: Vec<u8>) -> Result<(Vec<Standby>, Vec<String>), String> {
+fn decode(bytes: Vec<u8>) -> Result<String, String> {
     if bytes.len() > BYTES_MAX {
         return Err(format!("the file is too long: at most {BYTES_MAX} bytes"));
     }
     // psql writes its own remarks in the encoding of the terminal.
     let printed = file::printed(bytes.into())
         .map_err(|kind| Unreadable::Kind(kind).said("the rows are plain text or CSV"))?;
-    pg_stat_replication::read_with_warnings(&String::from_utf8_lossy(&printed))
+    Ok(String::from_utf8_lossy(&printed).into_owned())
 }
 
 fn describe(print: &mut Text, lag: StandbyLag) {
     writeln!(print, " shows a write {} later", duration(lag.whole_us));
+    if let Some(spread) = lag.spread {
+        let (samples, min, max) = (
+            spread.samples,
+            duration(spread.min_us),
+            duration(spread.max_us),
+        );
+        writeln!(print, "  median of {samples} samples, from {min} to {max}");
+    }
     for (place, us) in lag.places() {
         writeln!(print, "  {place:15}  {}", duration(us));
     }
     match network(lag) {
         Ok(network) => writeln!(print, "  \"network\": {network}"),
         Err(why) => writeln!(print, "  {why}"),
+    }
+    if lag.spread.is_some_and(|spread| spread.has_spike()) {
+        writeln!(
+            print,
+            "  This jitter does not cover the longest lag. To model it, add /network/lag_spikes."
+        );
     }
     if let Some(assumption) = lag.assumption() {
         print.styled(FAINT, &format!("  {assumption}"));
@@ -74,7 +105,7 @@ fn network(lag: StandbyLag) -> Result<Json, String> {
 }
 
 fn in_json(standby: &Standby, lag: Option<StandbyLag>) -> Json {
-    json!({
+    let mut entry = json!({
         "name": standby.name(),
         "lag": lag.map(|lag| json!({
             "whole_us": lag.whole_us,
@@ -84,5 +115,10 @@ fn in_json(standby: &Standby, lag: Option<StandbyLag>) -> Json {
             "round_trip_us": lag.round_trip_us,
         })),
         "network": lag.and_then(|lag| network(lag).ok()),
-    })
+    });
+    if let Some(spread) = lag.and_then(|lag| lag.spread) {
+        entry["spread"] =
+            json!({ "samples": spread.samples, "min_us": spread.min_us, "max_us": spread.max_us });
+    }
+    entry
 }

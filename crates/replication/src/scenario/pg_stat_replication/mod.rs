@@ -20,6 +20,7 @@
 
 mod interval;
 mod rows;
+mod spread;
 #[cfg(test)]
 mod tests;
 
@@ -28,6 +29,9 @@ use text::time::duration;
 use text::{msg, tr};
 
 use super::fields;
+use spread::StandbyIdentity;
+#[doc(hidden)]
+pub use spread::{LagSpread, SAMPLES_MIN};
 
 /// A query whose answer [`read`] takes.
 pub const QUERY: &str =
@@ -51,12 +55,14 @@ const LAG_US_MAX: u64 = *super::limits::LAG_MS.end() as u64 * 1000;
 /// The columns that matter, in the order of the view.
 const COLUMNS: [&str; 3] = ["write_lag", "flush_lag", "replay_lag"];
 
-/// One row.
+/// One row, or the median of many.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Standby {
     name: String,
     /// Those of [`COLUMNS`], unless one of them is empty.
     lags_us: Option<[u64; 3]>,
+    /// The measurements that `lags_us` is the median of. Empty for a single row.
+    samples_us: Vec<[u64; 3]>,
 }
 
 /// The lag of one standby.
@@ -75,6 +81,9 @@ pub struct StandbyLag {
     pub round_trip_us: u64,
     /// The one that was given, if one was. It can't be longer than `write_lag`.
     given_round_trip_us: Option<u64>,
+    /// How it varies, if there are enough measurements.
+    #[doc(hidden)]
+    pub spread: Option<LagSpread>,
 }
 
 /// Reads what psql or another client shows: a table, expanded records, CSV, tabs or JSON, with or without a header.
@@ -83,20 +92,31 @@ pub struct StandbyLag {
 /// # Errors
 /// If the text is too long, is no such table, or has no row with all three lags. The sentence says what is needed.
 pub fn read(pasted: &str) -> Result<Vec<Standby>, String> {
-    read_with_warnings(pasted).map(|(standbys, _)| standbys)
+    let rows = read_rows(pasted, &mut Vec::new())?;
+    Ok(rows.into_iter().map(|(_, standby)| standby).collect())
 }
 
-/// The same, with a warning for each row that is left out, and one if the lags may be bytes.
+/// The same, with a warning for each row that is left out, and one if the lags may be bytes. If a standby has at least
+/// [`SAMPLES_MIN`] rows, their median replaces them.
 ///
 /// # Errors
 /// As [`read`].
 #[doc(hidden)]
 pub fn read_with_warnings(pasted: &str) -> Result<(Vec<Standby>, Vec<String>), String> {
+    let mut warnings = Vec::new();
+    let rows = read_rows(pasted, &mut warnings)?;
+    Ok((spread::merged(&rows), warnings))
+}
+
+fn read_rows(
+    pasted: &str,
+    warnings: &mut Vec<String>,
+) -> Result<Vec<(StandbyIdentity, Standby)>, String> {
     if pasted.len() > BYTES_MAX {
         return Err(format!("the text is too long: at most {BYTES_MAX} bytes"));
     }
     let rows = rows::of(&text::file::tidy(pasted))?;
-    let (mut standbys, mut warnings, mut question) = (Vec::new(), Vec::new(), None);
+    let (mut standbys, mut question) = (Vec::new(), None);
     for (row, number) in rows.iter().zip(1..) {
         // The first row has nothing above it to sum up.
         if let Some(label) = row.summary_label().filter(|_| number > 1) {
@@ -111,10 +131,13 @@ pub fn read_with_warnings(pasted: &str) -> Result<(Vec<Standby>, Vec<String>), S
     if standbys.is_empty() {
         return Err(format!("there is no row. Run this on the primary: {QUERY}"));
     }
-    if standbys.iter().all(|standby| standby.lags_us.is_none()) {
+    if standbys
+        .iter()
+        .all(|(_, standby)| standby.lags_us.is_none())
+    {
         return Err(format!("each row has an empty lag. {EMPTY}"));
     }
-    Ok((standbys, warnings))
+    Ok(standbys)
 }
 
 /// Many monitoring queries give the results of `pg_wal_lsn_diff` the names of the view's own columns.
@@ -132,7 +155,7 @@ fn ask_about_bytes(row: &rows::StandbyRow, number: usize) -> Option<String> {
 }
 
 impl Standby {
-    fn of(row: &rows::StandbyRow, number: usize) -> Result<Self, String> {
+    fn of(row: &rows::StandbyRow, number: usize) -> Result<(StandbyIdentity, Self), String> {
         let mut lags_us = Some([0; 3]);
         for (place, column) in COLUMNS.into_iter().enumerate() {
             let cell = row.cell(column);
@@ -161,11 +184,23 @@ impl Standby {
             .into_iter()
             .flatten()
             .find(|name| !rows::is_null(name) && *name != "walreceiver");
+        let identity = StandbyIdentity {
+            name: name.map(str::to_owned),
+            address_and_pid: ["client_addr", "pid"]
+                .map(|column| row.cell(column).map(str::to_owned)),
+        };
         let name = name.map_or_else(
             || format!("standby {number}"),
             |name| text::phrase::cut(name, 63),
         );
-        Ok(Self { name, lags_us })
+        Ok((
+            identity,
+            Self {
+                name,
+                lags_us,
+                samples_us: Vec::new(),
+            },
+        ))
     }
 
     /// Its `application_name`, or else its address or its number. This is the user's text.
@@ -178,13 +213,17 @@ impl Standby {
         let [write_us, flush_us, replay_us] = self.lags_us?;
         let round_trip_us = write_us.min(given_round_trip_us.unwrap_or(ASSUMED_ROUND_TRIP_US_MAX));
         // The three are sampled at different moments, so a later step can seem to be the quicker one.
+        let whole_us = |[write_us, _, replay_us]: [u64; 3]| {
+            replay_us.max(write_us) - round_trip_us.min(write_us) / 2
+        };
         Some(StandbyLag {
-            whole_us: replay_us.max(write_us) - round_trip_us / 2,
+            whole_us: whole_us([write_us, flush_us, replay_us]),
             unsent_us: write_us - round_trip_us,
             on_wire_us: round_trip_us / 2,
             unapplied_us: replay_us.saturating_sub(flush_us),
             round_trip_us,
             given_round_trip_us,
+            spread: LagSpread::of(self.samples_us.iter().copied().map(whole_us).collect()),
         })
     }
 }
@@ -232,14 +271,19 @@ impl StandbyLag {
                 "unsent": ms(self.unsent_us), "on_wire": ms(self.on_wire_us), "unapplied": ms(self.unapplied_us.min(LAG_US_MAX))
             }),
         };
-        Ok(vec![
+        let mut changes = vec![
             (
                 fields::REPLICATION_LAG_MS.pointer.to_owned(),
                 ms(self.whole_us),
             ),
             (fields::LAG_SPLIT.pointer.to_owned(), split),
             (fields::PEER_MS.pointer.to_owned(), ms(self.on_wire_us)),
-        ])
+        ];
+        changes.extend(
+            self.spread
+                .map(|spread| (fields::JITTER.pointer.to_owned(), json!(spread.jitter()))),
+        );
+        Ok(changes)
     }
 }
 

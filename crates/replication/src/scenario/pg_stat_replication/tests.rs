@@ -8,7 +8,13 @@ fn lags_us(pasted: &str) -> Vec<Option<[u64; 3]>> {
 
 fn lag(lags_us: [u64; 3], round_trip_us: Option<u64>) -> StandbyLag {
     let (name, lags_us) = (String::new(), Some(lags_us));
-    Standby { name, lags_us }.lag(round_trip_us).unwrap()
+    Standby {
+        name,
+        lags_us,
+        samples_us: Vec::new(),
+    }
+    .lag(round_trip_us)
+    .unwrap()
 }
 
 #[test]
@@ -16,6 +22,7 @@ fn each_format_of_psql_gives_the_same_standbys() {
     let standby = |name: &str, lags_us| Standby {
         name: name.to_owned(),
         lags_us: Some(lags_us),
+        samples_us: Vec::new(),
     };
     let expected = vec![
         standby("n1", [203_181, 203_315, 496_215]),
@@ -191,6 +198,7 @@ fn a_name_may_look_like_a_remark_or_like_json() {
             format!("application_name write_lag flush_lag replay_lag\n---------------- --------- --------- ----------\n{name:16} {:9} {:9} {:10}", 1, 2, 3),
         ] {
             let expected = Standby {
+samples_us: Vec::new(),
                 name: name.to_owned(),
                 lags_us: Some([1_000_000, 2_000_000, 3_000_000]),
             };
@@ -265,4 +273,48 @@ fn whole_numbers_get_a_question_and_rows_that_are_left_out_are_named() {
         said.len() == 1 && said[0].starts_with("row 3 is left out, because \"Total\""),
         "{said:?}"
     );
+}
+
+/// The lags from rounds of `\watch`, in which each of these standbys has this `replay_lag`.
+fn watched(standbys: &[&str], replay_ms: impl IntoIterator<Item = u32>) -> Vec<StandbyLag> {
+    let mut text = "application_name,client_addr,write_lag,flush_lag,replay_lag\n".to_owned();
+    for ms in replay_ms {
+        text.extend(
+            standbys
+                .iter()
+                .map(|standby| format!("{standby},0.002,0.002,0.{ms:03}\n")),
+        );
+    }
+    let (standbys, _) = read_with_warnings(&text).unwrap();
+    Vec::from_iter(standbys.iter().map(|standby| standby.lag(None).unwrap()))
+}
+
+#[test]
+fn many_rows_give_a_median_and_a_jitter_that_one_stall_does_not_change() {
+    for (last_ms, has_spike) in [(45, false), (900, true)] {
+        let lag = watched(&["a,"], [41, 11, 15, 17, 19, 21, 23, 27, 31, last_ms])[0];
+        assert_eq!(lag.whole_us, 20_000);
+        assert_eq!(
+            lag.changes().unwrap()[3],
+            ("/network/jitter".to_owned(), json!(3.52))
+        );
+        assert_eq!(lag.spread.unwrap().has_spike(), has_spike);
+    }
+}
+
+#[test]
+fn few_or_repeated_rows_give_no_jitter() {
+    let spreads = |lags: Vec<StandbyLag>| Vec::from_iter(lags.iter().map(|lag| lag.spread));
+    assert_eq!(spreads(watched(&["a,"], 11..20)), [None; 9]);
+    assert_eq!(spreads(watched(&["a,"], [20; 50])), [None]);
+}
+
+#[test]
+fn rows_are_grouped_by_name_and_address() {
+    let lags = watched(
+        &["a,10.0.0.1", "a,10.0.0.2", "b,10.0.0.2", "walreceiver,"],
+        10..30,
+    );
+    let samples = lags.iter().map(|lag| lag.spread.unwrap().samples);
+    assert_eq!(Vec::from_iter(samples), [20; 4]);
 }
