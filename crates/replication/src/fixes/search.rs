@@ -35,6 +35,7 @@ use super::{Fix, TIME_LIMIT, candidates_under, differs};
 use crate::primitives::ordered::sort_by_key;
 use crate::promise::{Promise, PromiseId, State};
 use crate::scenario::{Scenario, limits};
+use crate::warning::beyond_the_model;
 
 /// Under how many seeds a change is tried, unless the runs are large. For the shipped stories, a test checks each change
 /// that holds under as many other seeds.
@@ -78,6 +79,8 @@ struct Case {
     /// Whether its own run has operations that are open or missing, and it is not known yet if time was up.
     may_lack_time: bool,
     own: Option<Trial>,
+    /// The promises that its real system can break in a way that the model leaves out.
+    unsure: Vec<PromiseId>,
     sample: Sample,
     /// Its runs with other timings, once it has had all its seeds.
     retimed: Option<Retimed>,
@@ -87,6 +90,7 @@ impl Case {
     fn new(changes: Vec<(String, Json)>, scenario: Arc<Scenario>) -> Self {
         Case {
             may_lack_time: false,
+            unsure: beyond_the_model(&scenario),
             changes,
             scenario,
             own: None,
@@ -181,7 +185,8 @@ pub enum Finding {
     Holds,
     /// It holds, but breaks another promise.
     HoldsBut,
-    /// It keeps the promise in this run, but too few other seeds were tried, or too few of them tested it.
+    /// It keeps the promise in this run, but too few other seeds were tried, or the real system can break it in a way that the
+    /// model leaves out.
     Unproven,
     /// It keeps the promise in this run, but breaks it under another seed or with another timing.
     Luck,
@@ -643,6 +648,8 @@ impl FixSearch {
             Finding::Unproven
         } else if self.has_stopped(case) || !self.is_tested(case) {
             Finding::Untested
+        } else if self.cases[case].unsure.contains(&self.promise) {
+            Finding::Unproven
         } else if self.breaks(case).is_empty() {
             Finding::Holds
         } else {
@@ -850,6 +857,12 @@ impl FixSearch {
             }
             _ if tried.finding <= Finding::HoldsBut && !self.is_mostly_tested(case) => {
                 tr!(context: "said of a promise", "not broken in {runs} runs of the story, and its incident stays away if clients go on", runs = grouped(tried.seeds.tried.into()))
+            }
+            _ if tried.finding == Finding::Unproven
+                && self.cases[case].unsure.contains(&self.promise) =>
+            {
+                tr!(context: "a promise", "unsure: kept here, but the real system can break it")
+                    .to_owned()
             }
             _ if tried.finding <= Finding::Unproven => {
                 tried.verdict_with(self.untested_cure(case).map(tr))

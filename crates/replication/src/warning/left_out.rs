@@ -70,6 +70,10 @@ fn is_silence(does: &Intervention) -> bool {
     matches!(does, Intervention::Cut { .. } | Intervention::Pause(_))
 }
 
+fn has_in_sync_set(scenario: &Scenario) -> bool {
+    matches!(scenario.settings.ack, Ack::InSync { .. })
+}
+
 fn power_cut(scenario: &Scenario) -> Limit {
     let keeps_cache = scenario.script.iter().any(|entry| {
         matches!(
@@ -92,6 +96,7 @@ fn hand_over(scenario: &Scenario) -> Limit {
         let options = scenario.options(entry.at);
         matches!(entry.does, Intervention::Promote { forced: false, .. })
             && options.ack_leader_alone
+            && has_in_sync_set(scenario)
             && !options.forces_promote
     });
     let pointer = fields::FORCES_PROMOTE.pointer;
@@ -111,7 +116,7 @@ fn unsent(scenario: &Scenario) -> Limit {
     let said = format!(
         "Here followers get a write soon, and the lag only delays when they show it. With Kafka’s acks=1, the lag is at the leader, and more writes are lost: for that, set {pointer} to {{\"unsent\": 1}}."
     );
-    let is_alone = || scenario.first_options().ack_leader_alone;
+    let is_alone = || scenario.first_options().ack_leader_alone && has_in_sync_set(scenario);
     (is_assumed && count(scenario, ends_leader) > 0 && is_alone()).then_some((pointer, said))
 }
 

@@ -9,7 +9,7 @@ use scene::{FixRow, fix_rows};
 
 use super::{Lookahead, Pile, watching, write_row};
 use crate::commands::survey::progress::spinner;
-use crate::output::{TITLE, Text};
+use crate::output::{TITLE, Text, report};
 use crate::runner::Runner;
 
 /// So many fixes come with their evidence. The others have only their name, their setting and their cost.
@@ -39,6 +39,7 @@ pub fn advise(
     let mut text = Text::default();
     text.styled(TITLE, &scenario.title);
     writeln!(text, "\nseed {seed}\n");
+    text.append(report::caveat(RealSystem::caveat(scenario).as_deref()));
     text.styled(TITLE, promise.title());
     writeln!(
         text,

@@ -12,6 +12,7 @@ use replication::fixes::{
 };
 use replication::promise::{Promise, PromiseId, State};
 use replication::scenario::Scenario;
+use replication::warning::beyond_the_model;
 use scene::{FixRow, fix_rows};
 use serde::Serialize;
 use serde_json::{Value as Json, json};
@@ -31,6 +32,12 @@ pub struct Fixes {
     pub scenario: String,
     /// The seed.
     pub seed: u64,
+    /// If its preset does not count as measured: why, and what the preset leaves out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub caveat: Option<String>,
+    /// The promises that the real system can break in a way that the model leaves out.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub beyond_the_model: Vec<PromiseId>,
     /// The run without any fix.
     pub before: Trial,
     /// How each of the promises below fares under other seeds without any change.
@@ -136,6 +143,8 @@ impl Fixes {
                 .then(|| Pile::of(scenario, system, seed, &before))
                 .flatten(),
             scenario: scenario.title.clone(),
+            caveat: RealSystem::caveat(scenario),
+            beyond_the_model: beyond_the_model(scenario),
             seed,
             before_seeds: ByPromise(before_seeds),
             tried: ByPromise(tried),
@@ -201,8 +210,22 @@ impl Fixes {
         let mut text = Text::default();
         text.styled(TITLE, &self.scenario);
         writeln!(text, "\nseed {}", self.seed);
+        if let Some(caveat) = &self.caveat {
+            writeln!(text, "\n{caveat}");
+        }
         match self.asked {
             _ if !self.tried.0.is_empty() || self.siblings.is_some() => {}
+            _ if let Some(promise) = self
+                .beyond_the_model
+                .iter()
+                .find(|it| self.asked.is_none_or(|asked| asked == **it)) =>
+            {
+                writeln!(
+                    text,
+                    "\n{} is unsure: the real system can break it, but this run does not, so no fix can be tried",
+                    promise.title()
+                )
+            }
             None => writeln!(
                 text,
                 "\nno standard promise is broken: there is nothing to fix"
