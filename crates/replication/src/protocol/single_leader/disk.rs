@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::in_sync::InSync;
 use super::log::Entry;
+use super::replication::in_sync::InSync;
 use super::wire::Pulse;
 use crate::primitives::ids::{NodeId, PartitionId, Value};
 use crate::primitives::shared::Shared;

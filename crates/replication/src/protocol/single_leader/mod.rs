@@ -8,17 +8,17 @@
 //! Partitions are independent: each is one replicated log with a leader of its own.
 //!
 //! Promotion by `majority`: each replica of a majority promises a new epoch, on its disk. From then on it refuses
-//! lower epochs. The best log among them leads: see `election.rs`.
+//! lower epochs. The best log among them leads: see `elections/election.rs`.
 //!
 //! Promotion by `reachable`: a failover manager chooses without a majority, and may lose what a majority had. See
-//! `manager.rs`. A change of leader can also be ordered: see `handover.rs`.
+//! `elections/manager.rs`. A change of leader can also be ordered: see `elections/handover.rs`.
 //!
 //! A write can carry an idempotency key. If the leader's log has an entry with the same key, the leader appends
 //! nothing, and answers once that entry meets the ack rule. Keys stay with their entries, on disks and in snapshots.
 //! So if a failover discards an entry, or a restored disk lacks it, the write is appended again.
 //!
 //! A replica that hears of a higher epoch follows it. But an old leader that hears nothing goes on saying "done",
-//! unless a lease stops it, or it steps down by itself: see `lease.rs` and `silence.rs`.
+//! unless a lease stops it, or it steps down by itself: see `elections/lease.rs` and `elections/silence.rs`.
 
 use std::collections::VecDeque;
 
@@ -33,27 +33,14 @@ use crate::scenario::{Ack, Promotion, ReplacedLeader, Settings, Structure};
 use crate::trace::{Action, DetailKind, Kind};
 use crate::view::{EntryView, LogView, NodeView, Role, TimerKind, Waiting};
 
-mod backlog;
-mod catch_up;
 mod disk;
-mod election;
-mod follower;
-mod handover;
-mod in_sync;
+mod elections;
 mod invariants;
-mod leader;
-mod lease;
-mod lock;
 mod log;
-mod manager;
-mod manager_quorum;
-mod members;
 mod reads;
-mod rejoin;
-mod shared_acks;
-mod silence;
+mod recovery;
+mod replication;
 mod state_reduction;
-mod stream;
 #[cfg(test)]
 mod tests;
 pub mod total_order;
@@ -62,11 +49,11 @@ mod wire;
 pub use crate::compat::protocol_single_leader::*;
 use disk::{DiskLog, WhatChanged};
 pub use disk::{LogChange, Logs};
-use in_sync::{Agreed, InSync};
-use lease::Lease;
+use elections::lease::Lease;
+use elections::manager::Watch;
 use log::{Entry, Row};
-use manager::Watch;
 use reads::Read;
+use replication::in_sync::{Agreed, InSync};
 use wire::Body;
 pub use wire::Envelope;
 
@@ -137,7 +124,7 @@ struct Following {
     catching_up: bool,
     asked_at: Option<LocalTime>,
     /// Whether its group has admitted it since it restarted.
-    membership: rejoin::Membership,
+    membership: recovery::rejoin::Membership,
     /// What it last acknowledged, and how often.
     acked: u32,
     ack_repeats: u32,
@@ -193,7 +180,7 @@ struct Leading {
     /// Since when it has watched whether a majority answers.
     counts_since: Option<LocalTime>,
     /// Its lock, if the managers keep one.
-    lock: Option<Box<lock::Lock>>,
+    lock: Option<Box<elections::lock::Lock>>,
     /// How many members a commit waits for, or 0 if any majority is enough.
     awaited: u8,
     /// How many entries meet the ack rule. Entries from before its promotion count too.
@@ -707,7 +694,7 @@ impl Group {
 
     fn on_message(&mut self, from: NodeId, envelope: Envelope, ctx: GroupCtx<'_, '_>) {
         let Envelope { epoch, body, .. } = envelope;
-        if self.follower.membership != rejoin::Membership::Online {
+        if self.follower.membership != recovery::rejoin::Membership::Online {
             self.try_to_rejoin(from, epoch, &body, ctx);
             if self.is_offline(ctx) {
                 return;

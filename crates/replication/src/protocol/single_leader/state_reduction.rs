@@ -1,7 +1,7 @@
 //! What a replica can forget, or ignore for good, without behaving differently. This gives a search through all
 //! orders of events fewer states.
 
-use super::in_sync::InSync;
+use super::replication::in_sync::InSync;
 use super::wire::Body;
 use super::{Envelope, Group, Part, SingleLeader};
 use crate::primitives::ids::NodeId;

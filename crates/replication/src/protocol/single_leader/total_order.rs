@@ -10,7 +10,7 @@
 use super::disk::WhatChanged;
 use super::log::Row;
 use super::reads::Read;
-use super::shared_acks::SharedAcks;
+use super::replication::shared_acks::SharedAcks;
 use super::{Body, Envelope, Group, GroupCtx, LogChange, Logs, Timer};
 use crate::primitives::ids::{
     Change, Held, KeyId, KeySet, NodeId, OpId, PartitionId, Position, WriteId,

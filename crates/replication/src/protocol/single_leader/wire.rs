@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::in_sync::InSync;
 use super::log::Entry;
+use super::replication::in_sync::InSync;
 use crate::primitives::ids::{NodeId, OpId, PartitionId, Position};
 use crate::primitives::rng::Topic;
 use crate::primitives::time::LocalTime;

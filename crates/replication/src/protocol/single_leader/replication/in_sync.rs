@@ -8,16 +8,17 @@
 
 use std::cmp::Reverse;
 
-use super::{Group, GroupCtx, Progress, WhatChanged, members};
+use super::members;
 use crate::primitives::ids::{NodeId, Position};
 use crate::primitives::time::LocalTime;
+use crate::protocol::single_leader::{Group, GroupCtx, Progress, WhatChanged};
 use crate::scenario::{Ack, Settings, Structure};
 use crate::trace::Kind;
 use crate::view::Role;
 
 /// An in-sync set. A later one is greater.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct InSync {
+pub(crate) struct InSync {
     /// The epoch of the leader that made it, and its number among that leader's sets.
     epoch: u32,
     number: u32,
@@ -27,7 +28,7 @@ pub(super) struct InSync {
 
 /// What a leader knows of its set.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(super) struct Agreed {
+pub(crate) struct Agreed {
     /// The latest set that it has asked the keepers to keep, and the nodes that have done so, as bits.
     asked: InSync,
     kept_by: u16,
@@ -37,7 +38,7 @@ pub(super) struct Agreed {
 
 impl InSync {
     /// The set with which a system begins.
-    pub(super) fn all(structure: &Structure) -> Self {
+    pub(crate) fn all(structure: &Structure) -> Self {
         InSync {
             members: structure.replicas().fold(0, |all, node| all | node.bit()),
             ..InSync::default()
@@ -45,7 +46,7 @@ impl InSync {
     }
 
     /// The next leader: the replica with the longest log among those that may lead. Among equals it is `first`.
-    pub(super) fn choose(
+    pub(crate) fn choose(
         self,
         logs: impl Iterator<Item = (NodeId, Position)>,
         first: NodeId,
@@ -65,7 +66,7 @@ impl InSync {
 
 impl Agreed {
     /// A new leader begins with the set by which it was chosen. The set of the very first leader counts as agreed.
-    pub(super) fn of(asked: InSync, is_first: bool) -> Self {
+    pub(crate) fn of(asked: InSync, is_first: bool) -> Self {
         Agreed {
             asked,
             kept_by: 0,
@@ -74,7 +75,7 @@ impl Agreed {
     }
 
     /// A leader that goes on after a restart begins alone, since it can't know who had its last writes.
-    pub(super) fn alone(node: NodeId, last: InSync) -> Self {
+    pub(crate) fn alone(node: NodeId, last: InSync) -> Self {
         let asked = InSync {
             epoch: 0,
             members: node.bit(),
@@ -83,17 +84,17 @@ impl Agreed {
         Agreed::of(asked, false)
     }
 
-    pub(super) fn has(&self, node: NodeId) -> bool {
+    pub(crate) fn has(&self, node: NodeId) -> bool {
         self.asked.members & node.bit() != 0
     }
 
     /// Whether enough keepers keep a set of this leader.
-    pub(super) fn seek_agreement(&self) -> bool {
+    pub(crate) fn seek_agreement(&self) -> bool {
         self.members != 0
     }
 
     /// Whether a write can be taken: there are enough members.
-    pub(super) fn is_enough(&self, min: u8) -> bool {
+    pub(crate) fn is_enough(&self, min: u8) -> bool {
         let members = match self.members {
             0 => self.asked.members,
             members => members,
@@ -104,7 +105,7 @@ impl Agreed {
 
 impl Group {
     /// The replicas that "done" waits for, itself included, as bits.
-    pub(super) fn in_sync_set(&self) -> u16 {
+    pub(crate) fn in_sync_set(&self) -> u16 {
         let Agreed { asked, members, .. } = self.leading.agreed;
         let progress = self.leading.progress.iter().enumerate();
         let joining = progress.filter(|(_, progress)| progress.connected);
@@ -113,7 +114,7 @@ impl Group {
     }
 
     /// How many entries all members have: Kafka's high watermark. 0 until the keepers have its set.
-    pub(super) fn high_watermark(&self, settings: &Settings) -> u32 {
+    pub(crate) fn high_watermark(&self, settings: &Settings) -> u32 {
         let members = self.in_sync_set() & !self.id.bit();
         let progress = self.leading.progress.iter().enumerate();
         let of_members = progress.filter(|(node, _)| members & 1 << node != 0);
@@ -129,7 +130,7 @@ impl Group {
     /// Counts the previous leader's silence from when this replica last heard from it, so that a dead leader leaves
     /// the set now. One more heartbeat is added, since whoever ordered the change may have heard from it that much
     /// earlier.
-    pub(super) fn mind_last_leader(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn mind_last_leader(&mut self, ctx: GroupCtx<'_, '_>) {
         let Some((last, at)) = self.follower.last_leader.zip(self.follower.heard) else {
             return;
         };
@@ -140,7 +141,7 @@ impl Group {
     }
 
     /// Whether a follower has lacked an entry for too long, as far as this leader can tell.
-    pub(super) fn lacks_for_too_long(
+    pub(crate) fn lacks_for_too_long(
         &self,
         progress: &Progress,
         since: LocalTime,
@@ -162,7 +163,7 @@ impl Group {
     }
 
     /// Asks the keepers to keep a new set if the members have changed, unless an earlier request is still open.
-    pub(super) fn ask_for_set(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn ask_for_set(&mut self, ctx: GroupCtx<'_, '_>) {
         let Agreed { asked, members, .. } = self.leading.agreed;
         if members != asked.members && asked.epoch == self.epoch {
             return;
@@ -201,7 +202,7 @@ impl Group {
     }
 
     /// The set that a node is asked to keep, if it is a keeper.
-    pub(super) fn to_keep(
+    pub(crate) fn to_keep(
         &self,
         node: NodeId,
         structure: &Structure,
@@ -213,7 +214,7 @@ impl Group {
     }
 
     /// A node has this set on its disk.
-    pub(super) fn count_kept(&mut self, by: NodeId, kept: InSync, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn count_kept(&mut self, by: NodeId, kept: InSync, ctx: GroupCtx<'_, '_>) {
         let agreed = &mut self.leading.agreed;
         if kept > agreed.asked {
             // The node keeps a set from before this leader's restart.

@@ -4,11 +4,11 @@
 //! leader too. (Ongaro, "Consensus: bridging theory and practice", 2014, sections 9.6 and 6.2.) A leader that misses a
 //! majority may step down. That is no lease: a paused leader does not notice its pause.
 
-use super::{Body, Group, GroupCtx, Timer};
 use crate::primitives::ids::{NodeId, Position};
 use crate::primitives::rng::DrawAddress;
 use crate::primitives::time::LocalTime;
 use crate::protocol::drawn_part_us;
+use crate::protocol::single_leader::{Body, Group, GroupCtx, Timer};
 use crate::scenario::{Backlog, Promotion, RestartedLeader, Settings, Structure};
 use crate::trace::Kind;
 use crate::view::Role;
@@ -18,7 +18,7 @@ const NEVER: LocalTime = LocalTime(i64::MIN);
 
 impl Group {
     /// Stands for election unless it hears from a leader in time.
-    pub(super) fn wait_for_leader(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn wait_for_leader(&mut self, ctx: GroupCtx<'_, '_>) {
         let timeout_us = ctx.settings.failure_timeout_us;
         self.stand_after(timeout_us, timeout_us / 2, ctx);
     }
@@ -36,7 +36,7 @@ impl Group {
         ctx.set_timer(Timer::Election(self.partition), least_us + more_us);
     }
 
-    pub(super) fn on_silence(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn on_silence(&mut self, ctx: GroupCtx<'_, '_>) {
         if self.role == Role::Leader {
             if self.watch_majority(ctx) {
                 if self.leading.lock.is_some() {
@@ -59,7 +59,7 @@ impl Group {
     }
 
     /// Sets a timer for when it has to step down, unless a majority answers. Returns whether that is now.
-    pub(super) fn watch_majority(&mut self, ctx: GroupCtx<'_, '_>) -> bool {
+    pub(crate) fn watch_majority(&mut self, ctx: GroupCtx<'_, '_>) -> bool {
         let has_lock = ctx.options().leader_lock && ctx.structure.managers > 0;
         if has_lock != self.leading.lock.is_some() {
             (self.leading.lock, self.leading.counts_since) = (has_lock.then(Box::default), None);
@@ -80,7 +80,7 @@ impl Group {
     }
 
     /// When a leader steps down if nobody answers any more. `None` if it does not watch its majority.
-    pub(super) fn steps_down_at(
+    pub(crate) fn steps_down_at(
         &self,
         now: LocalTime,
         structure: &Structure,
@@ -125,7 +125,7 @@ impl Group {
         self.count_pre_vote(id, round, ctx);
     }
 
-    pub(super) fn pre_vote(
+    pub(crate) fn pre_vote(
         &mut self,
         asker: NodeId,
         round: u32,
@@ -143,7 +143,7 @@ impl Group {
         }
     }
 
-    pub(super) fn count_pre_vote(&mut self, voter: NodeId, round: u32, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn count_pre_vote(&mut self, voter: NodeId, round: u32, ctx: GroupCtx<'_, '_>) {
         let candidate = &mut self.candidate;
         if candidate.missing != 0 && candidate.round == round {
             candidate.missing |= voter.bit();
@@ -154,7 +154,7 @@ impl Group {
     }
 
     /// The process of a node has crashed.
-    pub(super) fn on_closed(&mut self, node: NodeId, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn on_closed(&mut self, node: NodeId, ctx: GroupCtx<'_, '_>) {
         if let Some(progress) = self.leading.progress.get_mut(usize::from(node.0)) {
             progress.heard = NEVER;
             self.mind_standbys(ctx);
@@ -170,7 +170,7 @@ impl Group {
     }
 
     /// After a restart. A manager that has not replaced it yet may let it lead again.
-    pub(super) fn announce_restart(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn announce_restart(&mut self, ctx: GroupCtx<'_, '_>) {
         let (node, partition, epoch) = (self.id, self.partition, self.epoch);
         if self.role != Role::Leader {
             if ctx.options().restarted_leader != RestartedLeader::Waits {

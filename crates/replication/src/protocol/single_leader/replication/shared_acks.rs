@@ -3,14 +3,15 @@
 //! A member commits by the leader's own rule: an entry of the current epoch that a majority has on disk, and every member that
 //! the leader waits for. If such a message is lost, the member still hears of the commit from the leader.
 
-use super::{Body, Group, GroupCtx, members};
+use super::members;
 use crate::primitives::ids::{NodeId, Position};
 use crate::protocol::NODES_MAX;
+use crate::protocol::single_leader::{Body, Group, GroupCtx};
 use crate::view::Role;
 
 /// What a member has heard and said.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct SharedAcks {
+pub(crate) struct SharedAcks {
     /// By replica: the last entry that it had on disk while it followed the leader that made this entry.
     has: [Position; NODES_MAX],
     /// Whom the leader waits for beyond a majority, as bits; `None` until it has said so.

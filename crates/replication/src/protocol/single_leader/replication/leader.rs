@@ -2,11 +2,15 @@
 
 use smallvec::SmallVec;
 
-use super::log::{Entry, Row};
-use super::wire::{Pulse, Reached};
-use super::{Body, Group, GroupCtx, Pending, Progress, Timer, WhatChanged, members, rejoin};
+use super::members;
 use crate::primitives::ids::{KeyId, NodeId, OpId, Position, Version, WriteId};
 use crate::protocol::defect::{self, Defect};
+use crate::protocol::single_leader::log::{Entry, Row};
+use crate::protocol::single_leader::recovery::rejoin;
+use crate::protocol::single_leader::wire::{Pulse, Reached};
+use crate::protocol::single_leader::{
+    Body, Group, GroupCtx, Pending, Progress, Timer, WhatChanged,
+};
 use crate::protocol::write_wait::replicas_needed;
 use crate::protocol::{KnownLeader, NODES_MAX, Reply};
 use crate::scenario::{Ack, AckWhen, Conflicts, LeaderReads, NodeList, Settings};
@@ -16,7 +20,7 @@ use crate::view::Role;
 /// Writes and heartbeats.
 impl Group {
     /// Takes a client's write, and computes its value.
-    pub(super) fn write(&mut self, mut row: Row, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn write(&mut self, mut row: Row, ctx: GroupCtx<'_, '_>) {
         let Row {
             key,
             change,
@@ -108,7 +112,7 @@ impl Group {
     }
 
     /// What it tells clients if it can't be sure that it still leads.
-    pub(super) fn nobody_known(&self) -> KnownLeader {
+    pub(crate) fn nobody_known(&self) -> KnownLeader {
         KnownLeader {
             epoch: self.epoch,
             node: None,
@@ -116,7 +120,7 @@ impl Group {
     }
 
     /// Appends to its own log, and streams the entry.
-    pub(super) fn append(&mut self, row: Option<Row>, ctx: GroupCtx<'_, '_>) -> u32 {
+    pub(crate) fn append(&mut self, row: Option<Row>, ctx: GroupCtx<'_, '_>) -> u32 {
         debug_assert!(self.role == Role::Leader, "only a leader makes entries");
         let position = Position {
             epoch: self.epoch,
@@ -134,7 +138,7 @@ impl Group {
         position.index
     }
 
-    pub(super) fn tick_heartbeat(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn tick_heartbeat(&mut self, ctx: GroupCtx<'_, '_>) {
         if self.role != Role::Leader {
             return;
         }
@@ -158,7 +162,7 @@ impl Group {
         }
     }
 
-    pub(super) fn send_heartbeats(&mut self, number: u32, for_read: bool, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn send_heartbeats(&mut self, number: u32, for_read: bool, ctx: GroupCtx<'_, '_>) {
         self.leading.rounds += 1;
         let pulse = Pulse {
             number,
@@ -199,7 +203,7 @@ impl Group {
 
 /// Acknowledgements.
 impl Group {
-    pub(super) fn count_ack(&mut self, follower: NodeId, upto: Reached, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn count_ack(&mut self, follower: NodeId, upto: Reached, ctx: GroupCtx<'_, '_>) {
         let length = self.length();
         let matched = upto.persisted.index;
         if matched > length || self.position(matched) != upto.persisted {
@@ -225,7 +229,7 @@ impl Group {
     }
 
     /// Checks whether it can now commit entries, say "done" to clients, or show more.
-    pub(super) fn settle(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn settle(&mut self, ctx: GroupCtx<'_, '_>) {
         if self.role != Role::Leader {
             return;
         }
@@ -321,7 +325,7 @@ impl Group {
     }
 
     /// How many replicas the ack rule waits for, itself included.
-    pub(super) fn need(&self, settings: &Settings) -> u8 {
+    pub(crate) fn need(&self, settings: &Settings) -> u8 {
         let nodes = self.leading.progress.len() as u8;
         replicas_needed(settings.ack, nodes, self.leading.fallen_back, || {
             self.in_sync_set()
@@ -329,7 +333,7 @@ impl Group {
     }
 
     /// How many of the replicas that the ack rule counts have an entry, itself included.
-    pub(super) fn have(&self, index: u32, settings: &Settings) -> u8 {
+    pub(crate) fn have(&self, index: u32, settings: &Settings) -> u8 {
         let followers = match settings.ack {
             Ack::Standbys { count, first, list } => {
                 self.standbys_with(index, count, first, list, settings)
@@ -376,7 +380,7 @@ impl Group {
     }
 
     /// The highest value that a majority of the replicas has reached. The leader's own value is `own`.
-    pub(super) fn reached_by_majority(&self, of: impl Fn(&Progress) -> i64, own: i64) -> i64 {
+    pub(crate) fn reached_by_majority(&self, of: impl Fn(&Progress) -> i64, own: i64) -> i64 {
         let progress = self.leading.progress.iter().enumerate();
         let mut reached: SmallVec<[i64; NODES_MAX]> = progress
             .map(|(node, progress)| {
@@ -395,7 +399,7 @@ impl Group {
     /// been sent everything again.
     ///
     /// Called with each heartbeat, and whenever a follower answers.
-    pub(super) fn mind_standbys(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn mind_standbys(&mut self, ctx: GroupCtx<'_, '_>) {
         let (list, is_set) = match ctx.settings.ack {
             Ack::Standbys { list, .. } => (list, false),
             Ack::InSync { .. } => (ctx.structure.replicas().collect(), true),
@@ -449,7 +453,7 @@ impl Group {
         }
     }
 
-    pub(super) fn hear_from(&mut self, follower: NodeId, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn hear_from(&mut self, follower: NodeId, ctx: GroupCtx<'_, '_>) {
         self.leading.progress[usize::from(follower.0)].heard = ctx.now;
         self.mind_standbys(ctx);
     }
@@ -483,7 +487,7 @@ impl Group {
         }
     }
 
-    pub(super) fn consider_falling_back(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn consider_falling_back(&mut self, ctx: GroupCtx<'_, '_>) {
         let (node, partition) = (self.id, self.partition);
         if self.role == Role::Leader
             && self.waits_for_followers(ctx.settings)
@@ -518,7 +522,7 @@ impl Group {
 
 impl Progress {
     /// How many entries the follower has acknowledged, as the setting defines that.
-    pub(super) fn counted(&self, when: AckWhen) -> u32 {
+    pub(crate) fn counted(&self, when: AckWhen) -> u32 {
         match when {
             AckWhen::Received => self.received.max(self.matched),
             AckWhen::Persisted => self.matched,

@@ -9,18 +9,18 @@
 //! An ordered change of leader needs no majority, as with Sentinel.
 
 use super::manager::Watch;
-use super::{Body, GroupCtx, LogChange, Timer, WhatChanged};
 use crate::primitives::ids::{NodeId, Position};
 use crate::primitives::rng::DrawAddress;
 use crate::primitives::time::LocalTime;
 use crate::protocol::drawn_part_us;
+use crate::protocol::single_leader::{Body, GroupCtx, LogChange, Timer, WhatChanged};
 use crate::scenario::Structure;
 
 /// What a manager has promised to others, and they to it.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Ballot {
+pub(crate) struct Ballot {
     /// The highest epoch that it has promised, and to whom. The epoch is on its disk.
-    pub(super) promised: u32,
+    pub(crate) promised: u32,
     to: Option<NodeId>,
     /// Since when it would appoint a leader, if enough managers agreed.
     since: Option<LocalTime>,
@@ -31,25 +31,25 @@ pub(super) struct Ballot {
 
 impl Ballot {
     /// The epoch in which it may appoint a leader, once.
-    pub(super) fn take(&mut self) -> Option<u32> {
+    pub(crate) fn take(&mut self) -> Option<u32> {
         self.by = 0;
         self.asked.take()
     }
 
     /// Gives up a request for an epoch that has begun without it, because another manager won the votes.
-    pub(super) fn concede(&mut self, current_epoch: u32) {
+    pub(crate) fn concede(&mut self, current_epoch: u32) {
         self.asked.take_if(|epoch| *epoch <= current_epoch);
     }
 
     /// Forgets its last request, so that it can ask anew.
-    pub(super) fn begin(&mut self) {
+    pub(crate) fn begin(&mut self) {
         (self.since, self.asked, self.by) = (None, None, 0);
     }
 }
 
 impl Watch {
     /// Whether enough managers agree. If not, it asks them, when it is its turn.
-    pub(super) fn seek_agreement(&mut self, heard: u32, ctx: GroupCtx<'_, '_>) -> bool {
+    pub(crate) fn seek_agreement(&mut self, heard: u32, ctx: GroupCtx<'_, '_>) -> bool {
         if ctx.structure.managers < 2 || self.has_majority(ctx.structure) {
             return true;
         }
@@ -102,7 +102,7 @@ impl Watch {
     }
 
     /// Another manager wants to appoint a leader.
-    pub(super) fn consider(&mut self, manager: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn consider(&mut self, manager: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) {
         let Ballot { promised, to, .. } = self.ballot;
         let is_free = epoch > promised.max(self.epoch) && self.asking_since.is_some();
         if is_free {
@@ -128,7 +128,7 @@ impl Watch {
     }
 
     /// A promise to a manager is on its disk.
-    pub(super) fn on_promised(&mut self, epoch: u32, to: NodeId, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn on_promised(&mut self, epoch: u32, to: NodeId, ctx: GroupCtx<'_, '_>) {
         if to == self.id {
             self.count_promise(to, epoch, ctx);
         } else if epoch == self.ballot.promised {
@@ -137,7 +137,7 @@ impl Watch {
         }
     }
 
-    pub(super) fn count_promise(&mut self, by: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn count_promise(&mut self, by: NodeId, epoch: u32, ctx: GroupCtx<'_, '_>) {
         if self.ballot.asked == Some(epoch) {
             debug_assert!(
                 epoch == self.ballot.promised,

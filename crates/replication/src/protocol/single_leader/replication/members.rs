@@ -3,12 +3,12 @@
 //! A majority is still needed, so this only delays a commit. A silent replica is no longer waited for after a timeout. It is a
 //! member again once it has all that is committed.
 
-use super::{Group, GroupCtx};
+use crate::protocol::single_leader::{Group, GroupCtx};
 use crate::scenario::{Ack, MemberWait};
 use crate::trace::Kind;
 
 /// How long a commit waits for a silent member; `None` if any majority is enough.
-pub(super) fn patience_us(ctx: GroupCtx<'_, '_>) -> Option<u64> {
+pub(crate) fn patience_us(ctx: GroupCtx<'_, '_>) -> Option<u64> {
     match (ctx.settings.ack, ctx.options().waits_for_members) {
         (Ack::Quorum, MemberWait::Briefly) => Some(2 * ctx.settings.heartbeat_us),
         (Ack::Quorum, MemberWait::UntilExpelled) => Some(ctx.settings.failure_timeout_us),
@@ -18,7 +18,7 @@ pub(super) fn patience_us(ctx: GroupCtx<'_, '_>) -> Option<u64> {
 
 impl Group {
     /// Expels and admits members. Returns how many entries all other members have, or `u32::MAX` if none is waited for.
-    pub(super) fn held_by_members(&mut self, ctx: GroupCtx<'_, '_>) -> u32 {
+    pub(crate) fn held_by_members(&mut self, ctx: GroupCtx<'_, '_>) -> u32 {
         let Some(patience_us) = patience_us(ctx) else {
             self.leading.awaited = 0;
             return u32::MAX;
@@ -50,7 +50,7 @@ impl Group {
     }
 
     /// The members, as bits, as far as a leader knows.
-    pub(super) fn members(&self) -> u16 {
+    pub(crate) fn members(&self) -> u16 {
         let progress = self.leading.progress.iter().enumerate();
         progress
             .filter(|(_, progress)| progress.connected)

@@ -3,13 +3,13 @@
 //! Each of them keeps the timer that it got when the replica was a follower. Reads show a prefix of the log, so new
 //! entries are shown only after the backlog. If the replica had stopped applying, its backlog is all that it has not shown.
 
-use super::{Group, GroupCtx};
+use crate::protocol::single_leader::{Group, GroupCtx};
 use crate::scenario::Backlog;
 use crate::view::Role;
 
 impl Group {
     /// Deals with its backlog just before it leads. Returns how many entries it has to apply, or 0 if none.
-    pub(super) fn take_stock(&mut self, ctx: GroupCtx<'_, '_>) -> u32 {
+    pub(crate) fn take_stock(&mut self, ctx: GroupCtx<'_, '_>) -> u32 {
         if self.follower.stalled {
             match ctx.options().backlog {
                 Backlog::Instant => {}
@@ -34,24 +34,24 @@ impl Group {
     }
 
     /// Whether a stall holds it back. A promotion ends one, unless the new leader serves beside its backlog.
-    pub(super) fn can_stall(&self, ctx: GroupCtx<'_, '_>) -> bool {
+    pub(crate) fn can_stall(&self, ctx: GroupCtx<'_, '_>) -> bool {
         self.role != Role::Leader
             || self.leading.backlog > 0 && ctx.options().backlog == Backlog::ServedStale
     }
 
     /// The settings have changed, which may end its stall.
-    pub(super) fn resume_applying(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn resume_applying(&mut self, ctx: GroupCtx<'_, '_>) {
         self.apply(ctx);
         self.ready_up_to(self.ready, ctx);
     }
 
     /// Whether it may not serve yet because of its backlog.
-    pub(super) fn waits_for_backlog(&self, ctx: GroupCtx<'_, '_>) -> bool {
+    pub(crate) fn waits_for_backlog(&self, ctx: GroupCtx<'_, '_>) -> bool {
         self.leading.backlog > 0 && ctx.options().backlog == Backlog::AppliedFirst
     }
 
     /// A leader can show what is on its disk, unless a backlog comes first.
-    pub(super) fn work_off_backlog(&mut self) {
+    pub(crate) fn work_off_backlog(&mut self) {
         if self.ready >= self.leading.backlog
             && !(self.follower.stalled && self.leading.backlog > 0)
         {

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use super::log::Entry;
-use super::{Body, Group, GroupCtx, Timer};
 use crate::primitives::ids::NodeId;
+use crate::protocol::single_leader::log::Entry;
+use crate::protocol::single_leader::{Body, Group, GroupCtx, Timer};
 use crate::trace::Kind;
 use crate::view::Role;
 
@@ -15,7 +15,7 @@ const BATCH: usize = 64;
 
 impl Group {
     /// Sends every follower the entries that it has not been sent yet.
-    pub(super) fn stream_to_all(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn stream_to_all(&mut self, ctx: GroupCtx<'_, '_>) {
         let me = self.id;
         for follower in ctx.structure.replicas().filter(|follower| *follower != me) {
             self.stream(follower, ctx);
@@ -23,7 +23,7 @@ impl Group {
     }
 
     /// Sends a follower the entries that it has not been sent yet.
-    pub(super) fn stream(&mut self, follower: NodeId, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn stream(&mut self, follower: NodeId, ctx: GroupCtx<'_, '_>) {
         loop {
             let sendable = self.sendable(ctx);
             let progress = &self.leading.progress[usize::from(follower.0)];
@@ -94,12 +94,12 @@ impl Group {
 
     /// Sets the timer after which unacknowledged entries are sent again. The wait begins when the last of them has
     /// left.
-    pub(super) fn expect_answer(&self, follower: NodeId, takes_us: u64, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn expect_answer(&self, follower: NodeId, takes_us: u64, ctx: GroupCtx<'_, '_>) {
         let patience_us = takes_us + ctx.patience_us((self.id, follower, self.partition));
         ctx.set_timer(Timer::Resend(self.partition, follower), patience_us);
     }
 
-    pub(super) fn resend(&mut self, follower: NodeId, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn resend(&mut self, follower: NodeId, ctx: GroupCtx<'_, '_>) {
         if self.role == Role::Leader {
             self.stream_from(follower, None, ctx);
         }
@@ -118,7 +118,7 @@ impl Group {
 
     /// The follower's log differs at the place that was tried. In the ordinary stream this means that a message is
     /// missing, and the resend timer handles that. While probing, the follower says where to try next.
-    pub(super) fn on_append_rejected(
+    pub(crate) fn on_append_rejected(
         &mut self,
         follower: NodeId,
         try_after: u32,
@@ -144,7 +144,7 @@ impl Group {
     }
 
     /// Trims the log to the length that the settings ask for, but only entries that reads show.
-    pub(super) fn trim(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn trim(&mut self, ctx: GroupCtx<'_, '_>) {
         let Some(keeps) = ctx.settings.log_keeps else {
             return;
         };

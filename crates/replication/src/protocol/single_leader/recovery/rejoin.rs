@@ -3,15 +3,15 @@
 //! The group has to agree on a new member, so it needs a majority without that member. An offline member answers nothing. It
 //! joins once a majority has answered a later heartbeat than the first one that it has seen.
 
-use super::{Body, Group, GroupCtx};
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::LocalTime;
+use crate::protocol::single_leader::{Body, Group, GroupCtx};
 use crate::scenario::Promotion;
 use crate::trace::Kind;
 
 /// Whether a replica takes part in its group.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(super) enum Membership {
+pub(crate) enum Membership {
     #[default]
     Online,
     /// It has restarted, and has heard no heartbeat since.
@@ -23,19 +23,19 @@ pub(super) enum Membership {
 }
 
 /// Whether these rules apply.
-pub(super) fn needs_majority(ctx: GroupCtx<'_, '_>) -> bool {
+pub(crate) fn needs_majority(ctx: GroupCtx<'_, '_>) -> bool {
     ctx.options().rejoin_needs_majority && ctx.structure.promotion == Promotion::Majority
 }
 
 impl Group {
     /// After a restart.
-    pub(super) fn go_offline(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn go_offline(&mut self, ctx: GroupCtx<'_, '_>) {
         if needs_majority(ctx) {
             self.follower.membership = Membership::Offline;
         }
     }
 
-    pub(super) fn is_offline(&self, ctx: GroupCtx<'_, '_>) -> bool {
+    pub(crate) fn is_offline(&self, ctx: GroupCtx<'_, '_>) -> bool {
         !matches!(
             self.follower.membership,
             Membership::Online | Membership::Forced
@@ -43,7 +43,7 @@ impl Group {
     }
 
     /// An operator forms the group again.
-    pub(super) fn force_rejoin(&mut self) {
+    pub(crate) fn force_rejoin(&mut self) {
         if self.follower.membership != Membership::Online {
             self.follower.membership = Membership::Forced;
         }
@@ -51,7 +51,7 @@ impl Group {
 
     /// When a leader sent the latest heartbeat that a majority has answered. It is constant if these rules don't apply, so
     /// that a search has no more states.
-    pub(super) fn confirmed_heartbeat(&self, ctx: GroupCtx<'_, '_>) -> LocalTime {
+    pub(crate) fn confirmed_heartbeat(&self, ctx: GroupCtx<'_, '_>) -> LocalTime {
         if !needs_majority(ctx) {
             return LocalTime(0);
         }
@@ -62,7 +62,7 @@ impl Group {
     }
 
     /// A member that is not online gets a message.
-    pub(super) fn try_to_rejoin(
+    pub(crate) fn try_to_rejoin(
         &mut self,
         from: NodeId,
         epoch: u32,

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use super::in_sync::InSync;
-use super::log::Entry;
-use super::wire::{Pulse, Reached};
-use super::{Body, Group, GroupCtx, WhatChanged};
 use crate::primitives::ids::{Held, NodeId, Position};
 use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
+use crate::protocol::single_leader::log::Entry;
+use crate::protocol::single_leader::wire::{Pulse, Reached};
+use crate::protocol::single_leader::{Body, Group, GroupCtx, WhatChanged};
 use crate::protocol::{Ctx, Lag};
 use crate::scenario::{AckWhen, Settings, Stream, Visible};
 use crate::trace::Kind;
@@ -16,7 +16,7 @@ use crate::view::Role;
 
 /// The stream.
 impl Group {
-    pub(super) fn append_from_leader(
+    pub(crate) fn append_from_leader(
         &mut self,
         previous: Position,
         entries: &[Entry],
@@ -75,7 +75,7 @@ impl Group {
 
     /// Installs a snapshot: the first part of the leader's log, as one state. It replaces values that this replica
     /// had computed itself.
-    pub(super) fn install(&mut self, entries: Arc<[Entry]>, committed: u32, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn install(&mut self, entries: Arc<[Entry]>, committed: u32, ctx: GroupCtx<'_, '_>) {
         let (Some(leader), Some(last)) = (self.leader, entries.last()) else {
             return;
         };
@@ -111,7 +111,7 @@ impl Group {
     }
 
     /// How many of these entries it can apply. It stops at the first one in the format of another storage version.
-    pub(super) fn appliable(
+    pub(crate) fn appliable(
         &mut self,
         leader: NodeId,
         entries: &[Entry],
@@ -141,7 +141,7 @@ impl Group {
         self.committed = self.committed.max(committed.min(self.follower.verified));
     }
 
-    pub(super) fn heartbeat(
+    pub(crate) fn heartbeat(
         &mut self,
         committed: u32,
         newest: u32,
@@ -205,7 +205,7 @@ impl Group {
         first_of_it.unwrap_or(self.log.len()) as u32
     }
 
-    pub(super) fn acknowledge(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn acknowledge(&mut self, ctx: GroupCtx<'_, '_>) {
         if self.follower.stopped {
             return;
         }
@@ -243,7 +243,7 @@ impl Group {
     }
 
     /// Removes entries that the leader does not have.
-    pub(super) fn truncate(&mut self, keep: u32, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn truncate(&mut self, keep: u32, ctx: GroupCtx<'_, '_>) {
         debug_assert!(
             self.role != Role::Leader,
             "a leader never discards its entries"
@@ -330,7 +330,7 @@ impl Group {
         }
     }
 
-    pub(super) fn forget_old_news(&mut self) {
+    pub(crate) fn forget_old_news(&mut self) {
         while let Some((index, _)) = self.follower.news.front()
             && *index <= self.applied
         {
@@ -351,7 +351,7 @@ impl Group {
     }
 
     /// Whether it has no working stream from a leader.
-    pub(super) fn is_disconnected(&self, ctx: GroupCtx<'_, '_>) -> bool {
+    pub(crate) fn is_disconnected(&self, ctx: GroupCtx<'_, '_>) -> bool {
         self.leader.is_none()
             || self.follower.catching_up
             || self.silent_us(ctx.now, ctx.settings) > 2 * ctx.settings.heartbeat_us
@@ -359,7 +359,7 @@ impl Group {
 
     /// How far behind it is, as far as it knows. The time counts from when it first heard of an entry that it does
     /// not show, or from when it last heard from its leader, whichever is earlier.
-    pub(super) fn lag(&self, ctx: &Ctx<'_, super::SingleLeader>) -> Lag {
+    pub(crate) fn lag(&self, ctx: &Ctx<'_, crate::protocol::single_leader::SingleLeader>) -> Lag {
         if self.role == Role::Leader {
             return Lag::default();
         }

@@ -5,13 +5,13 @@
 //! the next one itself, which asks for votes. If that takes longer than the failure timeout, the leader goes
 //! on as before.
 
-use super::{Body, Group, GroupCtx, Timer};
 use crate::primitives::ids::NodeId;
+use crate::protocol::single_leader::{Body, Group, GroupCtx, Timer};
 use crate::view::Role;
 
 impl Group {
     /// Starts to hand over to another replica, if this one leads.
-    pub(super) fn hand_over(&mut self, to: NodeId, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn hand_over(&mut self, to: NodeId, ctx: GroupCtx<'_, '_>) {
         if self.role == Role::Leader && to != self.id {
             self.leading.hands_over = Some((to, ctx.now));
             self.settle(ctx);
@@ -19,7 +19,7 @@ impl Group {
     }
 
     /// Says who is to lead next, unless a failover has decided that in the meantime.
-    pub(super) fn name_successor(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn name_successor(&mut self, ctx: GroupCtx<'_, '_>) {
         if let Some((to, _)) = self
             .follower
             .successor
@@ -36,7 +36,7 @@ impl Group {
 
     /// Hands over once everything is ready. Called with each heartbeat, and whenever anything it waits for may have
     /// happened.
-    pub(super) fn go_on_handing_over(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn go_on_handing_over(&mut self, ctx: GroupCtx<'_, '_>) {
         let Some((to, since)) = self.leading.hands_over else {
             return;
         };

@@ -15,40 +15,40 @@
 //!
 //! If there are several managers, see `manager_quorum.rs`.
 
-use super::disk::DiskLog;
-use super::in_sync::InSync;
 use super::manager_quorum::Ballot;
-use super::{Body, Envelope, GroupCtx, LogChange, Timer, WhatChanged};
 use crate::primitives::ids::{NodeId, PartitionId, Place, Position};
 use crate::primitives::ordered::Ordered;
 use crate::protocol::KnownLeader;
+use crate::protocol::single_leader::disk::DiskLog;
+use crate::protocol::single_leader::replication::in_sync::InSync;
+use crate::protocol::single_leader::{Body, Envelope, GroupCtx, LogChange, Timer, WhatChanged};
 use crate::scenario::{RestartedLeader, Settings, Structure};
 use crate::trace::Kind;
 
 /// A manager's part in one partition.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Watch {
-    pub(super) id: NodeId,
-    pub(super) partition: PartitionId,
+pub(crate) struct Watch {
+    pub(crate) id: NodeId,
+    pub(crate) partition: PartitionId,
     /// The highest epoch that it has heard of or handed out. The latter is on its disk.
-    pub(super) epoch: u32,
+    pub(crate) epoch: u32,
     /// The leader of that epoch, if known.
     leader: Option<NodeId>,
     /// How often it has asked all replicas.
-    pub(super) round: u32,
+    pub(crate) round: u32,
     /// The first round since the leader fell silent, while it has not chosen yet.
-    pub(super) asking_since: Option<u32>,
+    pub(crate) asking_since: Option<u32>,
     /// How far the log of each replica that has answered goes, and its epoch.
     answers: Ordered<NodeId, (Position, u32)>,
     refusals: u32,
     /// The latest in-sync set that it knows. One that a leader asked it to keep is on its disk.
-    pub(super) in_sync: InSync,
+    pub(crate) in_sync: InSync,
     /// Several managers: what they have agreed on.
-    pub(super) ballot: Ballot,
+    pub(crate) ballot: Ballot,
 }
 
 impl Watch {
-    pub(super) fn new(id: NodeId, partition: PartitionId, epoch: u32, in_sync: InSync) -> Self {
+    pub(crate) fn new(id: NodeId, partition: PartitionId, epoch: u32, in_sync: InSync) -> Self {
         Watch {
             id,
             partition,
@@ -64,7 +64,7 @@ impl Watch {
     }
 
     /// A manager that starts again. One of several may have promised an epoch that nobody ever led.
-    pub(super) fn recover(
+    pub(crate) fn recover(
         id: NodeId,
         partition: PartitionId,
         structure: &Structure,
@@ -77,7 +77,7 @@ impl Watch {
         watch
     }
 
-    pub(super) fn on_message(&mut self, from: NodeId, envelope: Envelope, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn on_message(&mut self, from: NodeId, envelope: Envelope, ctx: GroupCtx<'_, '_>) {
         let Envelope { epoch, body, .. } = envelope;
         match body {
             Body::Inspected { leads: true, .. } if epoch >= self.epoch => {
@@ -119,7 +119,7 @@ impl Watch {
         }
     }
 
-    pub(super) fn on_timer(&mut self, timer: Timer, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn on_timer(&mut self, timer: Timer, ctx: GroupCtx<'_, '_>) {
         match timer {
             Timer::Silence(_) => self.ask(ctx),
             Timer::Choose(_) => self.choose(ctx),
@@ -127,7 +127,7 @@ impl Watch {
         }
     }
 
-    pub(super) fn on_persisted(&mut self, what: WhatChanged, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn on_persisted(&mut self, what: WhatChanged, ctx: GroupCtx<'_, '_>) {
         match what {
             WhatChanged::Promise { epoch, to } if ctx.structure.is_manager(to) => {
                 self.on_promised(epoch, to, ctx);
@@ -146,13 +146,13 @@ impl Watch {
     }
 
     /// Starts the wait for the leader's next heartbeat.
-    pub(super) fn wait(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn wait(&mut self, ctx: GroupCtx<'_, '_>) {
         let patience_us = ctx.settings.failure_timeout_us;
         ctx.set_timer(Timer::Silence(self.partition), patience_us);
     }
 
     /// The process of a node has crashed.
-    pub(super) fn on_closed(&mut self, node: NodeId, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn on_closed(&mut self, node: NodeId, ctx: GroupCtx<'_, '_>) {
         if self.is_content_with(node) {
             let wait_us = ctx
                 .options()
@@ -167,7 +167,7 @@ impl Watch {
         self.leader == Some(node) && self.asking_since.is_none()
     }
 
-    pub(super) fn known_leader(&self) -> KnownLeader {
+    pub(crate) fn known_leader(&self) -> KnownLeader {
         KnownLeader {
             epoch: self.epoch,
             node: self.leader,
@@ -234,7 +234,7 @@ impl Watch {
 
     /// How long a slow round trip to the farthest replica takes. In a real system, an operator would measure
     /// this and configure it.
-    pub(super) fn round_trip_us(&self, structure: &Structure, settings: &Settings) -> u64 {
+    pub(crate) fn round_trip_us(&self, structure: &Structure, settings: &Settings) -> u64 {
         let slow_us = settings
             .network
             .slow_round_trip_us(Place::Node(self.id), structure);
@@ -242,7 +242,7 @@ impl Watch {
         slow_us.min(settings.failure_timeout_us)
     }
 
-    pub(super) fn choose(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn choose(&mut self, ctx: GroupCtx<'_, '_>) {
         if self.asking_since.is_none() {
             return;
         }
@@ -274,13 +274,13 @@ impl Watch {
     }
 
     /// This replica does not lead. If it did and has restarted since, the manager may not have noticed yet.
-    pub(super) fn forget_leader(&mut self, node: NodeId) {
+    pub(crate) fn forget_leader(&mut self, node: NodeId) {
         self.leader.take_if(|leader| *leader == node);
     }
 
     /// Carries out an order that a replica becomes the leader, whatever it lacks. If there is an in-sync set, only a
     /// member may lead.
-    pub(super) fn force_promotion(&mut self, to: NodeId, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn force_promotion(&mut self, to: NodeId, ctx: GroupCtx<'_, '_>) {
         let log = std::iter::once((to, Position::default()));
         let may_lead = self.in_sync.choose(log, to, ctx.settings).is_some();
         if may_lead && self.leader != Some(to) {
@@ -311,7 +311,7 @@ impl Watch {
         self.send_in(self.epoch, to, body, ctx);
     }
 
-    pub(super) fn send_in(&self, epoch: u32, to: NodeId, body: Body, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn send_in(&self, epoch: u32, to: NodeId, body: Body, ctx: GroupCtx<'_, '_>) {
         let partition = self.partition;
         let envelope = Envelope {
             partition,

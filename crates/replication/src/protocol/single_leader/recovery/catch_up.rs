@@ -3,14 +3,14 @@
 //! A replica that refuses a candidate for its shorter log sends it the rest. The candidate then has a log that it could as well
 //! have got from the last leader, so Raft's argument holds as before.
 
-use super::log::Entry;
-use super::{Body, Group, GroupCtx, Timer};
 use crate::primitives::ids::{NodeId, Place, Position};
+use crate::protocol::single_leader::log::Entry;
+use crate::protocol::single_leader::{Body, Group, GroupCtx, Timer};
 use crate::view::Role;
 
 impl Group {
     /// Sends a candidate the entries after its last one, unless the two logs have diverged.
-    pub(super) fn offer_rest(&self, candidate: NodeId, previous: Position, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn offer_rest(&self, candidate: NodeId, previous: Position, ctx: GroupCtx<'_, '_>) {
         if previous.index < self.length() && self.position(previous.index) == previous {
             let entries = self
                 .log
@@ -22,7 +22,7 @@ impl Group {
     }
 
     /// Takes those of the entries that continue its log. Another replica may have sent the first ones already.
-    pub(super) fn take_rest(
+    pub(crate) fn take_rest(
         &mut self,
         from: NodeId,
         previous: Position,
@@ -44,7 +44,7 @@ impl Group {
     }
 
     /// It has won, and gives the other replicas one round trip to answer.
-    pub(super) fn wait_for_rest(&self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn wait_for_rest(&self, ctx: GroupCtx<'_, '_>) {
         let trip_us = ctx
             .settings
             .network

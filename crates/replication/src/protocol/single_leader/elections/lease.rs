@@ -10,18 +10,18 @@
 //! the new epoch, before the promotion. A failover manager asks no majority, so the wait begins when a majority first
 //! answers the new leader.
 
-use super::wire::Pulse;
-use super::{Group, GroupCtx, Progress, Timer};
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
+use crate::protocol::single_leader::wire::Pulse;
+use crate::protocol::single_leader::{Group, GroupCtx, Progress, Timer};
 use crate::scenario::{Backlog, Promotion, Settings};
 use crate::trace::Kind;
 use crate::view::Role;
 
 /// A leader's lease.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(super) struct Lease {
+pub(crate) struct Lease {
     state: State,
     /// Whether leases were in force at the last check.
     fenced: bool,
@@ -44,7 +44,7 @@ enum State {
 
 impl Lease {
     /// The lease of a leader that is promoted now.
-    pub(super) fn of_new_leader(ctx: GroupCtx<'_, '_>) -> Self {
+    pub(crate) fn of_new_leader(ctx: GroupCtx<'_, '_>) -> Self {
         let Some(fencing) = ctx.settings.fencing else {
             let state = match ctx.options().backlog {
                 Backlog::AppliedFirst => State::Waiting,
@@ -67,7 +67,7 @@ impl Lease {
 
     /// The lease of a leader that has restarted: none, until a majority answers. It also can't know whether it had already
     /// waited for its predecessor's lease.
-    pub(super) fn after_restart(epoch: u32, settings: &Settings) -> Self {
+    pub(crate) fn after_restart(epoch: u32, settings: &Settings) -> Self {
         let fenced = settings.fencing.is_some();
         // Without a predecessor, the first check records that the lease is lost.
         let state = if fenced && epoch > 1 {
@@ -82,18 +82,18 @@ impl Lease {
         }
     }
 
-    pub(super) fn is_held(self) -> bool {
+    pub(crate) fn is_held(self) -> bool {
         self.state == State::Held
     }
 
-    pub(super) fn is_lost(self) -> bool {
+    pub(crate) fn is_lost(self) -> bool {
         self.state == State::Lost
     }
 }
 
 impl Group {
     /// Updates the lease by the leader's clock, and records a change.
-    pub(super) fn mind_lease(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn mind_lease(&mut self, ctx: GroupCtx<'_, '_>) {
         if self.role != Role::Leader {
             return;
         }
@@ -158,7 +158,7 @@ impl Group {
     }
 
     /// A follower has heard a heartbeat. An answer may arrive twice, or after a later one.
-    pub(super) fn count_answer(&mut self, follower: NodeId, pulse: Pulse, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn count_answer(&mut self, follower: NodeId, pulse: Pulse, ctx: GroupCtx<'_, '_>) {
         let progress = &mut self.leading.progress[usize::from(follower.0)];
         progress.answered_round = progress.answered_round.max(pulse.round);
         progress.answered = progress.answered.max(Some(pulse.sent));

@@ -5,16 +5,18 @@
 //! older than its own. So the winner has the best log itself, and leads. (Ongaro and Ousterhout, "In search of an
 //! understandable consensus algorithm", 2014, section 5.4.1.)
 
-use super::in_sync::{Agreed, InSync};
 use super::lease::Lease;
-use super::{Body, Candidacy, Group, GroupCtx, Leading, Progress, Timer, WhatChanged};
 use crate::primitives::ids::{NodeId, Position};
+use crate::protocol::single_leader::replication::in_sync::{Agreed, InSync};
+use crate::protocol::single_leader::{
+    Body, Candidacy, Group, GroupCtx, Leading, Progress, Timer, WhatChanged,
+};
 use crate::scenario::Promotion;
 use crate::trace::{DetailKind, Kind};
 use crate::view::Role;
 
 impl Group {
-    pub(super) fn start_election(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn start_election(&mut self, ctx: GroupCtx<'_, '_>) {
         if self.role == Role::Leader {
             return;
         }
@@ -40,17 +42,17 @@ impl Group {
     }
 
     /// The end of its log, if voters have to compare it with theirs.
-    pub(super) fn last_for_voters(&self, ctx: GroupCtx<'_, '_>) -> Option<Position> {
+    pub(crate) fn last_for_voters(&self, ctx: GroupCtx<'_, '_>) -> Option<Position> {
         ctx.options().raft_election.then(|| self.last())
     }
 
     /// Whether a candidate has named a log that is older than this one. The later epoch decides, and then the length.
-    pub(super) fn is_ahead_of(&self, last: Option<Position>) -> bool {
+    pub(crate) fn is_ahead_of(&self, last: Option<Position>) -> bool {
         last.is_some_and(|last| last < self.last())
     }
 
     /// Promises an epoch to the first candidate that asks for it and is not refused, and to nobody else.
-    pub(super) fn promise(
+    pub(crate) fn promise(
         &mut self,
         candidate: NodeId,
         epoch: u32,
@@ -82,14 +84,14 @@ impl Group {
     }
 
     /// The refusal since the last call, if there was one.
-    pub(super) fn take_refusal(&mut self) -> Option<DetailKind> {
+    pub(crate) fn take_refusal(&mut self) -> Option<DetailKind> {
         Some(DetailKind::VoteRefused {
             candidate: self.candidate.refused.take()?,
             node: self.id,
         })
     }
 
-    pub(super) fn on_promise_persisted(
+    pub(crate) fn on_promise_persisted(
         &mut self,
         epoch: u32,
         candidate: NodeId,
@@ -111,7 +113,7 @@ impl Group {
         }
     }
 
-    pub(super) fn count_vote(
+    pub(crate) fn count_vote(
         &mut self,
         voter: NodeId,
         epoch: u32,
@@ -132,7 +134,7 @@ impl Group {
     }
 
     /// If a majority has voted for it, it leads, or appoints the leader.
-    pub(super) fn end_election(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn end_election(&mut self, ctx: GroupCtx<'_, '_>) {
         let in_sync = self.candidate.in_sync;
         match self.chosen(ctx) {
             Some(best) if best == self.id => self.lead(in_sync, ctx),
@@ -154,7 +156,7 @@ impl Group {
         in_sync.choose(logs, self.id, ctx.settings)
     }
 
-    pub(super) fn accept_appointment(
+    pub(crate) fn accept_appointment(
         &mut self,
         epoch: u32,
         in_sync: InSync,
@@ -176,7 +178,7 @@ impl Group {
     }
 
     /// Tells the manager how far its log goes. It promises nothing.
-    pub(super) fn report_log_position(
+    pub(crate) fn report_log_position(
         &mut self,
         manager: NodeId,
         round: u32,
@@ -186,7 +188,7 @@ impl Group {
         self.send(manager, Body::Inspected { round, last, leads }, ctx);
     }
 
-    pub(super) fn lead(&mut self, in_sync: InSync, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn lead(&mut self, in_sync: InSync, ctx: GroupCtx<'_, '_>) {
         debug_assert!(
             self.role != Role::Leader && self.epoch > self.epoch_at_restart,
             "it is not promoted in an epoch that it leads, or may have led before a restart"

@@ -6,10 +6,10 @@
 //! It is no lease. The program that renews the lock runs beside the database, so after a long pause the database takes writes
 //! until that program has stopped it.
 
-use super::wire::Pulse;
-use super::{Group, GroupCtx, Timer};
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::LocalTime;
+use crate::protocol::single_leader::wire::Pulse;
+use crate::protocol::single_leader::{Group, GroupCtx, Timer};
 use crate::scenario::Structure;
 use crate::view::Role;
 
@@ -18,7 +18,7 @@ const WAKING_US: u64 = 500_000;
 
 /// What a leader knows of its lock.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Lock {
+pub(crate) struct Lock {
     /// For each manager that has answered: when the latest heartbeat that it answered was sent. The newest comes first.
     answered: Vec<(LocalTime, NodeId)>,
     /// Until when it has not noticed that it was paused.
@@ -38,7 +38,7 @@ impl Lock {
 
 impl Group {
     /// A manager has answered a heartbeat.
-    pub(super) fn renew_lock(&mut self, manager: NodeId, pulse: Pulse, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn renew_lock(&mut self, manager: NodeId, pulse: Pulse, ctx: GroupCtx<'_, '_>) {
         let Some(Lock { answered, .. }) = self.leading.lock.as_deref_mut() else {
             return;
         };
@@ -55,7 +55,7 @@ impl Group {
     }
 
     /// If it should have stepped down before now, it was paused. Then it goes on a little longer.
-    pub(super) fn notice_pause(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn notice_pause(&mut self, ctx: GroupCtx<'_, '_>) {
         if self.leading.lock.is_some()
             && self
                 .steps_down_at(ctx.now, ctx.structure, ctx.settings)
@@ -68,7 +68,7 @@ impl Group {
     }
 
     /// Whether it has just woken from such a pause, and hears of no successor yet.
-    pub(super) fn check_waking(&mut self, ctx: GroupCtx<'_, '_>) -> bool {
+    pub(crate) fn check_waking(&mut self, ctx: GroupCtx<'_, '_>) -> bool {
         self.notice_pause(ctx);
         self.leading
             .lock
@@ -78,7 +78,7 @@ impl Group {
 
     /// Whether semi-sync may stop waiting. With a lock, the managers must have heard from it since the oldest write began to
     /// wait: a leader that is cut off from them can't record that its followers are no longer in sync.
-    pub(super) fn may_fall_back(&self, structure: &Structure) -> bool {
+    pub(crate) fn may_fall_back(&self, structure: &Structure) -> bool {
         let since = self.leading.pending.front().map(|oldest| oldest.since);
         self.leading
             .lock
@@ -88,7 +88,7 @@ impl Group {
 
     /// After it has lost its lock, it reports to the managers with each heartbeat until one of them reacts. Further
     /// reports would only make them begin their choice again.
-    pub(super) fn ask_for_lock(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn ask_for_lock(&mut self, ctx: GroupCtx<'_, '_>) {
         if self.follower.lost_lock_in == self.epoch
             && self.role == Role::Follower
             && self.leader.is_none()

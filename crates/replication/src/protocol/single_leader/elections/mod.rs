@@ -1,0 +1,9 @@
+//! Who leads: failure detection, elections, failover managers, planned switchovers, and the fencing of an old leader.
+
+pub(super) mod election;
+pub(super) mod handover;
+pub(super) mod lease;
+pub(super) mod lock;
+pub(super) mod manager;
+pub(super) mod manager_quorum;
+pub(super) mod silence;

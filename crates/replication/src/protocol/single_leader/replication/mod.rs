@@ -1,0 +1,8 @@
+//! The normal case: the leader streams its log, followers acknowledge it, and the ack rule decides when a write is done.
+
+pub(super) mod follower;
+pub(super) mod in_sync;
+pub(super) mod leader;
+pub(super) mod members;
+pub(super) mod shared_acks;
+pub(super) mod stream;
