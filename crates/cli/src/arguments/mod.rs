@@ -112,8 +112,8 @@ pub enum CliCommand {
     Explore(ExploreArguments),
     /// Try known fixes for broken promises
     ///
-    /// Tests each fix on this run, other seeds and other timings, and reports its cost. With a preset, names the real
-    /// setting, if any. Exits with 0 even if no fix helps.
+    /// Tests each fix on this run, on other seeds and timings, and with clients that keep reading and writing through the faults.
+    /// Reports its cost, and what can still break the promise. With a preset, names the real setting, if any. Exits with 0 even if no fix helps.
     Fixes(FixesArguments),
     /// Check a history for linearizability, sequential and causal consistency
     ///
@@ -123,7 +123,8 @@ pub enum CliCommand {
     /// Derive lag settings from PostgreSQL's `pg_stat_replication`
     ///
     /// Splits each standby's lag into unsent, in transit and unapplied, and prints a `network` field. Under write load,
-    /// run `psql -c "TABLE pg_stat_replication" | replicascope lag -`.
+    /// run `psql -c "TABLE pg_stat_replication" | replicascope lag -`. With 10 or more rows for a standby, as from psql's
+    /// `\watch`, it prints their median and derives `jitter`.
     Lag(LagArguments),
     /// Draw a run as SVG, PNG, PDF or animated GIF
     ///

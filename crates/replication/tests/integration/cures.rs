@@ -401,7 +401,10 @@ fn a_window_after_a_write_is_longer_than_the_lag() {
     ];
     let (scenario, search) = incident(text, &cut, Promise::ReadYourWrites);
     let said = lucky(&scenario, &search, "longer_window");
-    assert!(said.ends_with(" ms after its write"), "{said}");
+    assert!(
+        said.ends_with("clients also write after each fault"),
+        "{said}"
+    );
 }
 
 #[test]

@@ -399,7 +399,7 @@ fn the_words_say_what_the_trials_gave() {
     let comparison = compare(&before, &after, Promise::ReadYourWrites);
     assert_eq!(
         comparison.verdict,
-        "kept: the client gets no value instead of a wrong one"
+        "no longer tested: every read was refused"
     );
     let unchanged = compare(&after, &after, Promise::ReadYourWrites);
     assert_eq!(

@@ -161,3 +161,44 @@ fn the_recovery_point_of_two_failures_is_that_of_the_worse_one() {
         );
     }
 }
+
+#[test]
+fn a_restarted_leader_has_no_more_of_a_lease_than_a_paused_one() {
+    let broken_after = |stop: &str, start: &str, fencing: bool| {
+        broken(&*finished(&json!({
+            "version": 1, "title": "T", "limits": { "time_ms": 9000 },
+            "protocol": { "kind": "single_leader", "promotion": "reachable", "replaced_leader": "goes_on", "fencing": fencing },
+            "clients": [
+                { "name": "App", "does": [{ "wait_ms": 4000, "write": { "a": 1 }, "via": "F1" }] },
+                { "name": "Job", "does": [{ "wait_ms": 6001, "write": { "b": 2 }, "via": "L" }] },
+            ],
+            "script": [{ "at_ms": 500, stop: "L" }, { "at_ms": 510, "promote": "F1", "forced": true }, { "at_ms": 6000, start: "L" }],
+        })))
+    };
+    for fencing in [false, true] {
+        let restarted = broken_after("crash", "restart", fencing);
+        assert_eq!(restarted, broken_after("pause", "resume", fencing));
+        assert_eq!(restarted.is_empty(), fencing);
+    }
+}
+
+#[test]
+fn a_stopped_replica_has_the_backlog_of_a_slow_one() {
+    for (backlog, is_safe) in [
+        ("instant", true),
+        ("served_stale", false),
+        ("discarded", false),
+    ] {
+        let [stopped, slow] = [("not_applying", json!(["F1"])), ("apply_ms", json!(30_000))].map(|(field, value)| {
+            let run = finished(&json!({
+                "version": 1, "title": "T",
+                "protocol": { "kind": "single_leader", "nodes": 2, "promotion": "reachable", "backlog": backlog, field: value },
+                "clients": [{ "name": "App", "does": [{ "write": { "x": 1 } }, { "wait_ms": 5000, "read": ["x"], "ask": ["F1"] }] }],
+                "script": [{ "at_ms": 1000, "crash": "L" }],
+            }));
+            (answers(&*run), broken(&*run))
+        });
+        assert_eq!(stopped, slow, "{backlog}");
+        assert_eq!(stopped.1.is_empty(), is_safe, "{backlog}");
+    }
+}
