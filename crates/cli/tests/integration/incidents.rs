@@ -54,8 +54,8 @@ fn a_cure_that_makes_a_write_wait_gets_the_time_that_it_needs() {
 #[test]
 fn a_write_that_is_no_longer_called_done_is_a_cure_with_a_cost() {
     let parts = [
-        "no longer hears “done”",
-        "100 % of the writes get no “done”",
+        "does not come back if clients go on",
+        "% of the writes fail",
     ];
     let kafka = advice("acks-1.replicascope", "no_acked_write_lost");
     assert_says(
@@ -198,7 +198,7 @@ fn a_read_that_is_withheld_is_a_cure_and_comes_before_one_that_fails_every_write
         assert_says(
             &advice,
             "holds",
-            &["gets no value instead", "--consistency=l"],
+            &["does not come back if clients go on", "--consistency=l"],
         );
     }
 }
@@ -339,7 +339,7 @@ fn a_survey_that_does_not_show_the_story_says_so_also_after_a_merge() {
         let said = replicascope(&arguments[..5], b"").stdout;
         assert!(
             said.lines()
-                .nth(2)
+                .nth(2 + usize::from(file.starts_with("duplicate")))
                 .is_some_and(|line| line.contains(remark)),
             "{said}"
         );

@@ -136,6 +136,11 @@ impl Causes {
         self.0 & other.0 != 0
     }
 
+    /// Whether the harm comes although the write has reached enough replicas. Then it does not help if a request fails.
+    pub fn defeat_quorums(self) -> bool {
+        self.intersects(Causes::CLOCK.and(Causes::TOMBSTONE).and(Causes::LOG_FORMAT))
+    }
+
     /// Whether the harm is a wrong read.
     pub fn harm_reads(self) -> bool {
         !self.intersects(Causes::DATA)
@@ -169,7 +174,7 @@ impl Causes {
         let behind = Causes::LAG.and(Causes::STALLED).and(Causes::DISCONNECTED);
         (self != Causes::NONE).then(|| {
             if self.intersects(Causes::FAILOVER) {
-                tr!("It cures this incident, but a failover can still break the promise")
+                tr!("It cures this incident, but a failover can still break the promise in another way")
             } else if self.intersects(behind) {
                 tr!("It cures this incident, but a copy can still be late")
             } else {

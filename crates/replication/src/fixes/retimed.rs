@@ -6,7 +6,7 @@ use super::causes::Causes;
 use super::sample::{FIRST_SEEDS, Sample};
 use super::search::Task;
 use super::timing::Timing;
-use super::workload::Workload;
+use super::workload::{Workload, has_faults};
 use crate::promise::PromiseId;
 use crate::scenario::{Does, Scenario};
 
@@ -42,7 +42,7 @@ struct Case {
 
 impl Retimed {
     /// `changed` is `story` with a fix, and `sample` has its runs with the story's own times. The other timings get
-    /// half as much work as those runs, and a little more if clients give up. If the fix sets a timer, each of them gets
+    /// about half as much work as those runs, and a little more if clients give up. If the fix sets a timer, each of them gets
     /// twice as much.
     pub fn new(story: &Scenario, changed: &Arc<Scenario>, sample: &Sample) -> Self {
         let mut retimed = Retimed {
@@ -56,10 +56,11 @@ impl Retimed {
         let paces = Timing::paces(story, changed);
         let events_max = match sets_a_timer(story, changed) {
             true => 2 * sample.events(),
+            false if has_faults(story) => sample.events() / 4 / paces.len() as u64,
             false => sample.events() / 2 / paces.len() as u64,
         };
         for timing in Timing::continued(story, changed) {
-            retimed.add(timing, sample.events() / 16, timing.has_long_faults());
+            retimed.add(timing, sample.events() / 32, timing.has_long_faults());
         }
         if patience_matters(sample, changed) {
             for timing in Timing::as_written(story, changed).patient(changed) {
@@ -99,6 +100,15 @@ impl Retimed {
     #[doc(hidden)]
     pub fn serves_writes(&self) -> bool {
         self.continued().is_some_and(|it| it.service().writes)
+    }
+
+    /// Whether any of its runs tests the promise.
+    pub(super) fn tests(&self, promise: PromiseId) -> bool {
+        self.cases.iter().any(|case| {
+            case.sample
+                .standings_of(promise)
+                .any(|(is_tested, _)| is_tested)
+        })
     }
 
     /// The causes that break the promise in any of its runs.

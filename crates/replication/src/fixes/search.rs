@@ -701,15 +701,25 @@ impl FixSearch {
         seeds.kept * 2 >= seeds.counted
     }
 
-    /// Whether the story or the clients that go on test the promise, or would if a missing replica let them write. A change
-    /// of the clients alone has to be tested by the story: otherwise it may only lead them past the incident.
+    /// Whether its runs show anything. If the story no longer tests the promise, the clients that go on have to.
     fn is_tested(&self, case: usize) -> bool {
-        let tests = |sample: &Sample| sample.standings_of(self.promise).any(|it| it.0);
-        let is_tested_later = self.continued(case).is_some_and(|[_, after]| tests(after))
-            || self.has_faults && self.stops_writes(case);
+        if self.is_mostly_tested(case) || self.removes_cause(case) {
+            return true;
+        }
         let mut cures = self.cures.iter().filter(|cure| cure.case == case);
-        self.is_mostly_tested(case)
-            || is_tested_later && !cures.any(|it| changes_only_clients(&it.fix.id, &it.fix))
+        match self.promise {
+            _ if self.causes.defeat_quorums() => false,
+            // Only a conflict tests it, and writes without one are the cure.
+            PromiseId::NoSilentOverwrite => self.services(case)[1].writes,
+            // Another route may only lead clients past the incident.
+            _ if cures.any(|it| changes_only_clients(&it.fix.id, &it.fix)) => false,
+            // Writes that wait for a replica that stays down can't test anything.
+            _ if self.has_faults && self.stops_writes(case) => true,
+            promise => self.cases[case]
+                .retimed
+                .as_ref()
+                .is_some_and(|it| it.tests(promise)),
+        }
     }
 
     fn untested_cure(&self, case: usize) -> Option<&'static str> {
@@ -856,7 +866,7 @@ impl FixSearch {
                 tr!(context: "said of a promise", "luck: kept with this story’s timing, broken if {timing}")
             }
             _ if tried.finding <= Finding::HoldsBut && !self.is_mostly_tested(case) => {
-                tr!(context: "said of a promise", "not broken in {runs} runs of the story, and its incident stays away if clients go on", runs = grouped(tried.seeds.tried.into()))
+                tr!(context: "said of a promise", "not broken in {runs} runs of the story, and the incident does not come back if clients go on", runs = grouped(tried.seeds.tried.into()))
             }
             _ if tried.finding == Finding::Unproven
                 && self.cases[case].unsure.contains(&self.promise) =>

@@ -9,7 +9,7 @@ use serde_json::{Value as Json, json};
 use text::language::joined;
 use text::tr;
 
-use super::workload::{Workload, has_faults};
+use super::workload::{Workload, fault_times_us, has_faults};
 use crate::primitives::delay::Delay;
 use crate::primitives::time::SimTime;
 use crate::scenario::{
@@ -20,6 +20,8 @@ use crate::scenario::{
 const PATIENCE: u64 = 10;
 /// How many pauses of a script get longer, at most. Each makes the run longer.
 const PAUSES_MAX: usize = 3;
+/// How many faults get a run with a single write after them, at most.
+const SINGLE_WRITES_MAX: usize = 2;
 /// The `jitter` for a story whose delays never vary.
 const JITTER: u32 = 3;
 
@@ -79,14 +81,7 @@ impl Timing {
                 paces.push(Pace::Story(halves));
             }
         }
-        if changed.structure.kind != ProtocolKind::Leaderless {
-            // Clients that wait for it still get their answer, and a window after a write is still long enough.
-            let us = match changed.settings.reads {
-                ReadPolicy::LeaderAfterWrite { window_us } => window_us / 4,
-                _ => changed.settings.client_timeout_us / 2,
-            };
-            paces.extend((us > changed.settings.apply_us).then_some(Pace::SlowApply { us }));
-        }
+        paces.extend(Pace::slow_apply(changed));
         paces.extend(lacks_jitter(changed).then_some(Pace::Jitter));
         let first = Timing::as_written(story, changed);
         let timing = |pace| Timing { pace, ..first };
@@ -103,6 +98,8 @@ impl Timing {
         let mut all = vec![with(Workload::Reads, Pace::AsWritten)];
         if has_faults(story) {
             all.insert(0, with(Workload::Writes, Pace::AsWritten));
+            let faults = 0..fault_times_us(story).len().min(SINGLE_WRITES_MAX);
+            all.extend(faults.map(|fault| with(Workload::OneWrite(fault), Pace::AsWritten)));
             // A longer timeout may only outlast the story's faults.
             let [before_us, after_us] = [story, changed]
                 .map(|it| [waits_for_followers_us(it), it.settings.failure_timeout_us]);
@@ -124,13 +121,14 @@ impl Timing {
         } else {
             Pace::AsWritten
         };
-        let with = |trips| Timing {
+        let slow = Pace::slow_apply(changed).unwrap_or(pace);
+        let with = |(trips, pace)| Timing {
             pace,
             workload: Some(Workload::Bursts(trips)),
             ..Timing::as_written(story, changed)
         };
         Vec::from_iter(
-            [0, 1, 3]
+            [(0, slow), (1, pace), (3, pace)]
                 .into_iter()
                 .filter(|_| has_faults(story))
                 .map(with),
@@ -270,6 +268,16 @@ impl Timing {
 }
 
 impl Pace {
+    /// Clients that wait for it still get their answer, and a window after a write is still long enough.
+    fn slow_apply(scenario: &Scenario) -> Option<Pace> {
+        let us = match scenario.settings.reads {
+            ReadPolicy::LeaderAfterWrite { window_us } => window_us / 4,
+            _ => scenario.settings.client_timeout_us / 2,
+        };
+        (scenario.structure.kind != ProtocolKind::Leaderless && us > scenario.settings.apply_us)
+            .then_some(Pace::SlowApply { us })
+    }
+
     /// Adds the changes of the clients. Returns how much later the last of them is done, at most.
     fn move_clients(self, scenario: &Scenario, changes: &mut Vec<(String, Json)>) -> u64 {
         let mut later_us = 0;
@@ -447,7 +455,7 @@ impl fmt::Display for Timing {
             .map(|_| tr!("the new managers suffer the same faults as the first").to_owned());
         let workload = self.workload.map(|workload| match workload {
             Workload::Reads => tr!("clients go on after the story").to_owned(),
-            Workload::Writes | Workload::Bursts(_) => {
+            Workload::OneWrite(_) | Workload::Writes | Workload::Bursts(_) => {
                 tr!("clients also write after each fault").to_owned()
             }
         });

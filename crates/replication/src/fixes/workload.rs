@@ -34,6 +34,8 @@ const FIRST_VALUE: usize = 1_000_000;
 pub(super) enum Workload {
     /// They repeat their reads after the story. No write comes before that, since it could hide a lost one.
     Reads,
+    /// The same after a single write, just after the fault with this index.
+    OneWrite(usize),
     /// They also write just after each fault, and go on reading and writing.
     Writes,
     /// They all read and write in bursts, which begin this many round trips before each fault.
@@ -54,6 +56,12 @@ impl Workload {
             fault_times_us(scenario)
         };
         for (index, &fault_us) in faults.iter().enumerate().take(FAULTS_MAX) {
+            if let Workload::OneWrite(only) = self {
+                if index == only {
+                    script.add_round(fault_us + 1000, Route::Known, true);
+                }
+                continue;
+            }
             let begin_us = match self {
                 Workload::Bursts(trips) => fault_us.saturating_sub(trips * round_trip_us(scenario)),
                 _ => fault_us,
@@ -78,13 +86,18 @@ impl Workload {
             at_us += settle_us;
         }
         // The last operations show whether the system still works. The first try may go to a replica that is down.
+        script.add_round(at_us, Route::Newest, false);
+        at_us += timeout_us;
         for writes in [false, true, true] {
             script.add_round(at_us, Route::Newest, writes);
-            at_us += 2 * timeout_us;
+            at_us += timeout_us;
         }
         vec![
             ("/script".to_owned(), script.entries.into()),
-            (TIME_LIMIT.to_owned(), (at_us.min(longest_us) / 1000).into()),
+            (
+                TIME_LIMIT.to_owned(),
+                ((at_us + timeout_us).min(longest_us) / 1000).into(),
+            ),
         ]
     }
 }
@@ -96,7 +109,7 @@ enum Route {
     Known,
     /// Where the story has sent it.
     Pinned,
-    /// To the newest leader that its client can reach.
+    /// As `Known`, and the client looks for the newest leader that it can reach.
     Newest,
 }
 
@@ -317,7 +330,7 @@ fn scripted_faults_us(scenario: &Scenario) -> impl Iterator<Item = u64> {
 }
 
 /// When faults begin or end, in order. If the script leaves a time open, the story's own run has it.
-fn fault_times_us(scenario: &Scenario) -> Vec<u64> {
+pub(super) fn fault_times_us(scenario: &Scenario) -> Vec<u64> {
     let is_open = scenario
         .script
         .iter()

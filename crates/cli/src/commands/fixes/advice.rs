@@ -54,7 +54,11 @@ pub fn advise(
 
     let mut search = FixSearch::for_promise(scenario, seed, promise).with_system(system.clone());
     let advised = say_advised(&mut search, say)?;
-    let mut text = second_best(&search, advised);
+    let mut text = if advised == 0 {
+        second_best(&search)
+    } else {
+        Text::default()
+    };
     if asked.is_none()
         && let Some(pile) = Pile::of(scenario, system, seed, &before)
     {
@@ -114,23 +118,20 @@ fn say_advised(search: &mut FixSearch, say: Say<'_>) -> Result<usize, String> {
     }
 }
 
-/// The fixes that keep the promise with a drawback. Beside advised ones, only those that block writes while a
-/// replica is down: that can be the real cure.
-fn second_best(search: &FixSearch, advised: usize) -> Text {
+/// If no fix is advised: those that keep the promise with a drawback.
+fn second_best(search: &FixSearch) -> Text {
     let mut rows = fix_rows(search);
-    rows.retain(|row| !row.is_advised() && row.finding <= Finding::Unproven);
-    rows.retain(|row| advised == 0 || row.finding == Finding::Holds && row.not_in.is_empty());
+    rows.retain(|row| row.finding <= Finding::Unproven);
     let mut text = Text::default();
-    match (advised, rows.len()) {
-        (0, 0) => writeln!(
+    match rows.len() {
+        0 => writeln!(
             text,
             "None of the fixes that Replicascope knows holds here."
         ),
-        (0, _) => writeln!(
+        _ => writeln!(
             text,
             "No fix holds here without a drawback. These come closest:"
         ),
-        _ => {}
     }
     rows.iter()
         .take(IN_FULL)

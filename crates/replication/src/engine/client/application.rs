@@ -218,8 +218,10 @@ pub(super) fn prepare(
 
 pub(super) fn begin(client: &mut Client, op: OpId, ctx: &mut ClientCtx<'_>) {
     client.own_reads = ctx.scenario.own_read_policy(op);
-    let finds_leader = op.number >= OpId::SCRIPTED && ctx.scenario.finds_leader(op);
-    if !finds_leader && ctx.scenario.route(op).is_some() {
+    if op.number >= OpId::SCRIPTED && ctx.scenario.finds_leader(op) {
+        client.ask_all(ctx);
+    }
+    if ctx.scenario.route(op).is_some() {
         // It knows where to go, so it does not wait to hear who leads.
         client.without_leader = 0;
         return;
@@ -227,12 +229,7 @@ pub(super) fn begin(client: &mut Client, op: OpId, ctx: &mut ClientCtx<'_>) {
     let Some(application) = &mut client.application else {
         return;
     };
-    let Some(pool) = application.pool else {
-        if finds_leader {
-            client.without_leader = (1 << ctx.scenario.structure.partitions) - 1;
-        }
-        return;
-    };
+    let Some(pool) = application.pool else { return };
     let connections = application.connections.iter_mut();
     for ((partition, leader), connection) in (0..).zip(&mut client.leaders).zip(connections) {
         let bit = partition_bit(PartitionId(partition));

@@ -338,7 +338,7 @@ objects! {
         "drops_messages": flag(false);
         /// `crash`: clients notice immediately, and avoid the node until it restarts.
         "tells_clients": flag(false);
-        /// `client`: it first asks all replicas who leads, unless it has a pool.
+        /// `client`: it also asks all replicas who leads. Its later operations use the newest leader that they name.
         "finds_leader": flag(false);
         /// From its time on, the entry [waits for an operation](#scriptnonce).
         "once": object(), default: "none";

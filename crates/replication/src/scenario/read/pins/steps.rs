@@ -70,7 +70,7 @@ impl Scenario {
         (route != Route::default()).then_some(route)
     }
 
-    /// Whether a client asks who leads before this operation.
+    /// Whether a client asks who leads beside this operation.
     pub(crate) fn finds_leader(&self, op: OpId) -> bool {
         op_field(self, op, "finds_leader").is_some_and(|at| at.json() == Some(&Json::Bool(true)))
     }
