@@ -635,6 +635,9 @@ impl FixSearch {
             (Some(FixEffect::Untested), found @ (Finding::Holds | Finding::HoldsBut))
             | (Some(FixEffect::Kept | FixEffect::KeptBut), found) => found,
             (Some(FixEffect::Untested), _) if self.broken_when(case).is_some() => Finding::Luck,
+            (Some(FixEffect::Untested), Finding::Unproven) if self.is_retimed(case) => {
+                Finding::Unproven
+            }
             (Some(FixEffect::Untested) | None, _) => Finding::Untested,
         }
     }
@@ -683,7 +686,9 @@ impl FixSearch {
                 .continued(case)
                 .is_some_and(|[_, it]| it.broken(Promise::NoAckedWriteLost) == 0);
         let needs_reads = self.cases[0].sample.causes(self.promise).harm_reads() && !saves_write;
-        after.has_stopped(before, needs_reads) && !self.removes_cause(case)
+        (after.has_stopped(before, needs_reads)
+            || self.causes.defeat_quorums() && self.stops_writes(case))
+            && !self.removes_cause(case)
     }
 
     fn removes_cause(&self, case: usize) -> bool {

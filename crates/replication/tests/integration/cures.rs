@@ -345,10 +345,7 @@ fn a_client_that_gives_up_first_and_a_write_during_the_outage_cure_nothing() {
     // With one replica left, the write that was lost gets no "done". That is the cure, and it is no gain in speed.
     let quorum = the(&search, "quorum");
     assert_eq!(quorum.finding, Finding::Holds);
-    assert_eq!(
-        quorum.verdict(),
-        "kept in 1,000 of 1,000 runs. But 50 % of the writes get no “done” (before: 0 %)"
-    );
+    assert_eq!(quorum.verdict(), "kept in 1,000 of 1,000 runs");
     let [before, after] = quorum
         .prices
         .each_ref()
