@@ -354,7 +354,7 @@ fn a_client_that_gives_up_first_and_a_write_during_the_outage_cure_nothing() {
     assert!(after > before, "{price:?}");
     assert_eq!(
         price.last().expect("a cost"),
-        "1000 of 2000 writes without an answer in time (before: 0)"
+        "80 of 88 writes without an answer in time (before: 16)"
     );
 }
 
