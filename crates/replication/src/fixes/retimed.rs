@@ -166,10 +166,9 @@ impl Retimed {
             .iter()
             .filter(|it| !matches!(it.timing.workload, Some(Workload::Bursts(_))));
         let found = cases.filter_map(|case| {
-            let (seed, _) = case
-                .sample
-                .violations(promise)
-                .find(|(_, causes)| causes.repeat(self.incident[promise.number()]))?;
+            let (seed, _) = case.sample.violations(promise).find(|(_, causes)| {
+                !case.timing.adds_causes() || causes.repeat(self.incident[promise.number()])
+            })?;
             Some((case.timing, seed))
         });
         // This is the one that is found first, whichever promises were tried before.

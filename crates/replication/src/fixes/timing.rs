@@ -174,6 +174,11 @@ impl Timing {
         alike.filter(|it| it.pace > self.pace).unwrap_or(self)
     }
 
+    /// Whether it can break a promise in ways that are no part of the story. Other waits or delays can't.
+    pub(super) fn adds_causes(self) -> bool {
+        self.workload.is_some() || matches!(self.pace, Pace::SlowApply { .. })
+    }
+
     pub(super) fn has_long_faults(self) -> bool {
         matches!(self.pace, Pace::LongFaults { .. })
     }

@@ -179,6 +179,7 @@ fn what_holds_in_a_small_story_holds_under_other_seeds_and_timings() {
         "contacted-repair-is-not-enough",
         "highest-version",
         "exercise-one-room",
+        "hint-expires",
     ]) {
         let path = folder().join(name).with_extension("json");
         let (held, failures) = hold_to_it(name, &shipped(&path), 300);
