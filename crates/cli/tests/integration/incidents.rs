@@ -53,18 +53,24 @@ fn a_cure_that_makes_a_write_wait_gets_the_time_that_it_needs() {
 
 #[test]
 fn a_write_that_is_no_longer_called_done_is_a_cure_with_a_cost() {
-    let parts = [
-        "does not come back if clients go on",
-        "% of the writes fail",
-    ];
+    let cured = "does not come back if clients go on";
     let kafka = advice("acks-1.replicascope", "no_acked_write_lost");
     assert_says(
         &kafka,
         "holds",
-        &[&parts[..], &["acks=all, min.insync.replicas=2"]].concat(),
+        &[
+            cured,
+            "Writes take 39 ms longer",
+            "8 of 48 writes without an answer in time (before: 0)",
+            "acks=all, min.insync.replicas=2",
+        ],
     );
     let split = advice("split.replicascope", "no_acked_write_lost");
-    assert_says(&split, "holds Wait for a majority", &parts);
+    assert_says(
+        &split,
+        "holds Wait for a majority",
+        &[cured, "% of the writes fail"],
+    );
     let is_false = |it: &String| it.starts_with("holds") && it.contains("managers");
     assert!(!split.iter().any(is_false), "{split:#?}");
     assert_says(
@@ -221,9 +227,12 @@ fn everyday_cures_are_offered_for_a_text() {
 #[test]
 fn two_reads_of_nothing_prove_no_cure() {
     let advice = advice("killed-commit.replicascope", "monotonic_reads");
-    for name in ["Always read from the same copy", "Carry a session token"] {
-        assert_says(&advice, "not shown", &[name]);
-    }
+    assert_says(&advice, "not shown", &["Always read from the same copy"]);
+    assert_says(
+        &advice,
+        "luck Carry a session token",
+        &["broken if clients also write after each fault"],
+    );
 }
 
 #[test]
