@@ -69,7 +69,7 @@ fn a_write_that_is_no_longer_called_done_is_a_cure_with_a_cost() {
     assert_says(
         &split,
         "holds Wait for a majority",
-        &[cured, "% of the writes fail"],
+        &[cured, "40 % of the writes fail (before: 0 %)"],
     );
     let is_false = |it: &String| it.starts_with("holds") && it.contains("managers");
     assert!(!split.iter().any(is_false), "{split:#?}");
