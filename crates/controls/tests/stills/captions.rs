@@ -6,7 +6,7 @@ use controls::playback::violations::lit_here;
 use controls::playback::watched::Watched;
 use controls::playground;
 use replication::primitives::time::SimTime;
-use replication::promise::AnyViolation;
+use replication::promise::{AnyViolation, PromiseId};
 use replication::run::{self, Run};
 use replication::trace::Kind;
 use scene::stage::Actor;
@@ -93,7 +93,7 @@ fn claims(said: &str, stage: &Stage, values: &[String]) -> Vec<(String, bool)> {
 }
 
 /// Whether a headline is about the harm on a red screen: it is the title or the story's line of that violation, or one of
-/// the playground's sentences for that promise.
+/// the playground's sentences for that promise or for the loss of the same write.
 fn is_about(headline: &str, victim: &Actor, (run, index): (&dyn Run, &SceneIndex)) -> bool {
     let (who, screen) = (&victim.name, &having(&victim.shapes, "harmed")[0].class);
     let is_theirs = |violation: &&AnyViolation| {
@@ -121,9 +121,21 @@ fn is_about(headline: &str, victim: &Actor, (run, index): (&dyn Run, &SceneIndex
         "consistent_prefix" => format!("{who} sees only the answer."),
         _ => scene::harm_headline(run, index, violation),
     };
+    let of_loss: Vec<String> = run
+        .all_violations()
+        .iter()
+        .filter(|loss| loss.at.index() < run.happened())
+        .filter(|loss| loss.writes.iter().any(|it| violation.writes.contains(it)))
+        .filter_map(|loss| match loss.promise {
+            PromiseId::NoAckedWriteLost => Some(format!("{who}’s payment is lost for good.")),
+            PromiseId::NoSilentOverwrite => Some("One payment overwrites the other.".to_owned()),
+            _ => None,
+        })
+        .collect();
     let mut fitting = lines
         .map(|(_, say)| say)
-        .chain([&*violation.title, &*of_playground]);
+        .chain([&*violation.title, &*of_playground])
+        .chain(of_loss.iter().map(String::as_str));
     fitting.any(|say| say.starts_with(headline.trim_end_matches('.')))
 }
 
