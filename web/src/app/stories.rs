@@ -248,8 +248,13 @@ pub fn open(app: &AppContext) {
 
 /// Opens what was opened last, as it was then.
 pub fn open_again(app: &AppContext) {
-    platform::replace_fragment(&OPENED.with_borrow(Fragment::clone));
-    open(app);
+    let app = app.clone();
+    late::with_tools(move |tools| {
+        // The address follows the run with a delay. If it caught up while the story is loading, that would cancel the load.
+        (tools.follow)(&app);
+        platform::replace_fragment(&OPENED.with_borrow(Fragment::clone));
+        open(&app);
+    });
 }
 
 /// Opens the playground as it begins. “Back” then leads to what the visitor had made of it.

@@ -312,6 +312,20 @@ test('figures that the reader has not come near are drawn for printing, and stan
   await host.close();
 });
 
+test('a reset right after a seek is not lost on a slow connection', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const host = await course(baseURL, '<replica-scope story="double-transfer"></replica-scope>');
+  await page.goto(host.url);
+  const time = page.frameLocator('iframe').locator('[data-now-us]');
+  await expect.poll(() => heard(page, 'ready')).toHaveLength(1);
+  await page.route('**/double-transfer.json*', (route) => setTimeout(() => route.continue(), 1000));
+  await ask(page, 'seek', 700);
+  await ask(page, 'reset');
+  await expect(time).toHaveAttribute('data-now-us', '700000');
+  await expect(time).toHaveAttribute('data-now-us', '0');
+  await host.close();
+});
+
 test('an element follows the theme of its page, and keeps what the reader has done', { tag: ['@rare', '@firefox'] }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const styles = '<style>* { transition: none !important } .night { color: oklch(0.9 0.02 250) }</style>';
