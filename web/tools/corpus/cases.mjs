@@ -1,5 +1,5 @@
 // What the corpus asks a release to make.
-import { openTab } from '../../e2e/helpers.mjs';
+import { openTab, scrub } from '../../e2e/helpers.mjs';
 
 const lines = (/** @type {string} */ text) => text.replaceAll('; ', '\n');
 
@@ -58,6 +58,28 @@ export const PLAYGROUND = {
   chat: [press(/^Consistent prefix/)],
   'chat with five copies': [press(/^Consistent prefix/), slider('Copies N', 5)],
 };
+
+/** @type {(name: string) => Move} */
+const whatIf = (name) => (page) => page.getByRole('group', { name: 'What if' }).getByRole('button', { name }).click();
+/** @type {Move} Goes to the middle of the run, so that the next action is tied to an operation. */
+const halfway = (page) => scrub(page, 0.5);
+
+/** @type {[string, Move][]} */
+const SCENES = [
+  ...['Nothing fails', 'The leader crashes', 'A follower is down', 'The network splits', 'Two pay at once'].map((name) => /** @type {[string, Move]} */ ([name, whatIf(name)])),
+  ['two reads', press(/^Monotonic reads/)],
+  ['chat', press(/^Consistent prefix/)],
+];
+
+/** @type {Record<string, Move[]>} The same in each situation of What if, which releases have since 1.2.0. */
+export const SITUATIONS = Object.fromEntries(SCENES.flatMap(([name, scene]) => Object.entries({
+  ...Object.fromEntries(['Async', 'Semi-sync', 'Sync', 'Majority', 'Leaderless', 'Multi-leader'].map((each) => [each, [scene, mode(each)]])),
+  sliders: [scene, mode('Leaderless'), slider('Copies N', 5), slider('Write W', 3), slider('Lag', 14)],
+  ...Object.fromEntries(['mysql-after-sync', 'etcd', 'cassandra-quorum', 'cassandra-all'].map((id) => [`${id} with five copies`, [scene, preset(id), slider('Copies N', 5)]])),
+  fix: [press(/^Try: /), scene],
+  'crash and restart': [scene, mode('Semi-sync'), press(/^Crash /i, 1), halfway, press(/^Restart /i)],
+  'cut, write and read': [scene, mode('Majority'), press(/^Cut /), halfway, press(/^Let Alice write/), press(/^Let Bob read/)],
+}).map(([variant, moves]) => [`${name}, ${variant}`, moves])));
 
 /** @type {{ line: string, input?: string }[]} Command lines besides `run`. */
 export const COMMANDS = [

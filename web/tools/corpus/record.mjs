@@ -9,7 +9,7 @@ import { chromium, expect } from '@playwright/test';
 import { choose, drawFrames, editor, openEditor, openInPlayer, paste, typed } from '../../e2e/helpers.mjs';
 import { ARGUMENTS, executablePath } from '../chromium.mjs';
 import { serve } from '../server.mjs';
-import { COMMANDS, CORRECTED, PLAYGROUND, storiesOf } from './cases.mjs';
+import { COMMANDS, CORRECTED, PLAYGROUND, SITUATIONS, storiesOf } from './cases.mjs';
 
 const [tree, program, out] = process.argv.slice(2);
 const scratch = mkdtempSync(join(tmpdir(), 'corpus-'));
@@ -71,8 +71,8 @@ async function fingerprintAt(/** @type {string} */ address) {
 }
 
 /** @param {import('./cases.mjs').Move[]} moves */
-async function play(moves) {
-  await visit(`${site.url}#playground?at=broken`);
+async function play(moves, parameters = 'at=broken') {
+  await visit(`${site.url}#playground?${parameters}`);
   await page.locator('.lamp.lit').waitFor();
   for (const move of moves) {
     await move(page);
@@ -89,6 +89,10 @@ const edition = Math.max(...readJson('preset_editions.json').map((/** @type {{ e
 const records = [{ kind: 'release', format: 1, version: cli('--version').trim().split(' ').at(-1), edition }];
 await page.goto(site.url);
 for (const [name, moves] of Object.entries(PLAYGROUND)) records.push({ kind: 'playground', name, ...(await play(moves)) });
+await visit(`${site.url}#playground?at=broken`);
+if (await page.getByRole('group', { name: 'What if' }).count()) {
+  for (const [name, moves] of Object.entries(SITUATIONS)) records.push({ kind: 'playground', name, ...(await play(moves, 'mode=async&at=broken')) });
+}
 for (const [name, wordings] of [...readJson('presets.json').flatMap(storiesOf), ...CORRECTED]) {
   const text = wordings.find(fingerprint);
   if (text) records.push({ kind: 'story', name, text, fingerprint: fingerprint(text), ...(await publish(text)) });

@@ -93,6 +93,14 @@ fn scenarios_of_1f9b7b2a_give_the_runs_that_they_gave() {
     assert_runs(scenarios.collect(), released, 4, &[]);
 }
 
+/// These are the scenes of the playground, as files. Its stories and puzzles are those of earlier releases.
+#[test]
+fn scenarios_of_12d1c424_give_the_runs_that_they_gave() {
+    let scenarios = stories(include_str!("scenarios-of-12d1c424.jsonl"));
+    let released = include_str!("fingerprints-of-12d1c424.txt");
+    assert_runs(scenarios.collect(), released, 5, &[]);
+}
+
 /// The page's loader needed these, and has no use for them now.
 #[test]
 fn the_hooks_of_eb24540b_still_work() {

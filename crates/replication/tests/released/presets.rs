@@ -16,14 +16,11 @@ const SECOND: &str = include_str!("presets-of-8ed88b4.txt");
 const THIRD: &str = include_str!("presets-of-bf5733b5.txt");
 const FOURTH: &str = include_str!("presets-of-eb24540b.txt");
 const FIFTH: &str = include_str!("presets-of-1f9b7b2a.txt");
+const SIXTH: &str = include_str!("presets-of-12d1c424.txt");
 
-/// The presets whose runs in 1f9b7b2a were wrong, with their fingerprints since the correction. The changelog names each
+/// The presets whose runs in 12d1c424 were wrong, with their fingerprints since the correction. The changelog names each
 /// correction. A preset is here only if its correction shows in these scenarios.
-const CORRECTED: &[&str] = &[
-    "mysql-group-replication 85365eb5303ccbc7 29a0c1f4ec4fc6a4 97fdd8c7728389e9",
-    "mysql-group-replication-eventual 85365eb5303ccbc7 1ecdbc97914595e0 344085b31d03ec20",
-    "mysql-multi-primary ad7bdcaa5ccbddb3 4f24be3ebd28a8e1 7ec5327cacc06e9a",
-];
+const CORRECTED: &[&str] = &[];
 
 /// No fault, a crash, and a crash with a restart after the longest timeouts.
 fn scenarios(preset: &Preset) -> [Json; 3] {
@@ -87,8 +84,13 @@ fn the_fifth_edition_gives_the_runs_of_1f9b7b2a() {
 }
 
 #[test]
+fn the_sixth_edition_gives_the_runs_of_12d1c424() {
+    assert_eq!(changed(SIXTH, "@6"), [""; 0]);
+}
+
+#[test]
 fn a_bare_name_changes_only_to_correct_a_wrong_result() {
-    assert_eq!(changed(FIFTH, ""), CORRECTED, "see CONTRIBUTING.md");
+    assert_eq!(changed(SIXTH, ""), CORRECTED, "see CONTRIBUTING.md");
 }
 
 #[test]
