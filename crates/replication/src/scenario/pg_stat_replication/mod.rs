@@ -18,6 +18,7 @@
 //! # Ok::<(), String>(())
 //! ```
 
+mod identity;
 mod interval;
 mod rows;
 mod spread;
@@ -29,13 +30,12 @@ use text::time::duration;
 use text::{msg, tr};
 
 use super::fields;
-use spread::StandbyIdentity;
+use identity::{Sample, StandbyIdentity};
 #[doc(hidden)]
 pub use spread::{LagSpread, SAMPLES_MIN};
 
 /// A query whose answer [`read`] takes.
-pub const QUERY: &str =
-    "SELECT application_name, write_lag, flush_lag, replay_lag FROM pg_stat_replication";
+pub const QUERY: &str = "SELECT application_name, client_addr, write_lag, flush_lag, replay_lag FROM pg_stat_replication";
 
 /// The longest text that is read.
 pub const BYTES_MAX: usize = 100_000;
@@ -93,37 +93,42 @@ pub struct StandbyLag {
 /// If the text is too long, is no such table, or has no row with all three lags. The sentence says what is needed.
 pub fn read(pasted: &str) -> Result<Vec<Standby>, String> {
     let rows = read_rows(pasted, &mut Vec::new())?;
-    Ok(rows.into_iter().map(|(_, standby)| standby).collect())
+    Ok(rows.into_iter().map(|sample| sample.standby).collect())
 }
 
-/// The same, with a warning for each row that is left out, and one if the lags may be bytes. If a standby has at least
-/// [`SAMPLES_MIN`] rows, their median replaces them.
+/// The same, with a warning for each row that is left out, and if the lags may be bytes or names are ambiguous. If a
+/// standby has at least [`SAMPLES_MIN`] rows, their median replaces them.
 ///
 /// # Errors
 /// As [`read`].
 #[doc(hidden)]
 pub fn read_with_warnings(pasted: &str) -> Result<(Vec<Standby>, Vec<String>), String> {
     let mut warnings = Vec::new();
-    let rows = read_rows(pasted, &mut warnings)?;
+    let mut rows = read_rows(pasted, &mut warnings)?;
+    identity::separate(&mut rows, &mut warnings);
     Ok((spread::merged(&rows), warnings))
 }
 
-fn read_rows(
-    pasted: &str,
-    warnings: &mut Vec<String>,
-) -> Result<Vec<(StandbyIdentity, Standby)>, String> {
+fn read_rows(pasted: &str, warnings: &mut Vec<String>) -> Result<Vec<Sample>, String> {
     if pasted.len() > BYTES_MAX {
         return Err(format!("the text is too long: at most {BYTES_MAX} bytes"));
     }
     let rows = rows::of(&text::file::tidy(pasted))?;
     let (mut standbys, mut question) = (Vec::new(), None);
+    let mut round = 0;
     for (row, number) in rows.iter().zip(1..) {
+        round += usize::from(row.starts_round);
         // The first row has nothing above it to sum up.
         if let Some(label) = row.summary_label().filter(|_| number > 1) {
             let label = text::escape::quoted(label);
             warnings.push(format!("row {number} is left out, because {label} names a summary of other rows. If it is a standby, rename it"));
         } else {
-            standbys.push(Standby::of(row, number)?);
+            let (identity, standby) = Standby::of(row, number)?;
+            standbys.push(Sample {
+                identity,
+                round,
+                standby,
+            });
             question = question.or_else(|| ask_about_bytes(row, number));
         }
     }
@@ -133,7 +138,7 @@ fn read_rows(
     }
     if standbys
         .iter()
-        .all(|(_, standby)| standby.lags_us.is_none())
+        .all(|sample| sample.standby.lags_us.is_none())
     {
         return Err(format!("each row has an empty lag. {EMPTY}"));
     }
@@ -186,8 +191,12 @@ impl Standby {
             .find(|name| !rows::is_null(name) && *name != "walreceiver");
         let identity = StandbyIdentity {
             name: name.map(str::to_owned),
-            address_and_pid: ["client_addr", "pid"]
-                .map(|column| row.cell(column).map(str::to_owned)),
+            address_and_pid: ["client_addr", "pid"].map(|column| {
+                row.cell(column)
+                    .filter(|cell| !rows::is_null(cell))
+                    .map(str::to_owned)
+            }),
+            position: None,
         };
         let name = name.map_or_else(
             || format!("standby {number}"),

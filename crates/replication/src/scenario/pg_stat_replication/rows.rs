@@ -1,5 +1,7 @@
 //! Finds the rows in what was copied from a terminal or from a database client.
 
+use std::net::IpAddr;
+
 use serde_json::Value as Json;
 
 use super::{COLUMNS, QUERY, interval};
@@ -9,13 +11,17 @@ use crate::scenario::read::reader;
 const SUMMARIES: &str = "total totals subtotal grandtotal sum average avg mean median minimum maximum \
     summe gesamt ergebnis gesamtergebnis mittelwert suma promedio totalgeneral somme moyenne totale 合计 总计 汇总 平均值 合計";
 
-/// The cells of a row, each with the name of its column.
-#[derive(Default)]
-pub struct StandbyRow(Vec<(String, String)>);
+/// One row of the view.
+pub struct StandbyRow {
+    /// The cells, each with the name of its column.
+    cells: Vec<(String, String)>,
+    /// Whether something separates it from the row before, as between two rounds of `\watch`.
+    pub starts_round: bool,
+}
 
 impl StandbyRow {
     pub fn cell(&self, column: &str) -> Option<&str> {
-        let found = self.0.iter().find(|(name, _)| is_heading(name, column));
+        let found = self.cells.iter().find(|(name, _)| is_heading(name, column));
         found.map(|(_, cell)| cell.as_str())
     }
 
@@ -25,7 +31,7 @@ impl StandbyRow {
             let label = cell.replace([' ', ':', '*'], "").to_lowercase();
             SUMMARIES.split_whitespace().any(|known| known == label)
         };
-        let first = self.0.first().map(|(_, cell)| cell.as_str());
+        let first = self.cells.first().map(|(_, cell)| cell.as_str());
         let mut labels = first.into_iter().chain(self.cell("application_name"));
         let address = self.cell("client_addr");
         let has_address = address.is_some_and(|cell| !is_null(cell) && !is_label(cell));
@@ -46,16 +52,22 @@ pub fn of(pasted: &str) -> Result<Vec<StandbyRow>, String> {
         return of_json(pasted);
     }
     let (mut lines, mut gaps) = (Vec::new(), Vec::new());
+    let mut round_marks = Vec::new();
     for (text, number) in pasted.lines().zip(1..) {
         let line = Line::of(text, number).split_at_gaps(text, &gaps);
         if is_rule(text) {
             gaps = gaps_in(text);
         } else if !is_decoration(text) && !is_remark(text, &line) {
             lines.push(line);
+        } else if !is_decoration(text)
+            || text.contains("[ RECORD 1 ]")
+            || text.trim() == "* Record 1"
+        {
+            round_marks.push(number);
         }
     }
     match lines.iter().any(Line::is_expanded_lag) {
-        true => Ok(of_records(&lines)),
+        true => Ok(of_records(&lines, &round_marks)),
         false => of_table(&lines),
     }
 }
@@ -117,7 +129,7 @@ fn of_json(pasted: &str) -> Result<Vec<StandbyRow>, String> {
         .lines()
         .map(|line| line.trim_end().trim_end_matches('+'));
     let text: String = lines.collect();
-    let row = |(object, number): (&str, usize)| {
+    let row = |((object, starts_round), number): ((&str, bool), usize)| {
         let Ok(Json::Object(fields)) = reader::parse(object.as_bytes()) else {
             return Err(format!("row {number} is not a whole JSON object"));
         };
@@ -125,14 +137,18 @@ fn of_json(pasted: &str) -> Result<Vec<StandbyRow>, String> {
             Json::String(text) => (name, text),
             other => (name, other.to_string()),
         };
-        Ok(StandbyRow(fields.into_iter().map(cell).collect()))
+        Ok(StandbyRow {
+            cells: fields.into_iter().map(cell).collect(),
+            starts_round,
+        })
     };
     let objects = innermost_objects(&text);
     objects.into_iter().zip(1..).map(row).collect()
 }
 
-/// The last one may lack its end. Braces in a string don't count.
-fn innermost_objects(text: &str) -> Vec<&str> {
+/// Each with whether it is the first of an array. The last one may lack its end. Braces in a string don't count.
+fn innermost_objects(text: &str) -> Vec<(&str, bool)> {
+    let is_first = |begin: usize| text[..begin].trim_end().ends_with('[');
     let (mut objects, mut begin) = (Vec::new(), None);
     let (mut depth, mut is_quoted, mut is_escaped) = (0_usize, false, false);
     for (at, byte) in text.bytes().enumerate() {
@@ -143,31 +159,52 @@ fn innermost_objects(text: &str) -> Vec<&str> {
             b'{' if !is_quoted => (depth, begin) = (depth + 1, Some(at)),
             b'}' if !is_quoted => {
                 depth = depth.saturating_sub(1);
-                objects.extend(begin.take().map(|begin| &text[begin..=at]));
+                objects.extend(
+                    begin
+                        .take()
+                        .map(|begin| (&text[begin..=at], is_first(begin))),
+                );
             }
             _ => {}
         }
     }
-    objects.extend(begin.map(|begin| &text[begin..]));
+    objects.extend(begin.map(|begin| (&text[begin..], is_first(begin))));
     objects
 }
 
 /// With `\x`, each line has a column and its cell. A column that comes again begins the next row.
-fn of_records(lines: &[Line]) -> Vec<StandbyRow> {
+/// `round_marks` are the numbers of the lines that stand between two rounds.
+fn of_records(lines: &[Line], mut round_marks: &[usize]) -> Vec<StandbyRow> {
     let mut rows: Vec<StandbyRow> = Vec::new();
-    for (column, cell) in lines.iter().filter_map(Line::as_pair) {
+    for line in lines {
+        let Some((column, cell)) = line.as_pair() else {
+            continue;
+        };
+        let passed = round_marks.partition_point(|mark| *mark < line.number);
+        round_marks = &round_marks[passed..];
         let pair = (column.to_owned(), cell.to_owned());
         match rows.last_mut() {
-            Some(row) if row.cell(column).is_none() => row.0.push(pair),
-            _ => rows.push(StandbyRow(vec![pair])),
+            Some(row) if row.cell(column).is_none() => row.cells.push(pair),
+            _ => rows.push(StandbyRow {
+                cells: vec![pair],
+                starts_round: passed > 0,
+            }),
         }
     }
     rows
 }
 
 fn of_table(lines: &[Line]) -> Result<Vec<StandbyRow>, String> {
+    let mut last_number = 0;
+    let mut row = |line: &Line, cells| StandbyRow {
+        cells,
+        starts_round: std::mem::replace(&mut last_number, line.number) + 1 < line.number,
+    };
     let Some(first) = lines.iter().position(Line::is_header) else {
-        return lines.iter().map(Line::without_header).collect();
+        return lines
+            .iter()
+            .map(|line| Ok(row(line, line.without_header()?)))
+            .collect();
     };
     let mut header = &lines[first];
     let mut rows = Vec::new();
@@ -189,9 +226,7 @@ fn of_table(lines: &[Line]) -> Result<Vec<StandbyRow>, String> {
             .iter()
             .cloned()
             .chain(std::iter::repeat(String::new()));
-        rows.push(StandbyRow(
-            header.cells.iter().cloned().zip(cells).collect(),
-        ));
+        rows.push(row(line, header.cells.iter().cloned().zip(cells).collect()));
     }
     Ok(rows)
 }
@@ -269,7 +304,7 @@ impl Line {
 
     /// In a whole row, the lags come before `sync_priority` and `sync_state`. Any other row must have three intervals,
     /// or end with three empty cells.
-    fn without_header(&self) -> Result<StandbyRow, String> {
+    fn without_header(&self) -> Result<Vec<(String, String)>, String> {
         let cells = &self.cells[..];
         let is_interval =
             |cell: &&String| cell.contains([':', ' ', 'T']) && interval::us(cell).is_some();
@@ -314,15 +349,16 @@ impl Line {
                 ));
             }
         };
+        let address = cells.iter().find(|cell| cell.parse::<IpAddr>().is_ok());
         let named = COLUMNS
             .into_iter()
             .zip(lags)
-            .chain(name.map(|name| ("application_name", name)));
-        Ok(StandbyRow(
-            named
-                .map(|(column, cell)| (column.to_owned(), cell.clone()))
-                .collect(),
-        ))
+            .chain(name.map(|name| ("application_name", name)))
+            .chain(address.map(|address| ("client_addr", address)))
+            .chain(whole.map(|state| ("pid", &cells[state - STATE])));
+        Ok(named
+            .map(|(column, cell)| (column.to_owned(), cell.clone()))
+            .collect())
     }
 }
 

@@ -1,6 +1,7 @@
 //! From many rows of one standby to its median lag and its jitter.
 
 use super::Standby;
+use super::identity::Sample;
 use crate::primitives::ordered::sort_by_key;
 
 /// Fewer rows say too little about the spread. They may also be different standbys with the same name.
@@ -58,27 +59,25 @@ impl LagSpread {
     }
 }
 
-/// The cells that tell the rows of one standby from those of another.
-#[derive(PartialEq)]
-pub(super) struct StandbyIdentity {
-    pub name: Option<String>,
-    pub address_and_pid: [Option<String>; 2],
-}
-
 /// Replaces the rows of each standby that has enough of them by their median.
-pub(super) fn merged(rows: &[(StandbyIdentity, Standby)]) -> Vec<Standby> {
+pub(super) fn merged(rows: &[Sample]) -> Vec<Standby> {
     let (mut standbys, mut done) = (Vec::new(), Vec::new());
-    for (identity, row) in rows {
+    for Sample {
+        identity,
+        standby: row,
+        ..
+    } in rows
+    {
         if done.contains(&identity) {
             continue;
         }
-        let same = rows.iter().filter(|(other, _)| other == identity);
+        let same = rows.iter().filter(|other| other.identity == *identity);
         if same.clone().count() < SAMPLES_MIN {
             standbys.push(row.clone());
             continue;
         }
         done.push(identity);
-        let mut samples_us = Vec::from_iter(same.filter_map(|(_, row)| row.lags_us));
+        let mut samples_us = Vec::from_iter(same.filter_map(|sample| sample.standby.lags_us));
         // The view repeats its last measurement until the next write.
         samples_us.dedup();
         let median_us = |column: usize| {
@@ -88,7 +87,7 @@ pub(super) fn merged(rows: &[(StandbyIdentity, Standby)]) -> Vec<Standby> {
             )
         };
         let name = match (&identity.name, &identity.address_and_pid) {
-            (None, [_, None]) => "any unnamed standby",
+            (None, [_, None]) if identity.position.is_none() => "any unnamed standby",
             _ => &row.name,
         };
         standbys.push(Standby {
@@ -101,7 +100,7 @@ pub(super) fn merged(rows: &[(StandbyIdentity, Standby)]) -> Vec<Standby> {
 }
 
 /// By the nearest rank. There must be a value.
-fn percentile(values: &mut Vec<u64>, percent: usize) -> u64 {
+pub(super) fn percentile(values: &mut Vec<u64>, percent: usize) -> u64 {
     sort_by_key(values, |value| (*value, 0));
     values[(values.len() * percent).div_ceil(100).saturating_sub(1)]
 }

@@ -318,3 +318,47 @@ fn rows_are_grouped_by_name_and_address() {
     let samples = lags.iter().map(|lag| lag.spread.unwrap().samples);
     assert_eq!(Vec::from_iter(samples), [20; 4]);
 }
+
+#[test]
+fn standbys_that_share_a_name_are_not_pooled() {
+    const HEADER: &str = "application_name,write_lag,flush_lag,replay_lag\n";
+    const CSV: &str = "16/main,00:00:00,00:00:00,LAG\n";
+    // What stands before each round, a row, and the lag of the slower standby. Without rounds, only a clear gap shows.
+    for (before, row, slow_ms) in [
+        (HEADER, CSV, 30),
+        ("\n", CSV, 30),
+        ("", CSV, 700),
+        ("", "16/main|10.0.0.NUMBER|00:00:00|00:00:00|LAG\n", 30),
+        (
+            "",
+            "-[ RECORD NUMBER ]--\nwrite_lag | 00:00:00\nflush_lag | 00:00:00\nreplay_lag | LAG\n",
+            30,
+        ),
+        (
+            "][",
+            r#"{"write_lag": 0, "flush_lag": 0, "replay_lag": "LAG"},"#,
+            30,
+        ),
+    ] {
+        let row = |number: &str, ms: u64| {
+            row.replace("NUMBER", number)
+                .replace("LAG", &format!("00:00:00.{ms:03}"))
+        };
+        let mut text = String::from_iter(
+            (0..11).map(|ms| [before, &row("1", 20 + ms), &row("2", slow_ms + ms)].concat()),
+        );
+        if before == HEADER {
+            text = [HEADER, &row("2", 999), &text].concat();
+        }
+        let (standbys, warnings) = read_with_warnings(&text).unwrap();
+        let lags_ms = standbys
+            .iter()
+            .map(|standby| standby.lag(None).unwrap().whole_us / 1000);
+        assert_eq!(Vec::from_iter(lags_ms), [25, slow_ms + 5], "{text}");
+        assert_eq!(
+            warnings.concat().contains("add client_addr"),
+            !text.contains("10.0.0")
+        );
+        assert_eq!(warnings.concat().contains("left out"), before == HEADER);
+    }
+}
