@@ -255,6 +255,10 @@ fn listed(
         ))?;
         columns = Some(vec![column]);
     }
+    if columns.is_none() {
+        let has_second_heading = whole.is_some_and(|(index, _)| rows[index].filled().count() > 1);
+        doubts.extend(grade_doubt(body, has_second_heading));
+    }
     let name = |row: &Row| match &columns {
         Some(columns) => {
             let cells = columns.iter().filter_map(|column| row.cells.get(*column));
@@ -297,6 +301,43 @@ fn is_drawn(text: &str) -> bool {
     let signs = || text.chars().filter(|sign| !is_gap(*sign));
     let is_stroke = |sign: char| "-=_:+*~`".contains(sign) || ('─'..='╿').contains(&sign);
     signs().count() != 1 && signs().all(is_stroke)
+}
+
+/// A doubt if a second column that becomes part of the names may hold grades. Dropping it would change the key of sheets that
+/// are already printed.
+fn grade_doubt(rows: &[Row], has_second_heading: bool) -> Option<String> {
+    let is_number = |cell: &str| {
+        cell.contains(char::is_numeric)
+            && cell
+                .chars()
+                .all(|sign| sign.is_numeric() || " .,/%+-分".contains(sign))
+    };
+    let is_letter = |cell: &str| {
+        matches!(
+            cell.as_bytes(),
+            [b'A'..=b'F'] | [b'A'..=b'F', b'+' | b'-' | b'*']
+        )
+    };
+    let mut pairs = rows.iter().filter(|row| row.filled().count() > 1);
+    // In a few rows, a letter is an initial.
+    let has_letters = pairs
+        .clone()
+        .filter(|row| row.filled().any(is_letter))
+        .count()
+        * 2
+        > rows.len();
+    pairs.find_map(|row| {
+        let grade = row
+            .filled()
+            .find(|cell| is_number(cell) || has_letters && is_letter(cell));
+        let cell = grade.or(row.filled().last().filter(|_| has_second_heading))?;
+        Some(format!(
+            "line {}: {} is printed as a part of the name. If that column has grades, delete it, \
+            or call the other column “Name” in a header. That changes the questions",
+            row.line,
+            quoted(cell)
+        ))
+    })
 }
 
 /// A doubt if all rows but the first have an address or a number.

@@ -187,7 +187,8 @@ fn a_common_header_is_no_student_and_changes_no_name() {
         ] {
             let released = Roster::read_by(file.as_bytes(), ListRules::Release1_1).unwrap();
             assert_eq!(students(&file), released.students[1..]);
-            assert_eq!(doubts(&file), "");
+            // The group becomes a part of the name.
+            assert_eq!(doubts(&file).lines().count(), file.matches("Grupo").count());
         }
         assert_eq!(
             students(format!("2027\nN;{header};Grupo\n1;Ana;A")),
@@ -220,4 +221,20 @@ fn half_a_name_beside_other_columns_is_said() {
         assert!(doubts(file).contains("only from the column"), "{file}");
     }
     assert_eq!(doubts("First name\nAnn"), "");
+}
+
+#[test]
+fn a_grade_that_becomes_part_of_a_name_gets_a_warning() {
+    for (file, warns) in [
+        ("Alumnos,Nota\nAna Ejemplo,7\nBeto Prueba,3", true),
+        ("Alumnos;Nota\nAna;Aprobado", true),
+        ("Ann Lee;1,3\nZoë Roy;", true),
+        ("Ann Lee\tB+\nZoë Roy\tA", true),
+        ("Name,Grade\nAnn Lee,7", false),
+        ("Lee, A\nRoy, Zoë", false),
+    ] {
+        assert_eq!(doubts(file).contains("grades"), warns, "{file}");
+    }
+    // Printed sheets depend on the name.
+    assert_eq!(students("Alumnos,Nota\nAna,7"), ["Ana, 7"]);
 }

@@ -6,9 +6,11 @@ use crate::read::scan::{Notation, Scanner};
 /// How deep lists and maps in a key are compared by what they mean, and not by how they are written.
 const DEPTH_MAX: u32 = 32;
 
-/// Whether a value is `nil`, or missing.
+/// Whether a value is `nil`, or missing. Some tests, such as Couchbase's, write the keyword `:nil`.
 pub(super) fn is_nil(value: &str) -> bool {
-    value.is_empty() || value.eq_ignore_ascii_case("nil") || value.eq_ignore_ascii_case("null")
+    matches!(value, "" | ":nil")
+        || value.eq_ignore_ascii_case("nil")
+        || value.eq_ignore_ascii_case("null")
 }
 
 /// The items of a vector or a list; `None` if the value is neither.
@@ -92,7 +94,7 @@ fn written(value: &str, notation: Notation, depth: u32) -> String {
     let Some(items) = Scanner::inside(value, notation) else {
         return match scalar(value) {
             Some(Scalar::Text(text)) if value.starts_with('"') => json::text(&text),
-            Some(Scalar::Text(_)) if value.starts_with(':') => value.to_owned(),
+            _ if value.starts_with(':') => value.to_owned(),
             Some(Scalar::Text(symbol)) => ["'", &symbol].concat(),
             // For Clojure, 1.0 is another key than 1.
             Some(Scalar::Number(_)) if value.contains('.') => value.to_owned(),

@@ -311,3 +311,13 @@ fn a_history_with_some_fields_of_porcupine_keeps_its_own_error() {
         r#"{"id":1,"ClientId":0,"kind":"wrote","key":"x","input":1,"value":1,"call":0,"return":1}"#;
     assert!(error_of(text).starts_with("line 1: op: "));
 }
+
+#[test]
+fn the_keyword_nil_is_nil() {
+    let text = "{:process 0 :type :invoke :f :read :value nil}\n{:process 0 :type :ok :f :read :value :nil}";
+    assert_eq!(linearizable(text), Verdict::Yes);
+    assert_ne!(
+        linearizable(&text.replace(":nil", "\":nil\"")),
+        Verdict::Yes
+    );
+}
