@@ -38,7 +38,7 @@ const labels = () => new Map([['puzzles', tr('Puzzle')], ['figures', tr('Known f
 export async function loadCatalogue() {
   const [index, facts] = await Promise.all(['scenarios/index.json', 'gallery/facts.json'].map(read));
   const built = new Map(Object.entries(facts?.stories ?? {}));
-  const own = [...ownStories()].map(([title, versions]) => ({ ...UNKNOWN, file: versions[0].address, address: versions[0].address, title, versions, isOwn: true, chapter: tr('Your stories') }));
+  const own = ownStories().map(({ title, versions }) => ({ ...UNKNOWN, file: versions[0].address, address: versions[0].address, title, versions, isOwn: true, chapter: tr('Your stories') }));
   const listed = list(index?.chapters).flatMap((chapter) => list(chapter?.stories).filter((entry) => text(entry?.file)).map((entry) => ({
     ...UNKNOWN,
     ...factsOf(built.get(entry.file), chapter.folder),

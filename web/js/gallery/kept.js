@@ -9,11 +9,15 @@ export function seenStories() {
   return new Set([...(kept('localStorage', 'replicascope.seen')?.split(' ') ?? []), ...solved]);
 }
 
+/** The title of each text without one: see `crates/text_form/src/plot/system.rs`. */
+const UNTITLED = 'A figure';
+
 /** @typedef {{ address: string, lines: string[] }} Version One text of a story. */
 
 /**
- * The versions of each story that the visitor wrote, by its title, the newest first: see `crates/controls/src/storage/drafts.rs`.
- * @returns {Map<string, Version[]>}
+ * The stories that the visitor wrote, the newest first. Texts with the same title are versions of one story:
+ * see `crates/controls/src/storage/drafts.rs`.
+ * @returns {{ title: string, versions: Version[] }[]}
  */
 export function ownStories() {
   // A tab has stories of its own if the browser has refused to keep them.
@@ -21,9 +25,10 @@ export function ownStories() {
   const stories = new Map();
   for (const story of new Set(all.split('\0'))) {
     const [title, address, ...lines] = story.split('\n');
-    if (address) stories.set(title, [...(stories.get(title) ?? []), { address, lines }]);
+    const key = title === UNTITLED || !title.trim() ? address : title;
+    if (address) stories.set(key, { title, versions: [...(stories.get(key)?.versions ?? []), { address, lines }] });
   }
-  return stories;
+  return [...stories.values()];
 }
 
 /** @param {Version[]} versions */

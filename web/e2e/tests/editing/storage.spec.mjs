@@ -53,6 +53,19 @@ test('two tabs keep each other’s stories and drafts, and the versions of a sto
   expect(String(inflateRawSync(Buffer.from(packed, 'base64url')))).toMatch(/# Try 1\npreset mysql@\d+$/);
 });
 
+test('deleting one untitled story leaves the others', { tag: '@rare' }, async ({ page }) => {
+  for (const name of ['Oslo', 'Lima']) {
+    await toEditor(page);
+    await paste(page, `leader ${name}\nAlice writes x = 1`);
+    await openInPlayer(page);
+  }
+  await choose(page, 'Stories');
+  await expect(ownStories(page)).toHaveCount(2);
+  page.once('dialog', (dialog) => dialog.accept());
+  await page.getByRole('button', { name: /^Delete/ }).first().click();
+  await expect(ownStories(page)).toHaveCount(1);
+});
+
 test('two tabs keep each other’s progress in the lessons', { tag: '@rare' }, async ({ page, context }) => {
   const other = await context.newPage();
   await page.goto('./learn-lag.html');
