@@ -17,8 +17,14 @@
   /** The version of the messages between a page and a figure. */
   const VERSION = 1;
 
-  /** What an attribute is called in the figure's address, where it has another name. */
-  const PARTS = ['src', 'seed', 'at', 'show', 'knobs', 'choices', 'captions', 'play', 'theme', 'lang', 'moves', 'v', 'mode', 'n', 'w', 'r', 'lag', 'whatif', 'preset', 'fix', 'with', 'do'];
+  /** The attributes that set up the playground, and so imply it. */
+  const OF_THE_PLAYGROUND = ['v', 'mode', 'n', 'w', 'r', 'lag', 'whatif', 'what-if', 'preset', 'fix', 'with', 'do'];
+
+  /** The attributes that are parameters of the figure's URL. */
+  const PARTS = ['src', 'seed', 'at', 'show', 'knobs', 'choices', 'captions', 'play', 'theme', 'lang', 'moves', ...OF_THE_PLAYGROUND];
+
+  /** Attributes of frameworks, those of HTML without a property of the same name, and one that Share writes for Compare. */
+  const FOREIGN = /^((data|aria|ng|hx|v|x)-|item|on|_)|[:@.]|^(class|is|key|ref|markdown|exportparts|xmlns|often)$/;
 
   /** The attributes that hold changes: of the run, and of a second one beside it. */
   const CHANGES = ['set', 'beside'];
@@ -263,6 +269,17 @@
     for (const child of [...element.children]) if (child.slot === SLOT && child !== frame) child.remove();
   }
 
+  /**
+   * The attributes that mean nothing to us or to HTML. They go into the URL, so that the figure reports them.
+   * @param {Element} element
+   */
+  function unknownAttributes(element) {
+    const known = new Set(ReplicaScope.observedAttributes);
+    for (const property in HTMLIFrameElement.prototype) known.add(property.toLowerCase());
+    const isUnknown = (/** @type {Attr} */ { name, value }) => value && !known.has(name) && !FOREIGN.test(name) && `${name}=${value}` !== 'view=figure';
+    return [...element.attributes].filter(isUnknown).map(({ name }) => name);
+  }
+
   /** @type {(element: Element, type: string, detail: object) => boolean} */
   const tell = (element, type, detail) => element.dispatchEvent(new CustomEvent(`replica-${type}`, { detail, bubbles: true }));
 
@@ -367,15 +384,16 @@
         this.#packed = packed;
       }
       const inside = this.#inside;
-      const meansFirstStory = inside.text === undefined && OF_A_STORY.some((name) => this.hasAttribute(name));
-      if (!this.#hasSource && !inside.text && !meansFirstStory) {
+      const impliesStory = inside.text === undefined && ([...OF_A_STORY, ...OF_THE_PLAYGROUND].some((name) => this.hasAttribute(name)) || /modes/i.test(this.getAttribute('show')));
+      if (!this.#hasSource && !inside.text && !impliesStory) {
         // A script may give it a story in its next line.
         await Promise.resolve();
         if (isOutdated()) return;
         this.#show();
         // The page may still be loading the text, so this is no error yet.
-        setTimeout(() => isOutdated() || tell(this, 'error', { text: NO_STORY }), PATIENCE_MS);
-        return this.#showNotice(NO_STORY);
+        const text = [NO_STORY, ...unknownAttributes(this).map((name) => `It has no attribute “${name}”.`)].join(' ');
+        setTimeout(() => isOutdated() || tell(this, 'error', { text }), PATIENCE_MS);
+        return this.#showNotice(text);
       }
       // Names may have several words, so nobody can tell where its lines ended.
       if (inside.text && !inside.text.includes('\n') && !JSON_START.test(inside.text)) {
@@ -487,9 +505,9 @@
       if (text) parts.push(`story=${text}`);
       for (const name of CHANGES) {
         // Several changes stand between spaces, as classes do.
-        for (const change of (this.getAttribute(name) ?? '').split(/\s+/)) if (change) parts.push(`${name}=${encodeURI(change).replaceAll('%25', '%').replaceAll('&', '%26')}`);
+        for (const change of (this.getAttribute(name) ?? '').trim().split(/\s+(?=\/)/)) if (change) parts.push(`${name}=${encodeURI(change).replaceAll('%25', '%').replaceAll('&', '%26')}`);
       }
-      for (const name of PARTS) if (this.hasAttribute(name) && !(name === 'src' && this.#packed)) parts.push(part(name, this.getAttribute(name)));
+      for (const name of [...PARTS, ...unknownAttributes(this)]) if (this.hasAttribute(name) && !(name === 'src' && this.#packed)) parts.push(part(name, this.getAttribute(name)));
       const theme = this.hasAttribute('theme') ? undefined : themeAround(this);
       if (theme) parts.push(`theme=${theme}`);
       parts.push('view=figure');

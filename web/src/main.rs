@@ -17,6 +17,7 @@ fn main() {
         return;
     };
     app::panic_message::say_it_in_place();
+    platform::normalize_url();
     platform::restore_theme();
     let app = document
         .get_element_by_id("app")

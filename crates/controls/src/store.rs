@@ -17,6 +17,7 @@ use text::{tr, trn};
 
 use crate::notice::Notice;
 use crate::playback::anchor::Anchor;
+use crate::playback::cached_run::FigureCaption;
 use crate::playback::lamps::EarlierBreaks;
 use crate::playback::speed::Speed;
 pub use crate::playback::state::Playback;
@@ -30,6 +31,8 @@ pub struct PageState {
     pub revision: u32,
     /// The text of the story that was opened last, as it was written.
     pub written: Rc<str>,
+    /// The author's captions, for this run and for changes of it.
+    pub captions: Rc<[FigureCaption]>,
     /// Whether time runs.
     pub playback: Playback,
     /// The revision with which the visitor last asked to see something on the stage, or 0: they played, went to a broken
@@ -276,6 +279,8 @@ pub enum Intent {
     Load(Arc<Scenario>, Rc<str>),
     /// The round that a link has just loaded was made from this value.
     Adopt(Rc<Playground>),
+    /// That link has these captions.
+    Captions(Rc<[FigureCaption]>),
     /// The runs that the visitor has tried in this story before, and the story's text. The current run stays.
     Recall(Branches, Rc<str>),
     /// To a branch. Where the cursor of the run that is left stood is kept.
@@ -300,6 +305,7 @@ impl PageState {
         PageState {
             revision: 0,
             written,
+            captions: Rc::default(),
             speed: Speed::USUAL,
             branches: Branches::of(scenario, seed),
             flows: false,
@@ -533,6 +539,7 @@ impl PageState {
             Intent::Load(scenario, written) => {
                 store.written = written;
                 store.compared.clear();
+                store.captions = Rc::default();
                 store.picture = RunPicture::Stage;
                 store.panel = None;
                 store.tally = Rc::default();
@@ -547,6 +554,7 @@ impl PageState {
             Intent::Adopt(playground) => store
                 .playgrounds
                 .push((Arc::clone(&self.scenario), playground)),
+            Intent::Captions(captions) => store.captions = captions,
             Intent::Recall(branches, written) => {
                 store.branches = branches;
                 store.written = written;

@@ -181,27 +181,26 @@ impl Fragment {
         named.last().map(|(_, value)| value)
     }
 
-    /// What the shared parts say.
-    ///
-    /// # Errors
-    /// One that names the part, its value and what is allowed.
-    pub fn shared(&self) -> Result<SharedParts, String> {
-        let mut shared = SharedParts::default();
+    /// What the shared parts say, and an error for each bad one, with its name, its value and what is allowed.
+    pub fn shared(&self) -> (SharedParts, Vec<String>) {
+        let (mut shared, mut problems) = (SharedParts::default(), Vec::new());
         for (name, value) in self.parts() {
             match (name, value) {
                 ("theme", "auto") => shared.theme = None,
                 ("theme", "light") => shared.theme = Some(Theme::Light),
                 ("theme", "dark") => shared.theme = Some(Theme::Dark),
-                ("theme", _) => return Err(refusal(name, value, "allowed are light, dark, auto")),
-                ("lang", "") => shared.language = None,
-                ("lang", tag) => {
-                    crate::language::catalogues_for(tag).map_err(|why| refusal(name, tag, why))?;
-                    shared.language = Some(tag.to_owned());
+                ("theme", _) => {
+                    problems.push(refusal(name, value, "allowed are light, dark, auto"))
                 }
+                ("lang", "") => shared.language = None,
+                ("lang", tag) => match crate::language::catalogues_for(tag) {
+                    Ok(_) => shared.language = Some(tag.to_owned()),
+                    Err(why) => problems.push(refusal(name, tag, why)),
+                },
                 _ => {}
             }
         }
-        Ok(shared)
+        (shared, problems)
     }
 
     /// The same address with another value for a part, which then comes last. An empty value removes the part.
@@ -257,6 +256,7 @@ fn name_and_value(part: &str) -> (&str, &str) {
 
 /// The error for a part: its name, the start of its value, and what is `allowed`.
 pub fn refusal(name: &str, value: &str, allowed: &str) -> String {
+    let value = decoded(value).unwrap_or_else(|_| value.to_owned());
     let shown: String = value.chars().take(40).collect();
     format!("{name}={shown}: {allowed}")
 }

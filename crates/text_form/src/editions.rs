@@ -5,14 +5,54 @@
 use replication::fixes::RealSystem;
 use replication::scenario::presets::{NEWEST_EDITION, Preset};
 
-use crate::{plot, syntax};
+use crate::syntax::{self, Setting};
+use crate::{Truth, plot};
 
 /// How many mentions of a preset's name are tried, to find the one that sets it.
 const MENTIONS_MAX: usize = 200;
 
-/// All editions, the newest first. The first release had no presets by name.
-pub fn editions() -> impl Iterator<Item = u32> {
-    (2..=NEWEST_EDITION).rev()
+/// The first edition with presets by name, the first with the text form, and the first with its word `preset`.
+const FIRST_IN_JSON: u32 = 2;
+const FIRST_IN_TEXT_FORM: u32 = 3;
+const FIRST_WITH_KEYWORD: u32 = 4;
+
+/// Opens a story that names no edition with the one that makes most of it true. `usual` is its result in the usual edition.
+/// Unless that is true `enough`, `open` is called for each edition, the newest first, and returns `None` if that fails.
+///
+/// Nobody can have written a text for an edition that is older than its syntax. Such an edition would only hide why a line
+/// is false, so it is tried only if no other one opens the text.
+///
+/// # Errors
+/// That of `usual`, if no edition opens the story.
+pub fn best_edition<T, E>(
+    text: &str,
+    usual: Result<(T, Truth), E>,
+    enough: Truth,
+    open: impl Fn(u32) -> Option<(T, Truth)>,
+) -> Result<T, E> {
+    let mut best = usual;
+    for edition in (FIRST_IN_JSON..=NEWEST_EDITION).rev() {
+        let reached = best.as_ref().ok().map(|(_, truth)| *truth);
+        if reached.is_some_and(|truth| truth >= enough || edition < first_edition_of(text)) {
+            break;
+        }
+        if let Some(better) = open(edition).filter(|(_, truth)| Some(*truth) > reached) {
+            best = Ok(better);
+        }
+    }
+    best.map(|(story, _)| story)
+}
+
+/// The edition of the first release that could read the way in which a text names its preset.
+fn first_edition_of(text: &str) -> u32 {
+    let Ok(statements) = syntax::statements(text) else {
+        return FIRST_IN_JSON;
+    };
+    if plot::settings::all(&statements).any(|setting| matches!(setting.it, Setting::Preset(_))) {
+        FIRST_WITH_KEYWORD
+    } else {
+        FIRST_IN_TEXT_FORM
+    }
 }
 
 /// The preset that a text names last, if it names one. Its scenario has only the settings.

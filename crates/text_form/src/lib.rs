@@ -41,10 +41,10 @@ use text::language::in_english;
 
 pub use drag::with_arrival;
 pub use editing::{TokenKind, completions, tokens};
-pub use editions::{edition_of, editions, preset_of, with_edition};
+pub use editions::{best_edition, edition_of, preset_of, with_edition};
 pub use error::TextError;
 pub use mending::{Mend, MendSearch, mend};
-pub use questions::{check_names, questions};
+pub use questions::questions;
 
 /// The version of the form. A text that names none has version 1.
 pub const VERSION: u64 = 1;
@@ -71,6 +71,17 @@ say Bob asked the third copy.
 expect broken linearizable
 ";
 
+/// How much of a text its run makes true, from the least to the most.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Truth {
+    /// An event does not happen as its line says, for example after `gets` or `has`.
+    FalseEvent,
+    /// All events happen, but an `expect` is not met.
+    FalseVerdict,
+    /// Every line is true.
+    True,
+}
+
 /// A text, translated.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -81,8 +92,10 @@ pub struct Compiled {
     pub moments: Vec<(usize, SimTime)>,
     /// The moment of its still picture: its last `say`, or else the end of its last line.
     pub still: SimTime,
-    /// The first `expect` that its run does not meet.
+    /// The first line that its run contradicts.
     pub unmet: Option<TextError>,
+    /// What kind of line that is.
+    pub truth: Truth,
     /// Its replicas, settings, clients and keys in one line, so that an author sees how the text was read.
     pub summary: String,
     surprises: Vec<TextError>,
@@ -123,26 +136,30 @@ pub fn is_text_form(text: &str) -> bool {
 /// # Errors
 /// The first line that can't be read, or that the protocol can't make true.
 pub fn read(text: &str) -> Result<Compiled, TextError> {
-    check_names(text)?;
     let mut figure = read_playable(text)?;
     figure.unmet.take().map_or(Ok(figure), Err)
 }
 
-/// Translates a text that may have been published. It still plays if a monitor has been corrected since, or if
-/// [`check_names`] refuses it today.
+/// Translates a text that may have been published. It plays even if a correction of the engine has made a line false.
 ///
 /// # Errors
-/// The first line that can't be read, or the first event that the protocol can't make true.
+/// The first line that can't be read or run.
 pub fn read_playable(text: &str) -> Result<Compiled, TextError> {
     in_english(|| compile(text))
 }
 
 fn compile(text: &str) -> Result<Compiled, TextError> {
-    let plot = plot::of(text)?;
+    let plot = plot::of(text)
+        .map_err(|error| syntax::fault_with_duration(text, error.line).unwrap_or(error))?;
     let staged = staging::stage(&plot)?;
-    let unmet = match staging::check(&plot, &staged) {
-        Err(false_line) if false_line.event < plot.events.len() => return Err(false_line.error),
-        checked => checked.err().map(|verdict| verdict.error),
+    staging::check_sums(&plot, &staged)?;
+    let (truth, unmet) = match staging::check(&plot, &staged) {
+        Ok(()) => (Truth::True, None),
+        Err(line) if line.event == plot.events.len() => (Truth::FalseVerdict, Some(line.error)),
+        Err(line) => (
+            Truth::FalseEvent,
+            Some(staging::with_timeout_as_cause(text, &plot, &staged, line)),
+        ),
     };
     let last_say = (0..plot.events.len()).rfind(|event| plot.is_say(*event));
     let still = last_say.map_or(staged.over[plot.events.len() - 1], |say| staged.begins[say]);
@@ -153,6 +170,7 @@ fn compile(text: &str) -> Result<Compiled, TextError> {
         scenario: scenario.map_err(|error| plot.located(&error))?,
         summary: summary::of(text, &plot, staged.run.scenario())?,
         unmet,
+        truth,
         surprises: staging::surprises(&plot, &staged),
         moments: lines.zip(staged.over).collect(),
         sources: plot.sources,
@@ -165,7 +183,6 @@ fn compile(text: &str) -> Result<Compiled, TextError> {
 pub fn true_part(text: &str) -> Option<Scenario> {
     /// Syntax, names, events, the scenario and its run.
     const CHECKS: usize = 5;
-    check_names(text).ok()?;
     in_english(|| {
         let mut text = text;
         // The checks come in turns, so the lines above an error may have one that a later check finds.

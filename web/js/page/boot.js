@@ -23,7 +23,7 @@
   /** @param {string} name */
   const key = (name) => `${name}:${location.pathname.replace(/[^/]*$/, '')}`;
   // For the program: see `web/src/platform/mod.rs` and `web/js/page/part.js`.
-  globalThis.replicascopeSite = { read, key, renew };
+  globalThis.replicascopeSite = { read, key, renew, tellAround };
   // The browser has taken the page from its cache, without asking the server.
   if (visit?.transferSize === 0) renew();
 
@@ -41,17 +41,8 @@
     event.preventDefault();
   });
 
-  // The program reads only the fragment. But the lessons take `?lang=`, so people write that here too.
-  const address = new URL(location.href);
-  const language = address.searchParams.get('lang');
-  if (language && !/[#?&]lang=/.test(address.hash)) {
-    address.searchParams.delete('lang');
-    address.hash = `${address.hash || 'playground'}${/\?|^#(?!history=).*=/.test(address.hash) ? '&' : '?'}lang=${encodeURIComponent(language)}`;
-    history.replaceState(null, '', address);
-  }
-
   // Only a figure in somebody else's page needs its styles.
-  if (!program && /[?&]view=figure/.test(location.hash)) {
+  if (!program && /view(%20)*=(%20)*figure/i.test(location.href)) {
     const styles = document.createElement('link');
     styles.rel = 'stylesheet';
     styles.href = new URL('figure.css', document.baseURI).href;

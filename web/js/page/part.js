@@ -12,6 +12,7 @@ export async function startPart(coming, imports) {
   } catch (error) {
     // The site may have been updated since this page was opened.
     await globalThis.replicascopeSite?.renew();
+    globalThis.replicascopeSite?.tellAround({ type: 'error', text: 'A part of the page did not load. Check your connection.' });
     throw error;
   }
 }

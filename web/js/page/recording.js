@@ -22,8 +22,9 @@
     handOver();
   }).observe(app, { attributeFilter: ['data-stage-ready'], childList: true, subtree: true });
 
-  // The recording is of the playground as it begins. `is_opening` in `controls::links::visit` has the same rule.
-  if (/^#?(playground([?&](lang|theme)=[\w-]*)*)?$/.test(location.hash)) {
+  // The recording is of the playground as it begins. `is_opening` in `controls::links::visit` has the same rule, but
+  // only after the parameters of the query have moved to the fragment.
+  if (/^#?(playground([?&](lang|theme)=[\w-]*)*)?$/.test(location.hash) && !/[?&;](mode|n|w|lag|what.?if|preset|fix|view|show)=/i.test(location.search)) {
     runFilm();
     keepMoves();
   } else still.classList.add('elsewhere');

@@ -28,7 +28,7 @@ fn chosen() -> String {
     let kept = || platform::kept_in(&platform::tab_storage()?, KEY);
     let kept = || kept().or_else(|| platform::kept(KEY));
     // The page is first drawn before it follows its address, and a page without a run is not drawn again.
-    let named = || platform::fragment().shared().ok()?.language;
+    let named = || platform::fragment().shared().0.language;
     let first = || named().or_else(kept).unwrap_or_default();
     CHOSEN.with_borrow_mut(|chosen| chosen.get_or_insert_with(first).clone())
 }

@@ -6,18 +6,20 @@ use std::rc::Rc;
 use controls::edits::Edit;
 use controls::judged::EXAMPLE_NAMES;
 use controls::links::address::{self, Address, LinkedMoment, Opened, Play, StorySource};
+use controls::links::host::HostEvent;
 use controls::links::visit::{Visit, VisitTarget};
 use controls::playground::{self, Playground};
 use controls::writing;
 use replication::scenario::Scenario;
-use text::address::{HISTORY_EXAMPLE, PLAYGROUND, Page, Theme};
-use text::language::sentences;
+use text::address::{HISTORY_EXAMPLE, PLAYGROUND, Theme};
+use text::language::{in_english, sentences};
 use text::tr;
 use yew::Callback;
 
 use crate::app::context::AppContext;
 use crate::app::store::Intent;
 use crate::app::{catalogue, language, late, links, stories};
+use crate::components::host;
 use crate::components::translator::in_wanted_language;
 use crate::platform;
 
@@ -34,7 +36,7 @@ pub fn follow_theme(theme: Theme) {
 
 /// Takes on the theme and the language of the address. If they are damaged, [`open`] says so.
 pub fn follow_shared_parts(app: &AppContext) {
-    let shared = platform::fragment().shared().unwrap_or_default();
+    let (shared, _) = platform::fragment().shared();
     if let Some(theme) = HOST_THEME.get().or(shared.theme) {
         platform::show_dark(theme == Theme::Dark);
     }
@@ -56,12 +58,8 @@ pub fn open(app: &AppContext) {
     };
     stories::follow_lecture(app);
     stories::note_opened();
-    if let Some(why) = &visit.damage
-        && stories::is_small()
-        && visit.fragment.name().is_empty()
-    {
-        stories::fail(app, with_problem("This link is damaged.", why));
-        return offer_intact_text(app, &visit);
+    if visit.has_lost_story() && stories::is_small() {
+        return stories::fail(app, with_problems("This link is damaged.", &visit.problems));
     }
     Rc::new(PendingRun {
         app: app.clone(),
@@ -211,9 +209,7 @@ impl PendingRun {
         if app.store().name != opened.name {
             app.rename(app.store().id, opened.name.clone());
         }
-        app.player()
-            .cached_mut()
-            .set_captions(opened.captions.clone());
+        app.set_captions(&opened.captions);
         if let Some(story) = &opened.told {
             app.player().tell_like(story.clone());
         }
@@ -229,7 +225,10 @@ impl PendingRun {
             None => {}
         }
         let (made, checked) = (address.made, app.clone());
-        let (damage, visit) = (damage_words(visit), visit.clone());
+        let damage = damage_words(visit, &opened.problems);
+        if let Some(text) = in_english(|| damage_words(visit, &opened.problems)) {
+            host::say(&HostEvent::Error { text });
+        }
         let plays = visit.plays;
         app.player().once_there(Callback::from(move |()| {
             let differs = |made: address::Made| {
@@ -241,7 +240,6 @@ impl PendingRun {
                 checked.offer_text(in_editor);
             } else if let Some(why) = about_link {
                 checked.complain(why);
-                offer_intact_text(&checked, &visit);
             }
         }));
         if let Some(link) = &address.often {
@@ -260,16 +258,6 @@ impl PendingRun {
         } else if address.play == Play::Seen && !was_playing {
             // Where nobody sees it, time stands still.
             app.play_alone();
-        }
-    }
-}
-
-/// If another part of a link is wrong, its story may still be whole.
-fn offer_intact_text(app: &AppContext, visit: &Visit) {
-    if let Some(packed) = visit.fragment.part("story") {
-        let address = format!("{}?story={packed}", Page::Write.name());
-        if Address::read(&address).is_ok() {
-            app.offer_text(&address);
         }
     }
 }
@@ -294,26 +282,35 @@ fn missing_words(story: &StorySource, path: &str) -> String {
 
 /// Says what is wrong with the address of a page, if anything is.
 fn report_damage(page: &AppContext, visit: Visit) {
-    if visit.damage.is_some() {
+    if !visit.problems.is_empty() {
         let app = page.clone();
         in_wanted_language(page, move || {
-            app.complain(damage_words(&visit).unwrap_or_default())
+            app.complain(damage_words(&visit, &[]).unwrap_or_default())
         });
     }
 }
 
-fn damage_words(visit: &Visit) -> Option<String> {
-    let sentence = match visit.target {
-        VisitTarget::Page(_) => tr!("This link is damaged."),
-        VisitTarget::Run(_) if visit.fragment.name().is_empty() => tr!(
+/// Names the bad parameters of a visit, and those that its story has `rejected`.
+fn damage_words(visit: &Visit, rejected: &[String]) -> Option<String> {
+    let sentence = if visit.has_lost_story() {
+        tr!(
             "This link is damaged, and its own story can’t be read. You see the first story of this site instead."
-        ),
-        VisitTarget::Run(_) => tr!("This link is damaged, so only its story opens."),
+        )
+    } else {
+        tr!("A part of this link was not used.")
     };
-    Some(with_problem(sentence, visit.damage.as_ref()?))
+    let problems = [&visit.problems, rejected].concat();
+    (!problems.is_empty()).then(|| with_problems(sentence, &problems))
 }
 
-/// A sentence, and then the reader's error, which is English in every language.
-fn with_problem(sentence: &str, why: &str) -> String {
-    sentences(&[sentence, &format!("The problem: {why}.")])
+/// A sentence, and then the first errors of the parser, which are English in every language.
+fn with_problems(sentence: &str, problems: &[String]) -> String {
+    const SHOWN_MAX: usize = 5;
+    let shown = problems[..problems.len().min(SHOWN_MAX)].join(". ");
+    let end = if problems.len() > SHOWN_MAX {
+        " …"
+    } else {
+        "."
+    };
+    sentences(&[sentence, &(shown + end).replace("?.", "?")])
 }

@@ -195,6 +195,7 @@ fn use_address(app: &AppContext) -> Option<Page> {
     });
     let (app, turned) = (app.clone(), asked.setter());
     use_listener(web_sys::window, "hashchange", move |_| {
+        platform::normalize_url();
         turned.set(platform::fragment().page());
         if stories::follow_panel(&app) {
             return;

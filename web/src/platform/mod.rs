@@ -273,6 +273,24 @@ pub fn fragment() -> Fragment {
     Fragment::of_hash(&hash.unwrap_or_default())
 }
 
+/// Rewrites the URL in its normal form. Call it before anything reads a new URL.
+pub fn normalize_url() -> Option<()> {
+    let window = web_sys::window()?;
+    let (search, typed) = (window.location().search().ok()?, fragment());
+    let (query, normal) =
+        controls::links::address::normalize(search.trim_start_matches('?'), &typed);
+    if normal == typed {
+        return None;
+    }
+    let mark = if query.is_empty() { "" } else { "?" };
+    let url = format!("{}{mark}{query}#{normal}", site().split('?').next()?);
+    window
+        .history()
+        .ok()?
+        .replace_state_with_url(&JsValue::NULL, "", Some(&url))
+        .ok()
+}
+
 /// The address of the page without that.
 pub fn site() -> String {
     let location = web_sys::window().and_then(|window| window.location().href().ok());

@@ -5,10 +5,11 @@ use std::path::Path;
 
 use replication::primitives::time::SimTime;
 use replication::scenario::limits::FILE_BYTES;
+use replication::scenario::presets::NEWEST_EDITION;
 use replication::scenario::{Scenario, ScenarioError};
 use replication::warning::{self, Warning};
 use text::file::Unreadable;
-use text_form::{Compiled, TextError};
+use text_form::{Compiled, TextError, Truth};
 
 use crate::arguments::SeedChoice;
 use crate::input::stories::{self, EntryKind};
@@ -29,6 +30,19 @@ impl ScenarioFile {
     /// How it was read, if it is in the text form.
     pub fn summary(&self) -> Option<&str> {
         Some(&self.figure.as_ref()?.summary)
+    }
+
+    /// Says which event its run contradicts, if any. An unmet `expect` is part of the scenario, and is checked with that.
+    pub fn false_event(&self) -> Option<String> {
+        let figure = self
+            .figure
+            .as_ref()
+            .filter(|figure| figure.truth == Truth::FalseEvent)?;
+        Some(format!("line {} is false", figure.unmet.as_ref()?.line))
+    }
+
+    fn unmet(&self) -> Option<Refusal> {
+        self.figure.as_ref()?.unmet.clone().map(Refusal::TextForm)
     }
 
     /// The moment of its still picture, if it is in the text form.
@@ -83,36 +97,39 @@ pub fn load(file: &OsStr) -> Result<ScenarioFile, String> {
             &shown(file),
             questions.iter().map(|it| excerpt::in_text_form(it, &text)),
         );
-        text_form::check_names(&text)
-            .map_err(|error| refused(excerpt::in_text_form(&error, &text)))?;
     }
-    let source = match read(&text, is_text_form) {
-        Ok(source) => source,
-        Err(refusal) => {
-            let why = refusal.in_words(&text);
-            let (preset, source) =
-                with_older_edition(&text, is_text_form).ok_or_else(|| refused(why.clone()))?;
-            let said = format!(
-                "this runs with {preset}, an older edition of its preset. To keep that, write {preset} in the file. The newest edition rejects it: {why}"
-            );
-            warn_of(&shown(file), [said]);
-            ScenarioFile {
-                older_preset: Some(preset),
-                ..source
-            }
-        }
+    let newest = read(&text, is_text_form);
+    let objection = match &newest {
+        Ok((source, _)) => source.unmet(),
+        Err(refusal) => Some(refusal.clone()),
     };
-    let doubt = match &source.figure {
-        Some(figure) => figure
-            .unmet
-            .clone()
-            .map(|unmet| Refusal::TextForm(unmet).in_words(&source.text)),
-        None => warning::of_text(&text).map(|doubt| doubt.to_string()),
+    let older = |edition| {
+        let text = text_form::with_edition(&text, edition).filter(|_| edition < NEWEST_EDITION)?;
+        let (mut source, truth) = read(&text, is_text_form).ok()?;
+        source.older_preset = text_form::preset_of(&text);
+        Some((source, truth))
+    };
+    let source = text_form::best_edition(&text, newest, Truth::FalseVerdict, older)
+        .map_err(|refusal| refused(refusal.in_words(&text)))?;
+    if let Some((preset, objection)) = source.older_preset.as_ref().zip(objection) {
+        let why = objection.in_words(&text);
+        warn_of(
+            &shown(file),
+            [format!(
+                "this runs with {preset}, an older edition of its preset. To keep that, write {preset} in the file. The newest edition rejects it: {why}"
+            )],
+        );
+    }
+    let doubt = if is_text_form {
+        source.unmet().map(|unmet| unmet.in_words(&source.text))
+    } else {
+        warning::of_text(&text).map(|doubt| doubt.to_string())
     };
     warn_of(&shown(file), doubt);
     Ok(source)
 }
 
+#[derive(Clone)]
 enum Refusal {
     TextForm(TextError),
     Json(ScenarioError),
@@ -138,7 +155,7 @@ impl Refusal {
     }
 }
 
-fn read(text: &str, is_text_form: bool) -> Result<ScenarioFile, Refusal> {
+fn read(text: &str, is_text_form: bool) -> Result<(ScenarioFile, Truth), Refusal> {
     let (scenario, figure) = if is_text_form {
         let figure = text_form::read_playable(text).map_err(Refusal::TextForm)?;
         (figure.scenario.clone(), Some(figure))
@@ -148,23 +165,16 @@ fn read(text: &str, is_text_form: bool) -> Result<ScenarioFile, Refusal> {
             None,
         )
     };
-    Ok(ScenarioFile {
-        scenario,
-        text: text.to_owned(),
-        figure,
-        older_preset: None,
-    })
-}
-
-/// The newest of the older editions of its preset that accepts a text.
-fn with_older_edition(text: &str, is_text_form: bool) -> Option<(String, ScenarioFile)> {
-    text_form::editions().skip(1).find_map(|edition| {
-        let text = text_form::with_edition(text, edition)?;
-        Some((
-            text_form::preset_of(&text)?,
-            read(&text, is_text_form).ok()?,
-        ))
-    })
+    let truth = figure.as_ref().map_or(Truth::True, |figure| figure.truth);
+    Ok((
+        ScenarioFile {
+            scenario,
+            text: text.to_owned(),
+            figure,
+            older_preset: None,
+        },
+        truth,
+    ))
 }
 
 /// A text that begins with a mistake does not show its form. Then the ending of its file does, or a line that names replicas.

@@ -132,3 +132,26 @@ fn keys(output: &str) -> Vec<Json> {
         .map(key)
         .collect()
 }
+
+#[test]
+fn a_false_event_fails_check_but_is_drawn_and_no_ancient_edition_hides_it() {
+    let picture = format!("{}/false-event.svg", env!("CARGO_TARGET_TMPDIR"));
+    for lines in [
+        "preset postgresql  fencing; A crashes; cut A from B, C; A restarts; Ann writes x = 1 gets done",
+        "preset patroni  fencing; cut A from B, C; wait; Ann writes x = 1 via A gets refused",
+        "preset kafka; B crashes; Ann writes x = 1 gets done",
+    ] {
+        let text = format!("leader A followers B, C; {lines}").replace("; ", "\n");
+        for (arguments, exit) in [
+            (&["check", "-"][..], 1),
+            (&["picture", "-", "-o", &picture], 0),
+        ] {
+            let given = replicascope(arguments, text.as_bytes());
+            assert_eq!(given.exit, Some(exit), "{given:?}");
+            assert!(
+                given.stderr.contains("Ann gets") && !given.stderr.contains("edition"),
+                "{given:?}"
+            );
+        }
+    }
+}

@@ -87,7 +87,7 @@ fn bad_input_gets_one_sentence() {
         given.stderr
     };
     expect![[r#"
-        replicascope: standard input: line 1: it does not have write_lag, flush_lag and replay_lag. Paste the answer to: SELECT application_name, write_lag, flush_lag, replay_lag FROM pg_stat_replication
+        replicascope: standard input: line 1: it does not have write_lag, flush_lag and replay_lag. Paste the answer to: SELECT application_name, client_addr, write_lag, flush_lag, replay_lag FROM pg_stat_replication
     "#]].assert_eq(&refusal(&["lag", "-"], b"hello"));
     expect![[r#"
         replicascope: --rtt: "-1" is not allowed: 0 to 60000 ms, decimals

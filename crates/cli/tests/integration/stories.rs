@@ -59,7 +59,10 @@ fn the_text_form_runs_as_its_translation_does_and_a_wrong_line_is_shown() {
     assert!(json.starts_with('{'), "{json}");
     assert_eq!(run(json.as_bytes()).stdout, run(text.as_bytes()).stdout);
     let wrong = run(text.replace("gets nothing", "gets Hello").as_bytes());
-    assert_eq!((wrong.exit, &*wrong.stdout), (Some(2), ""));
+    assert_eq!(
+        (wrong.exit, &wrong.stdout),
+        (Some(1), &run(text.as_bytes()).stdout)
+    );
     assert!(
         wrong.stderr.contains("line 7, column 35: ") && wrong.stderr.contains(" ^^^^^\n"),
         "{wrong:?}"

@@ -27,6 +27,9 @@ pub fn caption(watched: &Watched, lit: Option<&AnyViolation>) -> Caption {
         mode: Setup::of(cached.run.scenario()).mode,
     };
     let (run, index) = (narrator.run, narrator.index);
+    if let Some(own) = scene::figure_caption(run, index) {
+        return own;
+    }
     // In a round of 1.0 or 1.1, people go on after the episode.
     let episode = cached
         .episode

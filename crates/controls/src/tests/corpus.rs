@@ -7,11 +7,11 @@ use replication::run;
 use replication::scenario::Scenario;
 use replication::scenario::presets::NEWEST_EDITION;
 use replication::trace::fingerprint;
-use text::address::{Fragment, PLAYGROUND};
+use text::address::{Fragment, PLAYGROUND, encoded};
 use trials::Published;
 
 use crate::links::address::{
-    Address, LinkedMoment, SavedStory, StorySource, of_whole_run, open_saved,
+    Address, LinkedMoment, SavedStory, StorySource, normalize, of_whole_run, open_saved,
 };
 use crate::links::visit::run_of;
 use crate::playground;
@@ -24,7 +24,7 @@ const UNRECORDED: u32 = 5;
 /// The stories that are false since a preset was corrected. All others must run with the edition of 1.1.0.
 const NEED_THEIR_EDITION: &[&str] = &["1.0.0 no catch-up", "1.0.0 no catch-up, as a verdict"];
 
-/// The presets that were corrected after 1.1.0. Only their links say that they run with its edition.
+/// The presets that were corrected after 1.1.0. Their links say that they run with its edition, if that matters.
 const CORRECTED: [&str; 4] = [
     "patroni",
     "mysql-group-replication",
@@ -33,8 +33,10 @@ const CORRECTED: [&str; 4] = [
 ];
 
 fn of_link(link: &str) -> Address {
-    let (address, damage) = run_of(&Fragment::of_hash(link.split_once('#').unwrap().1));
-    assert_eq!(damage, None, "{link}");
+    let fragment = Fragment::of_hash(link.split_once('#').unwrap().1);
+    assert_eq!(normalize("", &fragment).1, fragment);
+    let (address, problems) = run_of(&fragment);
+    assert_eq!(problems, [""; 0], "{link}");
     address
 }
 
@@ -68,7 +70,8 @@ fn of_element(html: &str) -> Address {
             "title" => {}
             "story" => story = value,
             "text" => parts += &format!("story={value}&"),
-            _ => parts.extend(value.split(' ').map(|one| format!("{name}={one}&"))),
+            "set" | "beside" => parts.extend(value.split(' ').map(|one| format!("{name}={one}&"))),
+            _ => parts += &format!("{name}={}&", encoded(&value)),
         }
     }
     of_link(&format!("#{story}?{parts}view=figure"))
@@ -83,7 +86,10 @@ fn text_of(address: &Address) -> &str {
 }
 
 fn open(published: &Published, address: &Address, text: &str) -> SavedStory {
-    open_saved(address, text).unwrap_or_else(|why| panic!("{}: {why}", published.label()))
+    let saved =
+        open_saved(address, text).unwrap_or_else(|why| panic!("{}: {why}", published.label()));
+    assert_eq!(saved.opened.problems, [""; 0], "{}", published.label());
+    saved
 }
 
 fn fingerprint_of(scenario: &Arc<Scenario>) -> String {
@@ -115,7 +121,14 @@ fn each_story_opens_and_gives_its_run_under_its_edition() {
             let mut saved = open(&story, &address, text_of(&address));
             match text_form::preset_of(text_of(&address)) {
                 Some(name) if CORRECTED.contains(&&*name) => {
-                    assert_eq!(saved.older_preset, Some(format!("{name}@{UNRECORDED}")))
+                    let newest =
+                        text_form::with_edition(text_of(&address), NEWEST_EDITION).unwrap();
+                    let differs = fingerprint_of(&open(&story, &address, &newest).opened.scenario)
+                        != fingerprint_of(&saved.opened.scenario);
+                    assert_eq!(
+                        saved.older_preset,
+                        differs.then(|| format!("{name}@{UNRECORDED}"))
+                    );
                 }
                 _ => older.extend(saved.edition_notice().map(|_| story.label())),
             }
@@ -141,10 +154,7 @@ fn a_new_link_records_the_edition_that_its_run_has() {
     for (label, preset) in [
         ("1.0.0 no catch-up", "mongodb-w1@4".to_owned()),
         ("1.1.0 etcd: write", format!("etcd@{NEWEST_EDITION}")),
-        (
-            "1.1.0 patroni: failover in JSON",
-            format!("patroni@{UNRECORDED}"),
-        ),
+        ("1.1.0 patroni: write", format!("patroni@{NEWEST_EDITION}")),
     ] {
         let story = all.iter().find(|story| story.label() == label).unwrap();
         let SavedStory { opened, text, .. } = open(story, &Address::default(), story.field("text"));
@@ -173,7 +183,8 @@ fn each_link_of_the_playground_keeps_its_run_and_its_controls() {
             (of_frame(made.field("frame")), "figure_fingerprint"),
             (of_element(made.field("element")), "figure_fingerprint"),
         ] {
-            let scenario = open(&made, &address, text_of(&address)).opened.scenario;
+            let opened = open(&made, &address, text_of(&address)).opened;
+            let scenario = opened.scenario;
             assert_eq!(
                 fingerprint_of(&scenario),
                 made.field(expected),
@@ -181,7 +192,9 @@ fn each_link_of_the_playground_keeps_its_run_and_its_controls() {
                 made.label()
             );
             // The next click starts from the same sliders, settings and faults.
-            let next = playground::Playground::of_document(&scenario, scenario.seed)
+            let next = opened
+                .playground
+                .or_else(|| playground::Playground::of_document(&scenario, scenario.seed))
                 .unwrap()
                 .scenario();
             let kept = |round: &Scenario| {

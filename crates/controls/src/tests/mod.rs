@@ -10,4 +10,5 @@ mod replays;
 pub(crate) mod sequences;
 pub(crate) mod shipped;
 mod stories;
+mod typed_urls;
 pub(crate) mod visitor;

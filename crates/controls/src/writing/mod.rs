@@ -17,7 +17,7 @@ use replication::run::Run;
 use replication::scenario::Scenario;
 use replication::trace::Kind;
 pub use text::file::tidy;
-use text_form::{Compiled, TextError};
+use text_form::{Compiled, TextError, Truth};
 pub use text_form::{EXAMPLE, EXTENSION, Mend, MendSearch, is_text_form, true_part};
 
 use crate::editing::lints;
@@ -32,7 +32,7 @@ pub struct Problem {
     pub span: Range<usize>,
     /// What it is. It begins with the line, if it has one.
     pub message: String,
-    /// Whether the text can't run. Otherwise it is only a warning.
+    /// Whether the text can't run, or an event of it is false. Otherwise it is only a warning.
     pub is_error: bool,
 }
 
@@ -95,15 +95,14 @@ pub fn still_of(text: &str, shown: &Scenario) -> Option<SimTime> {
         .then_some(figure.still)
 }
 
-/// The first name in a text that looks like a mistake, as a sentence.
-pub fn question(text: &str) -> Option<String> {
-    let first = is_text_form(text).then(|| first_question(text));
-    Some(format!("Check the text of this figure, {}.", first??).replace("?.", "?"))
+/// The false line of a text, or else its first name that looks like a mistake, as a sentence.
+pub(crate) fn notice(text: &str, figure: &Compiled) -> Option<String> {
+    let first = figure.unmet.clone().or_else(|| first_question(text))?;
+    Some(format!("Check the text of this figure, {first}.").replace("?.", "?"))
 }
 
 fn first_question(text: &str) -> Option<TextError> {
-    let refused = text_form::check_names(text).err();
-    refused.or_else(|| text_form::questions(text).into_iter().next())
+    text_form::questions(text).into_iter().next()
 }
 
 /// What an editor marks in a text: its error, if it has one, and what its author probably did not mean. This runs the scenario.
@@ -167,7 +166,7 @@ impl Written {
                 figure: None,
             });
         }
-        let figure = text_form::check_names(text).and_then(|()| text_form::read_playable(text));
+        let figure = text_form::read_playable(text);
         let figure = figure.map_err(|error| Problem::of(&error, true))?;
         let (mut moments, mut start, mut at) = (Vec::new(), 0, SimTime::ZERO);
         for (place, line) in text.split('\n').enumerate() {
@@ -207,7 +206,7 @@ impl Written {
         Some(&self.figure.as_ref()?.summary)
     }
 
-    /// Whether it has a line with an `expect` that its run does not meet.
+    /// Whether it has a line that its run contradicts.
     pub fn has_unmet_line(&self) -> bool {
         self.figure
             .as_ref()
@@ -220,11 +219,12 @@ impl Written {
         };
         // A point after thousands is a slip only in JSON.
         let doubts = figure.doubts(&lints::warnings(&self.scenario, ""));
-        figure
+        let unmet = figure
             .unmet
             .iter()
-            .chain(&doubts)
-            .map(|it| Problem::of(it, false))
+            .map(|line| Problem::of(line, figure.truth == Truth::FalseEvent));
+        unmet
+            .chain(doubts.iter().map(|doubt| Problem::of(doubt, false)))
             .collect()
     }
 }

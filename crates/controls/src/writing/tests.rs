@@ -190,3 +190,15 @@ fn places_are_counted_as_browsers_count() {
     let marked = &hints::diagnostics(text, &[problem])[0];
     assert_eq!([&marked["from"], &marked["to"]], [3, 4]);
 }
+
+fn question(text: &str) -> Option<String> {
+    notice(text, &read_with_figure(text).ok()?.1?)
+}
+
+#[test]
+fn a_false_line_plays_with_a_notice_and_is_marked() {
+    let text = "leader A\nAnn writes x = 1\nA has x = 2";
+    assert!(question(text).unwrap().contains("line 3: A has 1, not 2"));
+    let written = Written::read(text);
+    assert!(written.is_ok() && problems(text, &written)[0].is_error);
+}

@@ -215,6 +215,9 @@ fn stopped(sentence: &str) -> String {
 /// The same for one of two runs side by side, which have no narrator. A story only has its first sentence at the start, its
 /// words for a broken promise, and its result at the end.
 pub fn state_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> Caption {
+    if let Some(own) = figure_caption(run, index) {
+        return own;
+    }
     let names = stage_names(run, index);
     let now = Moment::of(run, index).with_names(&names);
     match subject(&now, index, focus) {
@@ -323,6 +326,23 @@ pub fn promise_rows(run: &dyn Run, index: &SceneIndex) -> Vec<PromiseRow> {
     run.scenario().promises().map(row).collect()
 }
 
+/// What the author of a figure says at the cursor, if anything.
+pub fn figure_caption(run: &dyn Run, index: &SceneIndex) -> Option<Caption> {
+    index.captions.first()?;
+    let (headline, rest) = first_sentence(figure_line(&Moment::of(run, index), index)?.say);
+    Some(Caption {
+        headline: stopped(headline),
+        text: rest.to_owned(),
+    })
+}
+
+fn figure_line<'a>(now: &Moment<'a>, index: &'a SceneIndex) -> Option<NarrationLine<'a>> {
+    let holds = |line: &NarrationLine<'_>| line.has_come(now) && !now.has_changed_since(line.at);
+    figure_lines(now.run, index)
+        .filter(holds)
+        .max_by_key(|line| line.at)
+}
+
 /// A figure's own caption comes first, and then a violation that is red. Otherwise it is the last line or the last broken promise.
 /// Each holds until the stage changes.
 fn subject<'a>(
@@ -330,11 +350,7 @@ fn subject<'a>(
     index: &'a SceneIndex,
     focus: Option<&'a AnyViolation>,
 ) -> Subject<'a> {
-    let holds = |line: &NarrationLine<'_>| line.has_come(now) && !now.has_changed_since(line.at);
-    if let Some(line) = figure_lines(now.run, index)
-        .filter(holds)
-        .max_by_key(|line| line.at)
-    {
+    if let Some(line) = figure_line(now, index) {
         return Subject::Line(line);
     }
     // If one record sets off several lines, the last one in the list counts.

@@ -10,7 +10,7 @@ use serde_json::Value as Json;
 
 use super::draft::{Draft, Edit};
 use crate::plot::{self, Event, Plot};
-use crate::staging::{Staged, Story};
+use crate::staging::{self, Staged, Story};
 use crate::syntax::words::{self, NUMBERS, SWITCHES};
 use crate::syntax::{self, Fate, Reply, Setting, Statement, System, spelled_key, spelled_name};
 
@@ -40,7 +40,8 @@ pub(super) struct Events<'a> {
 
 impl Events<'_> {
     pub fn all(&self) -> Candidates {
-        let mut all = self.takeovers();
+        let mut all = Vec::from_iter(self.takeover().map(|edit| (EVENT_COST + 1, edit)));
+        all.extend(self.longer_timeouts());
         let is_place = |event: &usize| *event == self.event || self.begins_a_step(*event);
         let places = (1..=self.event).rev().filter(is_place).take(PLACES_MAX);
         for (place, cost) in places.zip(EVENT_COST..) {
@@ -176,26 +177,35 @@ impl Events<'_> {
         }
     }
 
-    /// A successor for a leader that has stopped.
-    fn takeovers(&self) -> Candidates {
-        let now = self.staged.begins[self.event];
-        if self.plot.system != System::OneLeader
-            || !self.story.has_stopped(self.story.leader(now), now)
-        {
+    /// A successor for a leader that has stopped: the replica to which the author sends the false write.
+    fn takeover(&self) -> Option<Edit> {
+        let Event::Operation(operation) = &self.plot.events.get(self.event)?.it else {
+            return None;
+        };
+        let (op, now) = (operation.op, self.staged.begins[self.event]);
+        let name = self.plot.document["clients"][usize::from(op.client.0)]["does"]
+            [op.number as usize]["via"]
+            .as_str()?;
+        let needs_leader = self.plot.system == System::OneLeader
+            && operation.is_routed
+            && operation.change.is_some()
+            && self.story.has_stopped(self.story.leader(now), now);
+        needs_leader.then(|| {
+            self.line_before(
+                self.event,
+                format!("{} {}", spelled_name(name), words::TAKES_OVER[0]),
+            )
+        })
+    }
+
+    /// More time for a client that gives up, unless the author has chosen its timeout.
+    fn longer_timeouts(&self) -> Candidates {
+        if !self.plot.document["network"]["client_timeout_ms"].is_null() {
             return Vec::new();
         }
-        let named = &self.entry(self.event)["promote"];
-        // Before the author's own "takes over", a wait would hide that another replica leads first.
-        let cost = if named.is_null() {
-            EVENT_COST + 1
-        } else {
-            EVENT_COST - 1
-        };
-        let copies = (0..).map(NodeId).zip(&self.plot.cast.copies);
-        copies
-            .filter(|(copy, name)| named != *name && !self.story.has_stopped(*copy, now))
-            .map(|(_, name)| format!("{} {}", spelled_name(name), words::TAKES_OVER[0]))
-            .map(|line| (cost, self.line_before(self.event, line)))
+        let lines = staging::longer_timeouts(self.plot, self.story, self.event);
+        (UNDOING_COST + 1..)
+            .zip(lines.into_iter().map(|line| self.line_before(0, line)))
             .collect()
     }
 

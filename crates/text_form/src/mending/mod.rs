@@ -9,7 +9,8 @@ mod draft;
 use std::collections::BTreeMap;
 use std::fmt;
 
-use replication::trace::Outcome;
+use replication::primitives::time::SimTime;
+use replication::trace::{Kind, Outcome};
 use text::language::in_english;
 
 use crate::plot::{self, Event, Message, Plot};
@@ -67,6 +68,8 @@ pub struct MendSearch {
     own_posthumous: Vec<Message>,
     /// The [`late_answers`] of the author's own text.
     own_late_answers: Vec<usize>,
+    /// The [`unnamed_leaders`] of the author's own text.
+    own_unnamed_leaders: usize,
     best: Option<(Progress, Draft)>,
 }
 
@@ -92,7 +95,7 @@ impl MendSearch {
     /// Nothing runs yet.
     pub fn new(text: &str) -> Self {
         let mut search = MendSearch::default();
-        if text.len() <= crate::BYTES_MAX && crate::check_names(text).is_ok() {
+        if text.len() <= crate::BYTES_MAX {
             search
                 .queue
                 .insert((0, 0), (Draft::of(text), Progress::NoRun));
@@ -149,7 +152,17 @@ impl MendSearch {
             self.refused_line = progress.false_line().unwrap_or_default();
             self.own_posthumous = posthumous;
             self.own_late_answers = late;
+            // If the wrong replica takes over in the false line, an edit must not make a leader of that one.
+            let takeover = false_line.as_ref().map(|line| line.event).filter(|event| {
+                matches!(
+                    plot.events.get(*event).map(|event| &event.it),
+                    Some(Event::Scripted(_))
+                )
+            });
+            self.own_unnamed_leaders =
+                unnamed_leaders(&plot, &story, takeover.map(|event| staged.begins[event]));
         } else if progress < before
+            || unnamed_leaders(&plot, &story, None) > self.own_unnamed_leaders
             || !late.iter().all(|line| self.own_late_answers.contains(line))
             || !posthumous
                 .iter()
@@ -193,6 +206,19 @@ impl MendSearch {
             }
         }
     }
+}
+
+/// How often a replica is promoted that no “takes over” names. A text without such a line leaves the choice to the protocol.
+fn unnamed_leaders(plot: &Plot, story: &Story<'_>, before: Option<SimTime>) -> usize {
+    let script = plot.document["script"].as_array().into_iter().flatten();
+    let named = Vec::from_iter(script.filter_map(|entry| entry["promote"].as_str()));
+    let is_unnamed = |kind| matches!(kind, Kind::Promoted { node, .. } if !named.contains(&plot.cast.name(node)));
+    story
+        .records
+        .iter()
+        .take_while(|record| before.is_none_or(|end| record.at < end))
+        .filter(|record| !named.is_empty() && record.at.0 > 0 && is_unnamed(record.kind))
+        .count()
 }
 
 /// The lines with a write that "gets done", but only after the next operation or `has`. Such a line counts as true, but an

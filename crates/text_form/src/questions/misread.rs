@@ -1,4 +1,6 @@
-//! What stands among the names of the replicas, but is plainly no name: a negation, a setting or a range.
+//! Replicas that no other line uses, and whose names look like a negation, a setting, a preset or a range.
+
+use replication::scenario::presets::Preset;
 
 use super::mentions::Mentions;
 use crate::error::{TextError, quoted};
@@ -16,7 +18,13 @@ const OTHER_SETTINGS: &[&str] = &[
     "lease", "leases", "gossip", "enable", "enabled",
 ];
 
-/// An error for each such name.
+/// Words that people put before a setting.
+const INTRODUCERS: &[&str] = &[
+    "using", "use", "uses", "with", "mode", "fully", "full", "skip", "always", "only", "plus",
+    "protocol",
+];
+
+/// A warning for each such name.
 pub(super) fn all(
     text: &str,
     statements: &[Spanned<Statement>],
@@ -28,16 +36,15 @@ pub(super) fn all(
     else {
         return Vec::new();
     };
-    let error = |copy: &Word| {
+    let warning = |copy: &Word| {
         let touches = |setting: &Spanned<Setting>| {
             let gap = text.get(copy.span.end..setting.span.start);
-            matches!(setting.it, Setting::Switch(_))
-                && gap.is_some_and(|gap| gap.chars().count() == 1 && gap.trim().is_empty())
+            gap.is_some_and(|gap| gap.chars().count() == 1 && gap.trim().is_empty())
         };
         let name = Name {
             text: &copy.it,
             first: &copies.it[0].it,
-            touches_a_switch: settings.iter().any(touches),
+            touches_a_setting: settings.iter().any(touches),
         };
         let why = if name.is_negation() {
             "It turns nothing off: a setting that is not named is off, unless a preset has it. Leave it out, or use “set”."
@@ -47,7 +54,18 @@ pub(super) fn all(
             "For the setting, leave out the comma before it."
         } else if name.has_other_setting() {
             "The text form has no such setting. Lines such as “x = 1 reaches Pune” make a copy late, “merge” gives CRDTs, and “set” sets any field."
-        } else if name.is_range() {
+        } else if name.introduces_setting() {
+            "A setting needs no word before it, and one that is not named is off."
+        } else if name.is_preset() {
+            "For the real system, write “preset” before its name."
+        } else if is_range(name.text)
+            && copies
+                .it
+                .iter()
+                .filter(|other| range_ends(&other.it).is_some())
+                .count()
+                <= 1
+        {
             "For several, put commas between their names, or write their number in digits."
         } else {
             return None;
@@ -59,7 +77,7 @@ pub(super) fn all(
         .it
         .iter()
         .filter(|copy| mentions.is_unconfirmed(copy))
-        .filter_map(error)
+        .filter_map(warning)
         .collect()
 }
 
@@ -67,8 +85,8 @@ struct Name<'a> {
     text: &'a str,
     /// The first name of its list, which shows how the author writes names.
     first: &'a str,
-    /// Whether a setting without a number follows after a single space.
-    touches_a_switch: bool,
+    /// Whether a setting follows after a single space.
+    touches_a_setting: bool,
 }
 
 fn is_among(word: &str, list: &[&str]) -> bool {
@@ -105,10 +123,11 @@ impl Name<'_> {
         let parts = Vec::from_iter(self.text.split(' '));
         parts.iter().any(is_joined)
             || match parts[..] {
-                [.., last] if negates(last) && self.touches_a_switch => true,
+                [.., last] if negates(last) && self.touches_a_setting => true,
                 [only] => negates(only) && (self.stands_out() || only.len() > 3),
                 [first, .., last] => {
-                    negates(first) && !last.contains(is_digit) || is_among(last, OFF)
+                    negates(first) && (self.stands_out() || is_setting(&parts[1..].join(" ")))
+                        || is_among(last, OFF)
                 }
                 [] => false,
             }
@@ -149,19 +168,49 @@ impl Name<'_> {
         })
     }
 
-    /// "F1-F4", "F1..4", "A–E" or "…". But "db1-2" and "eu-1" are names.
-    fn is_range(&self) -> bool {
-        let has_ends = |(from, to): (&str, &str)| {
-            let [from, to] = [from, to].map(str::trim);
-            let stems = [from, to].map(|end| end.trim_end_matches(is_digit));
-            let is_letter = |end: &str| end.len() == 1 && end.starts_with(char::is_uppercase);
-            is_letter(from) && is_letter(to) && from < to
-                || from.ends_with(is_digit)
-                    && to.ends_with(is_digit)
-                    && (stems[0] == stems[1] || stems[0].len() == 1 && stems[1].is_empty())
-        };
-        self.text.contains("..")
-            || self.text.contains('…')
-            || self.text.split_once(['-', '–', '—']).is_some_and(has_ends)
+    /// "using" in "B, C, using raft". But "C" in "B, C raft" is a name.
+    fn introduces_setting(&self) -> bool {
+        self.touches_a_setting
+            && (self.stands_out()
+                || self
+                    .text
+                    .rsplit(' ')
+                    .next()
+                    .is_some_and(|last| is_among(last, INTRODUCERS)))
     }
+
+    /// "postgresql" or "C etcd", unless it is the first name.
+    fn is_preset(&self) -> bool {
+        let last = self
+            .text
+            .rsplit(' ')
+            .next()
+            .unwrap_or_default()
+            .to_lowercase();
+        !self.first.to_lowercase().contains(&last)
+            && last.len() > 3
+            && (is_among(&last, &["postgres", "mongo", "redis"]) || Preset::named(&last).is_ok())
+    }
+}
+
+/// "F1-F4", "F1..4", "A–E" or "…". But "db1-2", "eu-1" and "N1-1" are names.
+fn is_range(name: &str) -> bool {
+    name.contains("..")
+        || name.contains('…')
+        || range_ends(name).is_some_and(|[from, to]| from < to)
+}
+
+/// The two letters or numbers around a dash.
+fn range_ends(name: &str) -> Option<[u32; 2]> {
+    let (from, to) = name.split_once(['-', '–', '—'])?;
+    let [from, to] = [from, to].map(str::trim);
+    if let ([from @ b'A'..=b'Z'], [to @ b'A'..=b'Z']) = (from.as_bytes(), to.as_bytes()) {
+        return Some([*from, *to].map(u32::from));
+    }
+    let stems = [from, to].map(|end| end.trim_end_matches(is_digit));
+    let numbers = [
+        from[stems[0].len()..].parse().ok()?,
+        to[stems[1].len()..].parse().ok()?,
+    ];
+    (stems[0] == stems[1] || stems[0].len() == 1 && stems[1].is_empty()).then_some(numbers)
 }

@@ -1,5 +1,5 @@
 //! Words that the form accepts, but that look like mistakes. The text runs all the same, since each may be meant. Quotation
-//! marks say that a name is meant. Only what is plainly no name is an error, and only for an author: see [`check_names`].
+//! marks say that a name is meant.
 
 mod mentions;
 mod misread;
@@ -46,21 +46,12 @@ pub fn questions(text: &str) -> Vec<TextError> {
             .iter()
             .filter_map(|it| removes_nothing(it, &mentions)),
     );
-    let refused = misread::all(text, &statements, &mentions);
-    all.retain(|question| refused.iter().all(|error| error.span != question.span));
+    let misread = misread::all(text, &statements, &mentions);
+    all.retain(|question| misread.iter().all(|other| other.span != question.span));
+    all.extend(misread);
     all.sort_by_key(|question| question.span.start);
     all.truncate(QUESTIONS_MAX);
     all
-}
-
-/// Refuses a negation, a setting or a range among the names of the replicas.
-///
-/// # Errors
-/// The first one.
-pub fn check_names(text: &str) -> Result<(), TextError> {
-    let statements = readable_statements(text);
-    let errors = misread::all(text, &statements, &Mentions::of(text, &statements));
-    errors.into_iter().next().map_or(Ok(()), Err)
 }
 
 fn readable_statements(text: &str) -> Vec<Spanned<Statement>> {

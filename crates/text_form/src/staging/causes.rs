@@ -19,25 +19,34 @@ pub(super) fn because(cause: Option<String>) -> String {
 impl Judge<'_> {
     /// Why a message has not arrived by a moment.
     pub fn obstacle(&self, sending: Option<&Sending>, by: SimTime) -> Option<String> {
-        let Some(Sending { seq, name, .. }) = sending else {
+        let Some(sending @ Sending { seq, name, .. }) = sending else {
             return Some("nobody has sent it there yet".to_owned());
         };
         let Message { from, to, .. } = name;
-        let is_ahead = |other: &Sending| {
-            other.seq < *seq
-                && other.brings.is_some()
-                && (&other.name.from, &other.name.to) == (from, to)
-                && other.arrives > Some(by)
-        };
         Some(match self.story.outcome(*seq).map(|record| record.kind) {
             Some(Kind::Lost { cut: true }) => format!("the link from {from} to {to} is cut"),
             Some(Kind::Undelivered) => format!("{to} is down"),
             Some(Kind::Lost { .. } | Kind::Dropped) => "the message is lost".to_owned(),
-            _ if self.story.sendings.iter().any(is_ahead) => format!(
-                "{from} sends its writes in order, and an earlier one has not reached {to} yet"
-            ),
-            _ => return None,
+            _ => return self.queued_behind(sending, by),
         })
+    }
+
+    /// Says so if a message waits behind an earlier write on its link.
+    fn queued_behind(&self, sending: &Sending, by: SimTime) -> Option<String> {
+        let Message { from, to, .. } = &sending.name;
+        let is_ahead = |other: &Sending| {
+            other.seq < sending.seq
+                && other.brings.is_some()
+                && (&other.name.from, &other.name.to) == (from, to)
+                && other.arrives > Some(by)
+        };
+        (self.plot.system != System::Leaderless && self.story.sendings.iter().any(is_ahead)).then(
+            || {
+                format!(
+                    "{from} sends its writes in order, and an earlier one has not reached {to} yet"
+                )
+            },
+        )
     }
 
     /// Why the operation of an event gets no answer.
@@ -86,11 +95,42 @@ impl Judge<'_> {
                 Some(format!("{} copies", settings.w))
             }
             (System::OneLeader, Ack::Sync) => Some("all followers".to_owned()),
+            (System::OneLeader, Ack::InSync { .. }) => Some("the whole in-sync set".to_owned()),
             (System::OneLeader, Ack::Quorum) => {
                 Some(format!("{} of the {replicas} replicas", replicas / 2 + 1))
             }
             _ => None,
         }
+    }
+
+    /// Why a replica may not take over in an event, whatever the others do.
+    pub fn unfit_candidate(&self, name: &str, event: usize) -> Option<String> {
+        let index = self.plot.cast.copies.iter().position(|copy| copy == name)?;
+        let (node, at) = (NodeId(index as u8), self.staged.begins[event]);
+        if self.story.has_stopped(node, at) {
+            return Some("it is down or paused".to_owned());
+        }
+        let members = self.in_sync_set(at)?;
+        let is_clean = matches!(
+            self.staged.run.settings().ack,
+            Ack::InSync { unclean: false, .. }
+        );
+        (is_clean && !members.contains(&node)).then(|| format!("it is outside the in-sync set, which has only {}. To allow that, write “set /protocol/ack/unclean = true”", self.plot.cast.listed(&members)))
+    }
+
+    /// The members of the in-sync set at a moment, if it has ever changed.
+    fn in_sync_set(&self, at: SimTime) -> Option<Vec<NodeId>> {
+        let members = self
+            .story
+            .records
+            .iter()
+            .rev()
+            .find_map(|record| match record.kind {
+                Kind::InSync { members, .. } if record.at <= at => Some(members),
+                _ => None,
+            })?;
+        let replicas = self.staged.run.scenario().structure.replicas();
+        Some(replicas.filter(|node| members & node.bit() != 0).collect())
     }
 
     /// Why the candidate of an event does not get enough votes.
@@ -125,8 +165,23 @@ impl Judge<'_> {
     pub fn refusal(&self, ended: Option<&Record>) -> Option<String> {
         let Message { kind, from, .. } = &self.story.answer(ended?)?.name;
         Some(match kind {
+            MessageKind::NotLeader
+                if self.staged.run.settings().fencing.is_some()
+                    && self.plot.cast.name(self.story.leader(ended?.at)) == from =>
+            {
+                format!("{from} has no lease, and with fencing it may not lead without one")
+            }
             MessageKind::NotLeader => {
                 format!("{from} does not lead")
+            }
+            _ if let Ack::InSync { min, .. } = self.staged.run.settings().ack
+                && let Some(members) = self.in_sync_set(ended?.at)
+                && members.len() < usize::from(min) =>
+            {
+                format!(
+                    "a write needs {min} replicas in the in-sync set, which has only {}",
+                    self.plot.cast.listed(&members)
+                )
             }
             _ => format!("{from} answers “{}”", kind.name()),
         })
@@ -250,7 +305,13 @@ impl Judge<'_> {
                 .filter(|record| record.at <= at);
             let lost = match outcome.map(|record| record.kind) {
                 Some(Kind::Undelivered) => ", which was down when it came",
+                Some(Kind::Lost { cut: true }) => ", since the link was cut",
                 Some(Kind::Lost { .. } | Kind::Dropped) => ", since its message was lost",
+                None if let Some(why) =
+                    first.and_then(|sending| self.queued_behind(sending, at)) =>
+                {
+                    &format!(", since {why}")
+                }
                 _ => "",
             };
             return Some(format!("{what} has not reached {name}{lost}"));

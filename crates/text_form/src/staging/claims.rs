@@ -32,14 +32,9 @@ pub(crate) struct FalseLine {
 
 pub(crate) fn check(plot: &Plot, staged: &Staged) -> Result<(), FalseLine> {
     let (judge, end) = (Judge::of(plot, staged), plot.events.len());
-    let overflow = judge.overflow().map(|event| {
-        let why = format!(
-            "the result overflows: a number is from {} to {}",
-            i64::MIN,
-            i64::MAX
-        );
-        (event, Err(plot.events[event].span.error(why)))
-    });
+    let overflow = judge
+        .overflow()
+        .map(|event| (event, Err(overflow_error(plot, event))));
     let checked =
         (0..end).flat_map(|event| [(event, judge.event(event)), (event, judge.result(event))]);
     let all = overflow
@@ -60,6 +55,21 @@ pub(crate) fn check(plot: &Plot, staged: &Staged) -> Result<(), FalseLine> {
         .iter()
         .try_for_each(|line| judge.promises(line));
     verdicts.map_err(|error| FalseLine { event: end, error })
+}
+
+/// A run with a sum that overflows shows a wrong number, so it must not play.
+pub(crate) fn check_sums(plot: &Plot, staged: &Staged) -> Checked {
+    Judge::of(plot, staged)
+        .overflow()
+        .map_or(Ok(()), |event| Err(overflow_error(plot, event)))
+}
+
+fn overflow_error(plot: &Plot, event: usize) -> TextError {
+    plot.events[event].span.error(format!(
+        "the result overflows: a number is from {} to {}",
+        i64::MIN,
+        i64::MAX
+    ))
 }
 
 impl<'a> Judge<'a> {
@@ -214,7 +224,7 @@ impl<'a> Judge<'a> {
         };
         let leader = self.story.new_leader(during).or_else(earlier);
         match (entry["promote"].as_str(), leader.map(|it| self.plot.cast.name(it))) {
-            (Some(name), None) => Err(span.error(match self.lost_election(event) {
+            (Some(name), None) => Err(span.error(match self.unfit_candidate(name, event).or_else(|| self.lost_election(event)) {
                 Some(why) => format!("{name} can't take over here: {why}"),
                 None => format!(
                     "{name} can't take over here. It must be a follower that is up and can be reached. With “majority” or “raft”, most replicas must vote for it"

@@ -6,6 +6,7 @@ mod causes;
 mod claims;
 mod story;
 mod surprises;
+mod timeout;
 mod timers;
 mod values;
 
@@ -21,9 +22,10 @@ use serde_json::{Value as Json, json};
 use crate::error::TextError;
 use crate::plot::{Copies, Event, FAR_MS, Message, Operation, Plot};
 use crate::syntax::{Fate, Reply, System};
-pub(crate) use claims::{FalseLine, check};
+pub(crate) use claims::{FalseLine, check, check_sums};
 pub(crate) use story::{Sending, Story};
 pub(crate) use surprises::surprises;
+pub(crate) use timeout::{longer_timeouts, with_timeout_as_cause};
 
 /// The pause between two lines, in ms.
 const PAUSE_MS: u64 = 20;

@@ -190,6 +190,39 @@ pub(crate) fn statements(text: &str) -> Result<Vec<Spanned<Statement>>, TextErro
     all.filter_map(Result::transpose).collect()
 }
 
+/// An error for a line that gives a fault a duration, as in “B crashes for 2 s”. It names the lines that end the fault.
+pub(crate) fn fault_with_duration(text: &str, number: usize) -> Option<TextError> {
+    let line = lines(text).nth(number - 1)?;
+    let tokens = lexer::tokens(line);
+    let word = tokens
+        .iter()
+        .rfind(|token| token.text.eq_ignore_ascii_case("for"))?
+        .span;
+    let statement = |text: &str| Some(statements(text).ok()?.pop()?.it);
+    let ending = match statement(&text[line.span.start..word.start])? {
+        Statement::Cut { .. } => "heal".to_owned(),
+        Statement::Node(nodes, fault) => {
+            let verb = match fault {
+                Fault::Crash | Fault::LoseDisk => words::RESTARTS,
+                Fault::Pause => words::RESUMES,
+                Fault::StopApplying => words::APPLIES_AGAIN,
+                _ => return None,
+            };
+            let names = Vec::from_iter(nodes.it.iter().map(|node| spelled_name(&node.it)));
+            format!("{} {}", names.join(", "), verb[0])
+        }
+        _ => return None,
+    };
+    let wait = format!("wait{}", &text[word.end..line.span.end]);
+    let wait = match statement(&wait) {
+        Some(Statement::Wait(Some(duration))) => &wait[..duration.span.end],
+        _ => "wait",
+    };
+    Some(word.to(line.span).error(format!(
+        "a fault lasts until a later line ends it. Remove this, and write “{ending}” where it ends. “{wait}” before that lets time pass"
+    )))
+}
+
 /// Where to insert what, for a new line after line `number`. It gets that line's indent, and the text's kind of line end.
 pub(crate) fn line_after(text: &str, number: usize, new: &str) -> (usize, String) {
     let line_end = if text.contains("\r\n") { "\r\n" } else { "\n" };

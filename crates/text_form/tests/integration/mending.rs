@@ -11,7 +11,7 @@ use trials::try_all;
 use crate::figures::examples;
 use crate::{known, one, played};
 
-const DRAFTS: [&str; 30] = [
+const DRAFTS: [&str; 41] = [
     "leaderless A, B, C  w 3; C crashes; Ann writes x = 1 gets done",
     "leaders A, B; Ann writes x = 1 at A reaching nobody; Bob writes x = 2 at B; Bob reads x gets 1, 2",
     "leaders A, B; cut A from B; Ann writes x = 1 at A; heal; Bob reads x from B gets 1",
@@ -44,6 +44,19 @@ const DRAFTS: [&str; 30] = [
     "leader A followers B  sync; Ann writes x = 1 gets done; B has x = nothing",
     "leader A followers B  preset mongodb; B crashes; Ann writes x = 1 gets done",
     "leader A followers B, C  preset mongodb  w 1; Ann writes x = 1",
+    // The obstacle is not the first thing that goes wrong.
+    "leader A followers B, C  preset postgresql-on; cut A from B, C; Ann writes x = 1 gets done; wait 5 seconds; heal",
+    "leader A followers B, C  preset kafka; B crashes; Ann writes x = 1 gets done",
+    "leader A followers B  preset kafka; Ann reads x; cut A from B; wait 40 seconds; A crashes; heal; B takes over",
+    "leader A followers B  preset kafka; set /protocol/ack/min = 2; B crashes; wait; Ann writes x = 1 gets done",
+    "leaders A, B; Ann writes x = 1 at A reaching A; Ann writes y = 2 at A; Bob reads y from B gets 2; x reaches B",
+    // Only the author chooses a leader.
+    "leader A followers B, C  majority; Ann writes x = 1 reaching C; A crashes; B takes over",
+    "leader A followers B, C; A crashes; Ann writes x = 1 via C gets done",
+    "leader A followers B; B crashes for 2 s",
+    "leader A followers B, C; B, C pauses for a while",
+    "leader A followers B; cut A from B for 500ms # why",
+    "leader A followers B; B is cut off for 1 minute",
 ];
 
 static OFFERS: LazyLock<[Option<Mend>; DRAFTS.len()]> =

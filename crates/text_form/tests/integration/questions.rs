@@ -145,6 +145,8 @@ fn ordinary_names_and_the_shipped_figures_get_no_question() {
         "leaderless SE, DK, NO  read repair; Ann writes x = 1",
         "leaderless se, no, db1-2, Dr No, No 1, Lease Holder, Nora; Ann writes x = 1",
         "leaderless R1, R2, W1, \"no\", F1-F4; Ann writes x = 1 reaching R1, R2, F1-F4",
+        "leader N1-1 followers N1-2, N2-1; Ann writes x = 1",
+        "leader Main followers Off site, Pune sync; Ann writes x = 1",
         "leaders 北京, 上海; 小明 writes 余额 = 1; 小红 reads 余额",
         "leader Oslo followers Lima, \"Pune sycn\"; Ann writes \"1\" = 1; \"Ann phone\" reads \"1\"; Tim reads \"1\"; \"Tom\" reads \"1\"",
     ];
@@ -155,7 +157,7 @@ fn ordinary_names_and_the_shipped_figures_get_no_question() {
 }
 
 #[test]
-fn what_is_plainly_no_name_is_refused_at_its_place_but_a_published_figure_plays() {
+fn a_name_that_looks_like_a_setting_runs_with_a_warning_at_its_place() {
     for line in [
         "leaderless A, B, C, [no] read repair",
         "leaderless a, b, c and [without] hinted handoff  n 2",
@@ -175,15 +177,23 @@ fn what_is_plainly_no_name_is_refused_at_its_place_but_a_published_figure_plays(
         "leader Oslo followers [Pune lag 200ms]",
         "leader Oslo followers [Pune 2 s behind]",
         "leaders Oslo, [Lima CRDT]",
+        "leader A followers B, [Delayed 5 min]",
+        "leader A followers B, C, [using] raft",
+        "leader a followers b, c, [mode] sync",
+        "leader A followers B, C, [fully] sync",
+        "leader A followers B, C, [postgresql]",
+        "leaderless A, B, C, [skip] read repair",
     ] {
         let text = line.replace(['[', ']'], "") + "\nAnn writes x = 1";
         let marked = line.find('[').unwrap()..line.find(']').unwrap() - 1;
         assert_eq!(
-            text_form::read(&text).err().map(|error| error.span),
+            text_form::questions(&text)
+                .first()
+                .map(|warning| warning.span.clone()),
             Some(marked),
             "{line}"
         );
-        assert!(text_form::read_playable(&text).is_ok(), "{line}");
+        assert!(text_form::read(&text).is_ok(), "{line}");
     }
 }
 

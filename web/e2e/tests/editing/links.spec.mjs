@@ -24,12 +24,13 @@ test('the address follows the visitor, and back, forward and reload lead to the 
   expect(await page.evaluate(() => history.length)).toBe(first + 1);
 });
 
-test('a damaged link says what is wrong, and the story opens', async ({ page }) => {
-  await page.goto('./#split-brain?seed=<b>x</b>');
+test('a typed link says what is wrong, and its other parameters apply', async ({ page }) => {
+  await page.goto('./?Mode=Sync&utm_source=mail#N=5&amp;seed=<b>x</b>');
   const alert = page.getByRole('alert');
-  await expect(alert).toContainText('The problem: seed=');
+  await expect(alert).toContainText('seed=<b>x</b>: a whole number');
   await expect(alert.locator('b')).toHaveCount(0);
-  await expect(storyTitle(page)).toHaveText('Split brain');
+  await expect(page.getByRole('slider', { name: 'Write W' })).toHaveValue('5');
+  await expect(page).toHaveURL(/\?utm_source=mail#playground\?/);
 });
 
 test('a link of 1.0.0 says that it needs an older edition, and a refused one leads to its text', async ({ page }) => {

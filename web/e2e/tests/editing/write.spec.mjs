@@ -52,10 +52,10 @@ test('the picture follows keys and the cursor, and stays while the text has an e
   await expect(button(page, 'Open in the player')).toBeFocused();
 });
 
-test('a refused draft is drawn up to its false line, and one click mends it', async ({ page, axe }) => {
+test('a draft plays with its false line marked, and one click mends it', async ({ page, axe }) => {
   const draft = 'leader Rome followers Bern\nZoe writes x = 1 reaching nobody\nZoe reads x from Bern gets 1';
   await write(page, draft);
-  await expect(page.locator('.write .caption')).toContainText('line 3');
+  await expect(error(page)).toContainText('line 3');
   await expect(stage(page)).toContainText('Bern');
   await expect(button(page, 'Make this edit')).toBeVisible();
   await hasText(page, draft);
@@ -65,6 +65,8 @@ test('a refused draft is drawn up to its false line, and one click mends it', as
   await expect(error(page)).toHaveCount(0);
   for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
   await hasText(page, draft);
+  await paste(page, draft.replace('reads', 'raeds'));
+  await expect(page.locator('.write .caption')).toContainText('line 3');
   await paste(page, 'leadr Rome');
   await expect(stage(page)).toBeHidden();
 });

@@ -298,6 +298,19 @@ test('an element whose story can’t be opened says why, and shows no other one'
   await host.close();
 });
 
+test('attributes imply the playground, and a misspelt one and a missing chunk are reported', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
+  for (const expected of [/another host/, /^failed: .*ERR_FAILED/, /^console: /]) complaints.expect(expected);
+  const host = await course(baseURL, '<replica-scope mode="Sync" what-if="two pay" caption="Mine" class="wide" data-id="1"></replica-scope>');
+  await page.goto(host.url);
+  await expect.poll(async () => (await heard(page, 'ready'))[0]?.address).toContain('mode=sync&whatif=two-pay');
+  const errors = async () => (await heard(page, 'error')).map(({ text }) => text).join();
+  expect(await errors()).toBe('A part of this link was not used. caption=Mine: there is no such parameter; the nearest is captions.');
+  await page.route('**/split_tools.wasm', (route) => route.abort());
+  await page.reload();
+  await expect.poll(errors).toContain('did not load');
+  await host.close();
+});
+
 test('figures that the reader has not come near are drawn for printing, and stand still', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
   const figures = ['double-transfer', 'split-brain'].map((story) => `<p style="height: 20000px"></p><replica-scope story="${story}" play="seen"></replica-scope>`);

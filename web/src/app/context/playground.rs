@@ -68,6 +68,12 @@ impl AppContext {
         self.store.dispatch(Intent::Adopt(playground.into()));
     }
 
+    /// Sets the author's captions.
+    pub fn set_captions(&self, captions: &[controls::playback::cached_run::FigureCaption]) {
+        self.store.dispatch(Intent::Captions(captions.into()));
+        self.player.cached_mut().set_captions(captions.to_vec());
+    }
+
     /// Moves the sliders to where a scenario has them. The seed stays.
     pub fn move_sliders(&self, there: &Scenario) {
         if let Some(playground) = self.store.playground() {

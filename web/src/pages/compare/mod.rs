@@ -100,7 +100,9 @@ fn Pair(props: &PairProps) -> Html {
     };
     {
         let (player, other) = (app.player().clone(), other.player().clone());
+        let captions = app.store().captions.to_vec();
         use_effect_with((), move |()| {
+            other.cached_mut().set_captions(captions);
             player.set_beside(Some(other));
             move || player.set_beside(None)
         });

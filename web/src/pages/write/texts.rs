@@ -44,10 +44,10 @@ pub fn open_link(editing: &Editing, app: &AppContext) -> bool {
     }
     // Otherwise a reload would bring the link's text back, in place of what the visitor has made of it.
     platform::replace_fragment(&fragment.moved_to(Page::Write.name()));
-    let address = Address::read(fragment.as_str()).unwrap_or_else(|why| {
-        app.complain(format!("This link is damaged. The problem: {why}."));
-        Address::default()
-    });
+    let (address, problems) = Address::read_valid_parts(&fragment);
+    if let Some(why) = problems.first() {
+        app.complain(format!("A part of this link was not used. {why}."));
+    }
     let StorySource::Text(text) = &address.story else {
         return false;
     };

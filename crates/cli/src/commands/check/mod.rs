@@ -26,9 +26,11 @@ pub fn check(files: &[OsString]) -> Result<Outcome, Vec<String>> {
     for (file, source) in files.iter().zip(loaded.into_iter().flatten()) {
         let (file, seed) = (shown(file), source.scenario.seed);
         source.warn(&file, &source.scenario, &SeedChoice::Own);
+        let false_event = source.false_event();
         let scenario = Audience::People.scenario(source.scenario);
         let run = run_to_the_end(&scenario.map_err(|error| vec![error])?, seed);
         let mut unmet = unmet(run.as_ref());
+        unmet.extend(false_event);
         unmet.extend(
             source
                 .older_preset

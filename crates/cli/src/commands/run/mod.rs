@@ -62,7 +62,8 @@ pub fn run(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
         text
     });
     if *seeds == SeedChoice::Own && arguments.changes.is_empty() {
-        let unmet = unmet(run.as_ref());
+        let mut unmet = unmet(run.as_ref());
+        unmet.extend(source.false_event());
         outcome.exit = if unmet.is_empty() { 0 } else { UNMET };
         outcome.complaints = unmet
             .into_iter()

@@ -3,7 +3,9 @@
 //! `double-transfer?set=/reads/policy:leader&seed=7&at=broken&view=figure` is the story of that name with one setting
 //! changed, under another seed, where the first promise is broken, as a figure. `docs/addresses.md` lists all parts.
 
+mod captions;
 mod changes;
+mod normalize;
 mod notation;
 mod packed;
 mod playground;
@@ -17,10 +19,13 @@ use replication::primitives::time::SimTime;
 use replication::scenario::limits::INTEGER_MAX;
 pub use text::address::Theme;
 use text::address::{Fragment, PLAYGROUND, SharedParts, decoded, encoded, refusal};
+use text::suggestion::nearest;
 
 use crate::playground::Playground;
 use crate::store::{PanelTab, RunPicture};
 pub use changes::Patch;
+pub use normalize::normalize;
+pub(crate) use normalize::repetitions;
 pub(crate) use packed::{pack, unpack};
 pub(crate) use run::seeded;
 pub use run::{Opened, listed_key_moment, of_run, of_whole_run, open, open_story};
@@ -139,32 +144,49 @@ impl Address {
     /// # Errors
     /// One that names the part of the address, its value and what is allowed.
     pub fn read(fragment: &str) -> Result<Self, String> {
-        if fragment.len() > MAX {
-            return Err(format!("it is longer than {MAX} characters"));
+        let (address, problems) = Address::read_valid_parts(&Fragment::read(fragment));
+        problems.into_iter().next().map_or(Ok(address), Err)
+    }
+
+    /// Reads all parts that are valid, and returns such an error for each of the others.
+    pub fn read_valid_parts(fragment: &Fragment) -> (Self, Vec<String>) {
+        if fragment.as_str().len() > MAX {
+            return (
+                Address::default(),
+                vec![format!("it is longer than {MAX} characters")],
+            );
         }
-        let fragment = Fragment::read(fragment);
-        let SharedParts { theme, language } = fragment.shared()?;
+        let (SharedParts { theme, language }, mut problems) = fragment.shared();
+        let name = decoded(fragment.name()).unwrap_or_else(|why| {
+            problems.push(why);
+            String::new()
+        });
         let mut address = Address {
-            story: StorySource::Named(decoded(fragment.name())?),
+            story: StorySource::Named(name),
             theme,
             language,
             ..Address::default()
         };
         for (name, value) in fragment.own_parts() {
-            address
-                .take(name, value)
-                .map_err(|why| refusal(name, value, &why))?;
+            problems.extend(
+                address
+                    .take(name, value)
+                    .err()
+                    .map(|why| refusal(name, value, &why)),
+            );
         }
+        problems.extend(repetitions(fragment));
         if address.picture == RunPicture::AllModes
             && matches!(&address.story, StorySource::Named(name) if name != PLAYGROUND)
         {
-            return Err(refusal(
+            address.picture = RunPicture::Stage;
+            problems.push(refusal(
                 "show",
                 "modes",
                 "only the playground has that table; allowed are stage, diagram",
             ));
         }
-        Ok(address)
+        (address, problems)
     }
 
     /// The address of a playground.
@@ -185,10 +207,11 @@ impl Address {
             "story" => self.story = StorySource::Text(packed::unpack(value)?),
             "set" => add(&mut self.changes, value)?,
             "beside" => {
-                let beside = self.beside.get_or_insert_default();
+                let mut beside = self.beside.clone().unwrap_or_default();
                 if !value.is_empty() {
-                    add(beside, value)?;
+                    add(&mut beside, value)?;
                 }
+                self.beside = Some(beside);
             }
             "seed" => {
                 let seed = value.parse().ok().filter(|seed| *seed <= INTEGER_MAX);
@@ -210,22 +233,30 @@ impl Address {
             "made" => self.made = made(value),
             "often" => self.often = Some(value.to_owned()),
             "moves" => self.moves = Some(value.to_owned()),
-            _ if self.story != StorySource::Named(PLAYGROUND.to_owned()) => {
-                return Err(format!("a link has only these parts: {}", PARTS.join(", ")));
-            }
             _ => {
-                let known = playground::PARTS.into_iter().find(|part| *part == name);
-                let known = known.ok_or_else(|| {
-                    format!(
-                        "a link has only these parts: {}, {}",
-                        PARTS.join(", "),
-                        playground::PARTS.join(", ")
-                    )
-                })?;
-                self.playground.push((known, notation::read(&text()?)?));
+                let is_playground = self.story == StorySource::Named(PLAYGROUND.to_owned());
+                match playground::PARTS.into_iter().find(|part| *part == name) {
+  Some(_) if self.playground.len() == CHANGES_MAX => return Err(format!("at most {CHANGES_MAX} changes are allowed")),
+  Some(known) if is_playground => self.playground.push((known, notation::read(&text()?)?)),
+  Some(_) => return Err("only the playground has this parameter. For a story, use set, as set=/protocol/nodes:5".to_owned()),
+  None => return Err(unknown_parameter(name, is_playground)),
+ }
             }
         }
         Ok(())
+    }
+}
+
+fn unknown_parameter(name: &str, is_playground: bool) -> String {
+    let own: &[&str] = if is_playground {
+        &playground::PARTS
+    } else {
+        &[]
+    };
+    let all = [own, &PARTS].concat();
+    match nearest(&text::phrase::cut(name, 40), &all) {
+        Some(meant) => format!("there is no such parameter; the nearest is {meant}"),
+        None => format!("there is no such parameter; allowed are {}", all.join(", ")),
     }
 }
 
@@ -322,11 +353,11 @@ impl fmt::Display for Address {
                 .iter()
                 .map(|(name, value)| (*name, encoded(&notation::write(value)))),
         );
-        let written = |(pointer, value): &Patch| {
-            let pointer = encoded(pointer).replace(':', "%3A");
-            format!("{pointer}:{}", encoded(&notation::write(value)))
-        };
-        parts.extend(self.changes.iter().map(|change| ("set", written(change))));
+        parts.extend(
+            self.changes
+                .iter()
+                .map(|change| ("set", written_change(change))),
+        );
         if let Some(seed) = self.seed {
             parts.push(("seed", seed.to_string()));
         }
@@ -334,7 +365,7 @@ impl fmt::Display for Address {
             Some([]) => parts.push(("beside", String::new())),
             changes => {
                 let changes = changes.into_iter().flatten();
-                parts.extend(changes.map(|change| ("beside", written(change))));
+                parts.extend(changes.map(|change| ("beside", written_change(change))));
             }
         }
         match self.at {
@@ -384,6 +415,11 @@ impl fmt::Display for Address {
         }
         Ok(())
     }
+}
+
+fn written_change((pointer, value): &Patch) -> String {
+    let pointer = encoded(pointer).replace(':', "%3A");
+    format!("{pointer}:{}", encoded(&notation::write(value)))
 }
 
 fn in_ms(at: SimTime) -> String {

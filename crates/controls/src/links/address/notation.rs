@@ -68,6 +68,7 @@ fn put(value: &Json, text: &mut String) {
 
 fn put_text(words: &str, text: &mut String) {
     let is_plain = !words.is_empty()
+        && words.trim() == words
         && !words.contains(['(', ')', '!', '\'', ',', ':'])
         && serde_json::from_str::<Json>(words).is_err();
     if is_plain {

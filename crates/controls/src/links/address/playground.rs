@@ -2,11 +2,13 @@
 
 use replication::fixes::Fix;
 use replication::primitives::ids::{ClientId, OpId};
+use replication::scenario::fields::SCRIPT_ENTRY_FIELDS;
 use replication::scenario::presets::Preset;
 use replication::scenario::{Trigger, limits};
 use serde_json::{Map, Value as Json, json};
 use text::address::{PLAYGROUND, refusal};
 
+use super::run::with_valid;
 use super::{Address, CHANGES_MAX, Patch, StorySource, name_of, notation, one_of};
 use crate::playground::{
     ACTIONS_MAX, Extra, ExtraSource, Fit, Mode, Parameter, Playground, PlaygroundScene, Setup,
@@ -18,7 +20,7 @@ pub(super) const PARTS: [&str; 11] = [
     "v", "whatif", "preset", "n", "mode", "w", "r", "lag", "fix", "with", "do",
 ];
 const VERSION: u32 = 1;
-const MODES: [(&str, Mode); 6] = [
+pub(super) const MODES: [(&str, Mode); 6] = [
     ("async", Mode::Async),
     ("semi-sync", Mode::SemiSync),
     ("sync", Mode::Sync),
@@ -29,6 +31,9 @@ const MODES: [(&str, Mode); 6] = [
 const PEOPLE: [(&str, u8); 3] = [("Alice", 0), ("Bob", 1), ("Carol", 2)];
 /// The fields of an action that name its operation, and whether each counts from that one's start.
 const MOMENTS: [(&str, bool); 2] = [("during", true), ("after", false)];
+
+/// The fields of a script entry that [`MOMENTS`] replace.
+const TIME_FIELDS: [&str; 3] = ["at_ms", "at_us", "once"];
 
 /// The address of a value. It leaves out what is as usual.
 pub(super) fn write(value: &Playground) -> Address {
@@ -99,33 +104,45 @@ pub(super) fn write(value: &Playground) -> Address {
 }
 
 /// The value of an address. Its `set=` applies last, as a change in the panel would.
-pub(super) fn read(address: &Address) -> Result<Playground, String> {
+/// A bad parameter is skipped, and its error is added to `problems`.
+pub(super) fn read(address: &Address, problems: &mut Vec<String>) -> Playground {
     let mut value = Playground::default();
     value.seed = address.seed.unwrap_or(value.seed);
-    let names_mode = address.playground.iter().any(|(name, _)| *name == "mode");
+    let names_mode = address
+        .playground
+        .iter()
+        .any(|(name, given)| *name == "mode" && MODES.iter().any(|(mode, _)| given == mode));
     for part in PARTS {
         for (name, given) in address.playground.iter().filter(|(name, _)| *name == part) {
             let items = given
                 .as_array()
                 .map_or(std::slice::from_ref(given), Vec::as_slice);
             for item in items {
-                take(&mut value, name, item, names_mode)
-                    .map_err(|why| refusal(name, &notation::write(item), &why))?;
+                let mut next = value.clone();
+                match take(&mut next, name, item, names_mode) {
+                    Ok(()) => value = next,
+                    Err(why) => problems.push(refusal(name, &notation::write(item), &why)),
+                }
+                if problems.len() > CHANGES_MAX {
+                    return value;
+                }
             }
         }
     }
-    if !address.changes.is_empty() {
+    if address.changes.is_empty() {
+        return value;
+    }
+    let apply = |changes: &[Patch]| {
         let changes = || {
-            address
-                .changes
+            changes
                 .iter()
                 .map(|(pointer, value)| (pointer.as_str(), value.clone()))
         };
-        value = value
+        value
             .changed(&|calm| calm.with_all(changes()))
-            .map_err(|why| why.to_string())?;
-    }
-    Ok(value)
+            .map_err(|why| why.to_string())
+    };
+    with_valid("set", &address.changes, problems, &apply).unwrap_or(value)
 }
 
 fn take(value: &mut Playground, name: &str, item: &Json, names_mode: bool) -> Result<(), String> {
@@ -135,10 +152,11 @@ fn take(value: &mut Playground, name: &str, item: &Json, names_mode: bool) -> Re
             .as_u64()
             .filter(|number| (least.into()..=most.into()).contains(number));
         number.map(|number| number as u32).ok_or_else(|| {
+            let why = reason_for_range(name, setup, names_mode);
             if least == most {
-                format!("here only {least} is allowed")
+                format!("only {least} is allowed{why}")
             } else {
-                format!("a whole number from {least} to {most} is allowed")
+                format!("a whole number from {least} to {most} is allowed{why}")
             }
         })
     };
@@ -197,6 +215,31 @@ fn take(value: &mut Playground, name: &str, item: &Json, names_mode: bool) -> Re
     Ok(())
 }
 
+/// The end of an error about a number: its unit, or why it has this range.
+fn reason_for_range(name: &str, setup: Setup, names_mode: bool) -> String {
+    let n = setup.n;
+    let mode = if names_mode {
+        setup.mode
+    } else {
+        Mode::Leaderless
+    };
+    let why = match (name, mode) {
+        ("lag", _) => return ", in milliseconds, or a time such as 1.5s".to_owned(),
+        ("w" | "r", Mode::Leaderless) => return format!(", because n is {n}"),
+        ("w", Mode::SemiSync) => {
+            return format!(
+                ", because semi-sync waits for the leader and a follower, and n is {n}"
+            );
+        }
+        ("w", Mode::Sync) => format!("sync waits for all {n} copies"),
+        ("w", Mode::Majority) => format!("that is the majority of {n} copies"),
+        ("w", _) => "this mode waits only for a leader".to_owned(),
+        ("r", _) => "a read asks one copy if there is a leader".to_owned(),
+        _ => return String::new(),
+    };
+    format!(", because {why}. For another {name}, leave out mode, or use mode=leaderless")
+}
+
 /// A value keeps what only another mode or more copies can use. What none can use is a mistake.
 fn in_some_mode(
     value: &Playground,
@@ -248,7 +291,7 @@ fn write_action(scene: PlaygroundScene, action: &VisitorAction) -> Json {
     item
 }
 
-fn read_action(scene: PlaygroundScene, item: &Json) -> Result<VisitorAction, &'static str> {
+fn read_action(scene: PlaygroundScene, item: &Json) -> Result<VisitorAction, String> {
     let mut fields = item
         .as_object()
         .ok_or("a script entry without its time is allowed, as (crash:F1,after:write)")?
@@ -264,11 +307,24 @@ fn read_action(scene: PlaygroundScene, item: &Json) -> Result<VisitorAction, &'s
             })
         }
     };
-    if ["at_ms", "at_us", "once"]
+    let of_script = SCRIPT_ENTRY_FIELDS
         .iter()
-        .any(|field| fields.contains_key(*field))
+        .filter(|field| !TIME_FIELDS.contains(field));
+    let allowed = Vec::from_iter(
+        ["during", "after", "wait_us"]
+            .iter()
+            .chain(of_script)
+            .copied(),
+    );
+    if let Some(unknown) = fields
+        .keys()
+        .find(|field| !allowed.contains(&field.as_str()))
     {
-        return Err("its moment is given by during or after");
+        return Err(format!(
+            "an action has no field {}; allowed are {}",
+            text::escape::quoted(unknown),
+            allowed.join(", ")
+        ));
     }
     let mut when = None;
     if let Some((name, begun)) = MOMENTS

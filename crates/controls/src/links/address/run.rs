@@ -14,7 +14,8 @@ use text::tr;
 
 use super::changes::between;
 use super::{
-    Address, CHANGES_MAX, LinkedMoment, Made, Patch, StorySource, add, moment, open_saved,
+    Address, CHANGES_MAX, LinkedMoment, Made, Patch, StorySource, captions, open_saved,
+    written_change,
 };
 use crate::edits::untold;
 use crate::playback::cached_run::FigureCaption;
@@ -27,7 +28,7 @@ const READABLE: usize = 400;
 /// Where a scenario names the knobs that its story is about.
 const KNOBS: &str = "/knobs";
 /// What is told of a run, which two runs side by side don't show. So an address does not say it of the second one.
-const TOLD: [&str; 4] = ["title", "story", "narration", "expect"];
+pub(super) const TOLD: [&str; 4] = ["title", "story", "narration", "expect"];
 /// How many records before the moment of a link speak for the run. Each has its number and its time, so that they differ, too,
 /// if something differed before them.
 const RECORDS: usize = 500;
@@ -50,29 +51,35 @@ pub struct Opened {
     pub at: Option<LinkedMoment>,
     /// The author's captions, for this run and for changes of it.
     pub captions: Vec<FigureCaption>,
+    /// An error for each parameter that the story rejects. The others apply.
+    pub problems: Vec<String>,
 }
 
 /// Opens the run that an address names. `text` is that of its story.
 ///
 /// # Errors
-/// As [`open_saved`].
+/// As [`open_saved`], and if any parameter is rejected.
 pub fn open(address: &Address, text: &str) -> Result<Opened, String> {
-    open_saved(address, text).map(|story| story.opened)
+    let opened = open_saved(address, text)?.opened;
+    opened.problems.first().cloned().map_or(Ok(opened), Err)
 }
 
-/// The same for a story that has been read.
+/// The same for a story that has been read. It skips the parameters that the story rejects.
 ///
 /// # Errors
-/// If the story refuses a change.
+/// If the story can't be changed at all.
 pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> {
-    let playground = (!address.playground.is_empty())
-        .then(|| super::playground::read(address))
-        .transpose()?;
+    let mut problems = Vec::new();
+    let playground =
+        (!address.playground.is_empty()).then(|| super::playground::read(address, &mut problems));
     let story = playground.as_ref().map_or(story, Playground::scenario);
     let mut scenario = story.clone();
     if !address.changes.is_empty() && playground.is_none() {
         let untold = untold(&scenario).map_err(in_words)?;
-        scenario = changed(&untold, &address.changes)?;
+        scenario = with_valid("set", &address.changes, &mut problems, &|changes| {
+            changed(&untold, changes)
+        })
+        .unwrap_or(scenario);
     }
     if let Some(seed) = address.seed {
         scenario = scenario.with("/seed", json!(seed)).map_err(in_words)?;
@@ -83,27 +90,35 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
         if let Some(locks) = Locks::of(&story).filter(|_| scenario.goal.is_some()) {
             knobs.retain(|it| story.knobs.contains(it) || !locks.forbid(std::slice::from_ref(it)));
         }
-        scenario = scenario.with(KNOBS, json!(knobs)).map_err(in_words)?;
+        match scenario.with(KNOBS, json!(knobs)) {
+            Ok(offering) => scenario = offering,
+            Err(why) => problems.push(refusal("knobs", &knobs.join(","), &why.message)),
+        }
     }
     let beside = match address.beside.as_deref() {
         None => None,
         Some([]) => Some(Beside::Nothing),
         Some(changes) => {
-            let mut rival = changed(&untold(&scenario).map_err(in_words)?, changes)?;
-            let name = match rival.seed != story.seed || fixes::differs(&story, &rival) {
-                true => difference(&scenario, &rival),
-                false => {
-                    // With its own words.
-                    rival = story.clone();
-                    tr(Branches::STORY).to_owned()
-                }
-            };
-            Some(Beside::Run(Rival {
-                name,
-                seed: rival.seed,
-                scenario: Arc::new(rival),
-                branch: None,
-            }))
+            let untold = untold(&scenario).map_err(in_words)?;
+            with_valid("beside", changes, &mut problems, &|changes| {
+                changed(&untold, changes)
+            })
+            .map(|mut rival| {
+                let name = match rival.seed != story.seed || fixes::differs(&story, &rival) {
+                    true => difference(&scenario, &rival),
+                    false => {
+                        // With its own words.
+                        rival = story.clone();
+                        tr(Branches::STORY).to_owned()
+                    }
+                };
+                Beside::Run(Rival {
+                    name,
+                    seed: rival.seed,
+                    scenario: Arc::new(rival),
+                    branch: None,
+                })
+            })
         }
     };
     let differs = fixes::differs(&story, &scenario);
@@ -119,20 +134,13 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
         (StorySource::Named(file), Some(LinkedMoment::Key)) if is_story => listed_key_moment(file),
         _ => None,
     };
-    let mut captions = Vec::new();
-    let lines = address.captions.as_deref().unwrap_or_default().lines();
-    for line in lines.map(str::trim).filter(|line| !line.is_empty()) {
-        if captions.len() == CAPTIONS_MAX {
-            return Err(refusal(
-                "captions",
-                line,
-                &format!("at most {CAPTIONS_MAX} lines are allowed"),
-            ));
-        }
-        captions.push(caption(&scenario, line).map_err(|why| refusal("captions", line, &why))?);
-    }
     Ok(Opened {
-        captions,
+        captions: captions::read(
+            &scenario,
+            address.captions.as_deref().unwrap_or_default(),
+            &mut problems,
+        ),
+        problems,
         playground,
         at: listed.map(LinkedMoment::Time).or(address.at),
         scenario: Arc::new(scenario),
@@ -148,24 +156,39 @@ pub fn listed_key_moment(name: &str) -> Option<SimTime> {
     Some(SimTime(*us))
 }
 
-/// The most lines of `captions`. Each needs a scenario of its own.
-const CAPTIONS_MAX: usize = 50;
-
-/// Reads a line of `captions`.
-fn caption(scenario: &Scenario, line: &str) -> Result<FigureCaption, String> {
-    const ALLOWED: &str = "a time, any changes, a bar and a text are allowed, as 400 /reads/policy:leader | She sees it.";
-    let (state, text) = line.split_once('|').ok_or(ALLOWED)?;
-    let mut words = state.split_whitespace();
-    let Some(Ok(LinkedMoment::Time(at))) = words.next().map(moment) else {
-        return Err(ALLOWED.to_owned());
+/// Applies the valid changes of a parameter, and adds an error for each of the others to `problems`. `None` if none is valid.
+pub(super) fn with_valid<T>(
+    parameter: &str,
+    changes: &[Patch],
+    problems: &mut Vec<String>,
+    apply: &dyn Fn(&[Patch]) -> Result<T, String>,
+) -> Option<T> {
+    let why = match apply(changes) {
+        Ok(changed) => return Some(changed),
+        Err(why) => why,
     };
-    let mut changes = Vec::new();
-    words.try_for_each(|change| add(&mut changes, change))?;
-    Ok(FigureCaption {
-        scenario: Arc::new(changed(scenario, &changes)?),
-        at,
-        text: text.trim().to_owned(),
-    })
+    let mut report =
+        |change, why: &str| problems.push(refusal(parameter, &written_change(change), why));
+    // Some changes are valid only together, so first look for a single bad one.
+    for (index, change) in changes.iter().enumerate().rev() {
+        let others = [&changes[..index], &changes[index + 1..]].concat();
+        if let Ok(changed) = apply(&others) {
+            report(change, &why);
+            return (!others.is_empty()).then_some(changed);
+        }
+    }
+    let (mut valid, mut result) = (Vec::new(), None);
+    for change in changes {
+        valid.push(change.clone());
+        match apply(&valid) {
+            Ok(changed) => result = Some(changed),
+            Err(why) => {
+                valid.pop();
+                report(change, &why);
+            }
+        }
+    }
+    result
 }
 
 /// What a run is called beside another one: as in the page's list of runs to compare with, if it is there.
@@ -175,7 +198,7 @@ fn difference(scenario: &Scenario, rival: &Scenario) -> String {
     variant.map_or_else(words, |fix| fix.name)
 }
 
-fn changed(scenario: &Scenario, changes: &[Patch]) -> Result<Scenario, String> {
+pub(super) fn changed(scenario: &Scenario, changes: &[Patch]) -> Result<Scenario, String> {
     let changes = changes.iter();
     let changes = changes.map(|(pointer, value)| (pointer.as_str(), value.clone()));
     scenario.with_all(changes).map_err(in_words)
@@ -231,6 +254,7 @@ pub fn of_run(
     let is_at_start = now == SimTime::ZERO;
     Address {
         beside,
+        captions: captions::write(&store.captions, &store.scenario, &run),
         at: (!is_at_start).then_some(LinkedMoment::Time(now)),
         made: (!is_at_start).then(|| Made::of(records)),
         ..value
@@ -251,6 +275,7 @@ pub fn of_whole_run(store: &PageState, base: Option<StorySource>) -> Address {
     };
     let mut whole = PageState::open(settled(&store.scenario), store.seed, store.written.clone());
     whole.beside.clone_from(&store.beside);
+    whole.captions.clone_from(&store.captions);
     if let Some(Beside::Run(rival)) = &mut whole.beside {
         rival.scenario = settled(&rival.scenario);
         // Two runs may differ only in the moment of a change.

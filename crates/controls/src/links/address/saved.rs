@@ -1,18 +1,26 @@
 //! Opens a story that somebody has saved or published, perhaps with an earlier release.
 
+use std::sync::Arc;
+
+use replication::run;
+use replication::scenario::Scenario;
 use replication::scenario::presets::{NEWEST_EDITION, Preset, without_edition};
+use replication::trace::fingerprint;
 use text::address::Page;
 use text::language::in_english;
 use text::tr;
-use text_form::{edition_of, editions, preset_of, with_edition};
+use text_form::{Truth, best_edition, edition_of, preset_of, with_edition};
 
 use super::{Address, LinkedMoment, Opened, StorySource, open_story};
 use crate::editing::presets::holds;
+use crate::store::Beside;
 use crate::writing;
 
 /// The edition of an address that records none: that of 1.1.0, the last release that made such addresses.
 const UNRECORDED_EDITION: u32 = 5;
 const PRESET: &str = "/preset";
+/// Longer runs take too long to compare before the page opens, so they count as different.
+const COMPARED_EVENTS_MAX: u32 = 50_000;
 
 /// A story that was opened.
 pub struct SavedStory {
@@ -20,7 +28,7 @@ pub struct SavedStory {
     pub opened: Opened,
     /// The text that they come from. If an older edition was chosen, it names that.
     pub text: String,
-    /// That edition, as `mongodb@4`.
+    /// That edition, as `mongodb@4`, if the newest one gives another run.
     pub older_preset: Option<String>,
     /// What looks like a mistake in the text.
     pub question: Option<String>,
@@ -30,8 +38,9 @@ impl SavedStory {
     /// Says that an older edition was chosen, if one was.
     pub fn edition_notice(&self) -> Option<String> {
         let preset = self.older_preset.as_ref()?;
+        let newest = format!("{}@{NEWEST_EDITION}", without_edition(preset));
         Some(tr!(
-            "This story runs with {preset}, an older edition of its preset. The preset has been corrected since."
+            "This story runs with {preset}, an older edition of its preset. Its author can write {preset} to keep it, or {newest} for the corrected one."
         ))
     }
 }
@@ -54,28 +63,49 @@ pub fn needs_open_saved(address: &Address, text: &str) -> bool {
         || changes.any(|(pointer, _)| pointer == PRESET)
 }
 
-/// Opens the run of an address, with the first edition in which all of its story is true. If there is none, an `expect` need
-/// not be met.
+/// Opens the run of an address, with the first edition in which all of its story is true. If there is none, it plays with
+/// a notice.
 ///
 /// # Errors
 /// Why the first edition refuses it, if all do.
 pub fn open_saved(address: &Address, text: &str) -> Result<SavedStory, String> {
     let first = InEdition::of(address, text, UNRECORDED_EDITION);
-    let others = editions().filter(|edition| *edition != UNRECORDED_EDITION);
-    let mut best = first.open();
-    for edition in others {
-        if matches!(best, Ok((_, true))) {
-            break;
-        }
+    let other = |edition| {
         let other = InEdition::of(address, text, edition);
-        if other.older_preset != first.older_preset
-            && let Ok((story, is_true)) = other.open()
-            && (is_true || best.is_err())
-        {
-            best = Ok((story, is_true));
+        (other.older_preset != first.older_preset).then(|| other.open().ok())?
+    };
+    let mut story = best_edition(text, first.open(), Truth::True, other)?;
+    if story.older_preset.is_some()
+        && let Ok((newest, _)) = InEdition::of(address, text, NEWEST_EDITION).open()
+        && fingerprints(&story.opened)
+            .is_some_and(|older| Some(older) == fingerprints(&newest.opened))
+    {
+        // Exercises, puzzles and surveys also have other runs, which must stay as they were.
+        let scenario = &story.opened.scenario;
+        if scenario.goal.is_none() && !scenario.is_puzzle() && address.often.is_none() {
+            return Ok(newest);
         }
+        story.older_preset = None;
     }
-    best.map(|(story, _)| story)
+    Ok(story)
+}
+
+/// The fingerprints of the one or two runs that an address shows.
+fn fingerprints(opened: &Opened) -> Option<Vec<String>> {
+    let beside = match &opened.beside {
+        Some(Beside::Run(rival)) => Some(&rival.scenario),
+        _ => None,
+    };
+    let of = |scenario: &Arc<Scenario>| {
+        let mut run = run::open(Arc::clone(scenario), scenario.seed);
+        run.look_ahead(COMPARED_EVENTS_MAX);
+        run.ended().map(|_| fingerprint(run.records()))
+    };
+    [&opened.scenario]
+        .into_iter()
+        .chain(beside)
+        .map(of)
+        .collect()
 }
 
 /// The address at which Write shows a text.
@@ -133,8 +163,7 @@ impl InEdition {
         }
     }
 
-    /// The story, and whether each `expect` line of it is met.
-    fn open(&self) -> Result<(SavedStory, bool), String> {
+    fn open(&self) -> Result<(SavedStory, Truth), String> {
         let (scenario, figure) = writing::read_with_figure(&self.text)?;
         let mut opened = open_story(&self.address, scenario)?;
         if self.address.at == Some(LinkedMoment::Key)
@@ -142,12 +171,18 @@ impl InEdition {
         {
             opened.at = Some(LinkedMoment::Time(still));
         }
+        // Another edition may accept a change that this one rejects.
+        let truth = if opened.problems.is_empty() {
+            figure.as_ref().map_or(Truth::True, |figure| figure.truth)
+        } else {
+            Truth::FalseEvent
+        };
         let story = SavedStory {
             opened,
             text: self.text.clone(),
             older_preset: self.older_preset.clone(),
-            question: in_english(|| writing::question(&self.text)),
+            question: in_english(|| writing::notice(&self.text, figure.as_ref()?)),
         };
-        Ok((story, figure.is_none_or(|figure| figure.unmet.is_none())))
+        Ok((story, truth))
     }
 }

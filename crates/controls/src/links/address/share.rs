@@ -1,6 +1,6 @@
 //! What somebody copies to have a run elsewhere.
 
-use text::address::encoded;
+use text::address::{decoded, encoded};
 use text::escape;
 
 use super::{Address, Patch, StorySource, ViewMode, notation, packed};
@@ -78,7 +78,10 @@ pub fn shared(address: &Address, site: &str, title: &str, is_exercise: bool) -> 
     let folder = &site[..site.rfind('/').map_or(0, |slash| slash + 1)];
     let mut attributes = String::new();
     let mut add = |name: &str, value: &str| {
-        attributes += &format!(" {name}=\"{}\"", escape::markup(value));
+        attributes += &format!(
+            " {name}=\"{}\"",
+            escape::markup(value).replace('\n', "&#10;")
+        );
     };
     match &address.story {
         StorySource::Named(name) => add("story", name),
@@ -105,7 +108,8 @@ pub fn shared(address: &Address, site: &str, title: &str, is_exercise: bool) -> 
         ..address.clone()
     };
     for (name, value) in written.fragment().parts() {
-        add(name, value);
+        // The element encodes its attributes itself.
+        add(name, &decoded(value).unwrap_or_default());
     }
     let link = format!("{site}#{whole}");
     let title = escape::markup(title);

@@ -2,7 +2,7 @@
 
 use text::address::{Fragment, PLAYGROUND, Page, SHARED_PARTS, SitePlace, refusal};
 
-use super::address::{Address, StorySource};
+use super::address::{Address, StorySource, repetitions};
 
 /// The story that an address means if it has parts, but no name.
 const UNNAMED: &str = "double-transfer";
@@ -20,8 +20,8 @@ pub struct Visit {
     pub target: VisitTarget,
     /// Whether the run plays at once.
     pub plays: bool,
-    /// What is wrong with the address. Its place opens all the same.
-    pub damage: Option<String>,
+    /// An error for each bad parameter. The others apply.
+    pub problems: Vec<String>,
 }
 
 /// What an address opens.
@@ -49,19 +49,24 @@ impl Visit {
                 fragment = fragment.with("often", REAL_SYSTEMS);
             }
         }
-        let (target, damage) = match fragment.page() {
-            Some(page) => (VisitTarget::Page(page), check_page(page, &fragment).err()),
+        let (target, problems) = match fragment.page() {
+            Some(page) => (VisitTarget::Page(page), problems_of_page(page, &fragment)),
             None => {
-                let (run, damage) = run_of(&fragment);
-                (VisitTarget::Run(Box::new(run)), damage)
+                let (run, problems) = run_of(&fragment);
+                (VisitTarget::Run(Box::new(run)), problems)
             }
         };
         Visit {
             plays: has_play || is_opening(&fragment),
             fragment,
             target,
-            damage,
+            problems,
         }
+    }
+
+    /// Whether the address brings a story of its own, and that can't be read.
+    pub fn has_lost_story(&self) -> bool {
+        matches!(&self.target, VisitTarget::Run(run) if has_lost_story(&self.fragment, run))
     }
 }
 
@@ -69,18 +74,22 @@ impl Visit {
 pub fn is_opening(fragment: &Fragment) -> bool {
     fragment.place() == SitePlace::Playground
         && !fragment.has_own_parts()
-        && fragment.shared().is_ok()
+        && fragment.shared().1.is_empty()
+        && repetitions(fragment).next().is_none()
 }
 
-/// The run of an address. If that is damaged, this is its story alone, and the error.
-pub fn run_of(fragment: &Fragment) -> (Address, Option<String>) {
-    let (mut run, damage) = match Address::read(fragment.as_str()) {
-        Ok(run) => (run, None),
-        Err(why) => (
-            Address::read(fragment.name()).unwrap_or_default(),
-            Some(why),
-        ),
-    };
+fn has_lost_story(fragment: &Fragment, run: &Address) -> bool {
+    fragment.name().is_empty()
+        && fragment.part("story").or(fragment.part("src")).is_some()
+        && matches!(run.story, StorySource::Named(_))
+}
+
+/// The run of an address, and an error for each parameter that was skipped.
+pub fn run_of(fragment: &Fragment) -> (Address, Vec<String>) {
+    let (mut run, problems) = Address::read_valid_parts(fragment);
+    if has_lost_story(fragment, &run) {
+        run = Address::default();
+    }
     if run.story == StorySource::default() {
         let name = if fragment.is_empty() {
             PLAYGROUND
@@ -89,27 +98,26 @@ pub fn run_of(fragment: &Fragment) -> (Address, Option<String>) {
         };
         run.story = StorySource::Named(name.to_owned());
     }
-    (run, damage)
+    (run, problems)
 }
 
-/// Refuses a part that a page would otherwise ignore.
-fn check_page(page: Page, fragment: &Fragment) -> Result<(), String> {
-    fragment.shared()?;
+/// An error for each parameter that a page would otherwise ignore.
+fn problems_of_page(page: Page, fragment: &Fragment) -> Vec<String> {
+    let (_, mut problems) = fragment.shared();
+    problems.extend(repetitions(fragment));
     let own: &[&str] = match page {
         Page::Limits | Page::History => &[],
         Page::Glossary => &["q", "view"],
         // These refuse what they don't know while they read it.
-        Page::Practice | Page::Write => return Ok(()),
+        Page::Practice | Page::Write => return problems,
     };
-    let Some((name, value)) = fragment.own_parts().find(|(name, _)| !own.contains(name)) else {
-        return Ok(());
-    };
-    let parts = [own, &SHARED_PARTS].concat().join(", ");
-    Err(refusal(
-        name,
-        value,
-        &format!("this page has only these parts: {parts}"),
-    ))
+    let allowed = format!(
+        "this page has only these parts: {}",
+        [own, &SHARED_PARTS].concat().join(", ")
+    );
+    let unknown = fragment.own_parts().filter(|(name, _)| !own.contains(name));
+    problems.extend(unknown.map(|(name, value)| refusal(name, value, &allowed)));
+    problems
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@ use questions::QuestionAddress;
 use text::address::{PLACES, SharedParts, Theme};
 
 use super::*;
+use crate::links::address::normalize;
 
 /// Each kind of address that a release has opened, what it opens, and whether that plays. Never change a line.
 #[rustfmt::skip]
@@ -37,7 +38,7 @@ const RELEASED: &[(&str, &str, bool)] = &[
 ];
 
 fn visit(address: &str) -> Visit {
-    Visit::of(&Fragment::of_hash(&format!("#{address}")))
+    Visit::of(&normalize("", &Fragment::of_hash(&format!("#{address}"))).1)
 }
 
 /// What a visit opens, as the reader of that place understands it, without the shared parts.
@@ -88,7 +89,7 @@ fn every_released_address_opens_the_same_with_each_shared_part() {
             let first = visit(written.as_str());
             let language = language.map(str::to_owned);
             assert_eq!(
-                first.fragment.shared().unwrap(),
+                first.fragment.shared().0,
                 SharedParts { theme, language },
                 "{written}"
             );
@@ -97,7 +98,7 @@ fn every_released_address_opens_the_same_with_each_shared_part() {
                 (*expected, *plays),
                 "{written}"
             );
-            assert_eq!(first.damage, None, "{written}");
+            assert_eq!(first.problems, [""; 0], "{written}");
 
             // A reload reads what the page has written.
             let rewritten = match &first.target {
@@ -106,8 +107,8 @@ fn every_released_address_opens_the_same_with_each_shared_part() {
             };
             for again in [first.fragment.as_str(), &rewritten].map(visit) {
                 assert_eq!(
-                    (&*opened(&again), &again.fragment.shared().unwrap()),
-                    (*expected, &first.fragment.shared().unwrap()),
+                    (&*opened(&again), &again.fragment.shared().0),
+                    (*expected, &first.fragment.shared().0),
                     "{written}"
                 );
             }
@@ -144,8 +145,8 @@ fn a_bad_shared_part_gets_the_same_error_at_each_place() {
                 "the tag of a language is allowed, as es or pt-BR",
             ),
         ] {
-            let damage = visit(&format!("{name}?{part}")).damage;
-            assert_eq!(damage, Some(format!("{part}: {allowed}")), "{name}");
+            let problems = visit(&format!("{name}?{part}")).problems;
+            assert_eq!(problems, [format!("{part}: {allowed}")], "{name}");
         }
     }
 }
@@ -160,16 +161,13 @@ fn a_damaged_address_opens_its_place_in_its_language() {
         ),
         (
             "split-brain?seed=7&show=chart&lang=es",
-            "split-brain",
+            "split-brain?seed=7",
             "show=chart: allowed are stage, diagram, modes",
         ),
     ] {
         let damaged = visit(address);
         assert_eq!(opened(&damaged), expected);
-        assert_eq!(damaged.damage.as_deref(), Some(error));
-        assert_eq!(
-            damaged.fragment.shared().unwrap().language.as_deref(),
-            Some("es")
-        );
+        assert_eq!(damaged.problems, [error]);
+        assert_eq!(damaged.fragment.shared().0.language.as_deref(), Some("es"));
     }
 }

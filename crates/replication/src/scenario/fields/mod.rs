@@ -154,6 +154,10 @@ pub use requests::*;
 pub use single_leader::*;
 pub use uses::{Control, DrawnValues, FieldDoc, KnobSpec, SwarmDraw};
 
+/// The names of the fields of a script entry.
+#[doc(hidden)]
+pub const SCRIPT_ENTRY_FIELDS: &[&str] = objects::SCRIPT_ENTRY;
+
 /// One table of all files. The order is that of the lists in errors and in the reference.
 macro_rules! table {
     ($name:ident) => {{

@@ -1,0 +1,85 @@
+//! The parameter `captions`: lines such as `400 /reads/policy:leader | She sees it.`
+
+use std::sync::Arc;
+
+use replication::fixes::differs;
+use replication::scenario::Scenario;
+use serde_json::Value as Json;
+use text::address::refusal;
+
+use super::changes::between;
+use super::run::{TOLD, changed};
+use super::{LinkedMoment, add, in_ms, moment, written_change};
+use crate::playback::cached_run::FigureCaption;
+
+/// The most lines. Each needs a scenario of its own.
+const LINES_MAX: usize = 50;
+
+/// Reads the captions for a scenario and for changes of it. Adds an error for each bad line to `problems`.
+pub(super) fn read(
+    scenario: &Scenario,
+    text: &str,
+    problems: &mut Vec<String>,
+) -> Vec<FigureCaption> {
+    let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+    let mut captions = Vec::new();
+    for line in lines.by_ref().take(LINES_MAX) {
+        match read_line(scenario, line) {
+            Ok(caption) => captions.push(caption),
+            Err(why) => problems.push(refusal("captions", line, &why)),
+        }
+    }
+    problems.extend(lines.next().map(|line| {
+        refusal(
+            "captions",
+            line,
+            &format!("at most {LINES_MAX} lines are allowed"),
+        )
+    }));
+    captions
+}
+
+fn read_line(scenario: &Scenario, line: &str) -> Result<FigureCaption, String> {
+    const ALLOWED: &str = "a time in milliseconds, any changes, a bar and a text are allowed, as 400 /reads/policy:leader | She sees it";
+    if scenario.is_puzzle() {
+        return Err("a puzzle has no captions, because its player decides what happens".to_owned());
+    }
+    let (state, text) = line.split_once('|').ok_or(ALLOWED)?;
+    let mut words = state.split_whitespace();
+    let Some(Ok(LinkedMoment::Time(at))) = words.next().map(moment) else {
+        return Err(ALLOWED.to_owned());
+    };
+    let mut changes = Vec::new();
+    words.try_for_each(|change| add(&mut changes, change))?;
+    Ok(FigureCaption {
+        scenario: Arc::new(changed(scenario, &changes)?),
+        at,
+        text: text.trim().to_owned(),
+    })
+}
+
+/// Writes captions for the link to a run. The visitor may have changed that since, so each line gets the changes that lead
+/// back to the run that it is about. A line is left out if no changes do, since they can't remove a top-level field.
+pub(super) fn write(
+    captions: &[FigureCaption],
+    scenario: &Scenario,
+    document: &Json,
+) -> Option<String> {
+    let line = |caption: &FigureCaption| {
+        let mut own = caption.scenario.document.clone();
+        if document["seed"] == own["seed"] && !differs(scenario, &caption.scenario) {
+            own = document.clone();
+        }
+        for field in TOLD
+            .into_iter()
+            .filter(|field| document.get(field).is_some())
+        {
+            own[field] = document[field].clone();
+        }
+        let changes = between(document, &own)?;
+        let changes = String::from_iter(changes.iter().map(|change| written_change(change) + " "));
+        Some(format!("{} {changes}| {}", in_ms(caption.at), caption.text))
+    };
+    let lines = Vec::from_iter(captions.iter().filter_map(line));
+    (!lines.is_empty()).then(|| lines.join("\n"))
+}

@@ -1,0 +1,233 @@
+//! URLs as people type them.
+
+use text::address::Fragment;
+use trials::{Random, try_all};
+
+use super::shipped;
+use super::visitor::Visitor;
+use crate::clicks::Click;
+use crate::edits;
+use crate::links::address::{self, Address, Opened, StorySource, normalize};
+use crate::links::visit::run_of;
+use crate::playback::cached_run::FigureCaption;
+use crate::playground::{Mode, OPENING, PlaygroundScene, scene_name};
+use crate::store::Intent;
+
+/// The query and the fragment, after the browser has encoded the spaces.
+fn normalized(url: &str) -> (String, Fragment) {
+    let url = url.replace(' ', "%20");
+    let (query, hash) = url.split_once('#').unwrap_or((&url, ""));
+    normalize(query.trim_start_matches('?'), &Fragment::of_hash(hash))
+}
+
+fn open(url: &str) -> Opened {
+    let (address, problems) = run_of(&normalized(url).1);
+    let text = match &address.story {
+        StorySource::Named(name) if name != "playground" => shipped::one(name).to_text(),
+        _ => OPENING.to_owned(),
+    };
+    let mut opened = address::open_saved(&address, &text).expect(url).opened;
+    opened.problems.extend(problems);
+    opened
+}
+
+fn pick<T: Clone>(random: &mut Random, all: &[T]) -> T {
+    all[random.below(all.len() as u32) as usize].clone()
+}
+
+/// In random letter case, with one of `hyphens` for each hyphen, and with spaces around punctuation.
+fn respelled(random: &mut Random, text: &str, hyphens: &[&str]) -> String {
+    let signs = text.chars().map(|sign| match sign {
+        '-' | '_' => pick(random, hyphens).to_owned(),
+        ',' | ':' | '=' => [
+            pick(random, &["", " "]),
+            &sign.to_string(),
+            pick(random, &["", " "]),
+        ]
+        .concat(),
+        _ => pick(
+            random,
+            &[sign.to_ascii_lowercase(), sign.to_ascii_uppercase()],
+        )
+        .to_string(),
+    });
+    signs.collect()
+}
+
+#[test]
+fn every_spelling_of_a_playground_url_gives_the_same_value() {
+    try_all(1000, |_, random| {
+        let (mode, (id, scene)) = (
+            pick(random, &Mode::ALL),
+            pick(random, &PlaygroundScene::NAMED),
+        );
+        let (n, lag_ms) = (random.between(3, 7), random.between(0, 3000));
+        let same = |text: String| (text.clone(), text);
+        let lag = pick(
+            random,
+            &[
+                format!("{lag_ms}ms"),
+                format!("{lag_ms} ms"),
+                format!("{} s", f64::from(lag_ms) / 1000.0),
+            ],
+        );
+        let mut parameters = vec![
+            same(format!("mode={}", mode.name().to_lowercase())),
+            same(format!("n={n}")),
+            (format!("lag={lag_ms}"), format!("lag={lag}")),
+            (
+                format!("whatif={id}"),
+                format!("what-if={}", pick(random, &[id, scene_name(scene)])),
+            ),
+        ];
+        if mode == Mode::Leaderless {
+            parameters
+                .extend(["w", "r"].map(|name| same(format!("{name}={}", random.between(1, n)))));
+        }
+        let mut typed = Vec::from_iter(
+            parameters
+                .iter()
+                .map(|(_, text)| respelled(random, text, &["-", "_", " ", "+", "", "%E2%80%93"])),
+        );
+        let more = pick(
+            random,
+            &[
+                "preset=mysql-after-sync",
+                "fix=!(leader_reads,session_token)",
+                "do=!((crash:F1,after:write),(restart:F1,after:read))",
+            ],
+        );
+        typed.push(respelled(random, more, &["-", "_", " "]));
+        typed.push("utm_source=mail".to_owned());
+        let count = typed.len() as u32;
+        typed.rotate_left(random.below(count) as usize);
+        let (query, hash) = typed.split_at(random.below(count + 1) as usize);
+        let (and, route) = (
+            pick(random, &["&", "&amp;"]),
+            pick(random, &["", "?", "playground?", "Playground?"]),
+        );
+        let url = format!("?{}#{route}{}", query.join(and), hash.join(and));
+
+        let valid = Vec::from_iter(parameters.into_iter().map(|(valid, _)| valid)).join("&");
+        let expected = address::open(
+            &Address::read(&format!("playground?{valid}&{more}")).unwrap(),
+            OPENING,
+        )
+        .unwrap();
+        let opened = open(&url);
+        assert_eq!(
+            (opened.playground, opened.problems),
+            (expected.playground, Vec::new()),
+            "{url}"
+        );
+        let (query, fragment) = normalized(&url);
+        assert_eq!(normalize(&query, &fragment), (query, fragment));
+    });
+}
+
+#[test]
+fn foreign_parameters_and_users_texts_stay_as_they_are() {
+    for (url, expected) in [
+        (
+            "?utm_source=a&v=3&src=mail&r=x7",
+            "utm_source=a&v=3&src=mail&r=x7#",
+        ),
+        ("?lang=es&id=4", "id=4#playground?lang=es"),
+        ("?lang=es#glossary?lang=zh", "lang=es#glossary?lang=zh"),
+        (
+            "?src=Week3.json&View=Figure",
+            "#?src=Week3.json&view=figure",
+        ),
+        (
+            "#My-Story?at=1.2s&set=/title: A, B&play",
+            "#My-Story?at=1200&set=/title:A,%20B&play",
+        ),
+        (
+            "#a?set=/b:(c: 'd!', e', f: G h)",
+            "#a?set=/b:(c:'d!',%20e',f:G%20h)",
+        ),
+        ("#playground&show=All modes", "#playground?show=modes"),
+        ("#captions=4 | 5% Off", "#?captions=4%20%7C%205%25%20Off"),
+    ] {
+        let (query, fragment) = normalized(url);
+        assert_eq!(format!("{query}#{fragment}"), expected);
+    }
+}
+
+#[test]
+fn a_bad_parameter_is_named_and_the_others_apply() {
+    let (playground, story) = ("mode=sync&n=5", "set=/protocol/nodes:5");
+    for (valid, bad, why) in [
+        (
+            playground,
+            "w=2",
+            "w=2: only 5 is allowed, because sync waits for all 5 copies",
+        ),
+        (playground, "lag=-1", "in milliseconds"),
+        (playground, "lag=1,5s", "1,5s"),
+        (
+            playground,
+            "mode=async",
+            "mode=sync: this parameter is repeated",
+        ),
+        (playground, "caption=4", "the nearest is captions"),
+        (playground, "captions=Mine", "a bar"),
+        (playground, "with=(/network/jiter:5)", "unknown field"),
+        (playground, "do=(crash:F1,aftr:write)", "during, after"),
+        (playground, "set=/reads/policy:best", "best"),
+        ("w=2&r=2", "mode=fast", "semi-sync"),
+        (story, "set=/reads/policy:best", "best"),
+        (story, "beside=/reads/policy:best", "beside="),
+        (story, "theme=blue", "light"),
+    ] {
+        let opened = open(&format!("#{bad}&{valid}"));
+        assert_eq!(
+            opened.scenario,
+            open(&format!("#{valid}")).scenario,
+            "{bad}"
+        );
+        assert!(
+            matches!(&opened.problems[..], [only] if only.contains(why) && !only.contains("at_ms")),
+            "{:?}",
+            opened.problems
+        );
+    }
+}
+
+#[test]
+fn captions_are_shown_and_stay_with_their_run_when_another_one_is_shared() {
+    for (name, parameters) in [("playground", "mode=async&"), ("double-transfer", "")] {
+        let opened = open(&format!("#{name}?{parameters}captions=5100 | Mine, 5%25."));
+        let mut visitor = Visitor::of((*opened.scenario).clone());
+        visitor.store = visitor
+            .store
+            .after(Intent::Captions(opened.captions.clone().into()));
+        visitor.store.written = opened.scenario.to_text().into();
+        let shared = |visitor: &Visitor| {
+            address::of_whole_run(&visitor.store, Some(StorySource::Named(name.to_owned())))
+        };
+        assert!(
+            address::shared(&shared(&visitor), "", "", false)
+                .element
+                .contains(r#"captions="5100 | Mine, 5%.""#)
+        );
+        if name == "playground" {
+            visitor
+                .watched
+                .cached_mut()
+                .set_captions(opened.captions.clone());
+            visitor.watched.seek(opened.captions[0].at);
+            assert_eq!(visitor.headline(), "Mine, 5%.");
+            visitor.click(Click::Mode(Mode::Leaderless));
+        } else {
+            let fix = replication::fixes::Fix::named("leader_reads").unwrap();
+            visitor.enter(edits::run_with(&visitor.store, Default::default(), &fix).unwrap());
+        }
+        let again = open(&format!("#{}", shared(&visitor)));
+        assert_eq!(again.problems, [""; 0]);
+        let is_for = |caption: &FigureCaption, run: &Opened| {
+            !replication::fixes::differs(&caption.scenario, &run.scenario)
+        };
+        assert!(is_for(&again.captions[0], &opened) && !is_for(&again.captions[0], &again));
+    }
+}
