@@ -94,7 +94,8 @@ if (await page.getByRole('group', { name: 'What if' }).count()) {
   for (const [name, moves] of Object.entries(SITUATIONS)) records.push({ kind: 'playground', name, ...(await play(moves, 'mode=async&at=broken')) });
 }
 for (const [name, wordings] of [...readJson('presets.json').flatMap(storiesOf), ...CORRECTED]) {
-  const text = wordings.find(fingerprint);
+  // Unlike `run`, `check` and Write accept no text that needs an older edition.
+  const text = wordings.find((wording) => cli('check -', wording));
   if (text) records.push({ kind: 'story', name, text, fingerprint: fingerprint(text), ...(await publish(text)) });
   else console.log(`this release refuses: ${name}`);
 }
