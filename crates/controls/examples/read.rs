@@ -5,8 +5,8 @@ use std::error::Error;
 use std::sync::Arc;
 use std::{env, fs};
 
+use controls::playback::simulation::Simulation;
 use controls::playback::violations::most_telling;
-use controls::playback::watched::Watched;
 use controls::store::Stopped;
 use replication::primitives::time::SimTime;
 use replication::run;
@@ -22,11 +22,11 @@ fn main() -> Result<(), Box<dyn Error>> {
 }
 
 fn read(scenario: &Arc<Scenario>) {
-    let watched = Watched::of(run::open(scenario.clone(), scenario.seed));
+    let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
     let mut stopped = Some(Stopped::Told);
     loop {
-        println!("## {}", seconds(watched.now()));
-        watched.with(|run, index| {
+        println!("## {}", seconds(simulation.now()));
+        simulation.with(|run, index| {
             let broken =
                 most_telling(run, run.now()).filter(|_| stopped == Some(Stopped::Violation));
             let lit = broken.and_then(|place| run.all_violations().get(place));
@@ -45,10 +45,10 @@ fn read(scenario: &Arc<Scenario>) {
             }
             println!();
         });
-        if watched.over().is_some() {
+        if simulation.over().is_some() {
             return;
         }
-        stopped = watched.advance(SimTime(u64::MAX));
+        stopped = simulation.advance(SimTime(u64::MAX));
     }
 }
 

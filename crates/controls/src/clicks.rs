@@ -1,19 +1,17 @@
-//! What each click in the playground does: it makes another value, and plays the consequence.
+//! What each click in the playground does: [`apply`] maps the page's state to the next state.
 
 use std::rc::Rc;
 use std::sync::Arc;
 
+use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
-use replication::run::Run;
-use replication::scenario::Scenario;
 use serde_json::Value as Json;
 use text::language::sentences;
 use text::tr;
 
-use crate::playback::anchor::Anchor;
 use crate::playback::episode::time_of;
+use crate::playback::simulation::Simulation;
 use crate::playback::violations::lit_here;
-use crate::playback::watched::Watched;
 use crate::playground::{
     ACTIONS_MAX, ExtraSource, Mode, Parameter, Playground, PlaygroundScene, START, scene_name,
 };
@@ -23,7 +21,7 @@ use crate::texts::bidi::as_written;
 /// What the visitor does in the playground.
 #[derive(Clone, Debug)]
 pub enum Click {
-    /// Plays the episode in a mode, beside the one before.
+    /// Plays the episode in a mode. The timeline compares it with the previous mode.
     Mode(Mode),
     /// Plays a scene in a mode.
     Scene(PlaygroundScene, Mode),
@@ -31,11 +29,11 @@ pub enum Click {
     Slide(Parameter, u32),
     /// Changes other settings in the same way, with the name of the slider that has done it.
     Adjust(Playground, Option<Rc<str>>),
-    /// Plays the episode with a fix or without it, beside the one before.
+    /// Plays the episode with a fix or without it. The timeline compares it with the previous run.
     Try(Playground),
     /// Adds script entries at the cursor, and plays on.
     Act(Vec<Json>),
-    /// Plays how a promise breaks in a mode. If it does not, the lamp asks.
+    /// Plays a violation of a promise in a mode. If the mode has none, opens a dialog that offers another mode.
     Lamp(PromiseId, Mode),
     /// Plays the episode again.
     Again,
@@ -43,218 +41,218 @@ pub enum Click {
     GoOn,
 }
 
-/// The playground on a page.
-pub struct Clicked<'a> {
-    /// The state of the page.
-    pub store: &'a PageState,
-    /// The value that it has.
-    pub playground: &'a Playground,
-    /// Its run.
-    pub watched: &'a Watched,
-    /// Opens a run for the screen.
-    pub open: fn(Arc<Scenario>, u64) -> Box<dyn Run>,
+/// The result of a click.
+pub struct Transition {
+    /// The next state, usually with a new run.
+    pub state: PageState,
+    /// Where the player must put the cursor of that run.
+    pub cursor: SimTime,
 }
 
-impl Clicked<'_> {
-    /// Gives `watched` the run and the cursor that a click leads to, and returns what the store must do for it.
-    pub fn apply(&self, click: Click) -> Intent {
-        let value = self.playground;
+/// The state after a click. It leaves `state` and its run as they are. `None` if the playground is not open.
+pub fn apply(state: &PageState, click: Click) -> Option<Transition> {
+    let playground = state.playground()?;
+    Some(Current { state, playground }.apply(click))
+}
+
+/// The state before the click.
+struct Current<'a> {
+    state: &'a PageState,
+    playground: &'a Playground,
+}
+
+impl Current<'_> {
+    fn apply(&self, click: Click) -> Transition {
+        let (playground, old_mode) = (self.playground, self.playground.setup.mode);
         match click {
-            Click::Mode(mode) => self.replay(
-                value.in_mode(mode),
-                (mode != value.setup.mode).then(|| [mode.name(), value.setup.mode.name()]),
-                None,
-            ),
+            Click::Mode(mode) => {
+                let labels = (mode != old_mode).then(|| [mode.name(), old_mode.name()]);
+                self.play_episode(playground.in_mode(mode), labels, None)
+            }
             Click::Scene(scene, mode) => {
-                self.replay(value.in_scene(scene).in_mode(mode), None, None)
+                self.play_episode(playground.in_scene(scene).in_mode(mode), None, None)
             }
-            Click::Slide(dial, place) => {
-                let setup = value.setup.turned(dial, place);
-                let notice = (dial == Parameter::Read && setup.mode != value.setup.mode).then(|| tr!("With a leader, a read asks one copy. So raising R switches to Leaderless.").to_owned());
-                self.hold(value.with_setup(setup), Some(dial.name().into()), notice)
+            Click::Slide(parameter, position) => {
+                let setup = playground.setup.with_slider(parameter, position);
+                let notice = (parameter == Parameter::Read && setup.mode != old_mode).then(|| tr!("With a leader, a read asks one copy. So raising R switches to Leaderless.").to_owned());
+                self.keep_moment(
+                    playground.with_setup(setup),
+                    Some(parameter.name().into()),
+                    notice,
+                )
             }
-            Click::Adjust(next, slider) => self.hold(next, slider, None),
-            Click::Try(next) => self.replay(
-                next.for_replay(),
-                Some([
+            Click::Adjust(next, slider) => self.keep_moment(next, slider, None),
+            Click::Try(next) => {
+                let labels = [
                     tr!(context: "the run after a change", "Now"),
                     tr!(context: "the run before a change", "Before"),
-                ]),
-                None,
-            ),
-            Click::Act(entries) => self.act(&entries),
-            Click::Lamp(promise, mode) => match value.in_mode(mode).breaking(promise) {
-                Some(case) => {
-                    let notice = value.changes_for(&case);
-                    self.replay(case, None, notice)
+                ];
+                self.play_episode(next.with_replayable_actions(), Some(labels), None)
+            }
+            Click::Act(entries) => self.add_actions(&entries),
+            Click::Lamp(promise, mode) => match playground.in_mode(mode).breaking(promise) {
+                Some(violating) => {
+                    let notice = playground.changes_for(&violating);
+                    self.play_episode(violating, None, notice)
                 }
-                None => Intent::Show(Open::Lamp(promise)),
+                None => self.keep_run(Intent::Show(Open::Lamp(promise))),
             },
             Click::Again => self.again(),
             Click::GoOn => self.go_on(),
         }
     }
 
-    fn again(&self) -> Intent {
-        let next = self.playground.for_replay();
-        if next != *self.playground {
-            return self.replay(next, None, None);
+    fn again(&self) -> Transition {
+        let next = self.playground.with_replayable_actions();
+        if next == *self.playground {
+            at_episode_start(self.state.after(Intent::Play(None)))
+        } else {
+            self.play_episode(next, None, None)
         }
-        self.rewind();
-        Intent::Play(None)
     }
 
-    fn go_on(&self) -> Intent {
-        if !is_at_result(self.watched) {
-            return if self.store.can_tour() {
+    fn go_on(&self) -> Transition {
+        let state = self.state;
+        if !is_at_result(&state.run) {
+            return self.keep_run(if state.can_tour() {
                 Intent::PlayOn
             } else {
                 Intent::Play(None)
-            };
+            });
         }
         match self.playground.next_scene() {
-            Some(next) if self.store.can_tour() => {
-                let tally = Rc::new(self.watched.with(|run, _| self.store.tally.with(run)));
-                self.enter(next, None, &|| {
-                    self.watched.cached_mut().compare_with(None);
-                    self.rewind();
-                    RoundStart::Tours(Rc::clone(&tally))
-                })
+            Some(next) if state.can_tour() => {
+                let tally = Rc::new(state.run.with(|run, _| state.tally.with(run)));
+                let state = self.open_round(next, None, RoundStart::Tours(tally));
+                state.run.set_baseline(None);
+                at_episode_start(state)
             }
-            Some(next) => self.replay(next, None, None),
+            Some(next) => self.play_episode(next, None, None),
             None => self.again(),
         }
     }
 
-    /// With `names`, the episode is compared with the present value's.
-    fn replay(
+    /// Plays `next` from the start of its episode. With `labels`, the timeline shows it above the current round.
+    fn play_episode(
         &self,
         next: Playground,
-        names: Option<[&'static str; 2]>,
+        labels: Option<[&'static str; 2]>,
         notice: Option<String>,
-    ) -> Intent {
-        self.enter(next, notice, &|| {
-            let before = |names| {
-                (
-                    (self.open)(
-                        Arc::new(self.playground.for_replay().scenario()),
-                        self.playground.seed,
-                    ),
-                    names,
-                )
-            };
-            self.watched.cached_mut().compare_with(names.map(before));
-            // The run that was opened last decides which names are translated.
-            self.watched
-                .with(|run, _| scene::language::open(run.scenario()));
-            self.rewind();
-            RoundStart::Plays
-        })
+    ) -> Transition {
+        // The baseline opens first, because opening a run selects the translation table for names (`scene::language::open`).
+        let baseline = labels.map(|labels| {
+            let scenario = Arc::new(self.playground.with_replayable_actions().scenario());
+            (self.state.simulate(&scenario, self.playground.seed), labels)
+        });
+        let state = self.open_round(next, notice, RoundStart::Plays);
+        state.run.set_baseline(baseline);
+        at_episode_start(state)
     }
 
-    fn hold(&self, next: Playground, slider: Option<Rc<str>>, notice: Option<String>) -> Intent {
-        let watched = self.watched;
-        let anchor = self.store.held.as_ref().map_or_else(
-            || watched.with(|run, _| Anchor::of(run)),
-            |held| held.anchor,
+    /// Opens `next` at the event that is on the screen now. It plays if the current round does.
+    fn keep_moment(
+        &self,
+        next: Playground,
+        slider: Option<Rc<str>>,
+        notice: Option<String>,
+    ) -> Transition {
+        let anchor = self.state.anchor();
+        let mut state = self.open_round(
+            next,
+            notice,
+            RoundStart::Holds(HeldEvent { anchor, slider }),
         );
-        self.enter(next, notice, &|| {
-            watched.seek(watched.with(|run, _| anchor.find(run)).unwrap_or(START));
-            RoundStart::Holds(
-                HeldEvent {
-                    anchor,
-                    slider: slider.clone(),
-                },
-                watched.with(|run, _| lit_here(run)),
-            )
-        })
+        let mut cursor = state.run.with(|run, _| anchor.find(run)).unwrap_or(START);
+        if !state.playback.is_playing() {
+            state.run.seek(cursor);
+            state.focus = state.run.with(|run, _| lit_here(run));
+        } else if let Some(episode) = state.run.episode() {
+            // The player stops only at a result that is still ahead.
+            cursor = cursor.min(SimTime(episode.end.0 - 1));
+        }
+        Transition { state, cursor }
     }
 
-    fn act(&self, entries: &[Json]) -> Intent {
-        let (mut next, mut when, watched) = (self.playground.clone(), None, self.watched);
+    /// Adds script entries at the cursor, and plays on from there.
+    fn add_actions(&self, entries: &[Json]) -> Transition {
+        let (mut next, mut last_trigger) = (self.playground.clone(), None);
         for entry in entries {
-            let (longer, trigger) = watched.with(|run, _| next.with_action(run, as_written(entry)));
-            (next, when) = (longer, Some(trigger));
+            let (extended, trigger) = self
+                .state
+                .run
+                .with(|run, _| next.with_action(run, as_written(entry)));
+            (next, last_trigger) = (extended, Some(trigger));
         }
         if next.actions.len() > ACTIONS_MAX {
-            return Intent::Refuse(tr!(
-                "The playground keeps at most {ACTIONS_MAX} of your actions. Choose a situation to start again."
-            ));
+            return self.keep_run(Intent::Refuse(tr!("The playground keeps at most {ACTIONS_MAX} of your actions. Choose a situation to start again.")));
         }
         let left_out = next.round().left_out;
-        if let Some(why) = left_out.last()
+        if let Some(error) = left_out.last()
             && left_out.len() > self.playground.round().left_out.len()
         {
-            return Intent::Refuse(why.to_string());
+            return self.keep_run(Intent::Refuse(error.to_string()));
         }
-        self.enter(next, None, &|| {
-            watched.cached_mut().compare_with(None);
-            watched.seek(watched.with(|run, _| time_of(run, when?)).unwrap_or(START));
-            RoundStart::Plays
-        })
+        let state = self.open_round(next, None, RoundStart::Plays);
+        state.run.set_baseline(None);
+        let cursor = state
+            .run
+            .with(|run, _| time_of(run, last_trigger?))
+            .unwrap_or(START);
+        Transition { state, cursor }
     }
 
-    fn rewind(&self) {
-        self.watched.seek(
-            self.watched
-                .episode()
-                .map_or(START, |episode| episode.start),
-        );
+    fn keep_run(&self, intent: Intent) -> Transition {
+        Transition {
+            state: self.state.after(intent),
+            cursor: self.state.run.now(),
+        }
     }
 
-    /// Opens the run of a value. `begin` puts its cursor down.
-    fn enter(
-        &self,
-        next: Playground,
-        notice: Option<String>,
-        begin: &dyn Fn() -> RoundStart,
-    ) -> Intent {
-        let (scenario, left, last) = (
-            Arc::new(next.scenario()),
-            self.watched.now(),
-            self.playground,
-        );
-        self.watched
-            .replace((self.open)(Arc::clone(&scenario), next.seed));
-        self.watched.look_ahead(&|| 0.0);
-        let name = if next.scene != last.scene {
+    /// The state with the run of `next`, simulated to its end.
+    fn open_round(&self, next: Playground, notice: Option<String>, start: RoundStart) -> PageState {
+        let (scenario, previous) = (Arc::new(next.scenario()), self.playground);
+        let name = if next.scene != previous.scene {
             scene_name(next.scene).to_owned()
-        } else if next.actions.len() > last.actions.len() {
+        } else if next.actions.len() > previous.actions.len() {
             tr!("Your actions: {count}", count = next.actions.len())
         } else {
-            scene::change_words(&self.store.scenario, &scenario, (last.seed, next.seed))
+            scene::describe_change(&self.state.scenario, &scenario, (previous.seed, next.seed))
         };
-        let notice = Some(sentences(&[
-            notice.unwrap_or_default(),
-            undone(last, &next),
-        ]))
-        .filter(|words| !words.is_empty());
-        Intent::Round {
+        let notice = sentences(&[notice.unwrap_or_default(), undone_notice(previous, &next)]);
+        let state = self.state.after(Intent::Round {
             new: NewRun {
                 scenario,
                 seed: next.seed,
                 name,
             },
             playground: Rc::new(next),
-            left,
-            notice,
-            then: begin(),
-        }
+            previous_cursor: self.state.run.now(),
+            notice: Some(notice).filter(|text| !text.is_empty()),
+            start,
+        });
+        state.run.run_to_end();
+        state
     }
 }
 
-/// Whether a round has nothing more to show. One of 1.0 or 1.1 goes on after its episode.
-pub fn is_at_result(watched: &Watched) -> bool {
-    let is_released = watched.with(|run, _| PlaygroundScene::of_released(run.scenario()).is_some());
-    watched.over().is_some()
-        || !is_released
-            && watched
-                .episode()
-                .is_some_and(|episode| episode.end <= watched.now())
+fn at_episode_start(state: PageState) -> Transition {
+    let cursor = state.run.episode().map_or(START, |episode| episode.start);
+    Transition { state, cursor }
 }
 
-/// Names what a click has taken from the value.
-fn undone(last: &Playground, next: &Playground) -> String {
+/// Whether a round has nothing more to show. One of 1.0 or 1.1 goes on after its episode.
+pub fn is_at_result(simulation: &Simulation) -> bool {
+    let is_released =
+        simulation.with(|run, _| PlaygroundScene::of_released(run.scenario()).is_some());
+    simulation.over().is_some()
+        || !is_released
+            && simulation
+                .episode()
+                .is_some_and(|episode| episode.end <= simulation.now())
+}
+
+/// Tells the visitor which of their settings and actions a click has removed.
+fn undone_notice(last: &Playground, next: &Playground) -> String {
     let gone = last
         .extras
         .iter()
@@ -268,7 +266,7 @@ fn undone(last: &Playground, next: &Playground) -> String {
         tr!("Undone: {name}.")
     }));
     all.dedup();
-    if next.actions.is_empty() && !last.for_replay().actions.is_empty() {
+    if next.actions.is_empty() && !last.with_replayable_actions().actions.is_empty() {
         all.push(tr!("Your own actions are undone.").to_owned());
     }
     sentences(&all)

@@ -127,8 +127,8 @@ pub fn remake(
         0 => String::new(),
         _ => trn!(
             left_out,
-            "One entry of the script does not fit here, and was left out.",
-            "{left_out} entries of the script do not fit here, and were left out."
+            "One entry of the script does not fit here, and was previous_cursor out.",
+            "{left_out} entries of the script do not fit here, and were previous_cursor out."
         ),
     };
     let delays = made
@@ -170,7 +170,7 @@ fn earlier(store: &PageState, kind: ProtocolKind) -> Option<&Scenario> {
 pub fn holding(store: &PageState, edit: Edit, held: HeldEvent) -> Edit {
     let Intent::Replace {
         mut new,
-        left,
+        previous_cursor,
         notice,
         goes_on: false,
         ..
@@ -185,7 +185,7 @@ pub fn holding(store: &PageState, edit: Edit, held: HeldEvent) -> Edit {
     Edit {
         action: Intent::Adjust {
             new,
-            left,
+            previous_cursor,
             notice: notice.more,
             held,
         },
@@ -218,11 +218,11 @@ pub fn act(store: &PageState, now: SimTime, interventions: &[Json]) -> Edited {
     Ok(Edit {
         action: Intent::Replace {
             new: NewRun {
-                name: scene::change_words(&store.scenario, &scenario, (store.seed, store.seed)),
+                name: scene::describe_change(&store.scenario, &scenario, (store.seed, store.seed)),
                 scenario: Arc::new(scenario),
                 seed: store.seed,
             },
-            left: now,
+            previous_cursor: now,
             forked_at: at,
             notice: Some(tr(FORKED).to_owned()).into(),
             goes_on: true,
@@ -339,11 +339,11 @@ pub(crate) fn from_start(
 }
 
 /// A new run in place of this one. The two share no beginning.
-fn replace(new: NewRun, left: SimTime, at: SimTime, notice: Notice) -> Edit {
+fn replace(new: NewRun, previous_cursor: SimTime, at: SimTime, notice: Notice) -> Edit {
     Edit {
         action: Intent::Replace {
             new,
-            left,
+            previous_cursor,
             forked_at: SimTime::ZERO,
             notice,
             goes_on: false,
@@ -465,7 +465,10 @@ mod tests {
             ])
         );
         let notice = store.notice.as_deref().unwrap_or_default();
-        assert!(notice.contains("2 entries of the script do not fit here, and were left out."));
+        assert!(
+            notice
+                .contains("2 entries of the script do not fit here, and were previous_cursor out.")
+        );
     }
 
     /// The store after a visitor has chosen the settings of a real system.
@@ -590,7 +593,10 @@ mod tests {
     fn a_seed_is_a_whole_number_that_is_not_too_large() {
         let before = open("double-transfer");
         let (store, _) = after(&before, reseed(&before, MIDDLE, " 12 "));
-        assert_eq!((store.seed, store.name.as_str()), (12, "seed 12"));
+        assert_eq!(
+            (store.seed, store.branches.current().name.as_str()),
+            (12, "seed 12")
+        );
         for typed in ["", "-1", "1.5", "twelve", "99999999999999999999"] {
             let refused = reseed(&before, MIDDLE, typed);
             assert!(
@@ -607,13 +613,16 @@ mod tests {
         let fix = &variants[0].fixes[0];
         let (store, at) = after(&before, run_with(&before, MIDDLE, fix));
         assert_eq!((at, store.seed), (MIDDLE, before.seed));
-        assert_eq!(store.name, format!("With: {}", fix.name));
+        assert_eq!(store.branches.current().name, format!("With: {}", fix.name));
         let rival = rival(&before, fix).unwrap();
         assert_eq!(rival.scenario.document, store.scenario.document);
         let comparing = before.after(Intent::Compare(Some(Beside::Run(rival))));
         let edit = go_on_with_rival(&comparing, MIDDLE).unwrap();
         let (other, at) = after(&comparing, Ok(edit));
-        assert_eq!((at, other.name.as_str()), (MIDDLE, store.name.as_str()));
+        assert_eq!(
+            (at, other.branches.current().name.as_str()),
+            (MIDDLE, store.branches.current().name.as_str())
+        );
         assert!(go_on_with_rival(&before, MIDDLE).is_none());
     }
 

@@ -3,12 +3,10 @@
 //! A list is about the run that its search was made for. It stays while the visitor is in that run, with or without one of
 //! the fixes.
 
-use std::sync::Arc;
-
 use replication::fixes::{Finding, RealSystem};
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
-use scene::{Branches, FixRow};
+use scene::FixRow;
 
 use crate::editing::presets::best_known;
 use crate::edits::{self, Edited, untold};
@@ -124,7 +122,7 @@ impl Job {
             let number = [None]
                 .into_iter()
                 .chain(numbers)
-                .find(|number| self.playground_with(store, *number).as_ref() == Some(current))?;
+                .find(|number| self.playground_with(*number).as_ref() == Some(current))?;
             return Some(number.map_or(InForce::NoFix, InForce::Fix));
         }
         let plain = self.without_fix(store);
@@ -168,8 +166,8 @@ impl Job {
     }
 
     /// The playground of the search, with the fix of this number or without any.
-    pub fn playground_with(&self, store: &PageState, number: Option<usize>) -> Option<Playground> {
-        let plain = store.playground_of(self.subject().0)?.for_replay();
+    pub fn playground_with(&self, number: Option<usize>) -> Option<Playground> {
+        let plain = self.playground.as_ref()?.with_replayable_actions();
         match number {
             Some(number) => plain.with_fix(self.work().fix(number)).ok(),
             None => Some(plain),
@@ -178,9 +176,8 @@ impl Job {
 
     /// The store as it would be in the run of the search.
     fn without_fix(&self, store: &PageState) -> PageState {
-        let ((own, seed), mut plain) = (self.subject(), store.clone());
-        plain.branches = Branches::of(Arc::clone(own), seed);
-        plain
+        let (scenario, seed) = self.subject();
+        store.with_only(scenario, seed)
     }
 }
 
@@ -195,6 +192,8 @@ fn words(row: &FixRow) -> usize {
 
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
+
     use replication::fixes::FixSearch;
     use replication::promise::Promise;
 
@@ -209,9 +208,10 @@ mod tests {
     /// A store, and a search in its run that has not begun.
     fn open(scenario: Arc<Scenario>) -> (PageState, Job) {
         let search = FixSearch::new(&scenario, scenario.seed, Promise::ReadYourWrites);
-        let job = Job::new(&scenario, scenario.seed, search);
-        let seed = scenario.seed;
-        (PageState::open(scenario, seed, "".into()), job)
+        let mut job = Job::new(&scenario, scenario.seed, search);
+        let store = PageState::open(Arc::clone(&scenario), scenario.seed, "".into());
+        job.playground = store.playground().cloned();
+        (store, job)
     }
 
     fn advance(job: &mut Job) -> bool {
@@ -300,9 +300,7 @@ mod tests {
         let mut visitor = Visitor::new();
         let (_, job) = tried(Arc::clone(&visitor.store.scenario));
         for number in (0..job.work().of()).map(Some).chain([None]) {
-            visitor.click(Click::Try(
-                job.playground_with(&visitor.store, number).unwrap(),
-            ));
+            visitor.click(Click::Try(job.playground_with(number).unwrap()));
             assert_eq!(
                 job.in_force(&visitor.store),
                 Some(number.map_or(InForce::NoFix, InForce::Fix))

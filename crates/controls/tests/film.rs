@@ -9,8 +9,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use controls::playback::lamps::ALWAYS;
+use controls::playback::simulation::Simulation;
 use controls::playback::violations::most_telling;
-use controls::playback::watched::Watched;
 use controls::playground::{self, Mode, Parameter, SITUATIONS, START, Setup, scene_name};
 use replication::run;
 use replication::scenario::Scenario;
@@ -87,10 +87,12 @@ fn toolbar(setup: Setup) -> String {
         );
     }
     out += "</div>\n<div class=\"dials\">\n";
-    for dial in Parameter::ALL {
-        let ([first, now, last], written) = (setup.places(dial), setup.written(dial));
-        let name = dial.name();
-        let words = (first..=last).map(|place| setup.turned(dial, place).written(dial));
+    for parameter in Parameter::ALL {
+        let ([first, now, last], written) =
+            (setup.slider_range(parameter), setup.written(parameter));
+        let name = parameter.name();
+        let words =
+            (first..=last).map(|place| setup.with_slider(parameter, place).written(parameter));
         let words = Vec::from_iter(words).join("|");
         let _ = writeln!(
             out,
@@ -117,13 +119,13 @@ fn toolbar(setup: Setup) -> String {
 /// The captions at the start and at the end of the recording, and the lamps.
 fn heading(round: &Arc<Scenario>, film: &Film) -> String {
     let mut out = "<div class=\"heading\">\n<div class=\"caption\">\n".to_owned();
-    let watched = Watched::of(run::open(Arc::clone(round), round.seed));
-    watched.look_ahead(&|| 0.0);
+    let simulation = Simulation::of(run::open(Arc::clone(round), round.seed));
+    simulation.look_ahead(&|| 0.0);
     for (at, from_s, hidden) in [(START, 0.0, ""), (film.end, film.length_s, " hidden")] {
-        watched.seek(at);
-        let scene::Caption { headline, text } = watched.with(|run, _| {
+        simulation.seek(at);
+        let scene::Caption { headline, text } = simulation.with(|run, _| {
             let lit = most_telling(run, at).map(|number| &run.all_violations()[number]);
-            playground::caption(&watched, lit)
+            playground::caption(&simulation, lit)
         });
         let _ = writeln!(
             out,

@@ -22,7 +22,7 @@ pub fn texts() -> Result<Vec<CatalogueEntry>, String> {
     // With many leaders, the replicas are named after their regions.
     let most = Setup::USUAL
         .in_mode(Mode::MultiLeader)
-        .turned(Parameter::Copies, u32::MAX);
+        .with_slider(Parameter::Copies, u32::MAX);
     texts.extend(words_of(
         &Playground::default()
             .with_setup(most)

@@ -36,7 +36,7 @@ pub use diagram::{Diagram, space_time};
 pub use export::svg::svg;
 pub use messages::underway::{Underway, underway};
 pub use messages::{ChipShape, Flight, LossMark, Soon, flights, flights_of, marks, position, soon};
-pub use narration::branches::{Branch, Branches, change_words, is_named, protocol_words};
+pub use narration::branches::{describe_change, is_named, protocol_words};
 pub use narration::captions::{
     Caption, PromiseRow, caption, diagram_caption, figure_caption, harm_headline, is_introduction,
     promise_rows, state_caption, verdict_words,

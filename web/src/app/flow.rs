@@ -2,13 +2,14 @@
 //! told story stops at each new sentence, and visitors can choose that it continues after enough time to read it.
 
 use controls::playground;
+use controls::store::Intent;
 use gloo_timers::callback::Interval;
 use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
-use crate::app::store::{Open, Stopped};
 use crate::platform;
+use controls::store::{Open, Stopped};
 
 /// What keeps it waiting: a slider that is held, and a fix that the visitor is about to try.
 const IN_USE: &str = "input:active, .offer button:hover, .offer button:focus";
@@ -34,13 +35,13 @@ fn wait(app: AppContext) -> Interval {
     let is_tour = app.store().playback.is_tour();
     let caption = app.with_lit(|run, index, lit| {
         if is_tour {
-            playground::caption(app.player(), lit)
+            playground::caption(&app.run(), lit)
         } else {
             scene::caption(run, index, lit)
         }
     });
     let wait_ms = scene::reading_ms(&format!("{} {}", caption.headline, caption.text));
-    Interval::new(wait_ms as u32, move || {
+    let go_on = app.run_callback(move |app, ()| {
         let in_use = platform::document().and_then(|page| page.query_selector(IN_USE).ok()?);
         // If the player is not visible, nobody has looked.
         if app.player().is_seen() && in_use.is_none() && !app.player().is_sliding() {
@@ -50,15 +51,16 @@ fn wait(app: AppContext) -> Interval {
                 app.play_on();
             }
         }
-    })
+    });
+    Interval::new(wait_ms as u32, move || go_on.emit(()))
 }
 
 /// A box to choose whether the story waits for its reader.
 pub fn waits(app: &AppContext) -> Html {
     let flows = app.store().flows;
-    let onchange = app.does::<Event>(move |app| {
+    let onchange = app.callback::<Event>(move |app| {
         platform::keep_choice(platform::FLOW, !flows);
-        app.flow(!flows);
+        app.dispatch(Intent::Flow(!flows));
     });
     html! {
         <label class="waits"><input type="checkbox" checked={!flows} {onchange}/>{ tr!("Wait at each sentence") }</label>

@@ -43,7 +43,8 @@ pub fn follow(tag: &str) {
 
 /// The tag of the page's language.
 pub fn wanted(app: &AppContext) -> String {
-    let story = of_story(&app.store().scenario);
+    let store = app.store();
+    let story = of_story(&store.scenario);
     let chosen = Some(chosen()).filter(|tag| !tag.is_empty());
     chosen.unwrap_or_else(|| story.or(of_browser()).unwrap_or(ENGLISH).to_owned())
 }

@@ -424,14 +424,14 @@ pub fn use_common(is_needed: bool) -> Option<CommonFunctions> {
 /// The state of a part. The component is drawn again when the state changes.
 #[hook]
 fn use_part(part: Later) -> State {
-    let again = use_force_update();
+    let settled = use_state(|| part.state()).setter();
     let waits_for = use_mut_ref(|| None::<Later>);
     let state = part.state();
     let is_here = matches!(state, State::Here(_));
     if !is_here && waits_for.replace(Some(part)) != Some(part) {
         part.on_settled(Callback::from(move |()| {
             waits_for.take();
-            again.force_update();
+            settled.set(part.state());
         }));
     }
     state

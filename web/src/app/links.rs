@@ -1,5 +1,6 @@
 //! Links to runs: the page's address says what is open.
 
+use controls::store::Intent;
 use std::cell::RefCell;
 
 use controls::links::address::{self, Address, Play, StorySource, ViewMode};
@@ -10,9 +11,9 @@ use text::address::Page;
 
 use crate::app::context::AppContext;
 use crate::app::drafts::{change_runs, tried_runs};
-use crate::app::store::RunPicture;
 use crate::app::stories;
 use crate::platform;
+use controls::store::RunPicture;
 
 thread_local! {
     /// What the address has to say of the settings that are compared.
@@ -45,7 +46,7 @@ pub fn ask_for_survey(link: &str) {
 
 /// Keeps the visitor's runs of this story.
 pub fn keep_runs(app: &AppContext) {
-    if !change_runs(|kept| runs::with_runs(kept, app.store())) {
+    if !change_runs(|kept| runs::with_runs(kept, &app.store())) {
         stories::report_unsaved(app);
     }
 }
@@ -53,9 +54,9 @@ pub fn keep_runs(app: &AppContext) {
 /// Brings back the runs that the visitor has tried in this story before.
 pub fn recall_runs(app: &AppContext) {
     let is_new = app.store().branches.count() == 1;
-    let recalled = || runs::recalled(&tried_runs(), app.store());
+    let recalled = || runs::recalled(&tried_runs(), &app.store());
     if let Some((branches, written)) = is_new.then(recalled).flatten() {
-        app.recall(branches, written);
+        app.dispatch(Intent::Recall(branches, written));
     }
 }
 
@@ -131,9 +132,9 @@ pub fn address(app: &AppContext, is_here: bool) -> Address {
     let run = app.with(|run, _| match is_here {
         true => {
             let records = &run.records()[..run.happened()];
-            address::of_run(app.store(), base, run.now(), records)
+            address::of_run(&app.store(), base, run.now(), records)
         }
-        false => address::of_whole_run(app.store(), base),
+        false => address::of_whole_run(&app.store(), base),
     });
     Address {
         view: match old.view {

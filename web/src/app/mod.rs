@@ -13,5 +13,4 @@ pub(crate) mod player;
 pub(crate) mod progress;
 pub(crate) mod recording;
 pub(crate) mod shipped_languages;
-pub(crate) mod store;
 pub(crate) mod stories;

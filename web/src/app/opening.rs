@@ -17,11 +17,11 @@ use text::tr;
 use yew::Callback;
 
 use crate::app::context::AppContext;
-use crate::app::store::Intent;
 use crate::app::{catalogue, language, late, links, stories};
 use crate::components::host;
 use crate::components::translator::in_wanted_language;
 use crate::platform;
+use controls::store::{Intent, NewRun};
 
 thread_local! {
     /// The theme that the page around a figure has asked for. It is newer than that of the address.
@@ -201,23 +201,26 @@ impl PendingRun {
             Some(LinkedMoment::Time(at)) => at,
             _ => playground::start_of(&opened.scenario),
         };
-        let action = Intent::Load(opened.scenario.clone(), text);
+        let action = Intent::OpenLink {
+            new: NewRun {
+                scenario: opened.scenario.clone(),
+                seed: opened.scenario.seed,
+                name: opened.name.clone(),
+            },
+            written: text,
+            playground: opened.playground.clone().map(Rc::new),
+            captions: opened.captions.as_slice().into(),
+        };
         app.enter(Edit { action, at });
-        if let Some(playground) = &opened.playground {
-            app.adopt(playground.clone());
-        }
-        if app.store().name != opened.name {
-            app.rename(app.store().id, opened.name.clone());
-        }
-        app.set_captions(&opened.captions);
         if let Some(story) = &opened.told {
-            app.player().tell_like(story.clone());
+            app.run().tell_like(app.store().simulate(story, story.seed));
+            app.player().changed();
         }
         stories::arrive(app);
         if let Some(beside) = &opened.beside {
-            app.compare(beside.clone());
+            app.dispatch(Intent::Compare(Some(beside.clone())));
         }
-        app.show_picture(address.picture);
+        app.dispatch(Intent::Picture(address.picture));
         match opened.at {
             Some(LinkedMoment::Key) => app.key_moment(),
             Some(LinkedMoment::Broken) => app.own_violation(),
@@ -236,10 +239,10 @@ impl PendingRun {
             };
             let about_link = damage.clone().or_else(|| made.and_then(differs));
             if let Some(Remark { words, in_editor }) = &remark {
-                checked.complain(sentences(&[&about_link.unwrap_or_default(), words]));
+                checked.show_error(sentences(&[&about_link.unwrap_or_default(), words]));
                 checked.offer_text(in_editor);
             } else if let Some(why) = about_link {
-                checked.complain(why);
+                checked.show_error(why);
             }
         }));
         if let Some(link) = &address.often {
@@ -285,7 +288,7 @@ fn report_damage(page: &AppContext, visit: Visit) {
     if !visit.problems.is_empty() {
         let app = page.clone();
         in_wanted_language(page, move || {
-            app.complain(damage_words(&visit, &[]).unwrap_or_default())
+            app.show_error(damage_words(&visit, &[]).unwrap_or_default())
         });
     }
 }

@@ -1,13 +1,12 @@
-//! The player. It owns the run, outside the virtual DOM, and moves its cursor.
+//! The player. It holds the page's state, and moves the cursor of the open run outside the virtual DOM.
 //!
-//! [`controls::playback::watched`] finds the moments worth seeing, and [`controls::playback::clock`] decides how the cursor moves. This
+//! [`controls::playback::simulation`] finds the moments worth seeing, and [`controls::playback::clock`] decides how the cursor moves. This
 //! module adds the browser's frames and timeouts. While time runs, the player moves the cursor at each turn, paints,
 //! and lets Yew draw the parts of the page whose turn it is. If the messages can't move by themselves until the next
 //! turn, the cursor moves with each frame. If time stands still, or nobody can see the page, nothing runs at all.
 
 use std::any::Any;
 use std::cell::{Cell, RefCell};
-use std::ops::Deref;
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
@@ -15,22 +14,21 @@ pub use controls::playback::clock::Pace;
 use controls::playback::clock::{Clock, STEP_MS};
 use controls::playback::own_promises::with_other_promises;
 use controls::playback::render_scheduler::{Drawer, Part, Turns};
+use controls::playback::simulation::Simulation;
 use controls::playback::speed::Speed;
 use controls::playback::stage_changes::next_change;
-use controls::playback::watched::Watched;
 use controls::texts::bidi::for_screen;
-use gloo_render::{AnimationFrame, request_animation_frame};
+use gloo_render::request_animation_frame;
 use gloo_timers::callback::Timeout;
-use replication::fixes::Sample;
 use replication::primitives::time::SimTime;
-use replication::run::{self, Run};
+use replication::run::Run;
 use replication::scenario::Scenario;
 use scene::SceneIndex;
 use yew::Callback;
 
-use crate::app::store::Stopped;
 use crate::app::stories;
 use crate::platform;
+use controls::store::{Intent, OpenRun, PageState};
 
 /// While the visitor scrubs, parts of the page that are read wait until the cursor rests this long, in milliseconds. It
 /// is longer than a slow machine takes to draw all parts. Otherwise it would draw them after each movement.
@@ -44,9 +42,6 @@ const LOOK_AHEAD_MS: (f64, u32) = (30.0, 10);
 const LOOK_AHEAD_WHILE_PLAYING_MS: (f64, u32) = (20.0, 100);
 /// If a moment is not known after this time, in milliseconds, the page goes on, and comes back to it later.
 const LOOK_AHEAD_AT_ONCE_MS: f64 = 60.0;
-/// A run with more records than this is not copied at its cursor, but made again from its start. Copying it would take
-/// longer than the page may stand still.
-const COPIED_MAX: usize = 20_000;
 
 /// Draws the moving messages at the cursor. The last argument says how the cursor moves, if time runs.
 pub type Paint = Box<dyn FnMut(&dyn Run, &SceneIndex, Option<Pace>) -> Again>;
@@ -60,17 +55,27 @@ pub enum Again {
     Turn,
 }
 
-/// The events that the player reports to the page.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PlayerEvents {
-    /// The run or its cursor has changed.
-    Changed,
-    /// Time has stopped by itself.
-    Stopped(Stopped),
+/// A drag that is going on. Slow parts of the page wait until it rests.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Gesture {
+    /// It moves the cursor.
+    Scrub,
+    /// It changes a setting, and so replaces the run.
+    Slide,
+}
+
+/// The simulation of what lies ahead of the cursor.
+enum LookAhead {
+    Idle,
+    Scheduled {
+        _timer: Timeout,
+    },
+    /// The visitor has stopped it.
+    Cancelled,
 }
 
 /// Looks for a moment in what is made of a run.
-type Find = dyn Fn(&Watched) -> Option<SimTime>;
+type Find = dyn Fn(&Simulation) -> Option<SimTime>;
 
 /// A moment that the page waits for, because it is in a part of the run that is not made yet.
 struct Wanted {
@@ -80,9 +85,9 @@ struct Wanted {
     after: Vec<Callback<()>>,
 }
 
-/// Opens a run for the screen.
-pub fn open(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
-    run::open(shown(scenario), seed)
+/// The first state of a page.
+pub fn first_state(scenario: Arc<Scenario>, seed: u64, written: &str) -> PageState {
+    PageState::with_preparation(scenario, seed, written.into(), shown)
 }
 
 /// The scenario for a run on the screen. From now on, names are shown as those of this story are.
@@ -95,39 +100,34 @@ fn shown(scenario: Arc<Scenario>) -> Arc<Scenario> {
     })
 }
 
-/// Owns a run and moves its cursor. It is cheap to clone: all clones are the same player.
+/// Plays the open run. It is cheap to clone: all clones are the same player.
 #[derive(Clone)]
 pub struct Player(Rc<Inner>);
 
 struct Inner {
-    watched: Watched,
+    /// This is not in `use_reducer`, whose handles keep each state that they have read, and so would keep every run.
+    state: RefCell<Rc<PageState>>,
     /// The player of the run beside this one, with the same cursor.
     beside: RefCell<Option<Player>>,
     paint: RefCell<Option<Paint>>,
-    listener: Callback<PlayerEvents>,
+    /// Renders the whole page. It gets the version.
+    listener: Callback<u32>,
     turns: Turns,
     clock: RefCell<Clock>,
     again: Cell<Again>,
     on_screen: Cell<bool>,
     version: Cell<u32>,
-    /// The last version in which the cursor rested.
-    settled: Cell<u32>,
-    /// Whether a slider has just replaced the run, and will probably do so again.
-    is_sliding: Cell<bool>,
     // The fields below are frames and timeouts. If one is dropped, it never fires.
     /// The next move of the cursor.
     beat: RefCell<Option<Box<dyn Any>>>,
-    /// The frame that will draw the parts whose turn it is.
-    drawing: RefCell<Option<AnimationFrame>>,
-    /// A timeout after the drawing, to measure how long it took.
-    drawn: RefCell<Option<Timeout>>,
-    settling: RefCell<Option<Timeout>>,
+    /// The frame that will draw the parts whose turn it is, and then the timeout that measures how long that took.
+    drawing: RefCell<Option<Box<dyn Any>>>,
+    /// With the timeout that ends it.
+    gesture: RefCell<Option<(Gesture, Timeout)>>,
     /// The next look ahead, until the end of the run is known.
-    looking: RefCell<Option<Timeout>>,
+    looking: RefCell<LookAhead>,
     /// The moment that the page waits for, if it waits.
     wanted: RefCell<Option<Wanted>>,
-    /// Whether the visitor has stopped the looks ahead.
-    is_stopped: Cell<bool>,
 }
 
 impl PartialEq for Player {
@@ -136,20 +136,11 @@ impl PartialEq for Player {
     }
 }
 
-/// A player offers everything that its run offers.
-impl Deref for Player {
-    type Target = Watched;
-
-    fn deref(&self) -> &Watched {
-        &self.0.watched
-    }
-}
-
 impl Player {
-    /// A player at the start of a run. `listener` gets the events that concern the whole page.
-    pub fn open(scenario: Arc<Scenario>, seed: u64, listener: Callback<PlayerEvents>) -> Self {
+    /// A player at the start of a run. `listener` is called when the whole page must be rendered.
+    pub fn new(state: PageState, listener: Callback<u32>) -> Self {
         let player = Player(Rc::new(Inner {
-            watched: Watched::of(open(scenario, seed)),
+            state: Rc::new(state).into(),
             beside: RefCell::default(),
             paint: RefCell::default(),
             listener,
@@ -158,27 +149,49 @@ impl Player {
             again: Cell::new(Again::Frame),
             on_screen: Cell::new(true),
             version: Cell::new(0),
-            settled: Cell::new(0),
-            is_sliding: Cell::new(false),
             beat: RefCell::default(),
             drawing: RefCell::default(),
-            drawn: RefCell::default(),
-            settling: RefCell::default(),
-            looking: RefCell::default(),
+            gesture: RefCell::default(),
+            looking: LookAhead::Idle.into(),
             wanted: RefCell::default(),
-            is_stopped: Cell::new(false),
         }));
-        player.look_ahead(&platform::now_ms);
+        player.run().look_ahead(&platform::now_ms);
         Inner::plan_look_ahead(&player.0);
         player
     }
 
+    /// The newest state.
+    pub fn state(&self) -> Rc<PageState> {
+        self.0.state.borrow().clone()
+    }
+
+    /// Its run.
+    pub fn run(&self) -> Rc<OpenRun> {
+        self.0.run()
+    }
+
+    /// Applies an intent that keeps the open run.
+    pub fn dispatch(&self, intent: Intent) {
+        self.0.dispatch(intent);
+    }
+
+    /// Renders the page again, because something outside the state has changed.
+    pub fn notify(&self) {
+        self.0.notify();
+    }
+
     /// Puts another run beside this one, with the same cursor. `None` removes it.
     pub fn set_beside(&self, beside: Option<Player>) {
-        let at = self.now();
-        self.put_beside(beside.as_deref());
+        let at = self.run().now();
+        self.run().put_beside(
+            beside
+                .as_ref()
+                .map(Player::run)
+                .as_deref()
+                .map(|run| &**run),
+        );
         self.0.beside.replace(beside);
-        self.0.watched.align();
+        self.run().align();
         match self.is_waiting() {
             true => self.0.put_down(at),
             false => self.arrive(at),
@@ -187,8 +200,8 @@ impl Player {
 
     /// Aligns the run beside this one, if both have become known since it was put there.
     pub fn align(&self) {
-        let at = self.now();
-        if self.0.watched.align() {
+        let at = self.run().now();
+        if self.run().align() {
             self.0.put_down(at);
             self.0.show(false);
         }
@@ -199,9 +212,9 @@ impl Player {
         self.0.version.get()
     }
 
-    /// The last version in which the cursor rested, and did not only pass by while the visitor scrubbed.
-    pub fn settled(&self) -> u32 {
-        self.0.settled.get()
+    /// Whether the visitor is dragging the cursor.
+    pub fn is_scrubbing(&self) -> bool {
+        matches!(*self.0.gesture.borrow(), Some((Gesture::Scrub, _)))
     }
 
     /// Moves the cursor to where the messages on the screen are by now. Call this before time stops, so that nothing
@@ -210,11 +223,12 @@ impl Player {
         let (cursor, next_stop) = self.0.ahead();
         let mut clock = self.0.clock.borrow_mut();
         let now_ms = platform::now_ms();
-        if let Some(to) =
-            self.with_pacing(|pacing| clock.catch_up(pacing, cursor, next_stop, now_ms))
+        if let Some(to) = self
+            .run()
+            .with_pacing(|pacing| clock.catch_up(pacing, cursor, next_stop, now_ms))
         {
-            self.0.watched.seek(to);
-            self.0.count(true);
+            self.run().seek(to);
+            self.0.count_change();
         }
     }
 
@@ -224,7 +238,7 @@ impl Player {
         self.reach(to, move || {
             let Some(this) = weak.upgrade() else { return };
             this.put_down(to);
-            Inner::settle_after(&this, SETTLED_MS);
+            Inner::begin_gesture(&this, Gesture::Scrub, SETTLED_MS);
             this.show(true);
         });
     }
@@ -232,31 +246,25 @@ impl Player {
     /// Call this when a slider has replaced the run. Then only the picture follows at once, and the other parts of the
     /// page wait until the slider rests.
     pub fn slide(&self) {
-        self.0.is_sliding.set(true);
-        Inner::settle_after(&self.0, SLID_MS);
+        Inner::begin_gesture(&self.0, Gesture::Slide, SLID_MS);
     }
 
     /// Whether a slider is moving.
     pub fn is_sliding(&self) -> bool {
-        self.0.is_sliding.get()
+        matches!(*self.0.gesture.borrow(), Some((Gesture::Slide, _)))
     }
 
-    /// Replaces the run, with the cursor at `at`.
-    pub fn replace(&self, scenario: Arc<Scenario>, seed: u64, at: SimTime) {
-        self.put(open(scenario, seed), at);
-    }
-
-    /// Replaces the run, with the cursor at the moment that `find` returns as soon as enough of the run is known.
-    pub fn replace_at(
+    /// Goes to a state that may have a new run. The cursor moves to the moment that `find` returns as soon as enough of that
+    /// run is known.
+    pub fn transition(
         &self,
-        scenario: Arc<Scenario>,
-        seed: u64,
-        find: impl Fn(&Watched) -> Option<SimTime> + 'static,
+        next: PageState,
+        find: impl Fn(&Simulation) -> Option<SimTime> + 'static,
     ) {
-        self.0.watched.replace(open(scenario, seed));
-        self.0.is_stopped.set(false);
-        self.look_ahead(&platform::now_ms);
-        if let Some(at) = find(self) {
+        self.0.state.replace(next.into());
+        self.0.looking.replace(LookAhead::Idle);
+        self.run().look_ahead(&platform::now_ms);
+        if let Some(at) = find(&self.run()) {
             return self.arrive(at);
         }
         self.arrive(SimTime::ZERO);
@@ -266,51 +274,23 @@ impl Player {
         self.wait_for(find, found);
     }
 
-    /// Compares this run with the story that a link has changed, so that the narration says what is different.
-    pub fn tell_like(&self, story: Arc<Scenario>) {
-        let seed = story.seed;
-        self.0.watched.tell_like(open(story, seed));
-        self.changed();
-    }
-
-    /// Has the end of a changed story say how its runs under other seeds went.
-    pub fn tell_luck(&self, others: Sample) {
-        self.cached_mut().tell_luck(others);
-        self.0.show(false);
-    }
-
-    /// Continues the run with another scenario from the cursor on, and moves the cursor to `at`.
-    pub fn fork(&self, scenario: Arc<Scenario>, at: SimTime) {
-        let forked = self.with(|run, _| match run.happened() > COPIED_MAX {
-            true => open(scenario, run.seed()),
-            false => run.fork(shown(scenario)),
-        });
-        self.put(forked, at);
-    }
-
     /// Call this when the language has changed. A run keeps the words that it has made, so it is opened again.
     pub fn reword(&self) {
-        let at = self.now();
-        self.with(|run, _| scene::language::open(run.scenario()));
-        self.0.watched.open_again();
-        self.0.is_stopped.set(false);
-        self.look_ahead(&platform::now_ms);
-        self.0.watched.align();
+        let at = self.run().now();
+        self.run()
+            .with(|run, _| scene::language::open(run.scenario()));
+        self.run().open_again();
+        self.0.looking.replace(LookAhead::Idle);
+        self.run().look_ahead(&platform::now_ms);
+        self.run().align();
         match self.is_waiting() {
             true => self.changed(),
             false => self.arrive(at),
         }
     }
 
-    fn put(&self, run: Box<dyn Run>, at: SimTime) {
-        self.0.watched.replace(run);
-        self.0.is_stopped.set(false);
-        self.look_ahead(&platform::now_ms);
-        self.arrive(at);
-    }
-
     /// Moves the cursor of a run that has just come, and shows it. Until it is known that far, it is shown at its start.
-    pub fn arrive(&self, at: SimTime) {
+    fn arrive(&self, at: SimTime) {
         let weak = Rc::downgrade(&self.0);
         let is_there = self.reach(at, move || {
             if let Some(this) = weak.upgrade() {
@@ -327,7 +307,7 @@ impl Player {
 
     /// Calls `there` as soon as the run is known up to a moment. Returns whether that was at once.
     fn reach(&self, to: SimTime, there: impl Fn() + 'static) -> bool {
-        let is_there = move |watched: &Watched| watched.is_known_at(to).then_some(to);
+        let is_there = move |simulation: &Simulation| simulation.is_known_at(to).then_some(to);
         self.wait_for(is_there, Callback::from(move |_| there()))
     }
 
@@ -337,7 +317,7 @@ impl Player {
     /// This replaces what was looked for before.
     pub fn wait_for(
         &self,
-        find: impl Fn(&Watched) -> Option<SimTime> + 'static,
+        find: impl Fn(&Simulation) -> Option<SimTime> + 'static,
         found: Callback<Option<SimTime>>,
     ) -> bool {
         let until_ms = platform::now_ms() + LOOK_AHEAD_AT_ONCE_MS;
@@ -348,14 +328,19 @@ impl Player {
         }));
         while !self.0.meet() {
             if platform::now_ms() > until_ms {
+                let was_cancelled = matches!(
+                    self.0.looking.replace(LookAhead::Idle),
+                    LookAhead::Cancelled
+                );
                 Inner::plan_look_ahead(&self.0);
-                if self.0.is_stopped.replace(false) {
+                if was_cancelled {
                     // The page says again that it runs.
                     self.0.show(false);
                 }
                 return false;
             }
-            self.look_ahead_for(LOOK_AHEAD_MS.0, &platform::now_ms);
+            self.run()
+                .look_ahead_for(LOOK_AHEAD_MS.0, &platform::now_ms);
         }
         true
     }
@@ -375,20 +360,19 @@ impl Player {
 
     /// How much of the run is made, in percent, if the page is still making it.
     pub fn making(&self) -> Option<u64> {
-        let is_making = self.0.looking.borrow().is_some();
-        is_making.then(|| self.cached().known_percent())
+        let is_making = self.0.is_looking_ahead();
+        is_making.then(|| self.run().cached().known_percent())
     }
 
     /// Makes no more of the run than the cursor needs, and stays where the cursor is.
     pub fn stop_making(&self) {
         self.0.wanted.take();
-        self.0.looking.take();
-        self.0.is_stopped.set(true);
+        self.0.looking.replace(LookAhead::Cancelled);
     }
 
     /// Call this when there is something new to know about the run.
     pub fn changed(&self) {
-        self.look_ahead(&platform::now_ms);
+        self.run().look_ahead(&platform::now_ms);
         Inner::plan_look_ahead(&self.0);
         self.0.show(false);
     }
@@ -396,7 +380,7 @@ impl Player {
     /// Starts time at a speed, up to a moment or without end. With no speed, it stops time.
     pub fn pace(&self, speed: Option<Speed>, until: Option<SimTime>) {
         let now_ms = platform::now_ms();
-        let (cursor, ran) = (self.0.watched.now(), self.0.runs());
+        let (cursor, ran) = (self.run().now(), self.0.runs());
         self.0.clock.borrow_mut().set(speed, until, cursor, now_ms);
         Inner::beat(&self.0);
         match speed {
@@ -452,21 +436,40 @@ impl Player {
 }
 
 impl Inner {
+    fn run(&self) -> Rc<OpenRun> {
+        self.state.borrow().run.clone()
+    }
+
+    fn dispatch(&self, intent: Intent) {
+        let next = self.state.borrow().after(intent);
+        self.state.replace(next.into());
+        self.notify();
+    }
+
+    fn notify(&self) {
+        self.count_change();
+        self.each(|player| player.listener.emit(player.version.get()));
+    }
+
+    fn is_looking_ahead(&self) -> bool {
+        matches!(*self.looking.borrow(), LookAhead::Scheduled { .. })
+    }
+
     /// Moves the cursor. If time runs, it goes on from there.
     fn put_down(&self, to: SimTime) {
         self.clock.borrow_mut().put_down(to, platform::now_ms());
-        self.watched.seek(to);
+        self.run().seek(to);
     }
 
     /// Shows the whole page once nothing has moved for this long.
-    fn settle_after(this: &Rc<Self>, rest_ms: u32) {
+    fn begin_gesture(this: &Rc<Self>, gesture: Gesture, rest_ms: u32) {
         let weak = Rc::downgrade(this);
         let settling = Timeout::new(rest_ms, move || {
             if let Some(this) = weak.upgrade() {
                 this.show(false);
             }
         });
-        this.settling.replace(Some(settling));
+        this.gesture.replace(Some((gesture, settling)));
     }
 
     /// Whether time runs.
@@ -489,7 +492,7 @@ impl Inner {
             if this.again.get() == Again::Turn {
                 let (cursor, next_stop) = this.ahead();
                 let clock = this.clock.borrow();
-                let wait_ms = this.watched.with_pacing(|pacing| {
+                let wait_ms = this.run().with_pacing(|pacing| {
                     clock.wait_ms(pacing, cursor, next_stop, platform::now_ms())
                 });
                 let on_turn = move || Inner::on_frame(&weak, platform::now_ms());
@@ -504,14 +507,18 @@ impl Inner {
 
     /// Schedules the next look ahead, if the end of the run is not known yet and the player is visible.
     fn plan_look_ahead(this: &Rc<Self>) {
-        let is_known = this.watched.with(|run, _| run.ended().is_some());
-        let is_needed = this.wanted.borrow().is_some() || !is_known && !this.is_stopped.get();
+        if matches!(*this.looking.borrow(), LookAhead::Cancelled) {
+            return;
+        }
+        let is_known = this.run().with(|run, _| run.ended().is_some());
+        let is_needed = this.wanted.borrow().is_some() || !is_known;
         let next = (this.is_seen() && is_needed).then(|| {
             let weak = Rc::downgrade(this);
             let (_, break_ms) = this.look_ahead_ms();
             Timeout::new(break_ms, move || Inner::on_look_ahead(&weak))
         });
-        this.looking.replace(next);
+        this.looking
+            .replace(next.map_or(LookAhead::Idle, |_timer| LookAhead::Scheduled { _timer }));
     }
 
     fn look_ahead_ms(&self) -> (f64, u32) {
@@ -523,16 +530,16 @@ impl Inner {
 
     fn on_look_ahead(weak: &Weak<Self>) {
         let Some(this) = weak.upgrade() else { return };
-        let broken = || this.watched.with(|run, _| scene::first_breaks(run).count());
+        let broken = || this.run().with(|run, _| scene::first_breaks(run).count());
         let before = broken();
-        this.watched
+        this.run()
             .look_ahead_for(this.look_ahead_ms().0, &platform::now_ms);
         if this.wanted.borrow().is_some() {
             this.meet();
         }
         Inner::plan_look_ahead(&this);
         // While time runs, the next turn shows it.
-        let is_news = broken() > before || this.looking.borrow().is_none();
+        let is_news = broken() > before || !this.is_looking_ahead();
         if is_news && !this.runs() {
             this.show(false);
         }
@@ -540,9 +547,9 @@ impl Inner {
 
     /// Whether the moment that the page waits for is known, or can't come any more. Then this says so.
     fn meet(&self) -> bool {
-        let find = |wanted: &Wanted| (wanted.find)(&self.watched);
+        let find = |wanted: &Wanted| (wanted.find)(&self.run());
         let at = self.wanted.borrow().as_ref().and_then(find);
-        if at.is_none() && !self.watched.is_known() {
+        if at.is_none() && !self.run().is_known() {
             return false;
         }
         // What is called may wait for another moment.
@@ -555,9 +562,9 @@ impl Inner {
 
     fn on_frame(weak: &Weak<Self>, now_ms: f64) {
         let Some(this) = weak.upgrade() else { return };
-        let cursor = this.watched.now();
+        let cursor = this.run().now();
         let to = this
-            .watched
+            .run()
             .with_pacing(|pacing| this.clock.borrow_mut().go_on(pacing, cursor, now_ms));
         let Some(to) = to else { return };
         let has_changed = this.next_change().is_some_and(|at| at <= to);
@@ -573,13 +580,13 @@ impl Inner {
 
     /// Draws a change of the stage in the next frame, as a turn. The messages and the cursor go on only after that.
     fn draw_change(this: &Rc<Self>) {
-        this.count(true);
+        this.count_change();
         this.turns.pass(0);
         this.clock.borrow_mut().show(platform::now_ms());
         // It is drawn even if time stops before that frame.
         let weak = Rc::downgrade(this);
         let drawing = request_animation_frame(move |_| Inner::on_draw(&weak, true));
-        this.drawing.replace(Some(drawing));
+        this.drawing.replace(Some(Box::new(drawing)));
         let weak = Rc::downgrade(this);
         let frame = request_animation_frame(move |_| {
             let Some(this) = weak.upgrade() else { return };
@@ -594,17 +601,17 @@ impl Inner {
     }
 
     fn next_change(&self) -> Option<SimTime> {
-        next_change(&self.watched, &self.clock.borrow())
+        next_change(&self.run(), &self.clock.borrow())
     }
 
     /// The next move if the visitor prefers reduced motion: straight to the next event.
     fn on_step(weak: &Weak<Self>) {
         let Some(this) = weak.upgrade() else { return };
         let end = || {
-            this.watched
+            this.run()
                 .with(|run, _| run.scenario().limits.time.after_us(1))
         };
-        let next = this.watched.next_event(this.watched.now());
+        let next = this.run().next_event(this.run().now());
         let to = this.clock.borrow().limited(next.unwrap_or_else(end));
         if this.advance(to) {
             this.show(false);
@@ -615,21 +622,21 @@ impl Inner {
     /// Plays up to `to`, and returns whether time still runs. It stops earlier if a promise is broken for the first
     /// time, if the story says something new, at the moment set by `pace`, or at the end of the run.
     fn advance(&self, to: SimTime) -> bool {
-        let by_itself = self.watched.advance(to);
-        let is_over = self.watched.over().is_some();
+        let by_itself = self.run().advance(to);
+        let is_over = self.run().over().is_some();
         let stopped = self.clock.borrow().stops(to, by_itself, is_over);
         if let Some(why) = stopped {
             self.clock.borrow_mut().stop();
             self.show(false);
-            self.listener.emit(PlayerEvents::Stopped(why));
+            self.dispatch(Intent::Stop(why));
         }
         stopped.is_none()
     }
 
     /// The cursor, and the next moment after it at which time stops by itself or the stage changes.
     fn ahead(&self) -> (SimTime, Option<SimTime>) {
-        let now = self.watched.now();
-        let stop = self.watched.next_stop(now).map(|(at, _)| at);
+        let now = self.run().now();
+        let stop = self.run().next_stop(now).map(|(at, _)| at);
         (now, stop.into_iter().chain(self.next_change()).min())
     }
 
@@ -639,7 +646,7 @@ impl Inner {
         let (cursor, next_stop) = self.ahead();
         let clock = self.clock.borrow();
         let pace = self
-            .watched
+            .run()
             .with_pacing(|pacing| clock.pace(pacing, cursor, next_stop, platform::now_ms()));
         Pace {
             since_ms: platform::since_1970_ms(pace.since_ms),
@@ -653,12 +660,12 @@ impl Inner {
         if !this.clock.borrow_mut().turns(platform::now_ms()) {
             return;
         }
-        this.count(true);
-        let on_the_wire = this.watched.with(|run, _| run.in_flight().len());
+        this.count_change();
+        let on_the_wire = this.run().with(|run, _| run.in_flight().len());
         if this.turns.pass(on_the_wire) && this.drawing.borrow().is_none() {
             let weak = Rc::downgrade(this);
             let drawing = request_animation_frame(move |_| Inner::on_draw(&weak, false));
-            this.drawing.replace(Some(drawing));
+            this.drawing.replace(Some(Box::new(drawing)));
         }
     }
 
@@ -674,9 +681,10 @@ impl Inner {
         let drawn = Timeout::new(0, move || {
             if let Some(this) = weak.upgrade() {
                 this.turns.note(platform::now_ms() - from_ms);
+                this.drawing.take();
             }
         });
-        this.drawn.replace(Some(drawn));
+        this.drawing.replace(Some(Box::new(drawn)));
     }
 
     /// Calls `act` for this player and for the one beside it.
@@ -688,16 +696,8 @@ impl Inner {
         }
     }
 
-    /// Counts a change. `is_settled` is false while the cursor only passes by.
-    fn count(&self, is_settled: bool) {
-        self.each(|of| {
-            of.version.set(of.version.get().wrapping_add(1));
-            if is_settled {
-                of.settling.take();
-                of.is_sliding.set(false);
-                of.settled.set(of.version.get());
-            }
-        });
+    fn count_change(&self) {
+        self.each(|player| player.version.set(player.version.get().wrapping_add(1)));
     }
 
     /// Shows the whole page at the cursor. `passes` says that the cursor will soon be elsewhere. Then parts that take
@@ -705,12 +705,11 @@ impl Inner {
     fn show(&self, passes: bool) {
         if !passes {
             self.drawing.take();
-            self.drawn.take();
+            self.gesture.take();
         }
-        self.count(!passes);
         self.clock.borrow_mut().show(platform::now_ms());
         self.paint(passes.then(|| self.pace()));
-        self.each(|of| of.listener.emit(PlayerEvents::Changed));
+        self.notify();
     }
 
     /// Paints the moving messages, here and in the run beside this one.
@@ -720,9 +719,9 @@ impl Inner {
             if let Some(paint) = of.paint.borrow_mut().as_mut() {
                 let pace = match std::ptr::eq(of, self) {
                     true => pace,
-                    false => pace.map(|pace| self.watched.pace_of_second(pace)),
+                    false => pace.map(|pace| self.run().pace_of_second(pace)),
                 };
-                let again = of.watched.with(|run, index| paint(run, index, pace));
+                let again = of.run().with(|run, index| paint(run, index, pace));
                 self.again.set(self.again.get().min(again));
             }
         });

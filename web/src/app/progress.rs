@@ -6,9 +6,9 @@ use yew::prelude::*;
 
 use crate::app::catalogue::{self, Story};
 use crate::app::context::{AppContext, AppProps};
-use crate::app::store::Stopped;
 use crate::app::stories;
 use crate::platform;
+use controls::store::Stopped;
 
 /// Whether a story was played to its end. `web/js/gallery/kept.js` reads this, too.
 fn is_seen(story: &Story) -> bool {
@@ -80,5 +80,5 @@ pub fn Unseen() -> Html {
 
 /// Whether a story is at its end, and is not one of two that are compared.
 pub fn is_at_end(app: &AppContext) -> bool {
-    app.store().beside.is_none() && app.player().over().is_some()
+    app.store().beside.is_none() && app.run().over().is_some()
 }

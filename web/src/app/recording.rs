@@ -6,8 +6,8 @@ use std::hint::black_box;
 use std::sync::Arc;
 use std::time::Duration;
 
+use controls::playback::simulation::Simulation;
 use controls::playback::violations::most_telling;
-use controls::playback::watched::Watched;
 use controls::playground::{self, START};
 use replication::primitives::time::SimTime;
 use replication::run;
@@ -19,7 +19,6 @@ use yew::platform::time::sleep;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::player::Player;
 use crate::app::stories;
 use crate::platform;
 use crate::platform::listeners::use_listener;
@@ -37,15 +36,15 @@ pub async fn warm_up() {
     let let_browser_draw = || sleep(Duration::from_millis(1));
     let round = Arc::new(playground::opening());
     let_browser_draw().await;
-    let watched = Watched::of(run::open(Arc::clone(&round), round.seed));
+    let simulation = Simulation::of(run::open(Arc::clone(&round), round.seed));
     let_browser_draw().await;
-    watched.look_ahead(&platform::now_ms);
-    watched.seek(START);
+    simulation.look_ahead(&platform::now_ms);
+    simulation.seek(START);
     let_browser_draw().await;
-    black_box((watched.markers(), playground::caption(&watched, None)));
+    black_box((simulation.markers(), playground::caption(&simulation, None)));
     let_browser_draw().await;
     let (width, height) = platform::window_size();
-    black_box(watched.with(|run, index| scene::stage(run, index, width, height, None)));
+    black_box(simulation.with(|run, index| scene::stage(run, index, width, height, None)));
     let_browser_draw().await;
 }
 
@@ -64,7 +63,7 @@ pub fn use_recording(app: &AppContext) {
     // This happens at once, before anything is drawn.
     let film = use_memo((), |()| {
         let film = film();
-        let at = film.as_ref().map(|film| moment_of(film, app.player()));
+        let at = film.as_ref().map(|film| moment_of(film, &app.run()));
         app.player().seek(at.unwrap_or(START));
         film
     });
@@ -94,7 +93,7 @@ pub fn covers_page() -> bool {
 
 /// The recording has moved on while the page was drawn behind it. If it is over, the picture stays at its broken promise.
 fn take_over(app: &AppContext, film: &SvgsvgElement) {
-    app.player().seek(moment_of(film, app.player()));
+    app.player().seek(moment_of(film, &app.run()));
     if app.store().revision > 0 {
         // The visitor has pressed a key already. Playing would close what that has opened.
         return;
@@ -109,17 +108,17 @@ fn take_over(app: &AppContext, film: &SvgsvgElement) {
 }
 
 /// The moment of the run that the recording shows.
-fn moment_of(film: &SvgsvgElement, player: &Player) -> SimTime {
+fn moment_of(film: &SvgsvgElement, simulation: &Simulation) -> SimTime {
     let end_us = film
         .get_attribute("data-end-us")
         .and_then(|text| text.parse().ok());
     let end = end_us.map_or(START, SimTime);
     // The pacing is only that of the recording once the run is known as far as the recording goes.
-    while !player.is_known_at(end) {
-        player.look_ahead(&platform::now_ms);
+    while !simulation.is_known_at(end) {
+        simulation.look_ahead(&platform::now_ms);
     }
     let played_ms = f64::from(film.get_current_time()) * 1000.0 / SLOWDOWN;
-    let pacing = player.with(|run, _| Pacing::of(run));
+    let pacing = simulation.with(|run, _| Pacing::of(run));
     let at = pacing.moment(pacing.screen_ms(START) + played_ms);
     at.min(end)
 }

@@ -3,6 +3,7 @@
 //! Choosing a story only changes the address, and each change of the address opens what it names. So there is a single
 //! way to open a story, and a link to a story is the page's address with its name.
 
+use controls::store::Intent;
 use std::cell::{Cell, RefCell};
 
 use controls::links::address::Address;
@@ -12,9 +13,9 @@ use text::address::{self, Fragment};
 
 use crate::app::context::AppContext;
 use crate::app::drafts::{progress_not_saved, tried_runs};
-use crate::app::store::PanelTab;
 use crate::app::{late, opening, recording};
 use crate::platform;
+use controls::store::PanelTab;
 
 /// The name under which a tab keeps the visitor's run in the playground. `web/js/manual/docs.js` reads it, too.
 const PLAYGROUND: &str = "replicascope.playground";
@@ -92,12 +93,12 @@ pub fn fail(app: &AppContext, why: String) {
         HAS_FAILED.set(true);
         SHOWN.take();
     }
-    app.complain(why);
+    app.show_error(why);
 }
 
 /// Why a figure shows no run, if it shows none.
-pub fn failure(app: &AppContext) -> Option<&String> {
-    app.store().refused.as_ref().filter(|_| HAS_FAILED.get())
+pub fn failure(app: &AppContext) -> Option<String> {
+    app.store().refused.clone().filter(|_| HAS_FAILED.get())
 }
 
 /// Keeps the runs of this story, if there are several or were some before. While another story is loading, the open one
@@ -113,7 +114,7 @@ pub fn keep_runs(app: &AppContext) {
 /// Says that the browser has refused to keep the visitor's progress. Once is enough, and a figure promises to keep none.
 pub fn report_unsaved(app: &AppContext) {
     if !is_small() && !HAS_REPORTED_UNSAVED.replace(true) {
-        app.complain(progress_not_saved().to_owned());
+        app.show_error(progress_not_saved().to_owned());
     }
 }
 
@@ -165,7 +166,7 @@ pub fn follow_lecture(app: &AppContext) {
     let is_other_story = last.name() != asked.name();
     let is_wanted = asked.part("view") == Some("lecture") || app.store().lecture && is_other_story;
     if is_wanted != app.store().lecture {
-        app.show_lecture(is_wanted);
+        app.dispatch(Intent::Lecture(is_wanted));
     }
 }
 
@@ -207,7 +208,7 @@ pub fn whole_page() -> String {
 pub fn has_moved(app: &AppContext) -> bool {
     let store = app.store();
     let is_made = store.branches.count() > 1 || store.beside.is_some();
-    let is_elsewhere = app.player().now() > app.start() && store.playback.stopped().is_none();
+    let is_elsewhere = app.run().now() > app.start() && store.playback.stopped().is_none();
 
     let stands = !store.is_going() && !recording::covers_page();
     is_shown() && stands && (is_made || is_elsewhere || platform::fragment().has_own_parts())

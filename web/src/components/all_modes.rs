@@ -99,7 +99,7 @@ fn cell(app: &AppContext, table: &ModeTable, mode: Mode, situation: usize) -> Ht
         return html! { <td>{ "–" }</td> };
     };
     let (scene, (tone, sign)) = (SITUATIONS[situation], result.look());
-    let onclick = app.does(move |app| {
+    let onclick = app.callback(move |app| {
         // The table makes room for the stage, so the player gets the focus.
         platform::focus_on(".play");
         app.click(Click::Scene(scene, mode));

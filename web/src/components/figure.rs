@@ -7,7 +7,6 @@ use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps, Part};
 use crate::app::late::{Late, LateView};
-use crate::app::store::RunPicture;
 use crate::components::panels::lamps::lamps;
 use crate::components::panels::offer::Offer;
 use crate::components::player::transport;
@@ -19,6 +18,7 @@ use crate::components::stage::{Stage, text_alternative};
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::components::widgets::in_turn::in_turn;
 use crate::platform;
+use controls::store::RunPicture;
 
 /// The properties of a figure.
 #[derive(PartialEq, Properties)]
@@ -63,7 +63,7 @@ pub fn Figure(props: &Props) -> Html {
             { after_sliding(app, |app| html! {
                 <>
                     <Announce app={app.clone()} part={Part::Told}/>
-                    if app.player().cached().may_be_luck() { <Late {app} view={LateView::Luck}/> }
+                    if app.run().cached().may_be_luck() { <Late {app} view={LateView::Luck}/> }
                 </>
             }) }
         </section>

@@ -1,7 +1,5 @@
 //! The page around a figure: it hears what happens here, and can ask for things. [`controls::links::host`] knows the words.
 
-use std::sync::Arc;
-
 use controls::knobs::KnobChange;
 use controls::links::address::{Address, FigureHeight};
 use controls::links::host::{HostEvent, HostRequest, HostState, MAX, read};
@@ -17,7 +15,6 @@ use web_sys::MessageEvent;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, Turning, use_turns};
-use crate::app::store::RunPicture;
 use crate::app::stories;
 use crate::app::{links, opening};
 use crate::components::panels::exercise::use_attempt;
@@ -26,6 +23,7 @@ use crate::platform;
 use crate::platform::listeners::use_listener;
 use crate::platform::observers::use_height;
 use crate::workers::fixes::FixWorker;
+use controls::store::RunPicture;
 
 /// Nothing that one sees.
 #[component]
@@ -51,11 +49,7 @@ pub fn Host(props: &Turning) -> Html {
             hear(&app, &attempt, event);
         });
     }
-    let run = (
-        Arc::as_ptr(&app.store().scenario) as usize,
-        app.store().seed,
-    );
-    let address = use_memo(run, |_| {
+    let address = use_memo(app.run().generation, |_| {
         let start = Address {
             at: None,
             made: None,
@@ -64,7 +58,7 @@ pub fn Host(props: &Turning) -> Html {
         start.to_string()
     });
     let told = use_mut_ref(HostState::default);
-    let failure = stories::failure(app).cloned();
+    let failure = stories::failure(app);
     use_effect_with(failure.clone(), |failure| {
         if let Some(text) = failure.clone() {
             say(&HostEvent::Error { text });
@@ -85,7 +79,7 @@ pub fn Host(props: &Turning) -> Html {
     if !is_ready || failure.is_some() {
         return Html::default();
     }
-    let has_ended = app.player().over().is_some();
+    let has_ended = app.run().over().is_some();
     let news = app.with(|run, _| told.borrow_mut().news(run, &address, has_ended));
     news.iter().for_each(say);
     Html::default()
@@ -145,7 +139,7 @@ fn grant(
     request: HostRequest,
 ) -> Result<(), String> {
     if let Some(why) = stories::failure(app).filter(|_| !matches!(request, HostRequest::Theme(_))) {
-        return Err(why.clone());
+        return Err(why);
     }
     match request {
         HostRequest::Play => app.play(),
@@ -172,7 +166,7 @@ fn grant(
         HostRequest::Theme(theme) => opening::follow_theme(theme),
         HostRequest::Run(seeds) => {
             let scenario = &app.store().scenario;
-            let work = Attempt::at(&story_of(app.store()), scenario, seeds);
+            let work = Attempt::at(&story_of(&app.store()), scenario, seeds);
             attempt.start(Job::new(scenario, 0, work));
         }
     }

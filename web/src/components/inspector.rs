@@ -5,8 +5,8 @@ use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
 use crate::app::late::{Late, LateView};
-use crate::app::store::PanelTab;
 use crate::platform;
+use controls::store::PanelTab;
 
 const OPEN_TAB: &str = ".inspector [aria-selected=true]";
 
@@ -38,7 +38,7 @@ pub fn Inspector(props: &AppProps) -> Html {
                 <div role="tablist" aria-label={tr!(context: "at the side of the page", "Panel")} {onkeydown}>
                     for tab in tabs { { button(app, *tab, *tab == open) } }
                 </div>
-                <button type="button" class="quiet icon" aria-label={tr!("Close the panel")} onclick={app.does(|app: &AppContext| app.show_panel(None))}>{ "✕" }</button>
+                <button type="button" class="quiet icon" aria-label={tr!("Close the panel")} onclick={app.callback(|app: &AppContext| app.show_panel(None))}>{ "✕" }</button>
             </div>
             // It scrolls, and may contain nothing that takes the focus. With a key, each tab begins at its top.
             for tab in [open] {
@@ -55,7 +55,7 @@ fn button(app: &AppContext, tab: PanelTab, is_open: bool) -> Html {
             role="tab"
             aria-selected={is_open.to_string()}
             tabindex={if is_open { "0" } else { "-1" }}
-            onclick={app.does(move |app| app.show_panel(Some(tab)))}
+            onclick={app.callback(move |app| app.show_panel(Some(tab)))}
         >{ tab.title() }</button>
     }
 }

@@ -16,10 +16,11 @@ thread_local! {
 #[component]
 pub fn Title(props: &AppProps) -> Html {
     let site = SITE.with(|site| Some(tr(site.as_ref()?).to_owned()));
+    let store = props.app.store();
     let name = match platform::fragment().page() {
         Some(page) => Some(heading(page)),
         None if platform::fragment().is_empty() => None,
-        None => Some(title(&props.app.store().scenario.title)),
+        None => Some(title(&store.scenario.title)),
     };
     use_effect_with((name.map(str::to_owned), site), |(name, site)| {
         if let (Some(document), Some(site)) = (platform::document(), site) {

@@ -1,5 +1,6 @@
 //! The page on which one watches a run.
 
+use controls::store::Intent;
 use std::sync::Arc;
 
 use controls::playground;
@@ -15,9 +16,9 @@ use crate::app::context::{AppContext, use_app};
 use crate::app::flow::Flow;
 use crate::app::language;
 use crate::app::late::{Late, LateView, Missing};
+use crate::app::player::first_state;
 use crate::app::progress::Unseen;
 use crate::app::recording::use_recording;
-use crate::app::store::{Open, PageState};
 use crate::app::stories;
 use crate::components::dialogs::terms::TermCard;
 use crate::components::figure::Figure;
@@ -28,6 +29,7 @@ use crate::components::title::Title;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
 use crate::platform::listeners::use_listener;
+use controls::store::Open;
 
 /// How long the visitor has to stay somewhere before the address says it: Safari refuses more than a few changes a second.
 const FOLLOW_MS: u32 = 500;
@@ -38,10 +40,9 @@ pub fn Watch() -> Html {
     let app = use_app(|| {
         let scenario = Arc::new(playground::opening());
         let seed = scenario.seed;
-        PageState {
-            flows: platform::is_chosen(platform::FLOW),
-            ..PageState::open(scenario, seed, playground::OPENING.into())
-        }
+        let mut state = first_state(scenario, seed, playground::OPENING);
+        state.flows = platform::is_chosen(platform::FLOW);
+        state
     });
     use_recording(&app);
     let beside = use_address(&app);
@@ -72,7 +73,7 @@ pub fn Watch() -> Html {
                     <div class="error" role="alert">
                         <p>{ why }</p>
                         if let Some(address) = &store.refused_text { { link_to_text(&app, address) } }
-                        if !has_failed { <button type="button" onclick={app.does(AppContext::accept)}>{ tr!("Close") }</button> }
+                        if !has_failed { <button type="button" onclick={app.callback(|app| app.dispatch(Intent::Accept))}>{ tr!("Close") }</button> }
                     </div>
                 }
             </div>
@@ -103,7 +104,8 @@ pub fn Watch() -> Html {
 /// Leads from a message about a story to its text. A figure has no room for the editor.
 fn link_to_text(app: &AppContext, address: &str) -> Html {
     let is_small = stories::is_small();
-    let onclick: Option<Callback<MouseEvent>> = (!is_small).then(|| app.does(AppContext::accept));
+    let onclick: Option<Callback<MouseEvent>> =
+        (!is_small).then(|| app.callback(|app| app.dispatch(Intent::Accept)));
     html! { <a href={format!("#{address}")} target={is_small.then_some("_blank")} rel="noopener" {onclick}>{ tr!("Open in Write") }</a> }
 }
 
@@ -217,7 +219,7 @@ fn use_following(app: &AppContext) {
     let later = |app: AppContext| Timeout::new(FOLLOW_MS, move || stories::write_address(&app));
     let waits = use_mut_ref(|| None::<Timeout>);
     let moved = app.clone();
-    use_effect_with((app.stands_at(), store.playback.is_playing()), move |_| {
+    use_effect_with(app.player().version(), move |_| {
         waits.replace(stories::has_moved(&moved).then(|| later(moved)));
     });
     // A click in the playground plays for a while, and its address should not wait for that.
@@ -305,7 +307,7 @@ fn act(app: &AppContext, event: &KeyboardEvent) -> bool {
         "?" => app.show(Open::Keys),
         "Escape" if app.store().open != Open::Nothing => app.close(),
         "Escape" if app.store().lecture && !app.is_choosing() => app.toggle_lecture(),
-        "Escape" if app.store().beside.is_some() => app.compare_no_more(),
+        "Escape" if app.store().beside.is_some() => app.dispatch(Intent::Compare(None)),
         "Escape" if app.store().panel.is_some() => app.show_panel(None),
         _ => return false,
     }

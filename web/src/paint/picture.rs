@@ -85,7 +85,8 @@ const LETTERS: f64 = 13.0;
 /// # Errors
 /// If there is no such part, or the browser can't.
 pub fn draw(app: &AppContext, parts: &str, has_words: bool) -> Result<String, JsValue> {
-    let title = title(&app.store().scenario.title);
+    let store = app.store();
+    let title = title(&store.scenario.title);
     let is_dark = is_dark(app);
     if parts == DIAGRAM {
         return platform::on_paper(is_dark, || slide(app, has_words));
@@ -103,7 +104,7 @@ pub fn is_dark(app: &AppContext) -> bool {
 /// shown, and its SVG.
 pub fn frames(app: &AppContext, has_words: bool) -> String {
     let mut still = app.with(Still::again);
-    let span = longest_span(&still, None, None, app.player().now());
+    let span = longest_span(&still, None, None, app.run().now());
     let shots = motion(&mut still, span, has_words && !app.is_exam);
     let look = PictureStyle {
         has_words,
@@ -120,7 +121,7 @@ pub fn frames(app: &AppContext, has_words: bool) -> String {
 
 /// The diagram as the command draws it for a slide, whatever its size on the page is.
 fn slide(app: &AppContext, has_words: bool) -> Result<String, JsValue> {
-    let (mut still, now) = (app.with(Still::again), app.player().now());
+    let (mut still, now) = (app.with(Still::again), app.run().now());
     let view = SHOWN_DIAGRAM.get();
     still.seek(SimTime(view.window.to_us));
     let look = PictureStyle {
@@ -143,10 +144,11 @@ fn slide(app: &AppContext, has_words: bool) -> Result<String, JsValue> {
     let picture = drawn.and_then(|drawn| copy(&drawn, &document.create_element("div")?));
     holder.remove();
     let (width, height) = frames.size();
+    let store = app.store();
     let title = if app.is_exam {
         ""
     } else {
-        title(&app.store().scenario.title)
+        title(&store.scenario.title)
     };
     finished(
         &picture?.ok_or(JsValue::NULL)?,

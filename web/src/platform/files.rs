@@ -143,7 +143,7 @@ fn save_run(app: &AppContext, format: Format, name: String, told: Callback<Strin
         told.emit(saved.unwrap_or_else(|| tr(REFUSED).to_owned()));
         at_it.take();
     });
-    let hired = worker::write_run(app.store(), format, heard);
+    let hired = worker::write_run(&app.store(), format, heard);
     if hired.is_some() {
         worker.replace(hired);
     }

@@ -3,7 +3,7 @@
 //! If there can be no worker, the page makes the runs, in pieces that leave it time to draw. Like the run, the work is
 //! outside the virtual DOM, and tells the page when there are new results.
 
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -38,9 +38,6 @@ struct Inner<W> {
     /// The next piece of the work, if the page does it.
     piece: RefCell<Option<Timeout>>,
     listener: Callback<()>,
-    version: Cell<u32>,
-    /// The place of the preset that the visitor chose last. Two systems may have the same settings.
-    preset: Cell<Option<usize>>,
 }
 
 /// A runner of the component's own. The component is drawn again when there are new results.
@@ -52,11 +49,6 @@ pub fn use_runner<W: Work + 'static>() -> FixWorker<W> {
 }
 
 impl<W: Work + 'static> FixWorker<W> {
-    /// The place in the list of the preset that the visitor chose last.
-    pub fn preset(&self) -> &Cell<Option<usize>> {
-        &self.0.preset
-    }
-
     /// A runner without work. `listener` is called when there are new results.
     pub fn new(listener: Callback<()>) -> Self {
         FixWorker(Rc::new(Inner {
@@ -64,14 +56,7 @@ impl<W: Work + 'static> FixWorker<W> {
             worker: RefCell::default(),
             piece: RefCell::default(),
             listener,
-            preset: Cell::new(None),
-            version: Cell::new(0),
         }))
-    }
-
-    /// Counts the new results.
-    pub fn version(&self) -> u32 {
-        self.0.version.get()
     }
 
     /// Calls `look` with the work, if there is any.
@@ -117,7 +102,6 @@ impl<W: Work + 'static> FixWorker<W> {
 
 impl<W: Work + 'static> Inner<W> {
     fn tell(&self) {
-        self.version.set(self.version.get().wrapping_add(1));
         self.listener.emit(());
     }
 

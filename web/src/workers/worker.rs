@@ -12,9 +12,9 @@ use wasm_bindgen::prelude::*;
 use web_sys::{MessageEvent, WorkerOptions, WorkerType};
 use yew::Callback;
 
-use crate::app::store::PageState;
 use crate::platform;
 use crate::workers::requests::{ExportRun, ExportedRun, WorkerRequest, to_js};
+use controls::store::PageState;
 
 /// The worker's script, which is next to the page.
 const SCRIPT: &str = "worker.js";

@@ -12,10 +12,10 @@ use replication::run::{self, End, Run};
 use replication::scenario::{PlaygroundScene, Scenario};
 use scene::narration::retold::{ChangedBy, retell};
 use scene::timeline::Marker;
-use scene::{EarlierWait, RunSummary, SceneIndex, is_round};
+use scene::{RunSummary, SceneIndex};
 
-use crate::playback::episode::{Episode, Finished};
-use crate::playback::violations::{lit_here, moment_of, violations_until};
+use crate::playback::episode::Episode;
+use crate::playback::violations::{moment_of, violations_until};
 
 /// The page looks ahead in pieces of this many events. It looks at the clock after each piece.
 const EVENTS_AT_ONCE: u32 = 100;
@@ -42,14 +42,8 @@ pub struct CachedRun {
     markers: RefCell<Option<(Known, Rc<[Marker]>)>>,
     /// The run before the change, if this one is a changed story.
     before: Option<Before>,
-    /// In the playground: the round before the change, with its cursor at the result that is compared.
-    earlier: Option<Box<CachedRun>>,
     /// The episode of a round, once the run is known.
     pub episode: Option<Episode>,
-    /// If it is compared with the round before a change: the names of this run and of that one.
-    pub compared_names: Option<[&'static str; 2]>,
-    /// The captions of a figure, also those for other settings.
-    captions: Vec<FigureCaption>,
 }
 
 /// What the author of a figure says about one moment of one run.
@@ -84,30 +78,14 @@ impl CachedRun {
             outcome: None,
             markers: RefCell::default(),
             before: None,
-            earlier: None,
             episode: None,
-            compared_names: None,
-            captions: Vec::new(),
         }
     }
 
-    /// Replaces the run. If the new one is a changed story, its narration says what is different now.
-    pub fn replace(&mut self, run: Box<dyn Run>) {
-        let mut last = mem::replace(self, CachedRun::of(run));
-        self.index.inherit_layout(&last.index);
-        self.set_captions(mem::take(&mut last.captions));
-        let (old, new) = (last.run.as_ref(), self.run.as_ref());
-        if is_round(old.scenario()) && is_round(new.scenario()) && old.seed() == new.seed() {
-            // After several changes at one event, the round is compared with the last one that did harm there.
-            self.earlier = match lit_here(old) {
-                Some(_) => {
-                    last.earlier = None;
-                    Some(Box::new(last))
-                }
-                _ => last.earlier.filter(|_| last.compared_names.is_none()),
-            };
-            return;
-        }
+    /// The run that follows another one. If it is a changed story, its narration says what is different now.
+    pub fn after(previous: &Rc<RefCell<CachedRun>>, run: Box<dyn Run>) -> Self {
+        let (last, mut next) = (previous.borrow(), CachedRun::of(run));
+        next.index.inherit_layout(&last.index);
         let first = match &last.before {
             // After several changes, the story is compared with the one before all of them.
             Some(Before {
@@ -118,8 +96,9 @@ impl CachedRun {
             _ => None,
         };
         let is_told = scene::is_told(last.run.as_ref(), &last.index);
-        let before = first.or_else(|| is_told.then(|| Rc::new(RefCell::new(last))));
-        self.tell_after(before, ChangedBy::Reader);
+        let before = first.or_else(|| is_told.then(|| Rc::clone(previous)));
+        next.tell_after(before, ChangedBy::Reader);
+        next
     }
 
     /// Opens the run again, at its start, and so the runs that it is compared with. Their words are then in the
@@ -127,22 +106,16 @@ impl CachedRun {
     pub fn open_again(&mut self) {
         let run = run::open(Arc::clone(self.run.scenario()), self.run.seed());
         let last = mem::replace(self, CachedRun::of(run));
-        (self.before, self.earlier) = (last.before, last.earlier);
-        self.set_captions(last.captions);
+        (self.before, self.index.captions) = (last.before, last.index.captions);
 
         if let Some(before) = &mut self.before {
             before.cached.borrow_mut().open_again();
             before.compared = None;
         }
-        if let Some(earlier) = &mut self.earlier {
-            let at = earlier.run.now();
-            earlier.open_again();
-            earlier.seek(at);
-        }
     }
 
-    /// Sets the captions of a figure, for this run and for those that replace it. A run shows only its own.
-    pub fn set_captions(&mut self, captions: Vec<FigureCaption>) {
+    /// Takes those captions of a figure that are about this run.
+    pub fn set_captions(&mut self, captions: &[FigureCaption]) {
         let run = self.run.as_ref();
         let own = captions.iter().filter(|caption| {
             caption.scenario.seed == run.seed()
@@ -151,32 +124,6 @@ impl CachedRun {
         self.index.captions = own
             .map(|caption| (caption.at, caption.text.clone()))
             .collect();
-        self.captions = captions;
-    }
-
-    /// The round of the playground before a change, with its cursor at the result that is compared.
-    pub fn earlier(&self) -> Option<&CachedRun> {
-        self.earlier.as_deref()
-    }
-
-    /// Compares the episode with that of another round, or with none.
-    pub fn compare_with(&mut self, before: Option<(Box<dyn Run>, [&'static str; 2])>) {
-        self.earlier = None;
-        let Some((run, names)) = before else { return };
-        let mut earlier = CachedRun::of(run);
-        earlier.seek(SimTime(u64::MAX));
-        let Some(episode) = earlier.episode else {
-            return;
-        };
-        let write =
-            Finished::of(earlier.run.as_ref(), episode.write).filter(|write| write.is_written());
-        self.index.earlier_wait = write.map(|write| EarlierWait {
-            op: episode.write,
-            name: names[1],
-            us: write.took_us(),
-        });
-        earlier.seek(episode.end);
-        (self.earlier, self.compared_names) = (Some(Box::new(earlier)), Some(names));
     }
 
     /// Compares this run with the story that a link has changed, so that the narration says what is different.
@@ -452,7 +399,10 @@ mod tests {
         let scenario = cached.run.scenario().clone();
         let changed = untold(&scenario).and_then(|bare| bare.with_all(changes.iter().cloned()));
         let changed = Arc::new(changed.expect("the setting is allowed"));
-        cached.replace(run::open(changed.clone(), scenario.seed));
+        let mut cached = CachedRun::after(
+            &Rc::new(cached.into()),
+            run::open(changed.clone(), scenario.seed),
+        );
         cached.seek(SimTime(u64::MAX));
         if cached.may_be_luck() {
             let lines = scene::all_lines(cached.run.as_ref(), &cached.index);
@@ -638,7 +588,7 @@ mod tests {
         let mut cached = cached("double-transfer");
         cached.seek(SimTime(u64::MAX));
         let other = untold(&shipped::one("vanishing-comment")).unwrap();
-        cached.replace(run::open(Arc::new(other), 1));
+        let mut cached = CachedRun::after(&Rc::new(cached.into()), run::open(Arc::new(other), 1));
         cached.seek(SimTime(u64::MAX));
         assert!(!scene::is_told(cached.run.as_ref(), &cached.index));
     }

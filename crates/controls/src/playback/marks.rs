@@ -3,13 +3,13 @@
 use std::rc::Rc;
 
 use replication::primitives::time::SimTime;
+use scene::Course;
 use scene::quantity::moment;
 use scene::timeline::{Marker, MarkerKind};
-use scene::{Branches, Course};
 use text::language::sentences;
 use text::tr;
 
-use crate::playback::watched::Watched;
+use crate::playback::simulation::Simulation;
 
 /// The shapes of marks.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -63,14 +63,14 @@ pub struct Mark {
 
 /// All marks of the watched runs. A single run also has marks for its forks. Without `all`, broken promises that the
 /// story is not about have no mark, because nothing would explain them.
-pub fn marks(watched: &Watched, branches: &Branches, all: bool) -> Vec<Mark> {
+pub fn marks(simulation: &Simulation, forks: Vec<(SimTime, &str)>, all: bool) -> Vec<Mark> {
     let above = |shape, at_us, words| Mark {
         at_us,
         below: false,
         shape,
         words,
     };
-    let is_pair = watched.is_pair();
+    let is_pair = simulation.is_pair();
     let of_run = |(place, markers): (usize, &Rc<[Marker]>)| {
         let side = match (is_pair, place) {
             (false, _) => "",
@@ -80,7 +80,7 @@ pub fn marks(watched: &Watched, branches: &Branches, all: bool) -> Vec<Mark> {
         let mark = |marker: &Marker| Mark {
             at_us: match place {
                 0 => marker.at_us,
-                _ => watched.cursor(SimTime(marker.at_us)).0,
+                _ => simulation.cursor(SimTime(marker.at_us)).0,
             },
             below: place > 0,
             shape: match marker.kind {
@@ -92,23 +92,23 @@ pub fn marks(watched: &Watched, branches: &Branches, all: bool) -> Vec<Mark> {
         };
         let is_told = |marker: &&Marker| match marker.kind {
             MarkerKind::Violation(promise) => {
-                all || watched.with(|run, _| scene::is_about(run, promise))
+                all || simulation.with(|run, _| scene::is_about(run, promise))
             }
             _ => true,
         };
         markers.iter().filter(is_told).map(mark).collect::<Vec<_>>()
     };
-    let mut marks: Vec<Mark> = watched
+    let mut marks: Vec<Mark> = simulation
         .markers()
         .iter()
         .enumerate()
         .flat_map(of_run)
         .collect();
-    if let Some(Course::Parted { at_us, words }) = watched.course() {
+    if let Some(Course::Parted { at_us, words }) = simulation.course() {
         marks.push(above(MarkShape::Parting, at_us, words));
     }
     if !is_pair {
-        let forks = branches.forks().into_iter();
+        let forks = forks.into_iter();
         marks.extend(forks.map(|(at, name)| {
             above(
                 MarkShape::Fork,
@@ -130,11 +130,10 @@ mod tests {
     #[test]
     fn a_promise_that_the_story_is_not_about_has_no_mark_for_a_first_visitor() {
         let scenario = shipped::one("five-budgets");
-        let watched = Watched::of(run::open(scenario.clone(), scenario.seed));
-        watched.look_ahead(&|| 0.0);
-        let branches = Branches::of(scenario.clone(), scenario.seed);
+        let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
+        simulation.look_ahead(&|| 0.0);
         let broken = |all| {
-            let marks = marks(&watched, &branches, all).into_iter();
+            let marks = marks(&simulation, Vec::new(), all).into_iter();
             marks.filter(|mark| mark.shape == MarkShape::Broken).count()
         };
         assert!(0 < broken(false) && broken(false) < broken(true));
@@ -144,16 +143,15 @@ mod tests {
     fn of_two_runs_each_mark_says_of_which_it_is() {
         let scenario = shipped::one("double-transfer");
         let open = |seed| {
-            let watched = Watched::of(run::open(scenario.clone(), seed));
-            watched.look_ahead(&|| 0.0);
-            watched
+            let simulation = Simulation::of(run::open(scenario.clone(), seed));
+            simulation.look_ahead(&|| 0.0);
+            simulation
         };
         let (one, other) = (open(scenario.seed), open(scenario.seed + 1));
-        let branches = Branches::of(scenario.clone(), scenario.seed);
-        let alone = marks(&one, &branches, true);
+        let alone = marks(&one, Vec::new(), true);
         assert!(alone.iter().any(|mark| mark.shape == MarkShape::Broken));
         one.put_beside(Some(&other));
-        let both = marks(&one, &branches, true);
+        let both = marks(&one, Vec::new(), true);
         assert!(both.len() > alone.len());
         assert_eq!(both[0].words, format!("Left: {}", alone[0].words));
         assert!(

@@ -1,4 +1,4 @@
-//! What the visitor watches: a run, or two runs side by side with one cursor. It finds the moments that are worth
+//! The simulation of the open run, and of a second run beside it, with one cursor. It finds the moments that are worth
 //! seeing, and moves the cursor there.
 //!
 //! All moments here are places of the cursor, which is the first run's time. The second run has a time of its own.
@@ -10,13 +10,13 @@ use std::rc::Rc;
 use replication::primitives::time::SimTime;
 use replication::run::{End, Run};
 use scene::timeline::{Alignment, Marker, Pacing};
-use scene::{Course, SceneIndex};
+use scene::{Course, EarlierWait, SceneIndex, is_round};
 
 use crate::playback::cached_run::{CachedRun, Known};
 use crate::playback::clock::Pace;
-use crate::playback::episode::Episode;
+use crate::playback::episode::{Episode, Finished};
 use crate::playback::stops::Stopped;
-use crate::playback::violations::{next_violation, own_at, previous_violation};
+use crate::playback::violations::{lit_here, next_violation, own_at, previous_violation};
 
 /// How far a step looks ahead at once if nothing more is known, in microseconds.
 const STEP_US: u64 = 20_000;
@@ -29,32 +29,89 @@ const LOOK_AHEAD_MS: f64 = 60.0;
 type Find = dyn Fn(&dyn Run, &SceneIndex, SimTime) -> Option<SimTime>;
 
 /// A run, and the second run beside it, if there is one.
-pub struct Watched {
+pub struct Simulation {
     own: Rc<RefCell<CachedRun>>,
     beside: RefCell<Option<Rc<RefCell<CachedRun>>>>,
     /// Where the two runs diverge, and how much of both was known when that was computed.
     course: RefCell<Option<((Known, Known), Course)>>,
     pacing: RefCell<Pacing>,
+    /// In the playground: the round that this one is compared with.
+    baseline: RefCell<Option<Baseline>>,
     /// `None` until the runs are aligned. So long they share a clock.
     alignment: RefCell<Option<Alignment>>,
 }
 
-impl Watched {
+/// The round of the playground before a change.
+#[derive(Clone)]
+pub struct Baseline {
+    /// Its run, with the cursor at the result that is compared.
+    pub cached: Rc<RefCell<CachedRun>>,
+    /// The labels of the new round and of this one, if the timeline shows both.
+    pub labels: Option<[&'static str; 2]>,
+}
+
+impl Simulation {
     /// Watches a single run that is not known yet.
     pub fn of(run: Box<dyn Run>) -> Self {
-        Watched {
+        Simulation {
             own: Rc::new(RefCell::new(CachedRun::of(run))),
             beside: RefCell::default(),
+            course: RefCell::default(),
+            pacing: RefCell::default(),
+            baseline: RefCell::default(),
+            alignment: RefCell::default(),
+        }
+    }
+
+    /// The simulation of the run that replaces this one. It keeps the layout, the second run, and what it is compared with.
+    pub fn successor(&self, run: Box<dyn Run>) -> Self {
+        let is_comparable = self.with(|old, _| {
+            is_round(old.scenario()) && is_round(run.scenario()) && old.seed() == run.seed()
+        });
+        // After several changes at one event, the round is compared with the last one that had a violation there.
+        let baseline = match self.with(|old, _| lit_here(old)) {
+            Some(_) => Some(Baseline {
+                cached: Rc::clone(&self.own),
+                labels: None,
+            }),
+            None => self.baseline().filter(|baseline| baseline.labels.is_none()),
+        };
+        Simulation {
+            own: Rc::new(CachedRun::after(&self.own, run).into()),
+            beside: self.beside.clone(),
+            baseline: baseline.filter(|_| is_comparable).into(),
             course: RefCell::default(),
             pacing: RefCell::default(),
             alignment: RefCell::default(),
         }
     }
 
-    /// Replaces the run. The cursor is where the new run has it.
-    pub fn replace(&self, run: Box<dyn Run>) {
-        self.own.borrow_mut().replace(run);
-        self.forget_pair();
+    /// The round that this one is compared with.
+    pub fn baseline(&self) -> Option<Baseline> {
+        self.baseline.borrow().clone()
+    }
+
+    /// Compares the episode with that of another round, under these labels, or with none.
+    pub fn set_baseline(&self, before: Option<(Box<dyn Run>, [&'static str; 2])>) {
+        self.baseline.take();
+        let Some((run, labels)) = before else { return };
+        let mut earlier = CachedRun::of(run);
+        earlier.seek(SimTime(u64::MAX));
+        let Some(episode) = earlier.episode else {
+            return;
+        };
+        let write =
+            Finished::of(earlier.run.as_ref(), episode.write).filter(|write| write.is_written());
+        self.cached_mut().index.earlier_wait = write.map(|write| EarlierWait {
+            op: episode.write,
+            name: labels[1],
+            us: write.took_us(),
+        });
+        earlier.seek(episode.end);
+        self.baseline.replace(Some(Baseline {
+            cached: Rc::new(earlier.into()),
+            labels: Some(labels),
+        }));
     }
 
     /// The episode of a round that is watched alone.
@@ -67,6 +124,12 @@ impl Watched {
         for cached in iter::once(&self.own).chain(&*self.beside.borrow()) {
             cached.borrow_mut().open_again();
         }
+        if let Some(baseline) = self.baseline() {
+            let mut cached = baseline.cached.borrow_mut();
+            let at = cached.run.now();
+            cached.open_again();
+            cached.seek(at);
+        }
         self.forget_pair();
     }
 
@@ -77,13 +140,15 @@ impl Watched {
 
     /// Puts the run of `other` beside this one. `None` removes the second run. Call [`seek`](Self::seek) then, because
     /// the second run has a cursor of its own so far.
-    pub fn put_beside(&self, other: Option<&Watched>) {
+    pub fn put_beside(&self, other: Option<&Simulation>) {
         self.beside.replace(other.map(|other| other.own.clone()));
         self.forget_pair();
     }
 
     fn forget_pair(&self) {
-        self.cached_mut().compared_names = None;
+        if let Some(baseline) = &mut *self.baseline.borrow_mut() {
+            baseline.labels = None;
+        }
         self.course.take();
         self.pacing.take();
         self.alignment.take();
@@ -236,6 +301,11 @@ impl Watched {
         let beside = self.beside.borrow();
         let other = beside.as_ref();
         self.cached().is_known_at(at) && other.is_none_or(|other| other.borrow().is_known_at(at))
+    }
+
+    /// Simulates up to the end, without moving the cursor.
+    pub fn run_to_end(&self) {
+        self.look_ahead(&|| 0.0);
     }
 
     /// Looks further ahead for a short time. `now_ms` is the clock.
@@ -419,11 +489,11 @@ mod tests {
     use super::*;
     use crate::tests::shipped;
 
-    fn open(time_ms: u64) -> Watched {
+    fn open(time_ms: u64) -> Simulation {
         let scenario = shipped::one("double-transfer");
         let shorter = scenario.with("/limits/time_ms", json!(time_ms));
         let scenario = Arc::new(shorter.expect("a run may be short"));
-        Watched::of(run::open(scenario.clone(), scenario.seed))
+        Simulation::of(run::open(scenario.clone(), scenario.seed))
     }
 
     /// A clock that stands still, so that looking ahead never runs out of time.
@@ -446,11 +516,15 @@ mod tests {
     }
 
     /// A story, aligned with the same story after a change.
-    fn pair(story: &str, place: &str, value: serde_json::Value) -> Option<(Watched, Watched)> {
+    fn pair(
+        story: &str,
+        place: &str,
+        value: serde_json::Value,
+    ) -> Option<(Simulation, Simulation)> {
         let scenario = shipped::one(story);
         let changed = Arc::new(scenario.with(place, value).ok()?);
         let [one, other] =
-            [scenario, changed].map(|it| Watched::of(run::open(it.clone(), it.seed)));
+            [scenario, changed].map(|it| Simulation::of(run::open(it.clone(), it.seed)));
         one.put_beside(Some(&other));
         assert!(!one.align(), "nothing is known yet");
         one.look_ahead(STILL);
@@ -458,13 +532,13 @@ mod tests {
         Some((one, other))
     }
 
-    fn beside_sync(story: &str) -> Option<(Watched, Watched)> {
+    fn beside_sync(story: &str) -> Option<(Simulation, Simulation)> {
         pair(story, "/protocol/ack", json!({ "mode": "sync" }))
     }
 
-    fn verdicts(watched: &Watched) -> [(PromiseId, State); 2] {
-        let both =
-            watched.with(|first, _| watched.with_beside(|it, _| compare::verdicts(first, it)));
+    fn verdicts(simulation: &Simulation) -> [(PromiseId, State); 2] {
+        let both = simulation
+            .with(|first, _| simulation.with_beside(|it, _| compare::verdicts(first, it)));
         both.expect("there are two runs")
     }
 
@@ -514,11 +588,11 @@ mod tests {
             first.put_beside(None);
             second.put_beside(Some(&first));
             assert!(second.align());
-            let (watched, story_run) = (second, first);
+            let (simulation, story_run) = (second, first);
             pairs += 1;
             let mut after = SimTime::ZERO;
             while let Some(at) = story_run.next_break(after) {
-                watched.seek(watched.cursor(at));
+                simulation.seek(simulation.cursor(at));
                 assert_eq!(story_run.now(), at, "{story}");
                 (after, stops) = (at, stops + 1);
             }
@@ -526,12 +600,12 @@ mod tests {
                 let mut records = run.records().iter();
                 records.find_map(|it| Some([it.at, it.at.after_us(hop_us(it, run.scenario())?)]))
             });
-            let screen_ms = |at| watched.with_pacing(|it| it.screen_ms(watched.cursor(at)));
+            let screen_ms = |at| simulation.with_pacing(|it| it.screen_ms(simulation.cursor(at)));
             if let Some([from, until]) = first_hop {
                 assert!(screen_ms(until) - screen_ms(from) > 400.0, "{story}");
             }
-            watched.seek(SimTime(watched.length_us()));
-            assert!(watched.over().is_some(), "{story}");
+            simulation.seek(SimTime(simulation.length_us()));
+            assert!(simulation.over().is_some(), "{story}");
         }
         assert!(pairs > 10 && stops > 10, "{pairs} pairs, {stops} stops");
     }
@@ -550,38 +624,41 @@ mod tests {
 
     #[test]
     fn time_comes_no_further_than_to_the_first_broken_promise() {
-        let watched = open(60_000);
-        watched.look_ahead(STILL);
-        let broken = watched.next_break(SimTime::ZERO);
+        let simulation = open(60_000);
+        simulation.look_ahead(STILL);
+        let broken = simulation.next_break(SimTime::ZERO);
         let broken = broken.expect("a promise is broken in this story");
-        assert_eq!(watched.advance(SimTime(broken.0 - 1)), None);
-        let stopped = watched.advance(SimTime(broken.0 + 5000));
+        assert_eq!(simulation.advance(SimTime(broken.0 - 1)), None);
+        let stopped = simulation.advance(SimTime(broken.0 + 5000));
         assert_eq!(stopped, Some(Stopped::Violation));
-        assert_eq!(watched.now(), broken);
-        assert_eq!(watched.violation_ahead().filter(|at| *at <= broken), None);
+        assert_eq!(simulation.now(), broken);
+        assert_eq!(
+            simulation.violation_ahead().filter(|at| *at <= broken),
+            None
+        );
     }
 
     #[test]
     fn steps_lead_from_event_to_event_until_the_end_and_back() {
-        let watched = open(60_000);
-        let mut stops = vec![watched.now()];
-        while let Some(to) = watched.step() {
+        let simulation = open(60_000);
+        let mut stops = vec![simulation.now()];
+        while let Some(to) = simulation.step() {
             assert!(to > stops[stops.len() - 1]);
-            watched.seek(to);
+            simulation.seek(to);
             stops.push(to);
         }
-        assert!(stops.len() > 5 && watched.over().is_some());
-        watched.seek(stops[3]);
-        assert_eq!(watched.previous_event(), stops[2]);
+        assert!(stops.len() > 5 && simulation.over().is_some());
+        simulation.seek(stops[3]);
+        assert_eq!(simulation.previous_event(), stops[2]);
     }
 
     #[test]
     fn who_tells_a_story_has_moments_to_stop_at() {
-        let watched = open(60_000);
-        watched.look_ahead(STILL);
-        assert_eq!(watched.beats().0, None);
-        let next = watched.beats().1.expect("something happens");
-        watched.seek(next);
-        assert_eq!(watched.beats().0, Some(SimTime::ZERO));
+        let simulation = open(60_000);
+        simulation.look_ahead(STILL);
+        assert_eq!(simulation.beats().0, None);
+        let next = simulation.beats().1.expect("something happens");
+        simulation.seek(next);
+        assert_eq!(simulation.beats().0, Some(SimTime::ZERO));
     }
 }

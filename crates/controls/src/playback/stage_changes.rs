@@ -8,7 +8,7 @@ use replication::trace::{Kind, Seq};
 use scene::timeline::hop_us;
 
 use super::clock::Clock;
-use super::watched::Watched;
+use super::simulation::Simulation;
 
 /// Changes within this many milliseconds are drawn together.
 const TOGETHER_MS: f64 = 30.0;
@@ -16,10 +16,10 @@ const TOGETHER_MS: f64 = 30.0;
 const CROWD: (usize, f64) = (24, 2_000.0);
 
 /// The next moment after the cursor at which the stage changes. `None` if there is none, or if too many follow each other.
-pub fn next_change(watched: &Watched, clock: &Clock) -> Option<SimTime> {
-    let first = change_after(watched, watched.now())?;
-    let is_crowded = watched.with_pacing(|pacing| {
-        let next = |at: &SimTime| change_after(watched, clock.later(pacing, *at, TOGETHER_MS));
+pub fn next_change(simulation: &Simulation, clock: &Clock) -> Option<SimTime> {
+    let first = change_after(simulation, simulation.now())?;
+    let is_crowded = simulation.with_pacing(|pacing| {
+        let next = |at: &SimTime| change_after(simulation, clock.later(pacing, *at, TOGETHER_MS));
         let too_many = successors(Some(first), next).nth(CROWD.0);
         too_many.is_some_and(|at| at < clock.later(pacing, first, CROWD.1))
     });
@@ -27,9 +27,9 @@ pub fn next_change(watched: &Watched, clock: &Clock) -> Option<SimTime> {
 }
 
 /// The next event worth telling, or an earlier arrival of a message: an answer may only fill a slot.
-fn change_after(watched: &Watched, at: SimTime) -> Option<SimTime> {
-    let event = watched.next_event(at)?;
-    watched.with(|run, _| {
+fn change_after(simulation: &Simulation, at: SimTime) -> Option<SimTime> {
+    let event = simulation.next_event(at)?;
+    simulation.with(|run, _| {
         let records = run.records();
         let is_hop = |sent: Seq| hop_us(&records[sent.index()], run.scenario()).is_some();
         let later = records[records.partition_point(|it| it.at <= at)..].iter();
@@ -52,29 +52,29 @@ mod tests {
     use crate::playground::{Mode, Playground, START, opening};
 
     /// Plays as the page does if it wakes up late each time. Calls `each` with the moment up to which messages may move.
-    fn play(scenario: Scenario, late_ms: f64, mut each: impl FnMut(&Watched, SimTime)) {
+    fn play(scenario: Scenario, late_ms: f64, mut each: impl FnMut(&Simulation, SimTime)) {
         let seed = scenario.seed;
-        let watched = Watched::of(run::open(Arc::new(scenario), seed));
-        watched.look_ahead(&|| 0.0);
-        watched.seek(START);
+        let simulation = Simulation::of(run::open(Arc::new(scenario), seed));
+        simulation.look_ahead(&|| 0.0);
+        simulation.seek(START);
         let (mut clock, mut now_ms) = (Clock::default(), 0.0);
         clock.set(Some(Speed::USUAL), None, START, now_ms);
-        while watched.now() < START.after_us(4_000_000) {
-            let (cursor, change) = (watched.now(), next_change(&watched, &clock));
+        while simulation.now() < START.after_us(4_000_000) {
+            let (cursor, change) = (simulation.now(), next_change(&simulation, &clock));
             clock.turns(now_ms);
-            let pace = watched.with_pacing(|it| clock.pace(it, cursor, change, now_ms));
-            each(&watched, pace.until);
-            let wait_ms = watched.with_pacing(|it| clock.wait_ms(it, cursor, change, now_ms));
+            let pace = simulation.with_pacing(|it| clock.pace(it, cursor, change, now_ms));
+            each(&simulation, pace.until);
+            let wait_ms = simulation.with_pacing(|it| clock.wait_ms(it, cursor, change, now_ms));
             now_ms += f64::from(wait_ms) + late_ms;
-            let to = watched.with_pacing(|it| clock.go_on(it, cursor, now_ms));
-            watched.seek(to.expect("time runs"));
+            let to = simulation.with_pacing(|it| clock.go_on(it, cursor, now_ms));
+            simulation.seek(to.expect("time runs"));
         }
     }
 
     #[test]
     fn no_message_moves_past_a_moment_at_which_a_copy_changes_or_a_slot_fills() {
-        let shown = |watched: &Watched| {
-            let nodes = watched.with(|run, _| run.nodes()).into_iter();
+        let shown = |simulation: &Simulation| {
+            let nodes = simulation.with(|run, _| run.nodes()).into_iter();
             let slots = |node: &run::NodeView| node.waiting.iter().map(|it| it.have).sum::<u8>();
             nodes.map(|it| (slots(&it), it.held)).collect::<Vec<_>>()
         };
@@ -88,13 +88,13 @@ mod tests {
                 // Such a follower shows a write a millisecond after its record. No message follows from that.
                 round = round.and_then(|round| round.with("/protocol/apply_ms", json!(0)));
             }
-            play(round.unwrap(), late_ms, |watched, until| {
-                let (cursor, drawn) = (watched.now(), shown(watched));
-                watched.seek(SimTime(until.0 - 1));
-                assert_eq!(shown(watched), drawn, "{mode:?} at {cursor:?}");
-                watched.seek(until);
-                waits += usize::from(shown(watched) != drawn);
-                watched.seek(cursor);
+            play(round.unwrap(), late_ms, |simulation, until| {
+                let (cursor, drawn) = (simulation.now(), shown(simulation));
+                simulation.seek(SimTime(until.0 - 1));
+                assert_eq!(shown(simulation), drawn, "{mode:?} at {cursor:?}");
+                simulation.seek(until);
+                waits += usize::from(shown(simulation) != drawn);
+                simulation.seek(cursor);
             });
         }
         assert!(waits > 20, "{waits}");
@@ -109,8 +109,8 @@ mod tests {
         ]);
         let mut clock = Clock::default();
         clock.set(Some(Speed::USUAL), None, START, 0.0);
-        play(busy.unwrap(), 1.0, |watched, _| {
-            assert_eq!(next_change(watched, &clock), None);
+        play(busy.unwrap(), 1.0, |simulation, _| {
+            assert_eq!(next_change(simulation, &clock), None);
         });
     }
 }

@@ -66,19 +66,20 @@ impl VisitorAction {
     }
 
     /// Its script entry in a round.
-    pub(super) fn entry_in(&self, value: &Playground, calm: &Scenario) -> Json {
-        let (mut entry, names) = (self.entry.clone(), &calm.names);
+    pub(super) fn entry_in(&self, value: &Playground, fault_free: &Scenario) -> Json {
+        let (mut entry, names) = (self.entry.clone(), &fault_free.names);
         rename_replicas(
             &mut entry,
             &Vec::from_iter(
                 COPIES
                     .into_iter()
                     .zip(names.nodes.iter().cloned())
-                    .take(calm.structure.nodes.into()),
+                    .take(fault_free.structure.nodes.into()),
             ),
         );
         if self.crashes_leader() {
-            entry["crash"] = json!(names.nodes[usize::from(situations::own_copy(value, calm).0)]);
+            entry["crash"] =
+                json!(names.nodes[usize::from(situations::own_copy(value, fault_free).0)]);
         }
         match self.when {
             Some(trigger) => entry["once"] = trigger.to_json(names),
@@ -86,7 +87,7 @@ impl VisitorAction {
                 let writes_ms = if value.scene == PlaygroundScene::Chat {
                     START.0 / 1000
                 } else {
-                    value.pays_ms()
+                    value.payment_delay_ms()
                 };
                 // A crash leaves time for its failover. After a cut, Alice would not know of one.
                 let ahead_ms = if entry.get("crash").is_some() {
@@ -206,7 +207,7 @@ impl Playground {
     /// What a replay plays: the faults that are in force. One that was repaired is gone, and one that came after the result
     /// is there from the start. But a leader's crash asks what becomes of the write before it, so from there on all stays.
     #[must_use]
-    pub fn for_replay(&self) -> Self {
+    pub fn with_replayable_actions(&self) -> Self {
         let mut actions: Vec<VisitorAction> = Vec::new();
         for action in &self.actions {
             let before = actions.len();

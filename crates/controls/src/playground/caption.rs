@@ -15,12 +15,12 @@ use text::{tr, trn};
 use super::results::{Holders, tested_promise};
 use super::{Mode, ModeResult, Setup, Verdict, harm, why_kept};
 use crate::playback::episode::{Episode, Finished, action_times};
+use crate::playback::simulation::Simulation;
 use crate::playback::violations::lit_here;
-use crate::playback::watched::Watched;
 
 /// What to say at the cursor. `lit` is the violation that is highlighted.
-pub fn caption(watched: &Watched, lit: Option<&AnyViolation>) -> Caption {
-    let cached = watched.cached();
+pub fn caption(simulation: &Simulation, lit: Option<&AnyViolation>) -> Caption {
+    let cached = simulation.cached();
     let narrator = Narrator {
         run: cached.run.as_ref(),
         index: &cached.index,
@@ -46,7 +46,7 @@ pub fn caption(watched: &Watched, lit: Option<&AnyViolation>) -> Caption {
             harm::headline(run, index, violation),
             harm::cause(run, index, violation).unwrap_or_default(),
         )
-    } else if let Some(answer) = answer(watched) {
+    } else if let Some(answer) = answer(simulation) {
         return answer;
     } else if let Some((episode, result)) = result {
         narrator.result(episode, result)
@@ -76,9 +76,10 @@ pub fn caption(watched: &Watched, lit: Option<&AnyViolation>) -> Caption {
 }
 
 /// At a right read that was wrong before the visitor's change: what the change has done.
-fn answer(watched: &Watched) -> Option<Caption> {
-    let cached = watched.cached();
-    let (earlier, episode) = (cached.earlier()?, cached.episode?);
+fn answer(simulation: &Simulation) -> Option<Caption> {
+    let cached = simulation.cached();
+    let (baseline, episode) = (simulation.baseline()?, cached.episode?);
+    let earlier = baseline.cached.borrow();
     let (run, before) = (cached.run.as_ref(), earlier.run.as_ref());
     let result = ModeResult::of(run)
         .filter(|result| result.verdict == Verdict::Fresh && run.now() == episode.end)?;

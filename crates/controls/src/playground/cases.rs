@@ -40,7 +40,7 @@ impl Playground {
         let (own, usual) = (self.setup, Setup::USUAL);
         let lagging = Setup {
             lag_ms: usual.lag_ms,
-            ..own.turned(Parameter::Copies, own.n.max(usual.n))
+            ..own.with_slider(Parameter::Copies, own.n.max(usual.n))
         };
         let weakest = |setup: Setup| match own.mode {
             Mode::SemiSync => Setup { w: 2, ..setup },
@@ -51,7 +51,7 @@ impl Playground {
             },
             _ => setup,
         };
-        let roomy = lagging.turned(Parameter::Copies, own.n.max(ROOMY));
+        let roomy = lagging.with_slider(Parameter::Copies, own.n.max(ROOMY));
         let mut candidates = vec![self.in_scene(scene)];
         candidates.extend(
             [own, lagging, weakest(lagging), weakest(roomy)].map(|setup| Playground {

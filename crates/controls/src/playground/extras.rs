@@ -9,7 +9,7 @@ use serde_json::Value as Json;
 use text::language::in_english;
 use text::tr;
 
-use super::{Fit, Mode, Playground, SITUATIONS, Setup};
+use super::{ExtraStatus, Mode, Playground, SITUATIONS, Setup};
 use crate::knobs::change_name;
 use crate::playback::episode::{Episode, Finished};
 
@@ -131,8 +131,9 @@ impl Playground {
             extras: Vec::new(),
             ..self.with_setup(self.setup.in_mode(mode))
         };
-        let mut next =
-            self.with_setup(Setup::of(&preset.applied_to(&plain.calm_round().scenario)?));
+        let mut next = self.with_setup(Setup::of(
+            &preset.applied_to(&plain.round_without_faults().scenario)?,
+        ));
         next.extras
             .retain(|other| !matches!(other.source, ExtraSource::Preset(_)));
         next.make_way_for(&extra.changes);
@@ -146,10 +147,12 @@ impl Playground {
     /// If the fix does not fit.
     pub fn with_fix(&self, fix: &Fix) -> Result<Self, ScenarioError> {
         let extra = Extra::of_fix(fix);
-        let mut next = self.with_setup(Setup::of(&fix.applied_to(&self.calm_round().scenario)?));
+        let mut next = self.with_setup(Setup::of(
+            &fix.applied_to(&self.round_without_faults().scenario)?,
+        ));
         next.make_way_for(&extra.changes);
-        let calm = next.calm_round().scenario;
-        if differs(&calm, &fix.applied_to(&calm)?) {
+        let fault_free = next.round_without_faults().scenario;
+        if differs(&fault_free, &fix.applied_to(&fault_free)?) {
             let place = next
                 .extras
                 .partition_point(|other| other.source != ExtraSource::Settings);
@@ -166,14 +169,14 @@ impl Playground {
         &self,
         change: &dyn Fn(&Scenario) -> Result<Scenario, ScenarioError>,
     ) -> Result<Self, ScenarioError> {
-        let calm = self.calm_round().scenario;
-        let changed = change(&calm)?;
+        let fault_free = self.round_without_faults().scenario;
+        let changed = change(&fault_free)?;
         let mut next = Playground {
             seed: changed.seed,
             ..self.clone()
         };
         let mut turned = Vec::new();
-        differences(&calm.document, &changed.document, "", &mut turned);
+        differences(&fault_free.document, &changed.document, "", &mut turned);
         next.make_way_for(&turned);
         // What is no setting, such as the length of the run, is kept as it was asked for.
         turned.retain(|(pointer, _)| pointer != "/seed" && !is_setting(pointer));
@@ -189,7 +192,7 @@ impl Playground {
             .extras
             .retain(|extra| extra.source != ExtraSource::Settings);
         differences(
-            &named.calm_round().scenario.document,
+            &named.round_without_faults().scenario.document,
             &scenario.document,
             "",
             &mut changes,
@@ -228,24 +231,27 @@ impl Playground {
     /// A label for each extra, and one for the visitor's actions.
     pub fn labels(&self) -> Vec<ExtraLabel> {
         let (round, mut labels) = (self.round(), Vec::new());
-        for (place, (extra, fit)) in self.extras.iter().zip(&round.fits).enumerate() {
-            let (mut without, is_on) = (self.clone(), matches!(fit, Fit::Whole | Fit::Adapted));
+        for (place, (extra, fit)) in self.extras.iter().zip(&round.extra_statuses).enumerate() {
+            let (mut without, is_on) = (
+                self.clone(),
+                matches!(fit, ExtraStatus::Whole | ExtraStatus::Adapted),
+            );
             without.extras.remove(place);
             let name = match extra.source {
                 ExtraSource::Settings if is_on => change_name(
-                    &without.calm_round().scenario,
-                    &self.calm_round().scenario,
+                    &without.round_without_faults().scenario,
+                    &self.round_without_faults().scenario,
                     (0, 0),
                 ),
                 ExtraSource::Settings => tr!("Your other setting").to_owned(),
                 _ => tr(&extra.name).to_owned(),
             };
             let remark = match (fit, &extra.source) {
-                (Fit::Whole, ExtraSource::Fix(_)) => {
+                (ExtraStatus::Whole, ExtraSource::Fix(_)) => {
                     Costs::of(self).price_over(&Costs::of(&without))
                 }
-                (Fit::Whole, _) => String::new(),
-                (Fit::Adapted, _) => tr!("but with your mode and sliders").to_owned(),
+                (ExtraStatus::Whole, _) => String::new(),
+                (ExtraStatus::Adapted, _) => tr!("but with your mode and sliders").to_owned(),
                 _ => tr!("off: it does not fit this mode or these sliders").to_owned(),
             };
             labels.push(ExtraLabel {

@@ -31,7 +31,7 @@ pub use cases::{WEAKEST, why_kept};
 pub use documents::OPENING;
 pub use extras::{Extra, ExtraLabel, ExtraSource};
 pub use results::{ModeResult, Verdict};
-pub use round::{Fit, Round};
+pub use round::{ExtraStatus, Round};
 pub use setup::{Mode, Parameter, Setup};
 pub(crate) use situations::named_operations;
 pub use situations::{SITUATIONS, scene_name, scene_question};
@@ -77,7 +77,8 @@ impl Playground {
     /// What a click on a mode plays.
     #[must_use]
     pub fn in_mode(&self, mode: Mode) -> Self {
-        self.with_setup(self.setup.in_mode(mode)).for_replay()
+        self.with_setup(self.setup.in_mode(mode))
+            .with_replayable_actions()
     }
 
     /// Another scene. The visitor's actions are tied to the operations of this one, so they go.

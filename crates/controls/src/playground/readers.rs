@@ -46,7 +46,7 @@ pub(super) fn overtaken_copies(run: &dyn Run) -> Vec<NodeId> {
 }
 
 /// The round with the copies and the times that fit its settings. `None` if its scene needs none.
-pub(super) fn staged(scene: PlaygroundScene, round: &Scenario) -> Option<Scenario> {
+pub(super) fn with_timed_reads(scene: PlaygroundScene, round: &Scenario) -> Option<Scenario> {
     let stage = match scene {
         PlaygroundScene::Chat => stage_chat,
         PlaygroundScene::TwoReads => stage_two_reads,

@@ -60,9 +60,10 @@ impl Playground {
 
     /// If a replay would end otherwise than this run, because the faults have changed since its write: a sentence that says so.
     pub fn replay_hint(&self, run: &dyn Run) -> Option<&'static str> {
-        let (replayed, word) = (self.for_replay(), |result: Option<ModeResult>| {
-            result.map(ModeResult::word)
-        });
+        let (replayed, word) = (
+            self.with_replayable_actions(),
+            |result: Option<ModeResult>| result.map(ModeResult::word),
+        );
         (replayed != *self && word(replayed.result()) != word(ModeResult::of(run)))
             .then(|| tr!("Now it would end differently: press Again."))
     }

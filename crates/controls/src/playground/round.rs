@@ -1,4 +1,4 @@
-//! Makes the scenario from the playground's value. Links depend on this, so a change must keep the runs of `tests/links.txt`.
+//! Makes the scenario from a [`Playground`]. Links depend on this, so a change must keep the runs of `tests/links.txt`.
 
 use std::sync::Arc;
 
@@ -12,19 +12,19 @@ use super::{Extra, ExtraSource, Playground, Setup, readers, situations};
 /// Each click makes several whole runs, so they must stay short.
 const RECORDS_MAX: u32 = 30_000;
 
-/// A scenario, and how much of the value is in it.
+/// A scenario, and which of the visitor's choices are in it.
 pub struct Round {
     /// The scenario.
     pub scenario: Scenario,
-    /// For each extra, whether it is in force.
-    pub fits: Vec<Fit>,
+    /// For each extra (a preset, a fix or a single setting), whether it is in force.
+    pub extra_statuses: Vec<ExtraStatus>,
     /// Why actions were left out, such as the crash of a copy that no longer exists.
     pub left_out: Vec<ScenarioError>,
 }
 
 /// Whether an extra is in force.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Fit {
+pub enum ExtraStatus {
     /// It is.
     Whole,
     /// It is a preset, and the mode and the sliders replace its rule for "done".
@@ -50,52 +50,56 @@ impl Playground {
 
     /// Its scenario, with what did not fit.
     pub fn round(&self) -> Round {
-        let mut round = self.calm_round();
-        let calm = &round.scenario;
-        let (settings, lag_ms) = (&calm.settings, u64::from(self.setup.lag_ms));
+        let mut round = self.round_without_faults();
+        let fault_free = &round.scenario;
+        let (settings, lag_ms) = (&fault_free.settings, u64::from(self.setup.lag_ms));
         let timeout_ms = settings.client_timeout_us / 1000;
-        let failover_ms = if calm.structure.has_one_log() {
+        let failover_ms = if fault_free.structure.has_one_log() {
             3 * settings.failure_timeout_us / 1000
         } else {
             0
         };
         let settle_ms = failover_ms.max(timeout_ms) + 5 * lag_ms + 100;
-        let mut script = situations::script(self, calm, settle_ms);
+        let mut script = situations::script(self, fault_free, settle_ms);
         script.extend(
             self.actions
                 .iter()
-                .map(|action| action.entry_in(self, calm)),
+                .map(|action| action.entry_in(self, fault_free)),
         );
         if !script.is_empty() {
-            script.iter_mut().for_each(complete);
-            let mut document = calm.document.clone();
-            let reads_ms = situations::settles(self.scene) * settle_ms;
-            if reads_ms > 0 {
-                _ = pointer::put(&mut document, "/clients/0/does/2/wait_ms", json!(reads_ms));
+            script.iter_mut().for_each(add_fault_flags);
+            let mut document = fault_free.document.clone();
+            let read_delay_ms = situations::settle_periods(self.scene) * settle_ms;
+            if read_delay_ms > 0 {
+                _ = pointer::put(
+                    &mut document,
+                    "/clients/0/does/2/wait_ms",
+                    json!(read_delay_ms),
+                );
             }
-            let own_ms: u64 = self
+            let actions_ms: u64 = self
                 .actions
                 .iter()
                 .map(|action| action.longest_ms(timeout_ms))
                 .sum();
             document["limits"]["time_ms"] = json!(
-                (calm.limits.time.0 / 1000 + reads_ms + own_ms + settle_ms)
+                (fault_free.limits.time.0 / 1000 + read_delay_ms + actions_ms + settle_ms)
                     .min(*limits::RUN_MS.end())
             );
             round.add_script(&document, script);
         }
-        if let Some(staged) = readers::staged(self.scene, &round.scenario) {
-            round.scenario = staged;
+        if let Some(timed) = readers::with_timed_reads(self.scene, &round.scenario) {
+            round.scenario = timed;
         }
         round
     }
 
     /// The round with its people and all its settings, but without faults.
-    pub(crate) fn calm_round(&self) -> Round {
+    pub(crate) fn round_without_faults(&self) -> Round {
         let mut document = json!({ "version": 1, "title": "Playground", "story": "", "chapter": "Playground", "playground": self.scene.id(), "seed": self.seed });
-        situations::write_people(self.scene, self.pays_ms(), &mut document);
+        situations::write_people(self.scene, self.payment_delay_ms(), &mut document);
         self.setup.write(&mut document);
-        let mut time_ms = self.pays_ms() + 8_000 + 6 * u64::from(self.setup.lag_ms);
+        let mut time_ms = self.payment_delay_ms() + 8_000 + 6 * u64::from(self.setup.lag_ms);
         if self.scene == PlaygroundScene::Chat {
             time_ms *= 2;
             // In a single log, no key could overtake another.
@@ -111,51 +115,51 @@ impl Playground {
         ) = (json!([]), json!([]), json!({}));
         let mut scenario = Scenario::from_document(document)
             .expect("each mode is valid at each position of the sliders");
-        let fits = self
+        let extra_statuses = self
             .extras
             .iter()
             .map(|extra| self.apply(extra, &mut scenario))
             .collect();
         Round {
             scenario,
-            fits,
+            extra_statuses,
             left_out: Vec::new(),
         }
     }
 
     /// How long Alice waits after her first write, so that all copies have that.
-    pub(super) fn pays_ms(&self) -> u64 {
+    pub(super) fn payment_delay_ms(&self) -> u64 {
         (8 * u64::from(self.setup.lag_ms)).max(5_000)
     }
 
-    fn apply(&self, extra: &Extra, scenario: &mut Scenario) -> Fit {
+    fn apply(&self, extra: &Extra, scenario: &mut Scenario) -> ExtraStatus {
         if !extra.is_for(self.setup.mode) {
-            return Fit::Off;
+            return ExtraStatus::Off;
         }
         let mut document = scenario.document.clone();
-        for (place, value) in &extra.changes {
-            if let Err(why) = pointer::put(&mut document, place, value.clone()) {
-                return Fit::Rejected(why);
+        for (field, value) in &extra.changes {
+            if let Err(why) = pointer::put(&mut document, field, value.clone()) {
+                return ExtraStatus::Rejected(why);
             }
         }
         let mut take = |document: Json| match Scenario::from_document(document) {
             Ok(changed) if Setup::of(&changed).chosen() == self.setup => {
                 *scenario = changed;
-                Fit::Whole
+                ExtraStatus::Whole
             }
-            Ok(_) => Fit::Off,
-            Err(why) => Fit::Rejected(why),
+            Ok(_) => ExtraStatus::Off,
+            Err(why) => ExtraStatus::Rejected(why),
         };
         if !matches!(extra.source, ExtraSource::Preset(_)) {
             return take(document);
         }
         self.setup.write_copies(&mut document["protocol"]);
-        if take(document.clone()) == Fit::Whole {
-            return Fit::Whole;
+        if take(document.clone()) == ExtraStatus::Whole {
+            return ExtraStatus::Whole;
         }
         self.setup.write_quorums(&mut document["protocol"]);
         match take(document) {
-            Fit::Whole => Fit::Adapted,
+            ExtraStatus::Whole => ExtraStatus::Adapted,
             other => other,
         }
     }
@@ -188,7 +192,7 @@ impl Round {
 }
 
 /// Adds what holds for every fault here: it kills the messages on their way, and clients know of a crash.
-fn complete(entry: &mut Json) {
+fn add_fault_flags(entry: &mut Json) {
     if entry.get("once").is_some() {
         entry["at_ms"] = json!(0);
     }

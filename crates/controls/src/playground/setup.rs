@@ -5,7 +5,7 @@ use replication::scenario::{Ack, ProtocolKind, Scenario};
 use serde_json::{Value as Json, json};
 use text::{msg, tr};
 
-/// The places of the slider for the lag, in milliseconds.
+/// The positions of the slider for the lag, in milliseconds.
 const LAGS_MS: [u32; 19] = [
     5, 10, 20, 40, 60, 80, 120, 160, 240, 320, 400, 500, 640, 800, 1000, 1500, 2000, 3000, 5000,
 ];
@@ -168,9 +168,9 @@ impl Setup {
         }
     }
 
-    /// The first place of a slider, its current one and its last one.
-    pub fn places(self, dial: Parameter) -> [u32; 3] {
-        match dial {
+    /// The first position of a slider, its current one and its last one.
+    pub fn slider_range(self, parameter: Parameter) -> [u32; 3] {
+        match parameter {
             Parameter::Copies => [COPIES.0, self.n, COPIES.1.max(self.n)],
             Parameter::Write => [1, self.w, self.n],
             Parameter::Read => [1, self.r, self.n],
@@ -183,10 +183,10 @@ impl Setup {
     }
 
     /// The value of a slider, in words.
-    pub fn written(self, dial: Parameter) -> String {
-        match dial {
+    pub fn written(self, parameter: Parameter) -> String {
+        match parameter {
             Parameter::Lag => format!("{} ms", self.lag_ms),
-            _ => self.places(dial)[1].to_string(),
+            _ => self.slider_range(parameter)[1].to_string(),
         }
     }
 
@@ -204,35 +204,35 @@ impl Setup {
         Setup { mode, w, r, ..self }
     }
 
-    /// The setup with a slider at another place. If the mode has no such value, the mode follows the slider.
+    /// The setup with a slider at another position. If the mode has no such value, the mode follows the slider.
     #[must_use]
-    pub fn turned(self, dial: Parameter, place: u32) -> Setup {
-        let [first, now, last] = self.places(dial);
-        let place = place.clamp(first, last);
+    pub fn with_slider(self, parameter: Parameter, position: u32) -> Setup {
+        let [first, now, last] = self.slider_range(parameter);
+        let position = position.clamp(first, last);
         let mut next = self;
-        match dial {
-            Parameter::Lag => next.lag_ms = LAGS_MS[place as usize],
-            _ if place == now => {}
+        match parameter {
+            Parameter::Lag => next.lag_ms = LAGS_MS[position as usize],
+            _ if position == now => {}
             Parameter::Copies => {
-                next.n = place;
-                next.r = self.r.min(place);
+                next.n = position;
+                next.r = self.r.min(position);
                 next.w = match self.mode {
-                    Mode::Sync => place,
-                    Mode::Majority => majority(place),
-                    _ => self.w.min(place),
+                    Mode::Sync => position,
+                    Mode::Majority => majority(position),
+                    _ => self.w.min(position),
                 };
             }
             Parameter::Write => {
-                next.w = place;
-                next.mode = match place {
+                next.w = position;
+                next.mode = match position {
                     _ if self.mode == Mode::Leaderless => Mode::Leaderless,
                     1 => Mode::Async,
-                    _ if place == self.n => Mode::Sync,
-                    3.. if place == majority(self.n) => Mode::Majority,
+                    _ if position == self.n => Mode::Sync,
+                    3.. if position == majority(self.n) => Mode::Majority,
                     _ => Mode::SemiSync,
                 };
             }
-            Parameter::Read => (next.mode, next.r) = (Mode::Leaderless, place),
+            Parameter::Read => (next.mode, next.r) = (Mode::Leaderless, position),
         }
         next
     }

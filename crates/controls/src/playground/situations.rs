@@ -61,8 +61,8 @@ pub(crate) fn named_operations(scene: Scene) -> [OpId; 2] {
     .map(|(client, number)| OpId { client, number })
 }
 
-/// Writes a scene's keys and people into a document. Alice pays `pays_ms` after she has opened the account.
-pub(super) fn write_people(scene: Scene, pays_ms: u64, document: &mut Json) {
+/// Writes a scene's keys and people into a document. Alice pays `payment_delay_ms` after she has opened the account.
+pub(super) fn write_people(scene: Scene, payment_delay_ms: u64, document: &mut Json) {
     let cast = &PEOPLE[if scene == Scene::Chat { "chat" } else { "bank" }];
     (document["shown_as"], document["clients"]) =
         (cast["shown_as"].clone(), cast["clients"].clone());
@@ -73,12 +73,12 @@ pub(super) fn write_people(scene: Scene, pays_ms: u64, document: &mut Json) {
         Scene::TwoPay => {
             people[0]["does"][1] = json!({ "add": { "balance": -60 } });
             // Without a leader, a payment builds on the balance that its client has seen.
-            people[1]["does"] = json!([read(pays_ms - 1000)]);
+            people[1]["does"] = json!([read(payment_delay_ms - 1000)]);
         }
-        Scene::TwoReads => people[1]["does"] = json!([read(pays_ms), read(10)]),
+        Scene::TwoReads => people[1]["does"] = json!([read(payment_delay_ms), read(10)]),
         _ => {}
     }
-    people[0]["does"][1]["wait_ms"] = json!(pays_ms);
+    people[0]["does"][1]["wait_ms"] = json!(payment_delay_ms);
     if matches!(scene, Scene::FollowerDown | Scene::TwoReads)
         && let Some(steps) = people[0]["does"].as_array_mut()
     {
@@ -87,9 +87,9 @@ pub(super) fn write_people(scene: Scene, pays_ms: u64, document: &mut Json) {
 }
 
 /// The script of a scene. `settle_ms` is enough for a failover, or for a write to reach all copies.
-pub(super) fn script(value: &Playground, calm: &Scenario, settle_ms: u64) -> Vec<Json> {
+pub(super) fn script(value: &Playground, fault_free: &Scenario, settle_ms: u64) -> Vec<Json> {
     let scene = value.scene;
-    let (names, structure) = (&calm.names, &calm.structure);
+    let (names, structure) = (&fault_free.names, &fault_free.structure);
     let name = |node: NodeId| &names.nodes[usize::from(node.0)];
     let once = |begun, wait_ms: u64| {
         Trigger {
@@ -101,7 +101,7 @@ pub(super) fn script(value: &Playground, calm: &Scenario, settle_ms: u64) -> Vec
     };
     match scene {
         Scene::LeaderCrashes => vec![
-            json!({ "once": once(false, 1), "crash": name(own_copy(value, calm)), "lose_disk": true }),
+            json!({ "once": once(false, 1), "crash": name(own_copy(value, fault_free)), "lose_disk": true }),
         ],
         Scene::FollowerDown => {
             let follower = match structure.kind {
@@ -143,7 +143,7 @@ pub(super) fn script(value: &Playground, calm: &Scenario, settle_ms: u64) -> Vec
 }
 
 /// How many times the system has to settle before Alice reads.
-pub(super) fn settles(scene: Scene) -> u64 {
+pub(super) fn settle_periods(scene: Scene) -> u64 {
     match scene {
         Scene::LeaderCrashes | Scene::TwoPay => 1,
         Scene::NetworkSplits => 2,
@@ -152,11 +152,11 @@ pub(super) fn settles(scene: Scene) -> u64 {
 }
 
 /// Alice's leader. Without one, it is the copy whose acknowledgement of the scene's write arrives first.
-pub(super) fn own_copy(value: &Playground, calm: &Scenario) -> NodeId {
-    if calm.structure.kind != ProtocolKind::Leaderless {
+pub(super) fn own_copy(value: &Playground, fault_free: &Scenario) -> NodeId {
+    if fault_free.structure.kind != ProtocolKind::Leaderless {
         return NodeId(0);
     }
-    let mut run = run::open(Arc::new(calm.clone()), calm.seed);
+    let mut run = run::open(Arc::new(fault_free.clone()), fault_free.seed);
     run.seek(SimTime(u64::MAX));
     let (records, [write, _]) = (run.records(), named_operations(value.scene));
     let mut arrived = records

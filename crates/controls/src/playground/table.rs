@@ -54,8 +54,8 @@ impl ModeTable {
 /// The next number of copies with which two modes wait for different numbers.
 fn difference(playground: &Playground, modes: [Mode; 2]) -> Option<String> {
     let (setup, [one, other]) = (playground.setup, modes.map(Mode::name));
-    (setup.n..=setup.places(Parameter::Copies)[2]).find_map(|n| {
-        let [first, second] = modes.map(|mode| setup.in_mode(mode).turned(Parameter::Copies, n).w);
+    (setup.n..=setup.slider_range(Parameter::Copies)[2]).find_map(|n| {
+        let [first, second] = modes.map(|mode| setup.in_mode(mode).with_slider(Parameter::Copies, n).w);
         (first != second).then(|| tr!("{one} and {other} give the same here. With {n} copies, {one} waits for {first}, and {other} for {second}."))
     })
 }

@@ -1,7 +1,9 @@
 //! Work that takes many runs and goes on step by step: a search for changes that keep a promise, or an attempt at an
 //! exercise. The core decides what to run next, and what the results mean.
 
+use crate::playground::Playground;
 use std::mem;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use replication::fixes::{Attempt, Finding, FixSearch, Given, SEEDS, Sample, Task, Trial};
@@ -46,6 +48,8 @@ impl Work for Attempt {
 pub struct Job<W = FixSearch> {
     scenario: Arc<Scenario>,
     seed: u64,
+    /// The value from which the playground has made the scenario.
+    pub playground: Option<Rc<Playground>>,
     work: W,
     /// The runs that are being made; `None` once there is nothing left to run.
     task: Option<Task>,
@@ -75,6 +79,7 @@ impl<W: Work> Job<W> {
         Job {
             scenario: Arc::clone(scenario),
             seed,
+            playground: None,
             task: work.next_task(),
             work,
             progress: WorkProgress::Going,
@@ -86,7 +91,7 @@ impl<W: Work> Job<W> {
 
     /// Whether the work is about this scenario and this seed.
     pub fn is_about(&self, scenario: &Arc<Scenario>, seed: u64) -> bool {
-        Arc::ptr_eq(&self.scenario, scenario) && self.seed == seed
+        self.seed == seed && self.scenario.document == scenario.document
     }
 
     /// The scenario and the seed that the work is about.

@@ -38,7 +38,11 @@ impl CompareOffer {
 
 /// Everything that the current run can be compared with.
 pub fn offers(store: &PageState, run: &dyn Run) -> Vec<Offer> {
-    let branches = store.branches.all().iter().filter(|it| it.id != store.id);
+    let branches = store
+        .branches
+        .all()
+        .iter()
+        .filter(|it| it.id != store.branches.current().id);
     let mut offers = vec![Offer {
         name: tr!("Runs of this story").to_owned(),
         rivals: branches

@@ -122,7 +122,7 @@ impl MapAxes {
         let (w, value) = self.values(field);
         if let Some(playground) = Playground::of_document(from, from.seed) {
             let setup = if has_w(from) {
-                playground.setup.turned(Parameter::Write, w)
+                playground.setup.with_slider(Parameter::Write, w)
             } else {
                 playground.setup
             };
@@ -131,7 +131,7 @@ impl MapAxes {
                     lag_ms: value,
                     ..setup
                 },
-                across => setup.turned(across, value),
+                across => setup.with_slider(across, value),
             };
             return Some(playground.with_setup(setup).scenario());
         }
@@ -201,7 +201,7 @@ fn nearest(values: &[u32], to: f64) -> usize {
 }
 
 fn mode_at(scenario: &Scenario, w: u32) -> Mode {
-    Setup::of(scenario).turned(Parameter::Write, w).mode
+    Setup::of(scenario).with_slider(Parameter::Write, w).mode
 }
 
 fn without_story(scenario: &Scenario) -> Scenario {

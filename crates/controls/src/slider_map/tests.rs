@@ -16,9 +16,9 @@ fn round(mode: Mode) -> Scenario {
     Playground::default().in_mode(mode).scenario()
 }
 
-fn turned(round: &Scenario, dial: Parameter, place: u32) -> Scenario {
+fn turned(round: &Scenario, parameter: Parameter, place: u32) -> Scenario {
     Playground::default()
-        .with_setup(Setup::of(round).turned(dial, place))
+        .with_setup(Setup::of(round).with_slider(parameter, place))
         .scenario()
 }
 

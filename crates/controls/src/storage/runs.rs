@@ -4,9 +4,9 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use crate::store::{Branch, Branches};
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
-use scene::{Branch, Branches};
 use serde_json::{Value as Json, json};
 
 use crate::links::address::seeded;
@@ -56,7 +56,7 @@ fn line(begin: &str, store: &PageState) -> Option<String> {
     let bytes = |runs: &[(u32, String)]| runs.iter().map(|(_, run)| run.len()).sum::<usize>();
     while begin.len() + bytes(&runs) > BYTES_MAX {
         let mut others = runs.iter().skip(1);
-        let oldest = others.position(|(id, _)| *id != store.id)?;
+        let oldest = others.position(|(id, _)| *id != store.branches.current().id)?;
         runs.remove(oldest + 1);
     }
     let runs: Vec<String> = runs.into_iter().map(|(_, run)| run).collect();
@@ -84,7 +84,7 @@ pub fn recalled(kept: &str, store: &PageState) -> Option<(Branches, Rc<str>)> {
         // A link led to another run of this story.
         let first = branches.current().clone();
         let seeds = (first.seed, store.seed);
-        let name = scene::change_words(&first.scenario, &store.scenario, seeds);
+        let name = scene::describe_change(&first.scenario, &store.scenario, seeds);
         let scenario = Arc::clone(&store.scenario);
         branches.grow(name, scenario, store.seed, first.cursor, SimTime::ZERO);
     }
@@ -105,6 +105,7 @@ fn branch(run: &Json) -> Option<Branch> {
         parent: id("parent"),
         name: about["name"].as_str()?.to_owned(),
         seed: scenario.seed,
+        playground: None,
         scenario: Arc::new(scenario),
         cursor: SimTime(number("cursor")?),
         forked_at: SimTime(number("forked_at")?),
@@ -130,7 +131,10 @@ mod tests {
         let heal = edits::act(&store, SimTime(1000), &[json!({ "heal": "all" })]);
         let store = store.after(heal.unwrap().action);
         let store = store.after(edits::reseed(&store, SimTime(2000), "8").unwrap().action);
-        store.after(Intent::Rename(store.id, "mine".to_owned()))
+        store.after(Intent::Rename(
+            store.branches.current().id,
+            "mine".to_owned(),
+        ))
     }
 
     fn names(branches: &Branches) -> Vec<String> {

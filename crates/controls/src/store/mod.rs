@@ -1,8 +1,13 @@
 //! What the visitor has chosen: which run, whether it plays, and what is open.
 //!
-//! The store decides which run is the current one: a scenario and a seed, kept as a branch. The page's player opens
-//! that run and owns it.
+//! [`PageState::after`] is the reducer. It is the only place that replaces the [`OpenRun`].
 
+mod branches;
+mod open_run;
+#[cfg(test)]
+mod tests;
+
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::ops::Deref;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -10,25 +15,38 @@ use std::sync::Arc;
 use replication::primitives::ids::Place;
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
+use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use replication::trace::Seq;
-use scene::{Branch, Branches};
 use text::{tr, trn};
 
 use crate::notice::Notice;
 use crate::playback::anchor::Anchor;
 use crate::playback::cached_run::FigureCaption;
 use crate::playback::lamps::EarlierBreaks;
+use crate::playback::simulation::Simulation;
 use crate::playback::speed::Speed;
 pub use crate::playback::state::Playback;
 pub use crate::playback::stops::Stopped;
 use crate::playground::Playground;
+pub use branches::{Branch, Branches};
+pub use open_run::{Generation, OpenRun, Tagged};
+
+/// A run with more records than this is not copied at its cursor, but made again from its start. Copying it would block the
+/// page for too long.
+const COPIED_RECORDS_MAX: usize = 20_000;
 
 /// What the visitor wants.
 #[derive(Clone)]
 pub struct PageState {
     /// Counts the visitor's actions. Two states of one store with the same number are the same.
     pub revision: u32,
+    /// The open run, which is that of the current branch.
+    pub run: Rc<OpenRun>,
+    /// Adapts a scenario to the screen before it is simulated. It changes no event.
+    prepare: fn(Arc<Scenario>) -> Arc<Scenario>,
+    /// The index of the preset that the visitor chose last. Two systems may have the same settings.
+    pub last_preset: Option<usize>,
     /// The text of the story that was opened last, as it was written.
     pub written: Rc<str>,
     /// The author's captions, for this run and for changes of it.
@@ -44,8 +62,6 @@ pub struct PageState {
     pub flows: bool,
     /// What the earlier rounds of the playground have broken.
     pub tally: Rc<EarlierBreaks>,
-    /// The value behind each branch that is a round of the playground.
-    pub playgrounds: Vec<(Arc<Scenario>, Rc<Playground>)>,
     /// The event that the picture holds while settings change. Anything else that the visitor does lets it go.
     pub held: Option<HeldEvent>,
     /// The open tab of the panel beside the stage, if the panel is open.
@@ -137,7 +153,7 @@ pub enum Beside {
 }
 
 /// A run to compare with.
-#[derive(Clone)]
+#[derive(Clone, PartialEq)]
 pub struct Rival {
     /// What it is called.
     pub name: String,
@@ -150,17 +166,11 @@ pub struct Rival {
 }
 
 impl Rival {
-    /// A text that is different for each run.
-    pub fn key(&self) -> String {
-        format!("{}-{}", Arc::as_ptr(&self.scenario) as usize, self.seed)
-    }
-}
-
-/// Equal if they are the same run under the same name.
-impl PartialEq for Rival {
-    fn eq(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.scenario, &other.scenario)
-            && (self.seed, &self.name) == (other.seed, &other.name)
+    /// A hash of its scenario and seed.
+    pub fn key(&self) -> u64 {
+        let mut hasher = DefaultHasher::new();
+        (&self.scenario.document, self.seed).hash(&mut hasher);
+        hasher.finish()
     }
 }
 
@@ -199,8 +209,8 @@ pub struct NewRun {
 pub enum RoundStart {
     /// It plays up to its result.
     Plays,
-    /// It shows the same event as the round before, where this violation is lit.
-    Holds(HeldEvent, Option<usize>),
+    /// It is at the same event as the round before, and plays on if that was playing.
+    Holds(HeldEvent),
     /// It is the next scene of the tour, whose lamps go on counting.
     Tours(Rc<EarlierBreaks>),
 }
@@ -240,7 +250,7 @@ pub enum Intent {
         /// The run.
         new: NewRun,
         /// Where the cursor of the run that is left stood.
-        left: SimTime,
+        previous_cursor: SimTime,
         /// Up to where it is the same run.
         forked_at: SimTime,
         /// What that means.
@@ -254,7 +264,7 @@ pub enum Intent {
         /// The run.
         new: NewRun,
         /// Where the cursor of the run that is left stood.
-        left: SimTime,
+        previous_cursor: SimTime,
         /// What the visitor should know besides.
         notice: Option<String>,
         /// The event.
@@ -269,18 +279,27 @@ pub enum Intent {
         /// Its run.
         new: NewRun,
         /// Where the cursor of the run that is left stood.
-        left: SimTime,
+        previous_cursor: SimTime,
         /// What else has changed for it.
         notice: Option<String>,
         /// What happens next.
-        then: RoundStart,
+        start: RoundStart,
     },
     /// Another story, with nothing to go back to. The page shows its run.
     Load(Arc<Scenario>, Rc<str>),
-    /// The round that a link has just loaded was made from this value.
-    Adopt(Rc<Playground>),
-    /// That link has these captions.
-    Captions(Rc<[FigureCaption]>),
+    /// The same for a link, which says more about its run.
+    OpenLink {
+        /// The run.
+        new: NewRun,
+        /// The text of its story.
+        written: Rc<str>,
+        /// Its value, if it is a round of the playground.
+        playground: Option<Rc<Playground>>,
+        /// The author's captions.
+        captions: Rc<[FigureCaption]>,
+    },
+    /// The visitor has chosen the preset with this index.
+    ChoosePreset(usize),
     /// The runs that the visitor has tried in this story before, and the story's text. The current run stays.
     Recall(Branches, Rc<str>),
     /// To a branch. Where the cursor of the run that is left stood is kept.
@@ -302,16 +321,30 @@ pub enum Intent {
 impl PageState {
     /// What a visitor of this scenario starts with, under this seed.
     pub fn open(scenario: Arc<Scenario>, seed: u64, written: Rc<str>) -> Self {
+        Self::with_preparation(scenario, seed, written, |scenario| scenario)
+    }
+
+    /// The same, but `prepare` adapts each scenario to the screen before it is simulated.
+    pub fn with_preparation(
+        scenario: Arc<Scenario>,
+        seed: u64,
+        written: Rc<str>,
+        prepare: fn(Arc<Scenario>) -> Arc<Scenario>,
+    ) -> Self {
+        let simulation = Simulation::of(run::open(prepare(Arc::clone(&scenario)), seed));
+        let branches = Branches::of(scenario, seed);
         PageState {
             revision: 0,
+            run: OpenRun::new(Generation::default(), branches.current(), simulation),
+            prepare,
+            last_preset: None,
             written,
             captions: Rc::default(),
             speed: Speed::USUAL,
-            branches: Branches::of(scenario, seed),
+            branches,
             flows: false,
 
             tally: Rc::default(),
-            playgrounds: Vec::new(),
             held: None,
             panel: None,
             picture: RunPicture::Stage,
@@ -330,7 +363,6 @@ impl PageState {
             lecture: false,
             shows_survey: false,
         }
-        .with_playgrounds()
     }
 
     /// Whether the run is a round of the playground, and is not one of two that are compared.
@@ -340,17 +372,34 @@ impl PageState {
 
     /// The value of that round.
     pub fn playground(&self) -> Option<&Rc<Playground>> {
-        self.playground_of(&self.scenario)
+        self.run
+            .playground
+            .as_ref()
             .filter(|_| self.beside.is_none() && !self.shows_survey)
     }
 
-    /// The value behind the scenario of any branch.
-    pub fn playground_of(&self, round: &Arc<Scenario>) -> Option<&Rc<Playground>> {
-        let (_, playground) = self
-            .playgrounds
-            .iter()
-            .rfind(|(known, _)| Arc::ptr_eq(known, round))?;
-        Some(playground)
+    /// Starts a run of any scenario, as the screen shows it.
+    pub fn simulate(&self, scenario: &Arc<Scenario>, seed: u64) -> Box<dyn Run> {
+        run::open((self.prepare)(Arc::clone(scenario)), seed)
+    }
+
+    /// This state as it would be with no other run than one of this scenario.
+    #[must_use]
+    pub fn with_only(&self, scenario: &Arc<Scenario>, seed: u64) -> Self {
+        let PageState { run, branches, .. } = Self::open(Arc::clone(scenario), seed, Rc::default());
+        PageState {
+            run,
+            branches,
+            ..self.clone()
+        }
+    }
+
+    /// The event that stays in the picture if a setting changes now.
+    pub fn anchor(&self) -> Anchor {
+        match &self.held {
+            Some(held) if !self.playback.is_playing() => held.anchor,
+            _ => self.run.with(|run, _| Anchor::of(run)),
+        }
     }
 
     /// Whether it is the playground as it begins, which goes from scene to scene by itself.
@@ -462,7 +511,7 @@ impl PageState {
             Intent::Exam(is_exam) => store.is_exam = is_exam,
             Intent::Replace {
                 new,
-                left,
+                previous_cursor,
                 forked_at,
                 notice,
                 goes_on,
@@ -472,25 +521,29 @@ impl PageState {
                     seed,
                     name,
                 } = new;
-                let forgotten = store.branches.grow(name, scenario, seed, left, forked_at);
+                let forgotten =
+                    store
+                        .branches
+                        .grow(name, scenario, seed, previous_cursor, forked_at);
                 store.is_notice_routine = forgotten.is_none() && notice.more.is_none();
                 store.notice = forgotten
                     .map(|branch| forgot(&branch.name))
                     .or_else(|| notice.words());
-                store.begin();
+                store.open_current_branch(goes_on);
                 if goes_on && self.playback.is_playing() {
                     store.playback = self.playback.without_tour();
                 }
             }
             Intent::Adjust {
                 new,
-                left,
+                previous_cursor,
                 notice,
                 held,
             } => {
                 store.grow(
                     new,
-                    left,
+                    None,
+                    previous_cursor,
                     notice,
                     self.is_dragged_on(held.slider.as_deref()),
                 );
@@ -503,66 +556,60 @@ impl PageState {
             Intent::Round {
                 playground,
                 new,
-                left,
+                previous_cursor,
                 notice,
-                then,
+                start,
             } => {
-                store
-                    .playgrounds
-                    .push((Arc::clone(&new.scenario), playground));
-                match then {
+                let playground = Some(playground);
+                match start {
                     RoundStart::Plays => {
-                        store.grow(new, left, notice, false);
+                        store.grow(new, playground, previous_cursor, notice, false);
                         store.playback = Playback::Playing {
                             since: store.revision,
                             until: None,
                         };
                         store.leave_table();
                     }
-                    RoundStart::Holds(held, lit) => {
+                    RoundStart::Holds(held) => {
                         store.grow(
                             new,
-                            left,
+                            playground,
+                            previous_cursor,
                             notice,
                             self.is_dragged_on(held.slider.as_deref()),
                         );
                         store.hold(held, self.playback);
-                        store.focus = lit.filter(|_| store.held.is_some());
                     }
                     RoundStart::Tours(tally) => {
                         (store.branches, store.tally) =
                             (Branches::of(new.scenario, new.seed), tally);
+                        store.branches.set_playground(playground);
+                        store.open_current_branch(false);
                         store.play(None, true);
                     }
                 }
             }
-            Intent::Load(scenario, written) => {
-                store.written = written;
-                store.compared.clear();
-                store.captions = Rc::default();
-                store.picture = RunPicture::Stage;
-                store.panel = None;
-                store.tally = Rc::default();
-                store.beside = None;
-                store.shows_survey = false;
-                store.notice = None;
-                store.speed = Speed::USUAL;
-                let seed = scenario.seed;
-                store.branches = Branches::of(scenario, seed);
-                store.begin();
+            Intent::Load(scenario, written) => store.load(scenario, written, None, Rc::default()),
+            Intent::OpenLink {
+                new,
+                written,
+                playground,
+                captions,
+            } => {
+                store.load(new.scenario, written, playground, captions);
+                store
+                    .branches
+                    .rename(store.branches.current().id, &new.name);
             }
-            Intent::Adopt(playground) => store
-                .playgrounds
-                .push((Arc::clone(&self.scenario), playground)),
-            Intent::Captions(captions) => store.captions = captions,
+            Intent::ChoosePreset(index) => store.last_preset = Some(index),
             Intent::Recall(branches, written) => {
                 store.branches = branches;
                 store.written = written;
             }
-            Intent::GoTo(id, left) => {
-                store.branches.go_to(id, left);
-                store.notice = Some(tr!("Back in “{run}”.", run = store.name));
-                store.begin();
+            Intent::GoTo(id, previous_cursor) => {
+                store.branches.go_to(id, previous_cursor);
+                store.notice = Some(tr!("Back in “{run}”.", run = store.branches.current().name));
+                store.open_current_branch(false);
             }
             Intent::Rename(id, name) => store.branches.rename(id, &name),
             Intent::Remove(id) => {
@@ -587,57 +634,73 @@ impl PageState {
         if asks_to_see || store.branches.count() > self.branches.count() && !is_slid {
             store.asked_to_see = store.revision;
         }
-        store.with_playgrounds()
+        if store.run.playground.is_none() {
+            store.leave_table();
+        }
+        store
+    }
+
+    fn load(
+        &mut self,
+        scenario: Arc<Scenario>,
+        written: Rc<str>,
+        playground: Option<Rc<Playground>>,
+        captions: Rc<[FigureCaption]>,
+    ) {
+        (self.written, self.captions) = (written, captions);
+        self.compared.clear();
+        self.picture = RunPicture::Stage;
+        self.panel = None;
+        self.tally = Rc::default();
+        self.beside = None;
+        self.shows_survey = false;
+        self.notice = None;
+        self.speed = Speed::USUAL;
+        let seed = scenario.seed;
+        self.branches = Branches::of(scenario, seed);
+        self.branches.set_playground(playground);
+        self.open_current_branch(false);
     }
 
     /// Makes a run the current one. It `amends` the last one if the same slider has made both.
-    fn grow(&mut self, new: NewRun, left: SimTime, notice: Option<String>, amends: bool) {
+    fn grow(
+        &mut self,
+        new: NewRun,
+        playground: Option<Rc<Playground>>,
+        previous_cursor: SimTime,
+        notice: Option<String>,
+        amends: bool,
+    ) {
         (self.notice, self.is_notice_routine) = (notice, false);
         if amends {
             self.branches.amend(new.name, new.scenario);
-        } else if let Some(forgotten) =
-            self.branches
-                .grow(new.name, new.scenario, new.seed, left, SimTime::ZERO)
-            && !scene::is_round(&self.scenario)
+        } else if let Some(forgotten) = self.branches.grow(
+            new.name,
+            new.scenario,
+            new.seed,
+            previous_cursor,
+            SimTime::ZERO,
+        ) && !scene::is_round(&self.scenario)
         {
             self.notice = Some(forgot(&forgotten.name));
         }
-        self.begin();
+        self.branches.set_playground(playground);
+        self.open_current_branch(false);
         self.tally = Rc::default();
     }
 
-    /// Under a slider, the picture has to stand still to be compared.
+    /// A run that was playing plays on. A slider is remembered even then, so that its drag makes only one branch.
     fn hold(&mut self, held: HeldEvent, before: Playback) {
-        if before.is_playing() && held.slider.is_none() {
+        if before.is_playing() {
             self.playback = before.without_tour();
-        } else {
-            self.held = Some(held);
         }
+        self.held = Some(held).filter(|held| held.slider.is_some() || !before.is_playing());
     }
 
     fn leave_table(&mut self) {
         if self.picture == RunPicture::AllModes {
             self.picture = RunPicture::Stage;
         }
-    }
-
-    /// Reads the value of a round that has come as a document, and forgets those of removed branches.
-    fn with_playgrounds(mut self) -> Self {
-        let branches = self.branches.all();
-        self.playgrounds.retain(|(round, _)| {
-            branches
-                .iter()
-                .any(|branch| Arc::ptr_eq(&branch.scenario, round))
-        });
-        if self.playground_of(&self.scenario).is_none() {
-            match Playground::of_document(&self.scenario, self.seed) {
-                Some(playground) => self
-                    .playgrounds
-                    .push((Arc::clone(&self.scenario), playground.into())),
-                None => self.leave_table(),
-            }
-        }
-        self
     }
 
     fn play(&mut self, until: Option<SimTime>, tours: bool) {
@@ -658,8 +721,24 @@ impl PageState {
         self.playback = Playback::Paused(self.playback.stopped());
     }
 
-    /// Another run becomes the current one. Messages about the last run are removed.
-    fn begin(&mut self) {
+    /// Replaces the open run, and clears all that was about the last one. If the two runs are equal up to the cursor, the new
+    /// one `forks` from there.
+    fn open_current_branch(&mut self, forks: bool) {
+        let branch = self.branches.current();
+        let run = self.run.with(|last, _| {
+            if forks && last.happened() <= COPIED_RECORDS_MAX {
+                last.fork((self.prepare)(Arc::clone(&branch.scenario)))
+            } else {
+                self.simulate(&branch.scenario, branch.seed)
+            }
+        });
+        let simulation = self.run.successor(run);
+        simulation.cached_mut().set_captions(&self.captions);
+        self.run = OpenRun::new(
+            Generation(self.run.generation.0.wrapping_add(1)),
+            branch,
+            simulation,
+        );
         self.playback = Playback::Paused(None);
         self.focus = None;
         self.open = Open::Nothing;
@@ -667,12 +746,12 @@ impl PageState {
     }
 }
 
-/// `store.scenario` and `store.seed` are those of the current run's branch, so there is no second copy.
+/// `store.scenario` and `store.seed` are those of the open run.
 impl Deref for PageState {
-    type Target = Branch;
+    type Target = OpenRun;
 
-    fn deref(&self) -> &Branch {
-        self.branches.current()
+    fn deref(&self) -> &OpenRun {
+        &self.run
     }
 }
 
@@ -683,172 +762,4 @@ fn forgot(name: &str) -> String {
         "{most} run is kept: to make room, “{name}” was forgotten.",
         "{most} runs are kept: to make room, “{name}” was forgotten."
     )
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::{Value as Json, json};
-
-    use super::*;
-    use crate::edits::untold;
-    use crate::tests::shipped;
-
-    fn open() -> PageState {
-        let scenario = shipped::one("double-transfer");
-        let seed = scenario.seed;
-        PageState::open(scenario, seed, "".into())
-    }
-
-    fn replace(seed: u64, goes_on: bool) -> Intent {
-        Intent::Replace {
-            new: NewRun {
-                scenario: shipped::one("double-transfer"),
-                seed,
-                name: format!("seed {seed}"),
-            },
-            left: SimTime(5),
-            forked_at: SimTime(3),
-            notice: Some("New.".to_owned()).into(),
-            goes_on,
-        }
-    }
-
-    #[test]
-    fn whatever_the_visitor_does_gives_the_store_another_revision() {
-        let store = open();
-        assert_eq!(store.after(Intent::Accept).revision, store.revision + 1);
-        let played = store.after(Intent::Play(None));
-        assert_eq!(
-            played.playback,
-            Playback::Playing {
-                since: played.revision,
-                until: None
-            }
-        );
-    }
-
-    #[test]
-    fn only_the_visitor_asks_to_see_the_stage() {
-        let store = open();
-        for asked in [Intent::Play(None), Intent::Focus(Some(0))] {
-            assert_eq!(store.after(asked).asked_to_see, 1);
-        }
-        let store = store.after(Intent::PlayOn);
-        assert!(store.playback.is_playing());
-        assert_eq!(store.after(Intent::Light(0)).asked_to_see, 0);
-    }
-
-    #[test]
-    fn a_run_that_takes_the_place_of_another_can_be_gone_back_from() {
-        let before = open();
-        let store = before.after(replace(8, false));
-        assert_eq!((store.seed, store.branches.count()), (8, 2));
-        assert_eq!(store.notice.as_deref(), Some("New."));
-        let parent = store.branches.parent().unwrap();
-        assert_eq!((parent.seed, parent.cursor), (before.seed, SimTime(5)));
-        let back = store.after(Intent::GoTo(parent.id, SimTime(9)));
-        assert_eq!(back.seed, before.seed);
-        assert!(Arc::ptr_eq(&back.scenario, &before.scenario));
-        assert_eq!(
-            back.notice.as_deref(),
-            Some("Back in “the story as it was”.")
-        );
-    }
-
-    #[test]
-    fn time_goes_on_running_only_in_a_run_that_goes_on_from_the_same_moment() {
-        let playing = open().after(Intent::Play(None));
-        assert!(playing.after(replace(8, true)).playback.is_playing());
-        assert!(!playing.after(replace(8, false)).playback.is_playing());
-        assert!(!open().after(replace(8, true)).playback.is_playing());
-    }
-
-    #[test]
-    fn whoever_pauses_at_a_sentence_stays_there() {
-        let told = open().after(Intent::Stop(Stopped::Told));
-        assert_eq!(told.after(Intent::Pause).playback.stopped(), None);
-        let broken = open().after(Intent::Stop(Stopped::Violation));
-        assert_eq!(
-            broken.after(Intent::Pause).playback.stopped(),
-            broken.playback.stopped()
-        );
-    }
-
-    #[test]
-    fn a_refusal_and_a_lit_violation_end_with_the_run_that_they_are_about() {
-        let store = open().after(Intent::Refuse("No.".to_owned()));
-        let store = store.after(Intent::Focus(Some(1))).after(replace(8, true));
-        assert_eq!((store.refused.clone(), store.focus), (None, None));
-    }
-
-    #[test]
-    fn time_waits_while_something_is_open_and_playing_closes_it() {
-        let store = open().after(Intent::Play(None));
-        assert!(
-            store
-                .after(Intent::Show(Open::Nothing))
-                .playback
-                .is_playing()
-        );
-        let store = store.after(Intent::Show(Open::Keys));
-        assert!(!store.playback.is_playing());
-        assert_eq!(store.after(Intent::Play(None)).open, Open::Nothing);
-    }
-
-    #[test]
-    fn when_no_more_runs_can_be_kept_the_visitor_is_told_which_one_was_forgotten() {
-        let runs = 1..=Branches::MAX as u64;
-        let store = runs.fold(open(), |store, seed| store.after(replace(seed, false)));
-        let notice = store.notice.as_deref();
-        let words = "50 runs are kept: to make room, “seed 1” was forgotten.";
-        assert_eq!(notice, Some(words));
-    }
-
-    #[test]
-    fn the_diagram_does_not_stop_time_and_stays_until_another_story_opens() {
-        let store = open().after(Intent::Play(None));
-        let store = store.after(Intent::Picture(RunPicture::Diagram));
-        assert!(store.playback.is_playing());
-        let store = store.after(replace(8, false));
-        assert_eq!(store.picture, RunPicture::Diagram);
-        let store = store.after(Intent::Load(shipped::one("split-brain"), "".into()));
-        assert_eq!(store.picture, RunPicture::Stage);
-    }
-
-    #[test]
-    fn another_story_has_no_branches_to_go_back_to() {
-        let store = open()
-            .after(replace(8, false))
-            .after(Intent::Compare(Some(Beside::Nothing)));
-        let other = shipped::one("split-brain");
-        let store = store.after(Intent::Load(other.clone(), "".into()));
-        assert_eq!((store.seed, store.branches.count()), (other.seed, 1));
-        assert!(store.beside.is_none());
-    }
-
-    #[test]
-    fn a_story_keeps_its_own_text_until_somebody_changes_it() {
-        let scenario = shipped::one("double-transfer");
-        // With a line more than a program would write.
-        let written = scenario.to_text() + "\n\n";
-        let store = PageState::open(scenario.clone(), 1, written.as_str().into());
-        assert_eq!(store.text(), written);
-        // An address has it on one line.
-        let address = scenario.document.to_string();
-        let linked = PageState::open(scenario.clone(), 1, address.as_str().into());
-        assert_eq!(linked.text(), scenario.to_text());
-        let open = |scenario| PageState::open(Arc::new(scenario), 1, written.as_str().into());
-        let own = open(scenario.with("/title", json!("Another")).unwrap());
-        assert_eq!(own.text(), own.scenario.to_text());
-        // Whoever turns a knob and copies the text has the whole story.
-        let changed = untold(&scenario)
-            .unwrap()
-            .with("/reads/policy", json!("leader"));
-        let copy: Json = serde_json::from_str(&open(changed.unwrap()).text()).unwrap();
-        assert_eq!(copy["narration"], scenario.document["narration"]);
-        assert_eq!(
-            (&copy["story"], &copy["expect"]),
-            (&scenario.document["story"], &json!({}))
-        );
-    }
 }

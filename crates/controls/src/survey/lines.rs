@@ -213,7 +213,10 @@ impl Lab {
 /// The name of the visitor's run as a design: the title of its story, and the last change.
 pub fn name_of(store: &PageState) -> String {
     match store.branches.parent() {
-        Some(_) => with_change(title(&store.scenario.title), store.name.clone()),
+        Some(_) => with_change(
+            title(&store.scenario.title),
+            store.branches.current().name.clone(),
+        ),
         None => store.scenario.title.clone(),
     }
 }

@@ -4,6 +4,7 @@ mod challenges;
 mod corpus;
 pub(crate) mod each_promise;
 mod languages;
+mod late_events;
 mod lessons;
 pub(crate) mod read_in_time;
 mod replays;

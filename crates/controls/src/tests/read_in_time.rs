@@ -7,8 +7,8 @@ use replication::primitives::time::SimTime;
 use replication::run;
 use replication::scenario::{NarrationEvent, Scenario};
 
+use crate::playback::simulation::Simulation;
 use crate::playback::speed::Speed;
-use crate::playback::watched::Watched;
 use crate::store::Stopped;
 use crate::tests::shipped;
 
@@ -16,10 +16,10 @@ const FRAME_MS: f64 = 16.0;
 
 /// What the page says, and for how long, in milliseconds, if the story continues by itself after each sentence.
 fn said(scenario: &Arc<Scenario>) -> Vec<(String, f64)> {
-    let watched = Watched::of(run::open(scenario.clone(), scenario.seed));
-    watched.look_ahead(&|| 0.0);
+    let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
+    simulation.look_ahead(&|| 0.0);
     let caption = || {
-        let caption = watched.with(|run, index| scene::caption(run, index, None));
+        let caption = simulation.with(|run, index| scene::caption(run, index, None));
         format!("{} {}", caption.headline, caption.text)
     };
     let mut said = vec![(caption(), 0.0)];
@@ -32,16 +32,16 @@ fn said(scenario: &Arc<Scenario>) -> Vec<(String, f64)> {
         // The last sentence stays.
         let waits_ms = match stopped {
             Some(Stopped::Told | Stopped::Violation) => scene::reading_ms(&now),
-            _ if watched.over().is_some() => f64::INFINITY,
+            _ if simulation.over().is_some() => f64::INFINITY,
             _ => FRAME_MS,
         };
         said.iter_mut().last().unwrap().1 += waits_ms;
-        if watched.over().is_some() {
+        if simulation.over().is_some() {
             return said;
         }
-        let now = watched.now();
-        let to = watched.with_pacing(|pacing| pacing.moment(pacing.screen_ms(now) + FRAME_MS));
-        stopped = watched.advance(to.max(now.after_us(1)));
+        let now = simulation.now();
+        let to = simulation.with_pacing(|pacing| pacing.moment(pacing.screen_ms(now) + FRAME_MS));
+        stopped = simulation.advance(to.max(now.after_us(1)));
     }
 }
 
@@ -51,7 +51,7 @@ fn none_is_skipped_and_each_stays_as_long_as_it_takes_to_read() {
     let mut wrong = Vec::new();
     for (file, scenario) in shipped::all() {
         let said = said(&scenario);
-        let whole = Watched::of(run::open(scenario.clone(), scenario.seed));
+        let whole = Simulation::of(run::open(scenario.clone(), scenario.seed));
         whole.seek(SimTime(u64::MAX));
         // Lines for events that do not happen here belong to other settings.
         let told = whole.with(|run, index| {
@@ -79,10 +79,12 @@ fn none_is_skipped_and_each_stays_as_long_as_it_takes_to_read() {
 #[test]
 fn the_opening_story_plays_by_itself_and_its_first_sentence_can_be_read_meanwhile() {
     let scenario = shipped::one("double-transfer");
-    let watched = Watched::of(run::open(scenario.clone(), scenario.seed));
-    watched.look_ahead(&|| 0.0);
-    let (at, _) = watched.next_stop(SimTime::ZERO).expect("something to tell");
-    let shown_ms = watched.with_pacing(|pacing| pacing.screen_ms(at));
+    let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
+    simulation.look_ahead(&|| 0.0);
+    let (at, _) = simulation
+        .next_stop(SimTime::ZERO)
+        .expect("something to tell");
+    let shown_ms = simulation.with_pacing(|pacing| pacing.screen_ms(at));
     assert!(
         shown_ms >= scene::reading_ms(&scenario.narration[0].say),
         "{shown_ms}"
@@ -95,14 +97,14 @@ fn nobody_waits_long_for_the_next_sentence() {
         if scenario.narration.is_empty() {
             continue;
         }
-        let watched = Watched::of(run::open(scenario.clone(), scenario.seed));
-        watched.look_ahead(&|| 0.0);
-        while watched.over().is_none() {
-            let rest_ms = watched.rest_ms().unwrap_or_else(|| panic!("{file}"));
+        let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
+        simulation.look_ahead(&|| 0.0);
+        while simulation.over().is_none() {
+            let rest_ms = simulation.rest_ms().unwrap_or_else(|| panic!("{file}"));
             let real_ms = rest_ms / Speed::USUAL.hurried(rest_ms).factor();
             assert!(real_ms <= 20_000.0, "{file}: {real_ms} ms");
-            let next = watched.next_stop(watched.now());
-            watched.seek(next.map_or(SimTime(u64::MAX), |(at, _)| at));
+            let next = simulation.next_stop(simulation.now());
+            simulation.seek(next.map_or(SimTime(u64::MAX), |(at, _)| at));
         }
     }
 }

@@ -56,7 +56,8 @@ fn untouched_it_shows_three_violations_and_at_most_twenty_headlines_in_a_minute(
         headlines += distinct(frames).len() + 1;
         shown.extend(
             visitor
-                .watched
+                .store
+                .run
                 .with(|run, _| Some(run.all_violations()[lit_here(run)?].promise)),
         );
         assert!(visitor.store.playback.is_tour());
@@ -68,7 +69,8 @@ fn untouched_it_shows_three_violations_and_at_most_twenty_headlines_in_a_minute(
         "{shown:?} {headlines}"
     );
     let lamps = visitor
-        .watched
+        .store
+        .run
         .with(|run, _| visitor.store.tally.lamps(run, run.scenario()));
     assert!(lamps.len() == 3 && lamps.iter().all(|lamp| lamp.count > 0));
 }
@@ -174,7 +176,8 @@ fn a_lamp_plays_its_violation_and_the_offered_fix_cures_it() {
             assert_eq!(visitor.texts(&["tag"]), ["first: newer", "then: older"]);
         }
         let fix = visitor
-            .watched
+            .store
+            .run
             .with(|run, _| best_fix(run.scenario(), run, promise))
             .expect("a fix");
         visitor
@@ -193,14 +196,13 @@ fn a_lamp_plays_its_violation_and_the_offered_fix_cures_it() {
 fn the_strip_has_the_same_write_and_read_before_and_after() {
     let mut visitor = Visitor::new();
     visitor.click(Click::Mode(Mode::Sync));
-    let cached = visitor.watched.cached();
-    let (replay, earlier) = (
-        cached.episode.expect("a replay"),
-        cached.earlier().expect("a run before"),
-    );
+    let cached = visitor.store.run.cached();
+    let baseline = visitor.store.run.baseline().expect("a run before");
+    let (replay, earlier) = (cached.episode.expect("a replay"), baseline.cached.borrow());
     let strip = |at| {
         visitor
-            .watched
+            .store
+            .run
             .with_pacing(|pacing| {
                 let runs = &[
                     (cached.run.as_ref(), &cached.index),
@@ -215,7 +217,7 @@ fn the_strip_has_the_same_write_and_read_before_and_after() {
                 Strip::before_and_after(
                     &source,
                     [replay.write, replay.read?],
-                    cached.compared_names?,
+                    baseline.labels?,
                     at,
                     (900.0, 100.0),
                 )
@@ -244,9 +246,9 @@ fn a_figure_that_is_cured_lights_no_stronger_promise() {
     let sticky = |story: &Scenario| story.with("/reads/policy", json!("sticky"));
     visitor.enter(edits::remake(&visitor.store, SimTime::ZERO, &sticky).expect("a valid policy"));
     let mut headlines = Vec::new();
-    while let Some(at) = visitor.watched.violation_ahead() {
-        visitor.watched.seek(at);
-        visitor.watched.with(|run, index| {
+    while let Some(at) = visitor.store.run.violation_ahead() {
+        visitor.store.run.seek(at);
+        visitor.store.run.with(|run, index| {
             assert!(lit_here(run).is_none() && scene::fresh_harm(run, index).is_none());
             headlines.push(scene::caption(run, index, None).headline);
         });

@@ -1,12 +1,10 @@
 //! The tenth click in the playground is as right as the first.
 
 use std::fmt::Write;
-use std::sync::Arc;
 
 use replication::fixes::{Fix, candidates_for};
 use replication::primitives::ids::{ClientId, NodeId};
 use replication::primitives::time::SimTime;
-use replication::run;
 use replication::scenario::presets::{Preset, presets};
 use scene::PICTURED;
 use scene::stage::Press;
@@ -17,7 +15,6 @@ use crate::clicks::Click;
 use crate::edits;
 use crate::links::address::{self, Address};
 use crate::playback::episode::action_times;
-use crate::playback::watched::Watched;
 use crate::playground::{Mode, OPENING, Parameter, SITUATIONS, Setup};
 
 /// Does one step of a line of `sequences.txt`.
@@ -51,8 +48,11 @@ fn follow(visitor: &mut Visitor, step: &str) {
         )),
         "again" => visitor.click(Click::Again),
         name => visitor.click(
-            match ["N", "W", "R", "lag"].iter().position(|dial| *dial == name) {
-                Some(dial) => Click::Slide(Parameter::ALL[dial], number(1).into()),
+            match ["N", "W", "R", "lag"]
+                .iter()
+                .position(|parameter| *parameter == name)
+            {
+                Some(parameter) => Click::Slide(Parameter::ALL[parameter], number(1).into()),
                 None => Click::Mode(
                     Mode::ALL
                         .into_iter()
@@ -67,7 +67,7 @@ fn follow(visitor: &mut Visitor, step: &str) {
 
 /// The copies that are down, and how many links are cut.
 fn faults(visitor: &Visitor) -> (Vec<u8>, usize) {
-    visitor.watched.with(|run, _| {
+    visitor.store.run.with(|run, _| {
         (
             run.nodes()
                 .iter()
@@ -107,7 +107,8 @@ fn known_sequences_give_their_screens() {
             .map(|label| format!("{} {}", label.name, label.remark));
         for more in labels.chain(visitor.store.notice.clone()).chain(
             visitor
-                .watched
+                .store
+                .run
                 .with(|run, _| value.replay_hint(run))
                 .map(str::to_owned),
         ) {
@@ -117,20 +118,20 @@ fn known_sequences_give_their_screens() {
     expect_test::expect_file!["sequences.txt"].assert_eq(&screens);
 }
 
-fn pick<T: Clone>(random: &mut Random, all: &[T]) -> T {
+pub(super) fn pick<T: Clone>(random: &mut Random, all: &[T]) -> T {
     all[random.below(all.len() as u32) as usize].clone()
 }
 
 /// Does something that the page offers. Returns whether that asks for earlier things to be undone.
-fn do_anything(visitor: &mut Visitor, random: &mut Random, presets: &[Preset]) -> bool {
+pub(super) fn do_anything(visitor: &mut Visitor, random: &mut Random, presets: &[Preset]) -> bool {
     let (value, promise) = (visitor.value(), pick(random, &PICTURED));
     let click = match random.below(14) {
         0 | 1 => Click::Mode(pick(random, &Mode::ALL)),
         2 => Click::Scene(pick(random, &SITUATIONS), value.setup.mode),
         3 | 4 => {
-            let dial = pick(random, &Parameter::ALL);
-            let [first, _, last] = value.setup.places(dial);
-            Click::Slide(dial, random.between(first, last))
+            let parameter = pick(random, &Parameter::ALL);
+            let [first, _, last] = value.setup.slider_range(parameter);
+            Click::Slide(parameter, random.between(first, last))
         }
         5 => match &candidates_for(&visitor.store.scenario, promise)[..] {
             [] => Click::GoOn,
@@ -140,7 +141,8 @@ fn do_anything(visitor: &mut Visitor, random: &mut Random, presets: &[Preset]) -
         7 => Click::Lamp(promise, value.setup.mode),
         8 => Click::Again,
         9 if let Some(parent) = visitor.store.branches.parent() => {
-            visitor.enter(edits::go_to(&visitor.store, visitor.watched.now(), parent.id).unwrap());
+            visitor
+                .enter(edits::go_to(&visitor.store, visitor.store.run.now(), parent.id).unwrap());
             return true;
         }
         _ => {
@@ -188,7 +190,12 @@ fn after_any_clicks_buttons_equal_their_runs_nothing_goes_silently_and_the_addre
                     "{seed}: {link}"
                 );
             }
-            for action in before.for_replay().actions.iter().filter(|_| !is_back) {
+            for action in before
+                .with_replayable_actions()
+                .actions
+                .iter()
+                .filter(|_| !is_back)
+            {
                 assert!(
                     value.actions.iter().any(|kept| kept.entry == action.entry)
                         || notice.contains("actions are undone"),
@@ -198,21 +205,21 @@ fn after_any_clicks_buttons_equal_their_runs_nothing_goes_silently_and_the_addre
             // Each action that the round has accepted also happens in it.
             let (scenario, episode) = (
                 &visitor.store.scenario,
-                visitor.watched.episode().expect(&link),
+                visitor.store.run.episode().expect(&link),
             );
             let waiting = scenario.script.iter().filter(|entry| {
                 scenario.entry_has(entry.entry, "by_hand")
                     && scenario.trigger(entry.entry).is_some()
             });
             let happened = visitor
-                .watched
+                .store
+                .run
                 .with(|run, _| action_times(run).filter(|at| *at <= episode.end).count());
             assert_eq!(waiting.count(), happened, "{seed}: {link}");
 
             for (mode, button) in Mode::ALL.into_iter().zip(value.results()) {
                 let mut clicking = Visitor {
                     store: visitor.store.clone(),
-                    watched: Watched::of(run::open(Arc::clone(scenario), value.seed)),
                 };
                 assert_eq!(
                     clicking.click(Click::Mode(mode)).finish().result(),
@@ -224,7 +231,7 @@ fn after_any_clicks_buttons_equal_their_runs_nothing_goes_silently_and_the_addre
             if random.percent(70) {
                 visitor.finish();
             } else {
-                visitor.watched.seek(SimTime(
+                visitor.store.run.seek(SimTime(
                     episode.start.0
                         + (episode.end.0 - episode.start.0) * u64::from(random.below(100)) / 100,
                 ));

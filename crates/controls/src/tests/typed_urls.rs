@@ -3,6 +3,7 @@
 use text::address::Fragment;
 use trials::{Random, try_all};
 
+use super::sequences::pick;
 use super::shipped;
 use super::visitor::Visitor;
 use crate::clicks::Click;
@@ -11,7 +12,6 @@ use crate::links::address::{self, Address, Opened, StorySource, normalize};
 use crate::links::visit::run_of;
 use crate::playback::cached_run::FigureCaption;
 use crate::playground::{Mode, OPENING, PlaygroundScene, scene_name};
-use crate::store::Intent;
 
 /// The query and the fragment, after the browser has encoded the spaces.
 fn normalized(url: &str) -> (String, Fragment) {
@@ -29,10 +29,6 @@ fn open(url: &str) -> Opened {
     let mut opened = address::open_saved(&address, &text).expect(url).opened;
     opened.problems.extend(problems);
     opened
-}
-
-fn pick<T: Clone>(random: &mut Random, all: &[T]) -> T {
-    all[random.below(all.len() as u32) as usize].clone()
 }
 
 /// In random letter case, with one of `hyphens` for each hyphen, and with spaces around punctuation.
@@ -199,9 +195,7 @@ fn captions_are_shown_and_stay_with_their_run_when_another_one_is_shared() {
     for (name, parameters) in [("playground", "mode=async&"), ("double-transfer", "")] {
         let opened = open(&format!("#{name}?{parameters}captions=5100 | Mine, 5%25."));
         let mut visitor = Visitor::of((*opened.scenario).clone());
-        visitor.store = visitor
-            .store
-            .after(Intent::Captions(opened.captions.clone().into()));
+        visitor.store.captions = opened.captions.clone().into();
         visitor.store.written = opened.scenario.to_text().into();
         let shared = |visitor: &Visitor| {
             address::of_whole_run(&visitor.store, Some(StorySource::Named(name.to_owned())))
@@ -213,10 +207,11 @@ fn captions_are_shown_and_stay_with_their_run_when_another_one_is_shared() {
         );
         if name == "playground" {
             visitor
-                .watched
+                .store
+                .run
                 .cached_mut()
-                .set_captions(opened.captions.clone());
-            visitor.watched.seek(opened.captions[0].at);
+                .set_captions(&opened.captions);
+            visitor.store.run.seek(opened.captions[0].at);
             assert_eq!(visitor.headline(), "Mine, 5%.");
             visitor.click(Click::Mode(Mode::Leaderless));
         } else {

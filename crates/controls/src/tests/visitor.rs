@@ -2,17 +2,15 @@
 
 use std::sync::Arc;
 
-use replication::run;
 use replication::scenario::Scenario;
 use scene::stage::Press;
 use scene::{Caption, Form};
 
-use crate::clicks::{Click, Clicked};
+use crate::clicks::{self, Click};
 use crate::editing::one_click;
 use crate::edits::Edit;
 use crate::playback::clock::Clock;
 use crate::playback::violations::lit_here;
-use crate::playback::watched::Watched;
 use crate::playground::{self, ModeResult, Playground};
 use crate::store::{Intent, PageState};
 
@@ -21,7 +19,6 @@ pub const FRAME_MS: f64 = 50.0;
 /// The store and the run of a page.
 pub struct Visitor {
     pub store: PageState,
-    pub watched: Watched,
 }
 
 impl Visitor {
@@ -34,14 +31,11 @@ impl Visitor {
 
     pub fn of(scenario: Scenario) -> Visitor {
         let (seed, scenario) = (scenario.seed, Arc::new(scenario));
-        let watched = Watched::of(run::open(Arc::clone(&scenario), seed));
-        watched.look_ahead(&|| 0.0);
-        watched.seek(playground::start_of(&scenario));
-        Visitor {
-            store: PageState::open(scenario, seed, playground::OPENING.into())
-                .after(Intent::PlayOn),
-            watched,
-        }
+        let store =
+            PageState::open(scenario, seed, playground::OPENING.into()).after(Intent::PlayOn);
+        store.run.run_to_end();
+        store.run.seek(playground::start_of(&store.scenario));
+        Visitor { store }
     }
 
     pub fn value(&self) -> Playground {
@@ -49,61 +43,57 @@ impl Visitor {
     }
 
     pub fn click(&mut self, click: Click) -> &mut Self {
-        let intent = Clicked {
-            store: &self.store,
-            playground: &self.value(),
-            watched: &self.watched,
-            open: run::open,
-        }
-        .apply(click);
-        self.store = self.store.after(intent);
+        let next = clicks::apply(&self.store, click).expect("it is the playground");
+        next.state.run.seek(next.cursor);
+        self.store = next.state;
         self
     }
 
     pub fn press(&mut self, press: Press) -> &mut Self {
         self.click(Click::Act(vec![
-            self.watched.with(|run, _| one_click::entry(run, press)),
+            self.store.run.with(|run, _| one_click::entry(run, press)),
         ]))
     }
 
     /// Opens another branch or a changed story, as the page's player does.
     pub fn enter(&mut self, Edit { action, at }: Edit) {
         self.store = self.store.after(action);
-        self.watched
-            .replace(run::open(Arc::clone(&self.store.scenario), self.store.seed));
-        self.watched.look_ahead(&|| 0.0);
-        self.watched.seek(at);
+        self.store.run.run_to_end();
+        self.store.run.seek(at);
     }
 
     /// If time runs, goes straight to its next stop.
     pub fn finish(&mut self) -> &mut Self {
         if self.store.playback.is_playing()
-            && let Some((at, why)) = self.watched.next_stop(self.watched.now())
+            && let Some((at, why)) = self.store.run.next_stop(self.store.run.now())
         {
-            self.watched.seek(at);
+            self.store.run.seek(at);
             self.store = self.store.after(Intent::Stop(why));
         }
         self
     }
 
     pub fn result(&self) -> Option<ModeResult> {
-        self.watched.with(|run, _| ModeResult::of(run))
+        self.store.run.with(|run, _| ModeResult::of(run))
     }
 
     /// Plays until time stops by itself. Returns what `look` has found in each frame.
     pub fn play<T>(&mut self, look: impl Fn(&Visitor) -> T) -> Vec<T> {
         let (mut clock, mut frames) = (Clock::default(), Vec::new());
-        clock.set(Some(self.store.speed), None, self.watched.now(), 0.0);
+        clock.set(Some(self.store.speed), None, self.store.run.now(), 0.0);
         loop {
             frames.push(look(self));
-            let (cursor, now_ms) = (self.watched.now(), frames.len() as f64 * FRAME_MS);
+            let (cursor, now_ms) = (self.store.run.now(), frames.len() as f64 * FRAME_MS);
             let to = self
-                .watched
+                .store
+                .run
                 .with_pacing(|pacing| clock.go_on(pacing, cursor, now_ms))
                 .expect("time runs");
-            if let Some(why) =
-                clock.stops(to, self.watched.advance(to), self.watched.over().is_some())
-            {
+            if let Some(why) = clock.stops(
+                to,
+                self.store.run.advance(to),
+                self.store.run.over().is_some(),
+            ) {
                 self.store = self.store.after(Intent::Stop(why));
                 return frames;
             }
@@ -111,9 +101,9 @@ impl Visitor {
     }
 
     pub fn caption(&self) -> Caption {
-        self.watched.with(|run, _| {
+        self.store.run.with(|run, _| {
             playground::caption(
-                &self.watched,
+                &self.store.run,
                 lit_here(run).map(|number| &run.all_violations()[number]),
             )
         })
@@ -124,7 +114,8 @@ impl Visitor {
     }
 
     pub fn stage(&self) -> scene::Stage {
-        self.watched
+        self.store
+            .run
             .with(|run, index| scene::stage(run, index, 1440.0, 590.0, None))
     }
 

@@ -4,18 +4,15 @@
 //! second, it becomes the most important event since the last one. In between it stays the same, which keeps the
 //! screen reader silent. A violation and the end of the run are announced at once.
 
-use std::sync::Arc;
-
 use replication::promise::AnyViolation;
 use replication::run::{End, Run};
-use replication::scenario::Scenario;
 use replication::trace::Seq;
 use scene::SceneIndex;
 use text::language::{sentences, story_text, title};
 use text::tr;
 
 use crate::playback::violations::most_telling;
-use crate::store::{PageState, Stopped};
+use crate::store::{Generation, PageState, Stopped};
 use crate::texts::words::over;
 
 /// The shortest time between two announcements while time runs, in milliseconds.
@@ -41,7 +38,7 @@ pub struct Situation<'a> {
 #[derive(Default)]
 pub struct Announcer {
     /// The run that it was about; `None` if nothing was announced yet.
-    run_id: Option<(Arc<Scenario>, u64)>,
+    run_id: Option<Generation>,
     /// When it was announced, in milliseconds.
     at_ms: f64,
     /// The last record that was announced.
@@ -87,10 +84,7 @@ impl Announcer {
     /// Starts again if there is another run. The first run of the page is not announced.
     fn reset_if_run_changed(&mut self, situation: &Situation<'_>) {
         let Situation { store, run, .. } = situation;
-        let is_same_run = |(scenario, seed): &(Arc<Scenario>, u64)| {
-            Arc::ptr_eq(scenario, &store.scenario) && *seed == store.seed
-        };
-        if self.run_id.as_ref().is_some_and(is_same_run) {
+        if self.run_id == Some(store.generation) {
             return;
         }
         let is_first = self.run_id.is_none();
@@ -102,11 +96,11 @@ impl Announcer {
             None => tr!(
                 "{story}: {run}.",
                 story = title(&store.scenario.title),
-                run = store.name
+                run = store.branches.current().name
             ),
         };
         *self = Announcer {
-            run_id: Some((store.scenario.clone(), store.seed)),
+            run_id: Some(store.generation),
             words,
             is_run_change: !is_first,
             ..Announcer::default()
@@ -261,11 +255,11 @@ mod tests {
         let (store, cached) = story(0);
         let mut announcer = Announcer::default();
         announcer.words(&situation(&store, &cached, 0.0), || None);
-        let (other, cached) = story(0);
-        let other = PageState {
-            notice: Some("Another seed.".to_owned()),
-            ..other
-        };
+        let mut other = store.after(crate::store::Intent::Load(
+            store.scenario.clone(),
+            "".into(),
+        ));
+        other.notice = Some("Another seed.".to_owned());
         let words = announcer.words(&situation(&other, &cached, 0.0), || None);
         assert!(words.starts_with("Another seed."), "{words}");
     }

@@ -21,8 +21,8 @@ use text_form::{Compiled, TextError, Truth};
 pub use text_form::{EXAMPLE, EXTENSION, Mend, MendSearch, is_text_form, true_part};
 
 use crate::editing::lints;
+use crate::playback::simulation::Simulation;
 use crate::playback::violations::moment_of;
-use crate::playback::watched::Watched;
 use crate::store::PageState;
 
 /// What is wrong with a text, or may be wrong.
@@ -242,15 +242,14 @@ pub enum NamedMoment {
 
 impl NamedMoment {
     /// Its time, as soon as the run is known that far. What never happens is at the end.
-    pub fn find(self, watched: &Watched) -> Option<SimTime> {
+    pub fn find(self, simulation: &Simulation) -> Option<SimTime> {
         let found = match self {
-            NamedMoment::At(at) => watched.is_known_at(at).then_some(at),
-            NamedMoment::After(step) => watched.with(|run, _| end_of(run, step)),
-            NamedMoment::Outcome => {
-                watched.with(|run, _| (!run.all_violations().is_empty()).then(|| moment_of(run, 0)))
-            }
+            NamedMoment::At(at) => simulation.is_known_at(at).then_some(at),
+            NamedMoment::After(step) => simulation.with(|run, _| end_of(run, step)),
+            NamedMoment::Outcome => simulation
+                .with(|run, _| (!run.all_violations().is_empty()).then(|| moment_of(run, 0))),
         };
-        found.or_else(|| watched.with(|run, _| Some(run.ended()?.1)))
+        found.or_else(|| simulation.with(|run, _| Some(run.ended()?.1)))
     }
 }
 

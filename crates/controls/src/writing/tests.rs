@@ -19,18 +19,18 @@ const JSON: &str = r#"{
   ] }] // the last field
 }"#;
 
-fn watched(text: &str) -> Watched {
+fn simulation(text: &str) -> Simulation {
     let scenario = Written::read(text).unwrap().scenario;
-    let watched = Watched::of(run::open(scenario.clone(), scenario.seed));
-    while !watched.is_known() {
-        watched.look_ahead(&|| 0.0);
+    let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
+    while !simulation.is_known() {
+        simulation.look_ahead(&|| 0.0);
     }
-    watched
+    simulation
 }
 
 /// The writes on their way to a copy, each with its arrival.
 fn stores(text: &str) -> Vec<(Seq, Option<SimTime>)> {
-    watched(text).with(|run, _| {
+    simulation(text).with(|run, _| {
         let stores = run.records().iter().filter_map(|record| match record.kind {
             Kind::Sent {
                 message: MessageKind::Store,
@@ -45,7 +45,7 @@ fn stores(text: &str) -> Vec<(Seq, Option<SimTime>)> {
 
 fn after(text: &str, store: usize, to: ArrivalMove) -> String {
     let sent = stores(text)[store].0;
-    watched(text).with(|run, _| moved(text, run, sent, to).unwrap())
+    simulation(text).with(|run, _| moved(text, run, sent, to).unwrap())
 }
 
 #[test]
@@ -99,7 +99,7 @@ fn a_doubtful_name_is_marked_in_the_editor_and_named_by_a_figure() {
 
 #[test]
 fn a_line_has_its_moment() {
-    let (written, run) = (Written::read(JSON).unwrap(), watched(JSON));
+    let (written, run) = (Written::read(JSON).unwrap(), simulation(JSON));
     let at = |words| written.moment(JSON, JSON.find(words)).find(&run).unwrap();
     assert_eq!(at("    { \"at_ms"), SimTime(700_000));
     assert!(at("\"x\": 1") < SimTime(200_000));
@@ -146,7 +146,7 @@ fn a_step_goes_past_the_next_event_and_brings_a_lost_message_back() {
 
 #[test]
 fn a_line_of_the_text_form_shows_how_things_stand_after_it() {
-    let (written, run) = (Written::read(EXAMPLE).unwrap(), watched(EXAMPLE));
+    let (written, run) = (Written::read(EXAMPLE).unwrap(), simulation(EXAMPLE));
     let at = |words| {
         written
             .moment(EXAMPLE, EXAMPLE.find(words))

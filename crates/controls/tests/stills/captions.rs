@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
+use controls::playback::simulation::Simulation;
 use controls::playback::violations::lit_here;
-use controls::playback::watched::Watched;
 use controls::playground;
 use replication::primitives::time::SimTime;
 use replication::promise::{AnyViolation, PromiseId};
@@ -144,17 +144,17 @@ fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
     let (mut wrong, mut red, mut claimed, mut lines) = (Vec::new(), 0, 0, 0);
     for (name, scenario) in trials::sweep(scenarios()) {
         let (seed, start) = (scenario.seed, playground::start_of(&scenario));
-        let watched = Watched::of(run::open(Arc::new(scenario), seed));
-        watched.look_ahead(&|| 0.0);
-        watched.seek(start);
+        let simulation = Simulation::of(run::open(Arc::new(scenario), seed));
+        simulation.look_ahead(&|| 0.0);
+        simulation.seek(start);
         let (mut values, mut at_line, mut stopped) = (Vec::new(), Vec::new(), None);
         for step in 0.. {
-            watched.with(|run, index| {
+            simulation.with(|run, index| {
                 let lit = stopped
                     .and_then(|_| lit_here(run))
                     .map(|number| &run.all_violations()[number]);
                 let Caption { headline, text } = if playground::is_round(run.scenario()) {
-                    playground::caption(&watched, lit)
+                    playground::caption(&simulation, lit)
                 } else {
                     scene::caption(run, index, lit)
                 };
@@ -204,13 +204,13 @@ fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
                     None => {}
                 }
             });
-            if watched.over().is_some() {
+            if simulation.over().is_some() {
                 break;
             }
-            let next = watched
-                .next_event(watched.now())
+            let next = simulation
+                .next_event(simulation.now())
                 .filter(|_| step < EVENTS_MAX);
-            stopped = watched.advance(next.unwrap_or(SimTime(u64::MAX)));
+            stopped = simulation.advance(next.unwrap_or(SimTime(u64::MAX)));
         }
     }
     println!("{red} red screens, {claimed} claims about copies, {lines} lines after their moment");

@@ -60,7 +60,9 @@ fn scenarios() -> Vec<(String, Scenario)> {
     for mode in Mode::ALL {
         let usual = Playground::default().in_mode(mode);
         for copies in [7, 12] {
-            let setup = Setup::USUAL.turned(Parameter::Copies, copies).in_mode(mode);
+            let setup = Setup::USUAL
+                .with_slider(Parameter::Copies, copies)
+                .in_mode(mode);
             all.push((
                 format!("{}-{copies}", mode.name()),
                 usual.with_setup(setup).scenario(),

@@ -11,7 +11,7 @@ use replication::warning::beyond_the_model;
 use text::language::{sentences, story_text};
 use text::{tr, trn};
 
-use crate::narration::branches::change_words;
+use crate::narration::branches::describe_change;
 use crate::narration::captions::{Caption, first_sentence};
 use crate::phrases::promises::unsure_words;
 use crate::quantity::{duration, listed};
@@ -101,7 +101,7 @@ fn retold(
         || old.structure != new.structure;
     let start = is_from_start.then(|| {
         let seeds = (now.run.seed(), now.run.seed());
-        let change = change_words(old, new, seeds);
+        let change = describe_change(old, new, seeds);
         let now_or_here = if by == ChangedBy::Reader {
             tr!(context: "in “What is different …”", "now")
         } else {

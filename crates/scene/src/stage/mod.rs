@@ -48,7 +48,7 @@ pub use buttons::{Button, Press};
 pub use cells::CellState;
 pub use picture::{Actor, Group, Stage, Wire};
 
-/// The stage at the run's cursor, for a size in pixels. `focus` is the violation to highlight.
+/// The stage at the run's cursor, for a size in pixels. It highlights `selected_violation`.
 ///
 /// This is fast enough for every frame, however long the run is.
 pub fn stage(
@@ -56,9 +56,16 @@ pub fn stage(
     index: &SceneIndex,
     width: f64,
     height: f64,
-    focus: Option<&AnyViolation>,
+    selected_violation: Option<&AnyViolation>,
 ) -> Stage {
-    drawn(run, index, (width, height), focus, false, false)
+    drawn(
+        run,
+        index,
+        (width, height),
+        selected_violation,
+        false,
+        false,
+    )
 }
 
 /// The stage without the answers to an exam's question: nothing marks old values and lost writes. It still shows who took
@@ -115,65 +122,75 @@ fn drawn(
     run: &dyn Run,
     index: &SceneIndex,
     (width, height): (f64, f64),
-    violation: Option<&AnyViolation>,
+    selected_violation: Option<&AnyViolation>,
     is_exam: bool,
     is_board: bool,
 ) -> Stage {
-    let now = &Moment::of(run, index);
+    let moment = &Moment::of(run, index);
     let cast = if is_board { Cast::of_board } else { Cast::of };
     let layout = index.layout(cast(run.scenario()), (width, height));
-    let focus = Focus::on(run, violation);
+    let involved = Focus::on(run, selected_violation);
     // Where time has stopped for a violation, its victim's screen shows it, even if that person has gone on.
-    let is_now = violation
-        .and_then(|it| now.record(it.at))
+    let is_now = selected_violation
+        .and_then(|it| moment.record(it.at))
         .is_some_and(|record| record.at == run.now());
-    let lost = focus
+    let lost = involved
         .lost
-        .and_then(|write| Some(now.index.write(write)?.op));
-    let harmed = focus
+        .and_then(|write| Some(moment.index.write(write)?.op));
+    let harmed = involved
         .op
         .or(lost)
-        .filter(|_| (is_now || now.is_round()) && !is_exam);
-    let last = now.clients().iter().map(|client| {
+        .filter(|_| (is_now || moment.is_round()) && !is_exam);
+    let last = moment.clients().iter().map(|client| {
         let invoked = match harmed.filter(|op| op.client == client.id) {
-            Some(op) => now.index.op(op)?.invoked,
-            None => now.last_op(client.id)?.invoked,
+            Some(op) => moment.index.op(op)?.invoked,
+            None => moment.last_op(client.id)?.invoked,
         };
-        Exchange::of(now, invoked, None)
+        Exchange::of(moment, invoked, None)
     });
-    let harm = violation.or_else(|| fresh_harm(run, index));
+    let shown_violation = selected_violation.or_else(|| fresh_harm(run, index));
     let mut context = Context {
-        now,
+        now: moment,
         layout: &layout,
-        quorums: Quorums::of(now, &Focus::on(run, if is_exam { violation } else { harm })),
-        focus,
-        violation: harm,
+        quorums: Quorums::of(
+            moment,
+            &Focus::on(
+                run,
+                if is_exam {
+                    selected_violation
+                } else {
+                    shown_violation
+                },
+            ),
+        ),
+        focus: involved,
+        violation: shown_violation,
         earlier_wait: index.earlier_wait.as_ref(),
         is_exam,
         is_board,
         // The buttons of a puzzle have the short names.
-        has_role_names: !is_board && has_role_names(now),
+        has_role_names: !is_board && has_role_names(moment),
         last: last.collect(),
         changes: Changes::default(),
     };
     context.changes = Changes::of(&context);
-    context.quorums.forget(&context.changes);
+    context.quorums.drop_outdated(&context.changes);
     let context = &context;
     let m = &layout.metrics;
-    let shown = now.nodes().iter().take(layout.nodes.len());
+    let shown = moment.nodes().iter().take(layout.nodes.len());
     let mut nodes: Vec<Actor> = shown.map(|node| replicas::node(context, node)).collect();
-    let people = now.clients().iter();
+    let people = moment.clients().iter();
     let mut people: Vec<Actor> = people
         .map(|client| people::person(context, client))
         .collect();
-    let mut grounds = Pen::new(m);
+    let mut backgrounds = Pen::new(m);
     let mut signs = Signs::among(&layout, [&nodes, &people]);
     // A board reaches the edges of the screen.
     if is_board {
         signs.avoid_outline(layout.stage.inset(m.gap, 0.0), Price::Solid);
     }
-    for (ground, name) in layout.grounds.iter().zip(&now.names.regions) {
-        grounds.rect("region", *ground, 1.8 * m.gap);
+    for (ground, name) in layout.grounds.iter().zip(&moment.names.regions) {
+        backgrounds.rect("region", *ground, 1.8 * m.gap);
         let line = Rect {
             h: m.line + m.gap,
             ..*ground
@@ -190,14 +207,14 @@ fn drawn(
         context,
         [&mut nodes, &mut people],
         &mut wires,
-        &mut grounds,
+        &mut backgrounds,
         &mut signs,
     );
     Stage {
         width,
         height,
         chip_radius: m.chip_r,
-        grounds: grounds.shapes,
+        grounds: backgrounds.shapes,
         wires,
         nodes,
         people,
@@ -215,7 +232,7 @@ fn draw_mechanisms(
     signs: &mut Signs<'_>,
 ) {
     // What has a fixed place comes first. The rest asks for room, the most urgent first.
-    signs.mind(wires);
+    signs.avoid_wires(wires);
     quorum_bars::draw(context, &mut signs.pen);
     notes::outline_in_sync_set(context.now, nodes, ground, signs);
     arrows::draw(context, wires, signs);

@@ -103,7 +103,7 @@ impl Quorums {
     }
 
     /// Leaves out a quorum whose copies have changed since.
-    pub fn forget(&mut self, changes: &Changes) {
+    pub fn drop_outdated(&mut self, changes: &Changes) {
         self.write.take_if(|it| changes.is_gone(it));
         self.read.take_if(|it| changes.is_gone(it));
     }

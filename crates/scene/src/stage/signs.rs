@@ -101,7 +101,7 @@ impl<'a> Signs<'a> {
 
     /// Keeps signs away from these wires, and from what has no shape with bounds: crowns, buttons, borders, and
     /// screens that are still to come.
-    pub fn mind(&mut self, wires: &[Wire]) {
+    pub fn avoid_wires(&mut self, wires: &[Wire]) {
         let (layout, gap) = (self.layout, self.pen.m.gap);
         self.reserve(layout.bars);
         for seat in &layout.people {

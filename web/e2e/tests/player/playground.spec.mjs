@@ -123,9 +123,14 @@ test('a mode plays the payment beside the run before, and the buttons follow a s
 
 test('the lamp of consistent prefix opens the chat, and Back returns to the bank', async ({ page }) => {
   await openAtPayment(page);
-  await lamp(page, 'Consistent prefix').click();
+  // The second click comes before the page is rendered, with the index of a violation in the old run.
+  await page.getByRole('button', { name: 'Why?' }).evaluate((/** @type {HTMLElement} */ why) => {
+    /** @type {HTMLElement} */ (document.querySelector('.lamp[data-promise=consistent_prefix]')).click();
+    why.click();
+  });
   await expect(page.locator('.stage .person')).toHaveCount(3);
   await expect(page).toHaveURL(/whatif=chat/);
+  await expect(page.locator('.inspector')).toHaveCount(0);
   await page.goBack();
   await expect(page.locator('.caption h2')).toHaveText('Alice’s payment is missing.');
 });

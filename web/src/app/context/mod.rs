@@ -2,10 +2,11 @@
 //!
 //! Components get the context as a property and call its verbs. They never change the run themselves.
 
-mod courses;
+mod navigation;
 mod playground;
 mod writing;
 
+use std::rc::Rc;
 use std::sync::Arc;
 
 use controls::clicks::Click;
@@ -27,10 +28,10 @@ use scene::SceneIndex;
 use serde_json::Value as Json;
 use yew::prelude::*;
 
-use crate::app::player::{Player, PlayerEvents};
-use crate::app::store::{Intent, Open, PageState, PanelTab, RunPicture, SharedState, Stopped};
+use crate::app::player::Player;
 use crate::app::stories;
 use crate::workers::fixes::FixWorker;
+use controls::store::{Intent, Open, OpenRun, PageState, PanelTab, Stopped};
 
 const CHOOSE_FIRST: &str =
     text::msg!("Choose first what to compare with: the lecture view then shows both.");
@@ -60,51 +61,38 @@ impl PartialEq for Turning {
 /// One visitor's store and player.
 #[derive(Clone)]
 pub struct AppContext {
-    /// This handle always shows the newest state. `revision` is the state for which this context was drawn.
-    store: UseReducerHandle<SharedState>,
-    revision: u32,
     player: Player,
+    /// The revision of the state and the version of the player for which this context was rendered.
+    revision: u32,
     version: u32,
-    settled: u32,
     search: FixWorker,
-    found: u32,
     only_watched: bool,
     /// Whether a change of a setting starts a new run.
     renews: bool,
-    /// Why time has stopped, on this context or on the one that takes it along.
+    /// Why time has stopped, in this context or in the one that it follows.
     stopped: Option<Stopped>,
-    /// Whether the pictures leave out what went wrong, on this context or on the one that takes it along.
+    /// Whether the pictures leave out what went wrong, in this context or in the one that it follows.
     pub is_exam: bool,
 }
 
 /// Equal if a component would draw the same: with the same run, cursor and state of the page.
 impl PartialEq for AppContext {
     fn eq(&self, other: &Self) -> bool {
-        self.player == other.player
-            && self.version == other.version
-            && self.settled == other.settled
-            && self.revision == other.revision
-            && self.found == other.found
+        self.player == other.player && self.version == other.version
     }
 }
 
 /// A new context with the store that `open` returns.
 #[hook]
 pub fn use_app(open: impl FnOnce() -> PageState) -> AppContext {
-    let store = use_reducer(|| SharedState(open()));
-    let redraw = use_force_update();
-    let player = {
-        let (store, redraw) = (store.clone(), redraw.clone());
-        let heard = Callback::from({
-            let dispatch = store.dispatcher();
-            move |heard| match heard {
-                PlayerEvents::Changed => redraw.force_update(),
-                PlayerEvents::Stopped(why) => dispatch.dispatch(Intent::Stop(why)),
-            }
-        });
-        use_state(move || Player::open(store.scenario.clone(), store.seed, heard))
-    };
-    let search = use_state(|| FixWorker::new(Callback::from(move |()| redraw.force_update())));
+    let rendered = use_state(|| 0).setter();
+    let player =
+        use_state(|| Player::new(open(), Callback::from(move |version| rendered.set(version))));
+    let search = use_state(|| {
+        let player = (*player).clone();
+        FixWorker::new(Callback::from(move |()| player.notify()))
+    });
+    let store = player.state();
     {
         let (player, search) = ((*player).clone(), (*search).clone());
         use_effect_with((), move |()| {
@@ -126,7 +114,7 @@ pub fn use_app(open: impl FnOnce() -> PageState) -> AppContext {
         // A figure plays at exactly the speed that it shows.
         let hurries = !stories::is_small();
         use_effect_with(pace, move |(speed, until, _)| {
-            let rest_ms = player.rest_ms().filter(|_| hurries);
+            let rest_ms = player.run().rest_ms().filter(|_| hurries);
             let hurry = |speed: Speed| rest_ms.map_or(speed, |rest_ms| speed.hurried(rest_ms));
             player.pace(speed.map(hurry), *until);
         });
@@ -134,53 +122,61 @@ pub fn use_app(open: impl FnOnce() -> PageState) -> AppContext {
     AppContext {
         revision: store.revision,
         version: player.version(),
-        settled: player.settled(),
         player: (*player).clone(),
-        found: search.version(),
         search: (*search).clone(),
         only_watched: false,
         renews: false,
         stopped: store.playback.stopped(),
         is_exam: store.is_exam,
-        store,
     }
 }
 
 /// The context in its current state. The component is drawn again at each turn of the part.
 #[hook]
 pub fn use_turns(app: &AppContext, part: Part) -> AppContext {
-    let redraw = use_force_update();
+    let rendered = use_state(|| 0).setter();
     use_effect_with(app.player.clone(), move |player| {
-        let drawer = player.on_turn(part, Callback::from(move |()| redraw.force_update()));
+        let source = player.clone();
+        let drawer = player.on_turn(
+            part,
+            Callback::from(move |()| rendered.set(source.version())),
+        );
         move || drop(drawer)
     });
     AppContext {
         version: app.player.version(),
-        settled: app.player.settled(),
         ..app.clone()
     }
 }
 
 impl AppContext {
     /// Whether the visitor has changed nothing. Changes by time alone do not count.
-    pub fn is_of_same_intent(&self, other: &Self) -> bool {
-        self.player == other.player && self.revision == other.revision && self.found == other.found
+    pub fn has_same_state(&self, other: &Self) -> bool {
+        self.player == other.player && self.revision == other.revision
     }
 
     /// Whether a part of the page would look the same. While the visitor scrubs, parts that take longer to draw wait
     /// until the cursor rests.
     pub fn is_drawn_same(&self, other: &Self, part: Part) -> bool {
-        let at = |app: &AppContext| match part {
-            Part::Stage | Part::Player | Part::Said => app.version,
-            _ if app.store.playback.is_playing() => app.version,
-            _ => app.settled,
-        };
-        self.is_of_same_intent(other) && at(self) == at(other)
+        let waits = !matches!(part, Part::Stage | Part::Player | Part::Said)
+            && self.player.is_scrubbing()
+            && !self.store().playback.is_playing();
+        self.has_same_state(other) && (waits || self.version == other.version)
     }
 
     /// The state of the page.
-    pub fn store(&self) -> &PageState {
-        &self.store
+    pub fn store(&self) -> Rc<PageState> {
+        self.player.state()
+    }
+
+    /// The open run.
+    pub fn run(&self) -> Rc<OpenRun> {
+        self.player.run()
+    }
+
+    /// Applies an intent that keeps the open run. For the others, call [`Self::enter`].
+    pub fn dispatch(&self, intent: Intent) {
+        self.player.dispatch(intent);
     }
 
     /// The same context, but only for watching: nothing on its stage can be changed.
@@ -200,10 +196,10 @@ impl AppContext {
         }
     }
 
-    /// The same context, taken along by another one: its time stops with the other's, and it is only for watching.
-    pub fn taken_along_by(&self, other: &Self) -> Self {
+    /// The context of the second of two runs. It is read-only, and stops when `other` does.
+    pub fn following(&self, other: &Self) -> Self {
         AppContext {
-            stopped: other.store.playback.stopped(),
+            stopped: other.store().playback.stopped(),
             is_exam: other.is_exam,
             // It is also drawn again when the other context's visitor has changed something.
             revision: self.revision.wrapping_add(other.revision),
@@ -216,14 +212,14 @@ impl AppContext {
         self.only_watched
     }
 
-    /// The player, which owns the run.
+    /// The player, which moves the cursor.
     pub fn player(&self) -> &Player {
         &self.player
     }
 
     /// Calls `look` with the run.
     pub fn with<T>(&self, look: impl FnOnce(&dyn Run, &SceneIndex) -> T) -> T {
-        self.player.with(look)
+        self.run().with(look)
     }
 
     /// The violation that is highlighted: the chosen one, or the one at which time has just stopped.
@@ -235,7 +231,7 @@ impl AppContext {
     pub fn chosen(&self) -> Option<usize> {
         let stopped = self.stopped == Some(Stopped::Violation);
         let here = || self.with(|run, _| lit_here(run));
-        self.store.focus.or_else(|| stopped.then(here).flatten())
+        self.store().focus.or_else(|| stopped.then(here).flatten())
     }
 
     /// Calls `look` with the run and the highlighted violation.
@@ -257,15 +253,20 @@ impl AppContext {
     }
 
     /// A callback that calls a verb for any event.
-    pub fn does<E>(&self, verb: impl Fn(&AppContext) + 'static) -> Callback<E> {
+    pub fn callback<E>(&self, verb: impl Fn(&AppContext) + 'static) -> Callback<E> {
         let app = self.clone();
         Callback::from(move |_| verb(&app))
     }
 
-    /// Two numbers that change whenever the run's address may change. They are equal if the same run is at the same
-    /// moment.
-    pub fn stands_at(&self) -> (u32, u32) {
-        (self.revision, self.settled)
+    /// A callback that captures something of the open run, such as the index of a violation. It does nothing once another run
+    /// has opened. Use it for such handlers, timers and replies of workers.
+    pub fn run_callback<E>(&self, verb: impl Fn(&AppContext, E) + 'static) -> Callback<E> {
+        let (app, verb) = (self.clone(), self.run().tag(verb));
+        Callback::from(move |event| {
+            if let Some(verb) = app.run().accept(&verb) {
+                verb(&app, event);
+            }
+        })
     }
 
     // Time.
@@ -273,7 +274,7 @@ impl AppContext {
     /// Starts time, from the beginning if the run has ended. The store only notes this; the effect in `use_app` starts
     /// the clock.
     pub fn play(&self) {
-        if self.store.is_playground() {
+        if self.store().is_playground() {
             return self.click(Click::GoOn);
         }
         self.start_time(Intent::Play(None));
@@ -285,45 +286,35 @@ impl AppContext {
     }
 
     fn start_time(&self, intent: Intent) {
-        if self.player.over().is_some() {
+        if self.run().over().is_some() {
             self.player.seek(self.start());
         }
-        self.store.dispatch(intent);
-    }
-
-    /// Sets whether a story continues by itself or waits for its reader.
-    pub fn flow(&self, flows: bool) {
-        self.store.dispatch(Intent::Flow(flows));
+        self.dispatch(intent);
     }
 
     /// Opens a tab of the panel, or closes the panel.
     pub fn show_panel(&self, tab: Option<PanelTab>) {
-        self.store.dispatch(Intent::Panel(tab));
-    }
-
-    /// Shows the run on the stage, or as a diagram.
-    pub fn show_picture(&self, picture: RunPicture) {
-        self.store.dispatch(Intent::Picture(picture));
+        self.dispatch(Intent::Panel(tab));
     }
 
     /// Plays although nobody has pressed Play. It begins with a pause, so that the first sentence can be read.
     pub fn play_alone(&self) {
-        if self.store.is_playground() {
+        if self.store().is_playground() {
             return self.play_on();
         }
-        self.flow(true);
-        self.store.dispatch(Intent::Stop(Stopped::Told));
+        self.dispatch(Intent::Flow(true));
+        self.dispatch(Intent::Stop(Stopped::Told));
     }
 
     /// Plays up to the next key moment. If time runs already, this jumps there.
     pub fn next_beat(&self) {
         let app = self.clone();
-        let open = self.store.open;
+        let open = self.store().open;
         let found = Callback::from(move |at: Option<SimTime>| match at {
             // The visitor has opened something meanwhile, which playing would close.
-            _ if app.store.open != open => {}
-            Some(at) if app.store.playback.is_playing() => app.wait_at(at),
-            Some(at) => app.store.dispatch(Intent::Play(Some(at))),
+            _ if app.store().open != open => {}
+            Some(at) if app.store().playback.is_playing() => app.wait_at(at),
+            Some(at) => app.dispatch(Intent::Play(Some(at))),
             None => app.pause(),
         });
         self.player.wait_for(|watched| watched.beats().1, found);
@@ -332,41 +323,30 @@ impl AppContext {
     /// Goes back to the last key moment, and pauses there.
     pub fn previous_beat(&self) {
         self.pause();
-        self.seek(self.player.beats().0.unwrap_or_default());
+        self.seek(self.run().beats().0.unwrap_or_default());
     }
 
     /// Opens or closes the lecture view.
     pub fn toggle_lecture(&self) {
-        if self.is_choosing() && !self.store.lecture {
-            return self.complain(text::tr(CHOOSE_FIRST).to_owned());
+        if self.is_choosing() && !self.store().lecture {
+            return self.show_error(text::tr(CHOOSE_FIRST).to_owned());
         }
-        self.show_lecture(!self.store.lecture);
-    }
-
-    /// Opens or leaves the lecture view.
-    pub fn show_lecture(&self, is_open: bool) {
-        self.store.dispatch(Intent::Lecture(is_open));
+        self.dispatch(Intent::Lecture(!self.store().lecture));
     }
 
     /// Shows the results of many runs, or the single run again.
     pub fn toggle_survey(&self) {
         self.pause();
-        self.store
-            .dispatch(Intent::Survey(!self.store.shows_survey));
-    }
-
-    /// Notes what else a link compares.
-    pub fn compared(&self, scenarios: Vec<Arc<Scenario>>) {
-        self.store.dispatch(Intent::Compared(scenarios));
+        self.dispatch(Intent::Survey(!self.store().shows_survey));
     }
 
     /// Opens a run that serves as an example, where it first breaks this promise. If it is kept, that is where it first
     /// breaks any. Without a promise, it is where its script begins, for example with a crash.
     pub fn show_seed(&self, scenario: &Arc<Scenario>, seed: u64, promise: Option<Promise>) {
-        if scenario.document != self.store.scenario.document {
+        if scenario.document != self.store().scenario.document {
             self.rewrite(Ok(Scenario::clone(scenario)));
         }
-        self.store.dispatch(Intent::Survey(false));
+        self.dispatch(Intent::Survey(false));
         self.reseed(&seed.to_string());
         match promise {
             Some(promise) => self.first_violation_of(promise.into()),
@@ -382,12 +362,12 @@ impl AppContext {
     /// Pauses.
     pub fn pause(&self) {
         self.player.catch_up();
-        self.store.dispatch(Intent::Pause);
+        self.dispatch(Intent::Pause);
     }
 
     /// Plays if the run is paused, and pauses if it plays.
     pub fn toggle(&self) {
-        if self.store.is_going() {
+        if self.store().is_going() {
             self.pause()
         } else {
             self.play()
@@ -396,9 +376,9 @@ impl AppContext {
 
     /// Moves the cursor. If time runs, it goes on from there.
     pub fn seek(&self, to: SimTime) {
-        let store = &self.store;
+        let store = &self.store();
         if store.focus.is_some() || store.playback.stopped().is_some() || store.held.is_some() {
-            self.store.dispatch(Intent::Focus(None));
+            self.dispatch(Intent::Focus(None));
         }
         self.player.seek(to);
     }
@@ -417,7 +397,7 @@ impl AppContext {
     /// Goes to the next event, and pauses there.
     pub fn step(&self) {
         self.pause();
-        if let Some(to) = self.player.step() {
+        if let Some(to) = self.run().step() {
             self.seek(to);
         }
     }
@@ -425,20 +405,14 @@ impl AppContext {
     /// Goes back to the last event, and pauses there.
     pub fn step_back(&self) {
         self.pause();
-        self.seek(self.player.previous_event());
+        self.seek(self.run().previous_event());
     }
 
     /// Goes to a violation, pauses there, and highlights it.
     pub fn show_violation(&self, number: usize) {
-        let at = self.with(|run, _| {
-            let known = number < run.all_violations().len();
-            known.then(|| moment_of(run, number))
-        });
-        if let Some(at) = at {
-            self.pause();
-            self.player.seek(at);
-            self.store.dispatch(Intent::Focus(Some(number)));
-        }
+        self.pause();
+        self.player.seek(self.with(|run, _| moment_of(run, number)));
+        self.dispatch(Intent::Focus(Some(number)));
     }
 
     /// Highlights the violation at the cursor, if there is one. So a link to a moment shows what its author saw.
@@ -447,20 +421,20 @@ impl AppContext {
         self.player.once_there(Callback::from(move |()| {
             let here = app.with(|run, _| lit_here(run));
             if here.is_some() {
-                app.store.dispatch(Intent::Focus(here));
+                app.dispatch(Intent::Focus(here));
             }
         }));
     }
 
     /// Leaves out of the pictures what went wrong, or shows it again.
     pub fn toggle_exam(&self) {
-        self.store.dispatch(Intent::Exam(!self.store.is_exam));
+        self.dispatch(Intent::Exam(!self.store().is_exam));
     }
 
     /// Sets the speed.
     pub fn pace(&self, speed: Speed) {
         self.player.catch_up();
-        self.store.dispatch(Intent::Pace(speed));
+        self.dispatch(Intent::Pace(speed));
     }
 
     // The run.
@@ -493,14 +467,14 @@ impl AppContext {
 
     fn changed_playground(&self, change: &KnobChange) -> Option<Result<Playground, ScenarioError>> {
         Some(
-            self.store
+            self.store()
                 .playground()?
                 .changed(&|calm| edits::renewed(calm, change)),
         )
     }
 
     fn changed(&self, change: &KnobChange) -> Edited {
-        if self.player.now() > SimTime::ZERO && !self.is_over() {
+        if self.run().now() > SimTime::ZERO && !self.is_over() {
             self.player.catch_up();
         }
         let renewing = match change {
@@ -510,12 +484,12 @@ impl AppContext {
             _ => None,
         };
         let change = renewing.as_ref().unwrap_or(change);
-        edits::change(&self.store, self.player.now(), change)
+        edits::change(&self.store(), self.run().now(), change)
     }
 
     /// Runs a scenario that `make` builds from the current one. The picture keeps its event.
     pub fn remake(&self, make: &dyn Fn(&Scenario) -> Result<Scenario, ScenarioError>) {
-        self.edit_holding(edits::remake(&self.store, self.player.now(), make), None);
+        self.edit_holding(edits::remake(&self.store(), self.run().now(), make), None);
     }
 
     /// Does something to the run, a microsecond after the cursor, and moves the cursor there.
@@ -525,37 +499,33 @@ impl AppContext {
 
     /// Does several things to the run at once.
     pub fn act_all(&self, interventions: &[Json]) {
-        if self.store.is_playground() {
+        if self.store().is_playground() {
             return self.click(Click::Act(interventions.to_vec()));
         }
         if !self.is_over() {
             self.player.catch_up();
         }
 
-        self.edit(edits::act(&self.store, self.player.now(), interventions));
+        self.edit(edits::act(&self.store(), self.run().now(), interventions));
     }
 
     /// Replaces this run with one of an edited scenario, from 0. The visitor can go back to this one.
     pub fn rewrite(&self, scenario: Result<Scenario, ScenarioError>) {
-        self.edit(edits::rewrite(&self.store, self.player.now(), scenario));
+        self.edit(edits::rewrite(&self.store(), self.run().now(), scenario));
     }
 
     /// Starts the search for changes that would keep a promise in this run.
     pub fn search(&self, promise: PromiseId) {
-        let store = &self.store;
+        let store = &self.store();
         let mut system = fixes::RealSystem::of(&store.scenario);
-        if let Some(place) = self.last_preset().get() {
-            system = system.preferring(&presets()[place].id);
+        if let Some(index) = store.last_preset {
+            system = system.preferring(&presets()[index].id);
         }
         let search =
             fixes::FixSearch::for_promise(&store.scenario, store.seed, promise).with_system(system);
-        self.search
-            .start(Job::new(&store.scenario, store.seed, search));
-    }
-
-    /// The place in the list of the preset that the visitor chose last.
-    pub fn last_preset(&self) -> &std::cell::Cell<Option<usize>> {
-        self.search.preset()
+        let mut job = Job::new(&store.scenario, store.seed, search);
+        job.playground.clone_from(&store.run.playground);
+        self.search.start(job);
     }
 
     /// Gives up the search, unless it is complete.
@@ -572,8 +542,8 @@ impl AppContext {
 
     /// Runs the run of the search with the fix of this number, or without any.
     pub fn try_fix(&self, number: Option<usize>) {
-        let (store, now) = (self.store(), self.player.now());
-        if let Some(Some(next)) = self.found(|job| job.playground_with(store, number)) {
+        let (store, now) = (&self.store(), self.run().now());
+        if let Some(Some(next)) = self.found(|job| job.playground_with(number)) {
             return self.click(Click::Try(next));
         }
         let edited = self.found(|job| match number {
@@ -591,7 +561,7 @@ impl AppContext {
 
     /// Shows the run of the search beside the same run with the fix of this number.
     pub fn compare_fix(&self, number: usize) {
-        let found = self.found(|job| (job.in_force(&self.store), job.work().fix(number).clone()));
+        let found = self.found(|job| (job.in_force(&self.store()), job.work().fix(number).clone()));
         if let Some((in_force, fix)) = found {
             if in_force != Some(InForce::NoFix) {
                 self.try_fix(None);
@@ -602,17 +572,17 @@ impl AppContext {
 
     /// The same run with one change: the same seed, and the same interventions.
     pub fn run_with(&self, fix: &Fix) {
-        match self.store.playground() {
+        match self.store().playground() {
             Some(playground) => self.try_click(playground.with_fix(fix).map(Click::Try)),
-            None => self.edit_holding(edits::run_with(&self.store, self.player.now(), fix), None),
+            None => self.edit_holding(edits::run_with(&self.store(), self.run().now(), fix), None),
         }
     }
 
     /// Runs the same scenario under another seed, from 0. `typed` is the visitor's text.
     pub fn reseed(&self, typed: &str) {
         match (
-            edits::reseed(&self.store, self.player.now(), typed),
-            self.store.playground(),
+            edits::reseed(&self.store(), self.run().now(), typed),
+            self.store().playground(),
         ) {
             (
                 Ok(Edit {
@@ -638,20 +608,14 @@ impl AppContext {
     fn edit(&self, edited: Edited) {
         match edited {
             Ok(edit) => self.enter(edit),
-            Err(why) => self.complain(why),
+            Err(why) => self.show_error(why),
         }
     }
 
-    /// Opens another run. All changes of the current run happen here: the store decides which run it is, and the player
-    /// opens it.
+    /// Opens another run.
     pub fn enter(&self, Edit { action, at }: Edit) {
-        let goes_on = matches!(action, Intent::Replace { goes_on: true, .. });
-        self.store.dispatch(action);
-        let scenario = self.store.scenario.clone();
-        match goes_on {
-            true => self.player.fork(scenario, at),
-            false => self.player.replace(scenario, self.store.seed, at),
-        }
+        self.player
+            .transition(self.store().after(action), move |_| Some(at));
     }
 
     /// Call this when the language has changed.
@@ -662,7 +626,7 @@ impl AppContext {
 
     /// Whether the run is over at the cursor. Then the visitor can't do anything there.
     pub fn is_over(&self) -> bool {
-        edits::is_over(&self.store, self.player.now())
+        edits::is_over(&self.store(), self.run().now())
     }
 
     // The page.
@@ -670,7 +634,7 @@ impl AppContext {
     /// Opens a menu or dialog over the page, or closes it.
     pub fn show(&self, open: Open) {
         self.player.catch_up();
-        self.store.dispatch(Intent::Show(open));
+        self.dispatch(Intent::Show(open));
     }
 
     /// Closes the open menu or dialog.
@@ -679,19 +643,13 @@ impl AppContext {
     }
 
     /// Tells the visitor why something was not possible.
-    pub fn complain(&self, why: String) {
-        self.store.dispatch(Intent::Refuse(why));
+    pub fn show_error(&self, why: String) {
+        self.dispatch(Intent::Refuse(why));
     }
 
     /// Adds a link to that message, which opens a story's text in Write.
     pub fn offer_text(&self, address: &str) {
         let address = crate::platform::fragment().moved_to(address);
-        self.store
-            .dispatch(Intent::OfferText(address.as_str().into()));
-    }
-
-    /// Removes that message.
-    pub fn accept(&self) {
-        self.store.dispatch(Intent::Accept);
+        self.dispatch(Intent::OfferText(address.as_str().into()));
     }
 }

@@ -1,19 +1,17 @@
 //! The context's verbs for broken promises, branches, and two runs side by side.
 
-use std::rc::Rc;
-
 use controls::edits;
+use controls::playback::simulation::Simulation;
 use controls::playback::violations::{moment_of, most_telling};
-use controls::playback::watched::Watched;
 use replication::fixes::Fix;
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
 use replication::run::Run;
-use scene::{Branches, first_of, own_promises, own_violation};
+use scene::{first_of, own_promises, own_violation};
 use yew::Callback;
 
 use super::AppContext;
-use crate::app::store::{Beside, Intent, Rival};
+use controls::store::{Beside, Intent, Rival};
 
 impl AppContext {
     // Broken promises.
@@ -24,7 +22,7 @@ impl AppContext {
     pub fn next_violation(&self) {
         let app = self.clone();
         let found = Callback::from(move |at| app.show_moment(at));
-        (self.player).wait_for(|watched| watched.violation_ahead(), found);
+        (self.player).wait_for(|simulation| simulation.violation_ahead(), found);
     }
 
     /// Goes to the first moment at which this promise is broken. If it is kept, another promise of the story will do, or
@@ -36,15 +34,15 @@ impl AppContext {
             Some(number) => app.show_violation(number),
             None => app.next_violation(),
         });
-        let find = move |watched: &Watched| {
-            watched.with(|run, _| first_of(run, promise).map(|number| moment_of(run, number)))
+        let find = move |simulation: &Simulation| {
+            simulation.with(|run, _| first_of(run, promise).map(|number| moment_of(run, number)))
         };
         self.player.wait_for(find, found);
     }
 
     /// Goes to the violation that the story is told for, or to the first one if it has none.
     pub fn own_violation(&self) {
-        let Some(promise) = own_promises(&self.store.scenario).next() else {
+        let Some(promise) = own_promises(&self.store().scenario).next() else {
             return self.next_violation();
         };
         self.first_violation_of(promise);
@@ -54,12 +52,12 @@ impl AppContext {
     pub fn key_moment(&self) {
         let app = self.clone();
         let found = Callback::from(move |_| match app.with(|run, _| own_violation(run)) {
-            _ if let Some(episode) = app.player.episode() => {
+            _ if let Some(episode) = app.run().episode() => {
                 app.wait_at(episode.end);
                 app.light_here();
             }
             Some(number) => app.show_violation(number),
-            None => app.wait_at(SimTime(app.player.length_us())),
+            None => app.wait_at(SimTime(app.run().length_us())),
         });
         // Only the whole run shows which violation that is.
         self.player.wait_for(|_| None, found);
@@ -67,7 +65,7 @@ impl AppContext {
 
     /// Goes to the last moment before the cursor at which a promise was broken, and pauses there.
     pub fn previous_violation(&self) {
-        self.show_moment(self.player.violation_behind());
+        self.show_moment(self.run().violation_behind());
     }
 
     /// Goes to a moment at which a promise is broken. If it is broken in this run, the violation is highlighted.
@@ -83,50 +81,35 @@ impl AppContext {
 
     /// Goes back to the run that this one was made from.
     pub fn undo(&self) {
-        if let Some(parent) = self.store.branches.parent() {
+        if let Some(parent) = self.store().branches.parent() {
             self.go_to(parent.id);
         }
     }
 
     /// Goes to a branch, with the cursor where it was.
     pub fn go_to(&self, id: u32) {
-        if let Some(edit) = edits::go_to(&self.store, self.player.now(), id) {
+        if let Some(edit) = edits::go_to(&self.store(), self.run().now(), id) {
             self.enter(edit);
             self.light_here();
         }
-    }
-
-    /// Brings back the runs that the visitor has tried in this story before. The current run stays.
-    pub fn recall(&self, branches: Branches, written: Rc<str>) {
-        self.store.dispatch(Intent::Recall(branches, written));
-    }
-
-    /// Gives a branch another name.
-    pub fn rename(&self, id: u32, name: String) {
-        self.store.dispatch(Intent::Rename(id, name));
-    }
-
-    /// Removes a branch.
-    pub fn remove(&self, id: u32) {
-        self.store.dispatch(Intent::Remove(id));
     }
 
     // Comparing.
 
     /// Whether the visitor wants to compare this run, but has not chosen with what.
     pub fn is_choosing(&self) -> bool {
-        matches!(self.store.beside, Some(Beside::Nothing))
+        matches!(self.store().beside, Some(Beside::Nothing))
     }
 
     /// Asks what to compare this run with, or ends the comparison.
     pub fn toggle_comparing(&self) {
-        let beside = self.store.beside.is_none().then_some(Beside::Nothing);
-        self.store.dispatch(Intent::Compare(beside));
+        let beside = self.store().beside.is_none().then_some(Beside::Nothing);
+        self.dispatch(Intent::Compare(beside));
     }
 
     /// Compares this run with a branch.
     pub fn compare_with(&self, id: u32) {
-        if let Some(branch) = self.store.branches.get(id) {
+        if let Some(branch) = self.store().branches.get(id) {
             self.put_beside(Rival {
                 name: branch.name.clone(),
                 scenario: branch.scenario.clone(),
@@ -138,41 +121,31 @@ impl AppContext {
 
     /// Compares this run with the one that it was made from.
     pub fn compare_with_parent(&self) {
-        if let Some(parent) = self.store.branches.parent() {
+        if let Some(parent) = self.store().branches.parent() {
             self.compare_with(parent.id);
         }
     }
 
     /// Compares this run with the same run after one change.
     pub fn compare_changed(&self, fix: &Fix) {
-        match edits::rival(&self.store, fix) {
+        match edits::rival(&self.store(), fix) {
             Ok(rival) => self.put_beside(rival),
-            Err(why) => self.complain(why),
+            Err(why) => self.show_error(why),
         }
     }
 
     fn put_beside(&self, rival: Rival) {
-        self.compare(Beside::Run(rival));
-    }
-
-    /// Compares this run with another, or asks with which one.
-    pub fn compare(&self, beside: Beside) {
-        self.store.dispatch(Intent::Compare(Some(beside)));
-    }
-
-    /// Ends the comparison.
-    pub fn compare_no_more(&self) {
-        self.store.dispatch(Intent::Compare(None));
+        self.dispatch(Intent::Compare(Some(Beside::Run(rival))));
     }
 
     /// Continues in the run beside this one, from the same moment.
     pub fn go_on_with_rival(&self) {
-        if let Some(mut edit) = edits::go_on_with_rival(&self.store, self.player.now()) {
+        if let Some(mut edit) = edits::go_on_with_rival(&self.store(), self.run().now()) {
             edit.at = self
-                .player
+                .run()
                 .with_beside(|run, _| run.now())
                 .unwrap_or(edit.at);
-            self.compare_no_more();
+            self.dispatch(Intent::Compare(None));
             self.enter(edit);
         }
     }

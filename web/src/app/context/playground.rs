@@ -1,43 +1,33 @@
-//! The context's verbs for the playground, and for all changes that keep an event in the picture.
+//! Handles clicks in the playground, and changes of settings that keep the current event on the screen.
 
-use controls::clicks::{Click, Clicked};
+use controls::clicks::{self, Click, Transition};
 use controls::edits::{self, Edited};
-use controls::playback::anchor::Anchor;
 use controls::playback::lamps::violation_of;
+use controls::playback::simulation::Simulation;
 use controls::playback::violations::{lit_here, moment_of};
-use controls::playback::watched::Watched;
-use controls::playground::{self, Playground, Setup};
+use controls::playground::{self, Setup};
 use controls::store::HeldEvent;
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
 use replication::scenario::{Scenario, ScenarioError};
-use yew::Callback;
 
 use super::AppContext;
-use crate::app::player::open;
-use crate::app::store::{Intent, PanelTab, Stopped};
+use controls::store::{Intent, PanelTab, Stopped};
 
 /// A run with more records takes too long to be made again for each move of a slider.
 const LIVE_RECORDS_MAX: usize = 20_000;
 
 impl AppContext {
-    /// Does what a click in the playground does.
+    /// Applies a click in the playground. It does nothing in a story.
     pub fn click(&self, click: Click) {
-        let Some(playground) = self.store.playground() else {
+        let is_from_slider = matches!(click, Click::Slide(..) | Click::Adjust(_, Some(_)));
+        // Between two turns, the animation is ahead of the cursor.
+        self.player.catch_up();
+        let Some(Transition { state, cursor }) = clicks::apply(&self.store(), click) else {
             return;
         };
-        let is_slid = matches!(click, Click::Slide(..) | Click::Adjust(_, Some(_)));
-        self.player.catch_up();
-        let intent = Clicked {
-            store: &self.store,
-            playground,
-            watched: &self.player,
-            open,
-        }
-        .apply(click);
-        self.store.dispatch(intent);
-        self.player.arrive(self.player.now());
-        if is_slid {
+        self.player.transition(state, move |_| Some(cursor));
+        if is_from_slider {
             self.player.slide();
         }
     }
@@ -46,14 +36,14 @@ impl AppContext {
     pub fn try_click(&self, click: Result<Click, ScenarioError>) {
         match click {
             Ok(click) => self.click(click),
-            Err(why) => self.complain(why.to_string()),
+            Err(why) => self.show_error(why.to_string()),
         }
     }
 
     /// Shows how a promise breaks.
     pub fn show_promise(&self, promise: PromiseId) {
         self.pause();
-        if let Some(playground) = self.store.playground() {
+        if let Some(playground) = self.store().playground() {
             return self.click(Click::Lamp(promise, playground.setup.mode));
         }
         match self.with(|run, _| violation_of(run, promise)) {
@@ -63,26 +53,15 @@ impl AppContext {
         }
     }
 
-    /// Notes the value from which a link has made the open round.
-    pub fn adopt(&self, playground: Playground) {
-        self.store.dispatch(Intent::Adopt(playground.into()));
-    }
-
-    /// Sets the author's captions.
-    pub fn set_captions(&self, captions: &[controls::playback::cached_run::FigureCaption]) {
-        self.store.dispatch(Intent::Captions(captions.into()));
-        self.player.cached_mut().set_captions(captions.to_vec());
-    }
-
     /// Moves the sliders to where a scenario has them. The seed stays.
     pub fn move_sliders(&self, there: &Scenario) {
-        if let Some(playground) = self.store.playground() {
+        if let Some(playground) = self.store().playground() {
             return self.click(Click::Adjust(playground.with_setup(Setup::of(there)), None));
         }
         self.player.catch_up();
-        let scenario = there.with("/seed", self.store.scenario.seed.into());
+        let scenario = there.with("/seed", self.store().scenario.seed.into());
         self.edit_holding(
-            edits::adjust(&self.store, self.player.now(), scenario),
+            edits::adjust(&self.store(), self.run().now(), scenario),
             None,
         );
     }
@@ -90,44 +69,39 @@ impl AppContext {
     /// Whether a change of a setting applies to the whole run, and not only from the cursor on. At a broken promise, the
     /// visitor wants to prevent it. For that, a change from here on is too late.
     pub fn changes_whole_run(&self) -> bool {
-        let store = &self.store;
+        let store = &self.store();
         self.renews || store.is_playground() || store.held.is_some() || self.focus().is_some()
     }
 
     /// Whether the picture can follow a slider while it moves.
     pub fn is_live(&self) -> bool {
         let is_short = self.with(|run, _| run.records().len() <= LIVE_RECORDS_MAX);
-        self.changes_whole_run() && is_short && self.player.is_known() && !self.store.shows_survey
+        self.changes_whole_run() && is_short && self.run().is_known() && !self.store().shows_survey
     }
 
     /// Opens another run, or says why that is not possible. If it begins anew, the picture shows the same event as now.
     pub(super) fn edit_holding(&self, edited: Edited, slider: Option<&str>) {
         let edit = match edited {
             Ok(edit) => edit,
-            Err(why) => return self.complain(why),
+            Err(why) => return self.show_error(why),
         };
-        let anchor = match &self.store.held {
-            Some(held) => held.anchor,
-            None => self.with(|run, _| Anchor::of(run)),
-        };
-        let is_slid = slider.is_some();
+        let anchor = self.store().anchor();
+        let is_from_slider = slider.is_some();
         let slider = slider.map(Into::into);
-        let edit = edits::holding(&self.store, edit, HeldEvent { anchor, slider });
+        let edit = edits::holding(&self.store(), edit, HeldEvent { anchor, slider });
         if !matches!(edit.action, Intent::Adjust { .. }) {
             return self.enter(edit);
         }
-        self.store.dispatch(edit.action);
-        let find = move |watched: &Watched| watched.with(|run, _| anchor.find(run));
-        let (scenario, seed) = (self.store.scenario.clone(), self.store.seed);
-        self.player.replace_at(scenario, seed, find);
-        if is_slid {
+        let find = move |simulation: &Simulation| simulation.with(|run, _| anchor.find(run));
+        self.player
+            .transition(self.store().after(edit.action), find);
+        if is_from_slider {
             self.player.slide();
         }
-        let app = self.clone();
-        self.player.once_there(Callback::from(move |()| {
+        self.player.once_there(self.run_callback(|app, ()| {
             let here = app.with(|run, _| lit_here(run));
-            if let Some(number) = here.filter(|_| !app.store.playback.is_playing()) {
-                app.store.dispatch(Intent::Light(number));
+            if let Some(number) = here.filter(|_| !app.store().playback.is_playing()) {
+                app.dispatch(Intent::Light(number));
             }
         }));
     }
@@ -136,12 +110,12 @@ impl AppContext {
     pub fn return_to_violation(&self, number: usize) {
         if self.focus() != Some(number) {
             self.player.seek(self.with(|run, _| moment_of(run, number)));
-            self.store.dispatch(Intent::Stop(Stopped::Violation));
+            self.dispatch(Intent::Stop(Stopped::Violation));
         }
     }
 
     /// Where the run is worth watching from.
     pub fn start(&self) -> SimTime {
-        playground::start_of(&self.store.scenario)
+        playground::start_of(&self.store().scenario)
     }
 }

@@ -3,25 +3,21 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use controls::playback::watched::Watched;
+use controls::playback::simulation::Simulation;
 use controls::writing::NamedMoment;
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use yew::Callback;
 
 use super::AppContext;
-use crate::app::store::Intent;
+use controls::store::Intent;
 
 impl AppContext {
     /// Shows the run of a text at a moment. There is no way back to the last run.
     pub fn show_written(&self, scenario: Arc<Scenario>, text: Rc<str>, moment: NamedMoment) {
-        let is_same = scenario.document == self.store.scenario.document;
-        self.store.dispatch(Intent::Load(scenario.clone(), text));
-        if is_same {
-            return self.go_to_written(moment);
-        }
-        let seed = scenario.seed;
-        (self.player).replace_at(scenario, seed, move |watched| moment.find(watched));
+        let next = self.store().after(Intent::Load(scenario, text));
+        self.player
+            .transition(next, move |simulation| moment.find(simulation));
     }
 
     /// Goes to a moment that a text names, and pauses there.
@@ -29,6 +25,9 @@ impl AppContext {
         self.pause();
         let app = self.clone();
         let found = Callback::from(move |at: Option<SimTime>| app.seek(at.unwrap_or_default()));
-        (self.player).wait_for(move |watched: &Watched| moment.find(watched), found);
+        (self.player).wait_for(
+            move |simulation: &Simulation| moment.find(simulation),
+            found,
+        );
     }
 }

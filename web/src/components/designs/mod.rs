@@ -6,6 +6,7 @@ mod rows;
 mod runs;
 mod world;
 
+use controls::store::Intent;
 use std::sync::Arc;
 
 use controls::edits;
@@ -53,7 +54,7 @@ impl LabHandle {
         let mut refused = None;
         self.change(|lab| refused = change(lab).err());
         if let Some(why) = refused {
-            self.app.complain(why);
+            self.app.show_error(why);
         }
     }
 
@@ -142,7 +143,7 @@ pub fn Designs(props: &AppProps) -> Html {
 #[hook]
 fn use_lines(app: &AppContext) {
     let is_new = use_mut_ref(|| true).replace(false);
-    let (run, name) = (Arc::clone(&app.store().scenario), name_of(app.store()));
+    let (run, name) = (Arc::clone(&app.store().scenario), name_of(&app.store()));
     let opened = with_lab(|lab| match links::take_survey_link().as_deref() {
         None if !is_new => {
             lab.follow(&run);
@@ -157,13 +158,13 @@ fn use_lines(app: &AppContext) {
     });
     match opened {
         None => {}
-        Some(Ok(())) => app.compared(with_lab(|lab| {
+        Some(Ok(())) => app.dispatch(Intent::Compared(with_lab(|lab| {
             let lines = lab.lines().iter();
             lines.map(|line| Arc::clone(&line.scenario)).collect()
-        })),
+        }))),
         Some(Err(why)) => {
             with_lab(|lab| lab.arrive(&run, &name));
-            app.complain(sentences(&[
+            app.show_error(sentences(&[
                 tr!("This link is damaged, so only one of its designs opens."),
                 &tr!("The problem: {why}.", why = untranslated(&why)),
             ]));
@@ -183,8 +184,8 @@ fn open_current(app: &AppContext) {
         slider: Some("designs".into()),
     };
     let settings = Ok(Scenario::clone(&settings));
-    if let Ok(edit) = edits::rewrite(app.store(), app.player().now(), settings) {
-        app.enter(edits::holding(app.store(), edit, held));
+    if let Ok(edit) = edits::rewrite(&app.store(), app.run().now(), settings) {
+        app.enter(edits::holding(&app.store(), edit, held));
     }
 }
 
@@ -213,7 +214,7 @@ pub fn show(
     promise: Option<Promise>,
 ) -> Callback<MouseEvent> {
     let scenario = Arc::clone(scenario);
-    app.does(move |app| {
+    app.callback(move |app| {
         // The address may not name the newest runs yet.
         write_address(app);
         app.show_seed(&scenario, seed, promise);

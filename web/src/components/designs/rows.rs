@@ -7,10 +7,10 @@ use text::tr;
 use yew::prelude::*;
 
 use super::{LabHandle, show};
-use crate::app::store::PanelTab;
 use crate::paint::number;
 use crate::platform;
 use crate::workers::pool::with_lab;
+use controls::store::PanelTab;
 
 /// The place of the row whose menu is open.
 type Menu = UseStateHandle<Option<usize>>;

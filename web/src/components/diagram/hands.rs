@@ -102,8 +102,8 @@ pub fn pointing(
             }
             let what = sight.seen.picture.nearest(at, super::REACH);
             // The tip stays where it appeared.
-            if what != pointed.map(|(what, _)| what) {
-                pointed.set(what.map(|what| (what, at)));
+            if what != sight.pointed_item(&pointed).map(|(what, _)| what) {
+                pointed.set(what.map(|what| sight.run.tag((what, at))));
             }
         })
     };

@@ -11,11 +11,9 @@ mod tools;
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
-use std::sync::Arc;
 
 use controls::playback::diagram_range::{RangeChange, Stretch};
 use replication::primitives::time::SimTime;
-use replication::scenario::Scenario;
 use scene::diagram::{
     DiagramItem, DiagramView, PointerTarget, Window, describe_item, describe_items, light, run_us,
 };
@@ -30,6 +28,8 @@ use crate::paint::{number, picture::SHOWN_DIAGRAM, shapes};
 use crate::platform;
 use crate::platform::observers::use_size;
 use arrivals::{Arrivals, DraggedArrival, OnMove};
+use controls::store::OpenRun;
+use controls::store::{Generation, Tagged};
 use drawing::DiagramShapes;
 use hands::{Drag, point_of};
 use tip::Tip;
@@ -59,12 +59,19 @@ pub struct Seen {
 /// The visible part, and everything needed to show another one.
 #[derive(Clone)]
 pub struct Sight {
+    /// The run that the picture shows.
+    pub run: Rc<OpenRun>,
     app: AppContext,
     stretch: UseStateHandle<Stretch>,
     seen: Rc<Seen>,
 }
 
 impl Sight {
+    /// What is under the pointer, unless that was in another run.
+    pub fn pointed_item(&self, pointed: &Pointed) -> Option<(DiagramItem, Point)> {
+        self.run.accept(pointed.as_ref()?).copied()
+    }
+
     /// Shows another stretch.
     fn go(&self, step: RangeChange) {
         let (stretch, seen) = (*self.stretch, self.seen.view);
@@ -76,7 +83,7 @@ impl Sight {
 }
 
 /// The thing that the visitor points at, and where the tip about it appears.
-type Pointed = Option<(DiagramItem, Point)>;
+type Pointed = Option<Tagged<(DiagramItem, Point)>>;
 
 #[component]
 fn Opened(props: &Turning) -> Html {
@@ -91,13 +98,6 @@ fn Opened(props: &Turning) -> Html {
     let dragged = use_mut_ref(|| None::<Drag>);
     let before = use_mut_ref(|| LastView::None);
     let number_of = use_memo((), |()| next_number());
-    {
-        // In another run, the same number is that of another thing.
-        let pointed = pointed.setter();
-        use_effect_with(Arc::as_ptr(&app.store().scenario), move |_| {
-            pointed.set(None)
-        });
-    }
     let on_move = use_context::<OnMove>();
     let held = use_mut_ref(|| None::<DraggedArrival>);
     let redraw = use_force_update();
@@ -107,6 +107,7 @@ fn Opened(props: &Turning) -> Html {
         app: app.clone(),
         stretch: stretch.clone(),
         seen: seen.clone(),
+        run: app.run(),
     };
     let picture = &seen.picture;
 
@@ -125,7 +126,7 @@ fn Opened(props: &Turning) -> Html {
         .iter()
         .position(|(thing, _)| Some(thing.what) == *active);
     let by_key = active_at.map(|place| (lines[place].0.what, lines[place].0.at));
-    let about = pointed.or(by_key);
+    let about = sight.pointed_item(&pointed).or(by_key);
     let lit = about.map(|(what, _)| {
         let light = app.with(|run, index| light(run, index, what, view.window.to_us));
         (what, light)
@@ -198,7 +199,7 @@ fn Opened(props: &Turning) -> Html {
 }
 
 /// The view that was drawn last, with the scenario and the seed of its run.
-type LastView = Option<((*const Scenario, u64), DiagramView)>;
+type LastView = Option<(Generation, DiagramView)>;
 
 /// Chooses the visible part, and draws it if it has changed. Also returns the cursor, in microseconds.
 #[hook]
@@ -212,7 +213,7 @@ fn use_picture(
 ) -> (Rc<Seen>, u64) {
     let focus = app.focus();
     let store = app.store();
-    let of_run = (Arc::as_ptr(&store.scenario), store.seed);
+    let of_run = store.generation;
     let (view, known, now_us) = app.with(|run, index| {
         let last = before
             .take()
@@ -235,15 +236,15 @@ fn use_picture(
         (view, run.records().last().copied(), run.now().0)
     });
     SHOWN_DIAGRAM.set(view);
-    // The picture does not depend on the cursor. It keeps its scenario alive, so that no other gets its address.
+    // The picture does not depend on the cursor.
     let key = (of_run, known, view, size, held.borrow().is_some());
     let memo = use_memo(key, |_| {
         let held = held.borrow();
         let axis = held.as_ref().map(|held| &held.axis);
         let picture = app.with(|run, index| space_time(run, index, size, view, axis));
-        (Rc::new(Seen { view, picture }), Arc::clone(&store.scenario))
+        Seen { view, picture }
     });
-    (memo.0.clone(), now_us)
+    (memo, now_us)
 }
 
 fn with_descriptions(
@@ -259,10 +260,9 @@ fn with_descriptions(
 type SeekToItem = Callback<(DiagramItem, Option<u64>)>;
 
 fn seek_to_item(app: &AppContext) -> SeekToItem {
-    let app = app.clone();
     // A click on a message goes to the moment at which the message is at the pointer.
-    Callback::from(
-        move |(what, pointed_us): (DiagramItem, Option<u64>)| match what {
+    app.run_callback(
+        |app, (what, pointed_us): (DiagramItem, Option<u64>)| match what {
             DiagramItem::Violation(number) => app.show_violation(number),
             DiagramItem::Event(seq) | DiagramItem::Message(seq) => {
                 let at = app.with(|run, _| run.records().get(seq.index()).map(|record| record.at));
@@ -283,6 +283,7 @@ fn on_click(
     go: &SeekToItem,
 ) -> Callback<MouseEvent> {
     let (app, area, seen) = (sight.app.clone(), area.clone(), sight.seen.clone());
+    let run = sight.run.clone();
     let (dragged, pointed, go) = (dragged.clone(), pointed.clone(), go.clone());
     Callback::from(move |event: MouseEvent| {
         // A drag is not a click, and a press that has taken hold of an arrival began no drag here.
@@ -295,7 +296,7 @@ fn on_click(
         };
         let moment_us = seen.moment_us(at.x);
         let what = seen.picture.nearest(at, seen.reach(&event));
-        pointed.set(what.map(|what| (what, at)));
+        pointed.set(what.map(|what| run.tag((what, at))));
         match what {
             Some(DiagramItem::Message(seq)) => {
                 let along = seen.picture.lines.iter().find(|line| line.seq == seq);

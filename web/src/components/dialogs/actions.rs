@@ -7,9 +7,9 @@ use text::{language, tr};
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
-use crate::app::store::Open;
 use crate::platform;
 use controls::editing::commands::{self, Command};
+use controls::store::Open;
 
 /// A row for each replica, region and client, and one for actions on everything.
 pub fn verbs(app: &AppContext) -> Html {
@@ -46,7 +46,7 @@ pub fn verbs(app: &AppContext) -> Html {
 /// A button for a command. With `about`, it shows only that verb, and its name also says what the command applies to.
 pub fn button(app: &AppContext, command: &Command, about: Option<(&str, &str)>) -> Html {
     let does = command.does.clone();
-    let onclick: Callback<MouseEvent> = app.does(move |app| {
+    let onclick: Callback<MouseEvent> = app.run_callback(move |app, _| {
         app.act_all(&does);
         app.close();
     });
@@ -57,7 +57,7 @@ pub fn button(app: &AppContext, command: &Command, about: Option<(&str, &str)>) 
 
 /// A button that opens the menu of a place.
 fn more(app: &AppContext, place: Place, label: String, words: &str) -> Html {
-    let onclick: Callback<MouseEvent> = app.does(move |app| app.show(Open::Menu(place)));
+    let onclick: Callback<MouseEvent> = app.run_callback(move |app, _| app.show(Open::Menu(place)));
     html! { <button type="button" aria-label={label} aria-haspopup="dialog" {onclick}>{ words }</button> }
 }
 
@@ -99,7 +99,8 @@ fn replica(app: &AppContext, node: NodeId) -> Html {
 }
 
 fn region(app: &AppContext, region: RegionId) -> Html {
-    let name = language::name(&app.store().scenario.names.regions[usize::from(region.0)]);
+    let store = app.store();
+    let name = language::name(&store.scenario.names.regions[usize::from(region.0)]);
     let whom = tr!("the region {name}");
     let group = app.with(|run, _| commands::of_region(run, region));
     html! {
@@ -135,7 +136,7 @@ fn BackTo(props: &AppProps) -> Html {
             event.prevent_default();
             // If the number is not a moment of this run so far, the nearest moment counts.
             let seconds = js_sys::parse_float(&platform::value_of(&field)).max(0.0);
-            let as_of = SimTime((seconds * 1e6) as u64).min(app.player().now());
+            let as_of = SimTime((seconds * 1e6) as u64).min(app.run().now());
             app.act(commands::back_to(as_of));
         })
     };

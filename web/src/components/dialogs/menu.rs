@@ -160,7 +160,7 @@ pub fn Menu(props: &Props) -> Html {
         <div class="menu" ref={menu} role="dialog" aria-label={name.clone()} {onkeydown} {onfocusout}>
             <h3>
                 { name }
-                <button type="button" class="icon quiet" aria-label={tr!(context: "button", "Close")} onclick={app.does(AppContext::close)}>{ "✕" }</button>
+                <button type="button" class="icon quiet" aria-label={tr!(context: "button", "Close")} onclick={app.callback(AppContext::close)}>{ "✕" }</button>
             </h3>
             <div class="body">{ body }</div>
         </div>

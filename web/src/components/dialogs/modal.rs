@@ -51,7 +51,7 @@ pub fn Modal(props: &Props) -> Html {
     // Going back removes the entry, and the listener above then closes the dialog.
     let leave = props
         .app
-        .does(move |app| match (has_entry.take(), history()) {
+        .callback(move |app| match (has_entry.take(), history()) {
             (Some(true), Some(history)) => _ = history.back(),
             (Some(_), _) => app.close(),
             (None, _) => {}

@@ -27,7 +27,9 @@ pub fn requests(app: &AppContext, client: ClientId) -> Html {
     if !app.store().is_playground() {
         return forms;
     }
-    let act = |press| app.does(move |app| app.act(app.with(|run, _| one_click::entry(run, press))));
+    let act = |press| {
+        app.run_callback(move |app, _| app.act(app.with(|run, _| one_click::entry(run, press))))
+    };
     html! {
         <>
             <div class="row at-once">

@@ -32,7 +32,7 @@ pub fn Saving(props: &Props) -> Html {
     let saved = use_state(String::new);
     let save = {
         let (file, saved, has_words) = (file.clone(), saved.setter(), *has_words);
-        app.does(move |app| {
+        app.callback(move |app| {
             let chosen = platform::value_of(&file);
             let mut offered = files::offered();
             if let Some((_, file)) = offered.find(|(name, _)| *name == chosen) {
@@ -58,7 +58,7 @@ pub fn Saving(props: &Props) -> Html {
                 <button type="button" onclick={save}>{ tr!(context: "button", "Save") }</button>
             </div>
             <label class="flip"><input type="checkbox" checked={*has_words} onchange={onwords}/><span>{ tr!("Add title and explanation to pictures") }</span></label>
-            <label class="flip"><input type="checkbox" checked={app.is_exam} onchange={app.does(AppContext::toggle_exam)}/><span>{ tr!("For an exam: don’t mark what went wrong") }</span></label>
+            <label class="flip"><input type="checkbox" checked={app.is_exam} onchange={app.callback(AppContext::toggle_exam)}/><span>{ tr!("For an exam: don’t mark what went wrong") }</span></label>
             <Scorm element={&props.element} has_goal={props.has_goal} told={Callback::from({ let saved = saved.setter(); move |words| saved.set(words) })}/>
             <p role="status">{ &*saved }</p>
         </>

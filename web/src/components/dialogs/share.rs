@@ -28,7 +28,7 @@ pub fn Share(props: &AppProps) -> Html {
     let app = &props.app;
     let store = app.store();
     // A friend should see what the visitor sees. A figure for a course should not begin with its answer.
-    let is_within = app.player().now().0 > 0 && app.player().over().is_none();
+    let is_within = app.run().now().0 > 0 && app.run().over().is_none();
     let (link_here, figure_here) = (use_state(|| is_within), use_state(|| false));
     let copied = use_state(|| None::<&'static str>);
     let theme = use_state(|| links::address(app, false).theme);
@@ -71,7 +71,7 @@ pub fn Share(props: &AppProps) -> Html {
             copied.set(None);
         });
         html! {
-            if app.player().now().0 > 0 {
+            if app.run().now().0 > 0 {
                 <label class="flip"><input type="checkbox" checked={is_here} {onchange}/><span>{ words }</span></label>
             }
         }

@@ -1,6 +1,7 @@
 //! The visitor's runs as a short list, with Undo. A click goes back to a run.
 
-use scene::{Branch, Branches as Runs};
+use controls::store::Intent;
+use controls::store::{Branch, Branches as Runs};
 use text::{tr, trn};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -17,7 +18,7 @@ const LISTED: usize = 5;
 pub fn Branches(props: &AppProps) -> Html {
     let app = &props.app;
     let (renamed, has_all) = (use_state_eq(|| None::<u32>), use_state_eq(|| false));
-    let (branches, current) = (&app.store().branches, app.store().id);
+    let (branches, current) = (&app.store().branches, app.store().branches.current().id);
     let newest = branches.all().iter().rev().enumerate();
     let listed = newest.filter(|(place, it)| *has_all || *place < LISTED || it.id == current);
     let toggle = {
@@ -63,7 +64,7 @@ fn row(
     is_renamed: bool,
     renamed: UseStateSetter<Option<u32>>,
 ) -> Html {
-    let (id, is_current) = (branch.id, branch.id == app.store().id);
+    let (id, is_current) = (branch.id, branch.id == app.store().branches.current().id);
     let does = |verb| leaves_focus(app, verb, id);
     let rename = {
         let renamed = renamed.clone();
@@ -85,7 +86,7 @@ fn row(
             }
             if !is_current { { button(tr!("Compare this run with"), "⇄", does(AppContext::compare_with)) } }
             { button(tr!(context: "button", "Rename"), "✎", rename) }
-            if !is_current { { button(tr!(context: "button", "Remove"), "✕", does(AppContext::remove)) } }
+            if !is_current { { button(tr!(context: "button", "Remove"), "✕", does(|app, id| app.dispatch(Intent::Remove(id)))) } }
         </li>
     }
 }
@@ -114,7 +115,7 @@ fn Naming(props: &NamingProps) -> Html {
     let leave = {
         let (app, id, renamed) = (props.app.clone(), props.id, props.renamed.clone());
         move |name: String| {
-            app.rename(id, name);
+            app.dispatch(Intent::Rename(id, name));
             renamed.set(None);
         }
     };

@@ -31,7 +31,7 @@ pub fn control(app: &AppContext, knob: Knob, described_by: Option<AttrValue>) ->
         Knob::Switch(Switch {
             id, is_on, change, ..
         }) => {
-            let onchange: Callback<Event> = app.does(move |app| app.change(&change));
+            let onchange: Callback<Event> = app.callback(move |app| app.change(&change));
             html! { <input type="checkbox" {id} checked={is_on} aria-describedby={described_by} {onchange}/> }
         }
         Knob::List(list) => html! { <Select app={app.clone()} {list} {described_by}/> },
@@ -64,7 +64,7 @@ fn fits_in_a_row(list: &List) -> bool {
 
 fn side_by_side(app: &AppContext, list: &List) -> Html {
     let onchange = |change: Option<KnobChange>| {
-        app.does(move |app| change.iter().for_each(|it| app.change(it)))
+        app.callback(move |app| change.iter().for_each(|it| app.change(it)))
     };
     html! {
         <div key={list.id.clone()} class="knob">

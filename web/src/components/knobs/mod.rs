@@ -20,11 +20,11 @@ use text::{msg, tr};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::store::PanelTab;
 use crate::app::stories;
 use crate::components::dialogs::actions::verbs;
 use crate::platform;
 use branches::Branches;
+use controls::store::PanelTab;
 use draw::in_sight;
 use line::{Group, group_name, line};
 use presets::{Presets, followed};
@@ -50,7 +50,7 @@ struct Standing {
 
 /// The tab.
 pub fn knobs(app: &AppContext) -> Html {
-    let from_start = app.player().now() == SimTime::ZERO || app.changes_whole_run();
+    let from_start = app.run().now() == SimTime::ZERO || app.changes_whole_run();
     let standing = Standing {
         revision: app.store().revision,
         turns: app.with(scene::turns_so_far),
@@ -66,7 +66,8 @@ pub fn told_knobs(app: &AppContext) -> Html {
     let renewing = (app.store().panel != Some(PanelTab::Settings)).then(|| app.to_renew());
     let (app, is_small) = (renewing.as_ref().unwrap_or(app), stories::is_small());
     let mut knobs = app.with(|run, _| {
-        let board = Board::of(&app.store().scenario, run);
+        let store = app.store();
+        let board = Board::of(&store.scenario, run);
         match is_small {
             true => with_locks(&board, story_knobs(&board)),
             false => in_toolbar(&board),
@@ -130,7 +131,7 @@ fn SettingsTab(props: &Props) -> Html {
         })
     };
     let presets = use_memo((), |()| presets());
-    let story = use_memo(Rc::clone(&store.written), |_| story_of(store));
+    let story = use_memo(Rc::clone(&store.written), |_| story_of(&store));
     // In the playground, the mode and the sliders are no changes.
     let plain = store.playground().map(|own| {
         Playground::default()
@@ -143,8 +144,8 @@ fn SettingsTab(props: &Props) -> Html {
     let system = followed(app, &presets, &board, first).map(|preset| &*preset.name);
 
     let is_searching = !query.trim().is_empty();
-    let english = is_searching.then(|| in_english(|| groups(store, &board, first)));
-    let mut groups = groups(store, &board, first);
+    let english = is_searching.then(|| in_english(|| groups(&store, &board, first)));
+    let mut groups = groups(&store, &board, first);
     if let Some(english) = english {
         for (KnobGroup { name, lines }, english) in groups.iter_mut().zip(&english) {
             let mut english = english.lines.iter().map(KnobLine::texts);

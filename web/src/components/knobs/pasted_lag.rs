@@ -15,13 +15,11 @@ use crate::platform;
 #[component]
 pub fn PastedLag(props: &AppProps) -> Html {
     let (rows, round_trip) = (use_node_ref(), use_node_ref());
-    let update = use_force_update();
-    let oninput = Callback::from(move |_: InputEvent| update.force_update());
-    let answer = answer(
-        &props.app,
-        &platform::value_of(&rows),
-        &platform::value_of(&round_trip),
-    );
+    let typed = use_state(<[String; 2]>::default);
+    let (fields, setter) = ([rows.clone(), round_trip.clone()], typed.setter());
+    let oninput =
+        Callback::from(move |_: InputEvent| setter.set(fields.each_ref().map(platform::value_of)));
+    let answer = answer(&props.app, &typed[0], &typed[1]);
     html! {
         <details class="pasted-lag">
             <summary>{ tr!("Take it from PostgreSQL") }</summary>
@@ -81,7 +79,7 @@ fn places(app: &AppContext, name: &str, lag: StandbyLag) -> Html {
     let take = match lag.changes() {
         Ok(changes) => {
             let change = KnobChange::Set(changes);
-            let onclick: Callback<MouseEvent> = app.does(move |app| app.change(&change));
+            let onclick: Callback<MouseEvent> = app.callback(move |app| app.change(&change));
             let words = tr!("Use the lag of {standby}", standby = GAP);
             html! { <button type="button" {onclick}>{ around(&words, html! { <bdi>{ name }</bdi> }) }</button> }
         }

@@ -15,6 +15,7 @@ use super::line::{SettingLine, about_id};
 use crate::app::context::AppContext;
 use crate::components::panels::topbar::is_one_file;
 use crate::platform;
+use controls::store::Intent;
 
 pub const NAME: &str = msg!("Like a real system");
 
@@ -29,7 +30,7 @@ pub struct PresetsProps {
 
 /// The preset that has these settings. Two systems may have the same: then it is the one that the visitor chose last.
 fn holding<'a>(app: &AppContext, presets: &'a [Preset], board: &Board) -> Option<&'a Preset> {
-    let last = app.last_preset().get().map(|place| &presets[place]);
+    let last = app.store().last_preset.map(|place| &presets[place]);
     let mut all = last.into_iter().chain(presets);
     all.find(|preset| holds(preset, &board.document))
 }
@@ -41,7 +42,7 @@ pub fn followed<'a>(
     board: &Board,
     first: &Scenario,
 ) -> Option<&'a Preset> {
-    let last = || app.last_preset().get().map(|place| &presets[place]);
+    let last = || app.store().last_preset.map(|place| &presets[place]);
     let earlier = || last().or_else(|| holding(app, presets, &Board::at_start(first)));
     let is_same_kind = |preset: &&Preset| kind_named(&preset.kind) == board.scenario.structure.kind;
     holding(app, presets, board).or_else(|| earlier().filter(is_same_kind))
@@ -55,7 +56,7 @@ pub fn Presets(props: &PresetsProps) -> Html {
     let board = app.with(|run, _| Board::of(scenario, run));
     let open = open_presets(&board, presets);
     let chosen = holding(app, presets, &board).filter(|preset| open.contains(preset));
-    let (redraw, field) = (use_force_update(), use_node_ref());
+    let field = use_node_ref();
     {
         // The browser would go on showing the visitor's last choice.
         let (field, id) = (field.clone(), chosen.map(|preset| preset.id.clone()));
@@ -73,8 +74,7 @@ pub fn Presets(props: &PresetsProps) -> Html {
                 .iter()
                 .position(|preset| id.as_ref() == Some(&preset.id))
             {
-                app.last_preset().set(Some(place));
-                redraw.force_update();
+                app.dispatch(Intent::ChoosePreset(place));
                 apply(&app, &presets[place]);
             }
         })
@@ -151,7 +151,8 @@ fn apply(app: &AppContext, preset: &Preset) {
                 .map(|next| Click::Adjust(next, None)),
         );
     } else if fits_in_run(preset, &app.store().scenario) {
-        let changes = preset.changes_in(&app.store().scenario.document);
+        let store = app.store();
+        let changes = preset.changes_in(&store.scenario.document);
         app.change(&KnobChange::Set(changes.cloned().collect()));
     } else {
         app.remake(&|scenario| on_its_kind(preset, scenario));

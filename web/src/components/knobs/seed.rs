@@ -21,13 +21,13 @@ pub fn Seed(props: &AppProps) -> Html {
     let seed = app.store().seed;
     let onchange = {
         let field = field.clone();
-        app.does(move |app| {
+        app.callback(move |app| {
             app.reseed(&platform::value_of(&field));
             // If the seed was refused, the field shows the seed of the current run again.
             platform::set_value(&field, &app.store().seed.to_string());
         })
     };
-    let another = app.does(|app| {
+    let another = app.callback(|app| {
         let drawn = (js_sys::Math::random() * DRAWN_BELOW) as u64;
         app.reseed(&drawn.to_string());
     });

@@ -21,7 +21,7 @@ pub(super) struct Props {
     /// The promises that runs of the map have broken under these settings. A search has few requests, and may miss that.
     pub seen: Vec<(Promise, FieldFinding)>,
     /// Changes when a slider comes to rest. The search waits for that.
-    pub settled: u32,
+    pub version: u32,
 }
 
 /// The searches, and the worker that makes them.

@@ -105,7 +105,7 @@ fn button(
             aria-label={name.clone()}
             title={name}
             onfocus={move |_| cursor.set(Some(field))}
-            onclick={app.does(move |app| go_to(app, field))}
+            onclick={app.callback(move |app| go_to(app, field))}
         >{ finding.sign() }if is_share { <small>{ " %" }</small> }</button>
     }
 }
@@ -116,7 +116,7 @@ fn go_to(app: &AppContext, field: usize) {
     match with_map(|map| map.axes.scenario(field)) {
         Some(there) if has_same_runs(&there, now) => {}
         Some(there) => app.move_sliders(&there),
-        None => app.complain(tr!("This field does not fit the other settings.").to_owned()),
+        None => app.show_error(tr!("This field does not fit the other settings.").to_owned()),
     }
 }
 

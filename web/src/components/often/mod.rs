@@ -19,6 +19,7 @@ use crate::app::context::{AppContext, AppProps};
 use crate::app::stories;
 use crate::components::results::caveat::use_caveat;
 use crate::platform;
+use controls::store::Generation;
 use explore::Ever;
 use grid::Grid;
 use map_work::{use_map, with_map};
@@ -41,11 +42,13 @@ fn behind_example(app: &AppContext) -> Option<Arc<Scenario>> {
 struct Subject {
     app: AppContext,
     scenario: Arc<Scenario>,
+    /// The run that was open when these settings came.
+    since: Generation,
 }
 
 impl PartialEq for Subject {
     fn eq(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.scenario, &other.scenario)
+        self.since == other.since
     }
 }
 
@@ -119,9 +122,9 @@ pub fn Often(props: &AppProps) -> Html {
                     <button type="button" class="link" onclick={move |_| work.try_again()}>{ tr!("Try again") }</button>
                 </p>
             }
-            <Ever subject={subject.clone()} seen={here} settled={app.player().settled()}/>
+            <Ever subject={subject.clone()} seen={here} version={app.player().version()}/>
             <Possible subject={subject.clone()}/>
-            <button type="button" class="all-figures" onclick={app.does(AppContext::toggle_survey)}>{ tr!("All figures") }</button>
+            <button type="button" class="all-figures" onclick={app.callback(AppContext::toggle_survey)}>{ tr!("All figures") }</button>
             if let Some(note) = single_runs_only(&subject.scenario) { <p class="signs">{ note }</p> }
         </div>
     }
@@ -133,10 +136,11 @@ fn use_subject(app: &AppContext) -> Subject {
     let subject = use_mut_ref(|| Subject {
         app: app.clone(),
         scenario: Arc::clone(&now),
+        since: app.run().generation,
     });
     let mut subject = subject.borrow_mut();
     if !has_same_runs(&subject.scenario, &now) {
-        subject.scenario = now;
+        (subject.scenario, subject.since) = (now, app.run().generation);
     }
     subject.clone()
 }

@@ -15,10 +15,10 @@ use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, Turning, use_turns};
-use crate::app::store::Intent;
 use crate::components::host::say;
 use crate::platform;
 use crate::workers::fixes::{FixWorker, use_runner};
+use controls::store::Intent;
 
 /// The exercise, if the scenario is one.
 #[component]
@@ -37,7 +37,7 @@ pub fn Exercise(props: &Turning) -> Html {
             }
         }
     });
-    let exercise = use_memo(app.store().written.clone(), |_| story_of(app.store()));
+    let exercise = use_memo(app.store().written.clone(), |_| story_of(&app.store()));
     let Some(goal) = &scenario.goal else {
         return Html::default();
     };
@@ -51,7 +51,7 @@ pub fn Exercise(props: &Turning) -> Html {
     let start = {
         let (attempt, scenario, exercise) =
             (attempt.clone(), Arc::clone(scenario), exercise.clone());
-        app.does(move |app| {
+        app.callback(move |app| {
             app.pause();
             let work = Attempt::at(&exercise, &scenario, None);
             attempt.start(Job::new(&scenario, 0, work));
@@ -76,10 +76,10 @@ pub fn Exercise(props: &Turning) -> Html {
                     if is_void { { tr(LOCKED) } } else if let Some(Some((_, _, said, _))) = &found { { said } }
                 </p>
                 if is_void {
-                    <button type="button" class="link" onclick={app.does(start_again)}>{ tr!("Start again") }</button>
+                    <button type="button" class="link" onclick={app.callback(start_again)}>{ tr!("Start again") }</button>
                 }
                 if let Some(Some((_, _, _, Some(seed)))) = found {
-                    <button type="button" class="link" onclick={app.does(move |app| show(app, seed))}>{ tr!("Show me such a run") }</button>
+                    <button type="button" class="link" onclick={app.callback(move |app| show(app, seed))}>{ tr!("Show me such a run") }</button>
                 }
             </div>
         </section>
@@ -88,7 +88,7 @@ pub fn Exercise(props: &Turning) -> Html {
 
 /// Opens the exercise as its author wrote it. A locked knob can't be turned back.
 fn start_again(app: &AppContext) {
-    let action = Intent::Load(story_of(app.store()), app.store().written.clone());
+    let action = Intent::Load(story_of(&app.store()), app.store().written.clone());
     let at = SimTime::ZERO;
     app.enter(Edit { action, at });
     // The button that had the focus is gone.

@@ -11,8 +11,8 @@ use text::{tr, trn};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::store::Open;
 use crate::platform;
+use controls::store::Open;
 
 /// The lamps at the cursor. A click on one shows how its promise breaks.
 pub fn lamps(app: &AppContext) -> Html {
@@ -25,7 +25,6 @@ pub fn lamps(app: &AppContext) -> Html {
     let mut lamps = app.with(|run, _| store.tally.lamps(run, story));
     let lit = app.with_lit(|_, _, lit| lit.map(|violation| violation.promise));
     let is_luck = |promise| {
-        // While another run opens, the store's scenario can have other clients than this run.
         store.is_playground()
             && app.with(|run, _| {
                 !readers(run)
@@ -81,7 +80,7 @@ pub fn lamps(app: &AppContext) -> Html {
                 data-promise={promise.name()}
                 class={classes!("lamp", class, (lit == Some(promise)).then_some("lit"))}
                 title={format!("{}\n{}", tr(promise.meaning()), tr!("{state}. {does}"))}
-                onclick={app.does(move |app| app.show_promise(promise))}
+                onclick={app.callback(move |app| app.show_promise(promise))}
             >
                 <i aria-hidden="true">{ sign }</i>
                 <span>{ tr(promise.title()) }</span>
@@ -113,11 +112,11 @@ fn LampQuestion(props: &QuestionProps) -> Html {
     let (app, promise) = (&props.app, props.promise);
     use_effect_with((), |()| platform::focus_on(".lamp-question button"));
     let to_lamp = move || platform::focus_on(&format!(".lamp[data-promise={}]", promise.name()));
-    let switch = app.does(move |app| {
+    let switch = app.callback(move |app| {
         to_lamp();
         app.click(Click::Lamp(promise, WEAKEST));
     });
-    let stay = app.does(move |app| {
+    let stay = app.callback(move |app| {
         to_lamp();
         app.close();
     });

@@ -1,33 +1,22 @@
 //! What a broken promise offers: its best fix as one button, and the panel that explains it.
 
-use std::sync::Arc;
-
 use controls::clicks::Click;
 use controls::playground::{Mode, ModeResult};
-use gloo_timers::callback::Timeout;
 use replication::fixes::Fix;
 use replication::promise::PromiseId;
-use replication::scenario::Scenario;
 use scene::narration::news::lacks_leader;
 use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps, Part, use_turns};
 use crate::app::late::use_common;
-use crate::app::store::PanelTab;
 use crate::app::stories;
+use crate::components::widgets::derived::use_deferred;
 use crate::platform;
+use controls::store::PanelTab;
 
 /// How long a violation has to stay before fixes are tried, in milliseconds. So a slider that passes by never waits.
 const REST_MS: u32 = 250;
-
-/// The best fix for each promise that was asked for, in one run.
-struct BestFixes {
-    scenario: Arc<Scenario>,
-    /// The seed, and whether the run was known to its end.
-    run: (u64, bool),
-    fixes: Vec<(PromiseId, Option<Remedy>)>,
-}
 
 /// What the main button tries.
 #[derive(Clone)]
@@ -50,9 +39,9 @@ pub fn Offer(props: &AppProps) -> Html {
     });
     let is_at_result = lingers
         && app
-            .player()
+            .run()
             .episode()
-            .is_some_and(|episode| episode.end == app.player().now());
+            .is_some_and(|episode| episode.end == app.run().now());
     let is_loss = is_at_result
         && app
             .with(|run, _| ModeResult::of(run))
@@ -70,55 +59,24 @@ pub fn Offer(props: &AppProps) -> Html {
         harm.filter(|_| store.scenario.goal.is_none() && store.panel != Some(PanelTab::Fixes));
     // The text around such a figure says what to try.
     let harm = harm.filter(|_| !stories::has_chosen_knobs());
-    let run = (store.seed, app.player().is_known());
-    let (known, redraw) = (use_mut_ref(|| None::<BestFixes>), use_force_update());
-    known
-        .borrow_mut()
-        .take_if(|it| !Arc::ptr_eq(&it.scenario, &store.scenario) || it.run != run);
-    let found = harm.and_then(|(number, promise)| {
-        let known = known.borrow();
-        let (_, fix) = known
-            .as_ref()?
-            .fixes
-            .iter()
-            .find(|(of, _)| *of == promise)?;
-        Some((number, fix.clone()))
+    let common = use_common(harm.is_some());
+    // A longer run may show that another fix is better.
+    let input = common
+        .and(harm)
+        .map(|(_, promise)| (promise, is_loss, app.run().is_known()));
+    let remedy = use_deferred(app, input, REST_MS, move |open, (promise, is_loss, _)| {
+        open.with(|run, index| match &open.playground {
+            // No way of reading brings a write back.
+            Some(playground) if is_loss => playground.safer_mode().map(Remedy::Mode),
+            Some(_) if lacks_leader(run, index) => None,
+            _ => (common?.best_fix)(&open.scenario, run, promise).map(Remedy::Fix),
+        })
     });
-    let wanted = harm.filter(|_| found.is_none()).map(|(_, promise)| promise);
-    let common = use_common(wanted.is_some());
-    use_effect_with((common.and(wanted), Arc::as_ptr(&store.scenario), run), {
-        let app = app.clone();
-        move |_| {
-            let search = wanted.zip(common).map(|(promise, common)| {
-                let scenario = Arc::clone(&app.store().scenario);
-                Timeout::new(REST_MS, move || {
-                    let fix = app.with(|run, index| match app.store().playground() {
-                        // No way of reading brings a write back.
-                        Some(playground) if is_loss => playground.safer_mode().map(Remedy::Mode),
-                        Some(_) if lacks_leader(run, index) => None,
-                        _ => (common.best_fix)(&scenario, run, promise).map(Remedy::Fix),
-                    });
-                    let fixes = Vec::new();
-                    (known
-                        .borrow_mut()
-                        .get_or_insert(BestFixes {
-                            scenario,
-                            run,
-                            fixes,
-                        })
-                        .fixes)
-                        .push((promise, fix));
-                    redraw.force_update();
-                })
-            });
-            move || drop(search)
-        }
-    });
-    let Some((number, fix)) = found else {
+    let Some(((number, _), fix)) = harm.zip(remedy.as_deref()) else {
         return html! { <div class="offer"></div> };
     };
     let open = |tab, number| {
-        app.does(move |app: &AppContext| {
+        app.run_callback(move |app, _| {
             app.pause();
             app.return_to_violation(number);
             app.show_panel(Some(tab));
@@ -143,8 +101,8 @@ fn try_it(app: &AppContext, remedy: &Remedy, number: Option<usize>) -> Html {
         Remedy::Mode(mode) => (mode.name(), None),
     };
     let words = tr!("Try: {fix}");
-    let (app, remedy) = (app.clone(), remedy.clone());
-    let onclick = Callback::from(move |event: MouseEvent| {
+    let remedy = remedy.clone();
+    let onclick = app.run_callback(move |app, event: MouseEvent| {
         // This button disappears with the violation, so the player gets the focus.
         platform::focus_on_player(platform::around(&event, "[data-figure]"));
         if let Some(number) = number {

@@ -4,16 +4,17 @@ use controls::clicks::Click;
 use controls::playground::{
     Mode, Parameter, Playground, PlaygroundScene, SITUATIONS, Setup, scene_name,
 };
+use controls::store::Intent;
 use scene::quantity::wait_words;
 use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
 use crate::app::late::{Late, LateView};
-use crate::app::store::{PanelTab, RunPicture};
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::components::widgets::derived::use_derived;
 use crate::platform;
+use controls::store::{PanelTab, RunPicture};
 
 /// The properties of the toolbar.
 #[derive(Properties)]
@@ -26,7 +27,7 @@ pub struct Props {
 
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
-        self.app.is_of_same_intent(&other.app)
+        self.app.has_same_state(&other.app)
     }
 }
 
@@ -38,8 +39,8 @@ pub fn Toolbar(props: &Props) -> Html {
         store.is_playground(),
         store.panel == Some(PanelTab::Settings),
     );
-    let onclick =
-        app.does(move |app: &AppContext| app.show_panel((!is_open).then_some(PanelTab::Settings)));
+    let onclick = app
+        .callback(move |app: &AppContext| app.show_panel((!is_open).then_some(PanelTab::Settings)));
     html! {
         <section class="toolbar" aria-label={tr!("Main settings")}>
             if is_playground {
@@ -72,7 +73,7 @@ fn Modes(props: &AppProps) -> Html {
             .and_then(|(results, _)| results[mode as usize]);
         html! {
             <label>
-                <input type="radio" name="mode" checked={mode == chosen} title={result.map(|result| result.sentence())} onclick={app.does(move |app| app.click(Click::Mode(mode)))}/>
+                <input type="radio" name="mode" checked={mode == chosen} title={result.map(|result| result.sentence())} onclick={app.callback(move |app| app.click(Click::Mode(mode)))}/>
                 <span>
                     { mode.name() }
                     if let Some(result) = result { <small class={result.look().0} aria-hidden="true">{ format!("{} {} ", result.look().1, result.word()) }<i>{ wait_words(result.wait_us) }</i></small> }
@@ -84,19 +85,19 @@ fn Modes(props: &AppProps) -> Html {
 }
 
 fn dials(app: &AppContext, setup: Setup) -> Html {
-    let slider = |dial: Parameter| {
-        let [first, now, last] = setup.places(dial).map(|place| place.to_string());
+    let slider = |parameter: Parameter| {
+        let [first, now, last] = setup.slider_range(parameter).map(|place| place.to_string());
         let app = app.clone();
         let oninput = Callback::from(move |event: InputEvent| {
             if let Some(place) = platform::changed(&event) {
-                app.click(Click::Slide(dial, place));
+                app.click(Click::Slide(parameter, place));
             }
         });
         html! {
-            <label class="dial" title={dial.meaning()}>
-                <span>{ dial.name() }</span>
-                <b aria-hidden="true">{ setup.written(dial) }</b>
-                <input type="range" min={first} max={last} value={now} aria-valuetext={setup.written(dial)} {oninput}/>
+            <label class="dial" title={parameter.meaning()}>
+                <span>{ parameter.name() }</span>
+                <b aria-hidden="true">{ setup.written(parameter) }</b>
+                <input type="range" min={first} max={last} value={now} aria-valuetext={setup.written(parameter)} {oninput}/>
             </label>
         }
     };
@@ -119,7 +120,7 @@ fn what_if(app: &AppContext) -> Html {
         Callback::from(
             move |event: Event| match platform::changed::<usize>(&event) {
                 Some(place) => play(&app, PlaygroundScene::NAMED[place].1),
-                None => app.show_picture(RunPicture::AllModes),
+                None => app.dispatch(Intent::Picture(RunPicture::AllModes)),
             },
         )
     };
@@ -128,7 +129,7 @@ fn what_if(app: &AppContext) -> Html {
         <div class="what-if" role="group" aria-labelledby="what-if">
             <b id="what-if">{ tr!("What if") }</b>
             for scene in SITUATIONS.into_iter().chain(of_lamp) {
-                <button type="button" aria-pressed={(chosen == Some(scene)).to_string()} onclick={app.does(move |app| play(app, scene))}>{ scene_name(scene) }</button>
+                <button type="button" aria-pressed={(chosen == Some(scene)).to_string()} onclick={app.callback(move |app| play(app, scene))}>{ scene_name(scene) }</button>
             }
             <select aria-labelledby="what-if" {onchange}>
                 for scene in SITUATIONS.into_iter().chain(of_lamp) {

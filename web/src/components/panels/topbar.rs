@@ -9,13 +9,13 @@ use yew::prelude::*;
 use crate::app::catalogue;
 use crate::app::context::{AppContext, AppProps};
 use crate::app::language::LanguageChoice;
-use crate::app::store::Open;
 use crate::app::stories;
 use crate::components::panels::places::{self, Link};
 use crate::components::stage::caption::language_of;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
 use crate::platform::listeners::use_listener;
+use controls::store::Open;
 
 /// The properties of the top of the page.
 #[derive(Properties)]
@@ -26,7 +26,7 @@ pub struct Props {
 
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
-        self.app.is_of_same_intent(&other.app)
+        self.app.has_same_state(&other.app)
     }
 }
 
@@ -60,16 +60,16 @@ fn Ways(props: &AppProps) -> Html {
     });
     // This is read again for each drawing, because a link can change the theme too.
     let dark = platform::is_dark();
-    let redraw = use_force_update();
+    let chosen = use_state(|| dark).setter();
     let ontheme = Callback::from(move |_: MouseEvent| {
         platform::set_dark(!dark);
-        redraw.force_update();
+        chosen.set(!dark);
     });
     let ontoggle = {
         let is_open = is_open.clone();
         Callback::from(move |_: MouseEvent| is_open.set(!*is_open))
     };
-    let shows = |open: Open| app.does(move |app| app.show(open));
+    let shows = |open: Open| app.callback(move |app| app.show(open));
     let pressed = |is_on: bool| if is_on { "true" } else { "false" };
     let here = place_of(app);
     let is_puzzle = here == Some(places::PUZZLES);
@@ -99,7 +99,8 @@ fn Ways(props: &AppProps) -> Html {
         }
     };
     let other = |link: Link| html! { <a href={link.address}>{ label(link) }</a> };
-    let title = title(&app.store().scenario.title);
+    let store = app.store();
+    let title = title(&store.scenario.title);
     let is_there = |link: &Link| link.address.starts_with('#') || !is_one_file();
     html! {
         <nav class={classes!("ways", is_open.then_some("open"))} aria-label={tr!(context: "this web site", "Site")}>
@@ -112,10 +113,10 @@ fn Ways(props: &AppProps) -> Html {
                 <button type="button" class="share-it" aria-haspopup="dialog" onclick={shows(Open::Share)}>{ tr!(context: "button", "Share") }</button>
                 <div class="other-ways">
                     if !is_puzzle {
-                        <button type="button" aria-pressed={pressed(app.store().beside.is_some())} onclick={app.does(AppContext::toggle_comparing)}>{ tr!("Side by side") }</button>
+                        <button type="button" aria-pressed={pressed(app.store().beside.is_some())} onclick={app.callback(AppContext::toggle_comparing)}>{ tr!("Side by side") }</button>
                     }
                     if !app.is_choosing() && !is_puzzle {
-                        <button type="button" class="to-lecture" onclick={app.does(AppContext::toggle_lecture)}>{ tr!(context: "view for a projector", "Lecture") }</button>
+                        <button type="button" class="to-lecture" onclick={app.callback(AppContext::toggle_lecture)}>{ tr!(context: "view for a projector", "Lecture") }</button>
                     }
                     <>{ for places::OTHERS.into_iter().filter(is_there).map(other) }</>
                     <button type="button" class="keys" aria-haspopup="dialog" onclick={shows(Open::Keys)}>{ tr!(context: "the help of the page", "Help") }</button>

@@ -8,10 +8,10 @@ use crate::app::context::AppContext;
 
 /// Why the run is over, and the verdict on its promises. For two runs, the verdict on each so far.
 pub fn ended(app: &AppContext) -> Html {
-    let player = app.player();
-    let end = player.over().map(over);
+    let simulation = app.run();
+    let end = simulation.over().map(over);
     let first = app.with(|run, _| scene::verdict_words(run));
-    match player.with_beside(|run, _| scene::verdict_words(run)) {
+    match simulation.with_beside(|run, _| scene::verdict_words(run)) {
         None => html! { <span>{ end }{ " " }{ first }</span> },
         Some(second) => {
             html! { <span>{ end }<b>{ " " }{ tr!("First run:") }{ " " }</b>{ first }<b>{ " " }{ tr!("Second run:") }{ " " }</b>{ second }</span> }

@@ -11,11 +11,11 @@ use crate::workers::fixes::use_runner;
 #[component]
 pub fn Luck(props: &AppProps) -> Html {
     let (app, runner) = (props.app.clone(), use_runner());
-    use_effect(move || {
-        let (store, player) = (app.store(), app.player());
+    let update = app.run_callback(move |app, ()| {
+        let (store, run) = (app.store(), app.run());
         let scenario = &store.scenario;
         runner.keep_to(scenario, store.seed);
-        if !player.cached().may_be_luck() {
+        if !run.cached().may_be_luck() {
             return;
         }
         let found = runner.look(|job: &Job<Attempt>| {
@@ -24,14 +24,18 @@ pub fn Luck(props: &AppProps) -> Html {
             is_it.then(|| is_done.then(|| job.work().sample().clone()))
         });
         match found.flatten() {
-            Some(Some(others)) => player.tell_luck(others),
+            Some(Some(others)) => {
+                run.cached_mut().tell_luck(others);
+                app.player().changed();
+            }
             // A visitor who drags a slider makes many runs that nobody watches.
-            None if store.playback.is_playing() || player.over().is_some() => {
-                let attempt = player.cached().luck_attempt(scenario);
+            None if store.playback.is_playing() || run.over().is_some() => {
+                let attempt = run.cached().luck_attempt(scenario);
                 runner.start(Job::new(scenario, store.seed, attempt));
             }
             _ => {}
         }
     });
+    use_effect(move || update.emit(()));
     Html::default()
 }

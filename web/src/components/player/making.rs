@@ -26,7 +26,7 @@ pub fn Making(props: &AppProps) -> Html {
     }
     let stop = {
         let made = made.setter();
-        app.does(move |app: &AppContext| {
+        app.callback(move |app: &AppContext| {
             app.player().stop_making();
             made.set(None);
         })

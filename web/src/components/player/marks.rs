@@ -9,18 +9,18 @@ use scene::timeline::Strip;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::store::PanelTab;
 use crate::paint::number;
+use controls::store::PanelTab;
 
 /// The least distance between two marks of violations, in pixels.
 const APART: f64 = 13.0;
 
 /// The marks of a context's run, and of the one beside it. The strip's margins only have room for the important ones.
 pub fn marks(app: &AppContext, strip: &Strip) -> Html {
-    let mut marks = marks::marks(app.player(), &app.store().branches, shows_all(app));
+    let mut marks = marks::marks(&app.run(), app.store().branches.forks(), shows_all(app));
     marks.retain(|mark| !app.is_exam || mark.shape != MarkShape::Broken);
     let mut last = (f64::MIN, false);
-    let drawn = app.player().with_pacing(|pacing| {
+    let drawn = app.run().with_pacing(|pacing| {
         let drawn = marks.iter().filter_map(|each| {
             let x = strip.scale.x(pacing, SimTime(each.at_us));
             let is_in_window = (strip.left..=strip.right).contains(&x);
@@ -50,7 +50,7 @@ fn mark(mark: &Mark, x: f64, app: &AppContext) -> Html {
     let at = SimTime(mark.at_us);
     html! {
         <svg x={number(x)} y={mark.below.then_some("100%")} overflow="visible">
-            <g class={mark.below.then_some("below")} onclick={app.does(move |app| app.wait_at(at))}>
+            <g class={mark.below.then_some("below")} onclick={app.run_callback(move |app, _| app.wait_at(at))}>
                 <title>{ &mark.words }</title>
                 <path class="hit" d={mark.shape.hit()}/>
                 <path {class} {d}/>

@@ -16,10 +16,10 @@ use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::store::{PanelTab, Stopped};
 use crate::app::stories;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
+use controls::store::{PanelTab, Stopped};
 use timeline::Timeline;
 use tools::PlayerTools;
 
@@ -33,8 +33,8 @@ const AGAIN: &str = "M7 1a6 6 0 1 0 6 6h-2.2A3.8 3.8 0 1 1 7 3.2V6l4.4-3.6L7-1z"
 /// The player of a context.
 pub fn transport(app: &AppContext) -> Html {
     let store = app.store();
-    let player = app.player();
-    let (now, length_us) = (player.now(), player.length_us());
+    let simulation = &app.run();
+    let (now, length_us) = (simulation.now(), simulation.length_us());
     // The keys move in equal steps of model time, which is what a screen reader says.
     let place_us = length_us.div_ceil(PLACES).max(1);
     let on_scrub = {
@@ -48,10 +48,10 @@ pub fn transport(app: &AppContext) -> Html {
     let (play, picture) = match (
         store.is_going(),
         store.playback.stopped(),
-        player.over().is_some(),
+        simulation.over().is_some(),
     ) {
         (true, _, _) => (tr!(context: "button of the player", "Pause"), PAUSE),
-        _ if let Some(playground) = store.playground().filter(|_| is_at_result(player)) => {
+        _ if let Some(playground) = store.playground().filter(|_| is_at_result(simulation)) => {
             if playground.next_scene().is_some() {
                 (tr!(context: "button of the player", "Go on"), PLAY)
             } else {
@@ -71,12 +71,12 @@ pub fn transport(app: &AppContext) -> Html {
     };
     html! {
         <div {class} role="group" aria-label={tr!(context: "the controls that play a run", "Player")}>
-            <button type="button" class="primary play" onclick={app.does(AppContext::toggle)}>
+            <button type="button" class="primary play" onclick={app.callback(AppContext::toggle)}>
                 <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={picture} fill="currentColor"/></svg>
                 <span>{ play }</span>
             </button>
             if store.is_playground() {
-                <button type="button" class="again" title={tr!("Play the same write and read again")} onclick={app.does(|app| app.click(Click::Again))}>
+                <button type="button" class="again" title={tr!("Play the same write and read again")} onclick={app.callback(|app| app.click(Click::Again))}>
                     <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={AGAIN} fill="currentColor"/></svg>
                     <span>{ tr!(context: "button of the player", "Again") }</span>
                 </button>

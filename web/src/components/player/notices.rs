@@ -5,11 +5,11 @@ use yew::prelude::*;
 
 use crate::app::context::AppContext;
 use crate::app::progress::{self, Onward};
-use crate::app::store::{PanelTab, Stopped};
 use crate::app::stories;
 use crate::components::player::ended::ended;
 use crate::components::player::making::Making;
 use crate::platform;
+use controls::store::{PanelTab, Stopped};
 
 /// The notices that hold at the cursor. Usually there are none.
 pub fn notices(app: &AppContext) -> Html {
@@ -30,7 +30,7 @@ pub fn notices(app: &AppContext) -> Html {
             if let Some(notice) = &store.notice { <span class="notice-words">{ notice }</span> }
             if store.branches.parent().is_some() && store.beside.is_none() && store.panel != Some(PanelTab::Settings) {
                 <button type="button" class="link" onclick={undo}>{ tr!("Undo your last change") }</button>
-                <button type="button" class="link" onclick={app.does(AppContext::compare_with_parent)}>{ tr!("Compare with the previous run") }</button>
+                <button type="button" class="link" onclick={app.callback(AppContext::compare_with_parent)}>{ tr!("Compare with the previous run") }</button>
             }
             if progress::is_at_end(app) && !stories::is_small() { <Onward app={app.clone()}/> }
         </div>
@@ -39,13 +39,13 @@ pub fn notices(app: &AppContext) -> Html {
 
 /// Why the run has stopped, if the caption does not say it.
 fn status(app: &AppContext) -> Html {
-    let (store, player) = (app.store(), app.player());
-    if store.playback.stopped() == Some(Stopped::Violation) && player.is_pair() {
+    let (store, simulation) = (app.store(), &app.run());
+    if store.playback.stopped() == Some(Stopped::Violation) && simulation.is_pair() {
         return html! { <strong class="paused-note">{ tr!("Paused: a promise was broken.") }</strong> };
     }
     // The narration already says how the story ended.
     let is_said = app.with(|run, index| !index.captions.is_empty() || scene::is_told(run, index));
-    match player.over().is_some() && !is_said {
+    match simulation.over().is_some() && !is_said {
         true => ended(app),
         false => Html::default(),
     }

@@ -25,8 +25,9 @@ pub fn Timeline(props: &AppProps) -> Html {
     let area = use_node_ref();
     let size = use_size(&area, |_| ());
     let kept = use_mut_ref(KeptStrip::default);
-    let redraw = use_force_update();
-    let now = app.player().now();
+    let is_dragged = use_state_eq(|| false);
+    kept.borrow_mut().is_dragged = *is_dragged;
+    let now = app.run().now();
     let strip = kept.borrow_mut().at(StripBasis::of(app, size), now);
     let class = classes!(
         "strip",
@@ -34,24 +35,22 @@ pub fn Timeline(props: &AppProps) -> Html {
     );
     let on_pointer = |is_press: bool| {
         let (app, area, kept) = (app.clone(), area.clone(), kept.clone());
+        let is_dragged = is_dragged.setter();
         Callback::from(move |event: PointerEvent| {
             let area = area.cast::<HtmlElement>();
             if let Some(x) = area.and_then(|area| dragged_to(&area, &event, is_press)) {
-                kept.borrow_mut().is_dragged = true;
+                is_dragged.set(true);
                 let strip = kept.borrow().strip.clone();
-                let at = app.player().with_pacing(|it| strip.scale.moment(it, x));
+                let at = app.run().with_pacing(|it| strip.scale.moment(it, x));
                 app.seek(at);
             }
         })
     };
     let on_release = {
-        let kept = kept.clone();
-        Callback::from(move |_: PointerEvent| {
-            kept.borrow_mut().is_dragged = false;
-            redraw.force_update();
-        })
+        let is_dragged = is_dragged.setter();
+        Callback::from(move |_: PointerEvent| is_dragged.set(false))
     };
-    let place = app.player().with_pacing(|it| strip.scale.x(it, now));
+    let place = app.run().with_pacing(|it| strip.scale.x(it, now));
     let (x, future) = (number(place), place.max(strip.left));
     html! {
         <div {class}
@@ -100,35 +99,36 @@ struct StripBasis {
 
 impl StripBasis {
     fn of(app: &AppContext, size: (f64, f64)) -> Self {
-        let episode = app
-            .player()
-            .episode()
-            .filter(|_| app.player().cached().compared_names.is_some());
+        let episode = app.run().episode().filter(|_| {
+            app.run()
+                .baseline()
+                .is_some_and(|baseline| baseline.labels.is_some())
+        });
         StripBasis {
             app: app.clone(),
             size,
-            markers: app.player().markers(),
+            markers: app.run().markers(),
             compares: episode
-                .is_some_and(|episode| episode.holds(app.player().now()) && episode.is_brief()),
+                .is_some_and(|episode| episode.holds(app.run().now()) && episode.is_brief()),
         }
     }
 
     fn is_like(&self, other: &Self) -> bool {
         let mut markers = self.markers.iter().zip(&other.markers);
-        self.app.is_of_same_intent(&other.app)
+        self.app.has_same_state(&other.app)
             && (self.size, self.markers.len()) == (other.size, other.markers.len())
             && self.compares == other.compares
             && markers.all(|(one, other)| Rc::ptr_eq(one, other))
     }
 
     fn strip(&self, cursor: SimTime) -> Rc<Strip> {
-        let (app, player) = (&self.app, self.app.player());
-        let end = SimTime(player.length_us());
+        let (app, simulation) = (&self.app, &self.app.run());
+        let end = SimTime(simulation.length_us());
         let is_shown = |run: &dyn Run, violation: &AnyViolation| {
             !app.is_exam && (shows_all(app) || scene::is_about(run, violation.promise))
         };
-        let strip = player.with_pacing(|pacing| {
-            let cached = player.cached();
+        let strip = simulation.with_pacing(|pacing| {
+            let cached = simulation.cached();
             let own = (cached.run.as_ref(), &cached.index);
             let source = StripSource {
                 runs: &[own],
@@ -137,20 +137,23 @@ impl StripBasis {
                 is_shown: &is_shown,
             };
             let before_and_after = || {
-                let (episode, earlier) =
-                    (cached.episode.filter(|_| self.compares)?, cached.earlier()?);
+                let (episode, baseline) = (
+                    cached.episode.filter(|_| self.compares)?,
+                    simulation.baseline()?,
+                );
+                let earlier = baseline.cached.borrow();
                 let runs = &[own, (earlier.run.as_ref(), &earlier.index)];
                 let ops = [episode.write, episode.read?];
                 Strip::before_and_after(
                     &StripSource { runs, ..source },
                     ops,
-                    cached.compared_names?,
+                    baseline.labels?,
                     cursor,
                     self.size,
                 )
             };
             let side_by_side = || {
-                player.with_beside(|other, index| {
+                simulation.with_beside(|other, index| {
                     Strip::around(
                         &StripSource {
                             runs: &[own, (other, index)],

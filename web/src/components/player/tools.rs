@@ -1,6 +1,7 @@
 //! The player's other controls: the switch between stage and diagram, and a button that opens speed and steps.
 
 use controls::playback::speed::Speed;
+use controls::store::Intent;
 use replication::primitives::time::SimTime;
 use text::tr;
 use web_sys::Element;
@@ -9,9 +10,9 @@ use yew::prelude::*;
 use super::{idle, shows_tools};
 use crate::app::context::{AppContext, AppProps};
 use crate::app::flow::waits;
-use crate::app::store::RunPicture;
 use crate::app::stories;
 use crate::platform;
+use controls::store::RunPicture;
 
 /// Everything in the player but the main button and the time line.
 #[component]
@@ -74,8 +75,8 @@ pub fn PlayerTools(props: &AppProps) -> Html {
 fn switch(app: &AppContext, then: Callback<()>) -> Html {
     let side = |subject: RunPicture, name: &'static str| {
         let then = then.clone();
-        let onclick = app.does(move |app| {
-            app.show_picture(subject);
+        let onclick = app.callback(move |app| {
+            app.dispatch(Intent::Picture(subject));
             then.emit(());
         });
         let is_chosen = app.store().picture == subject;
@@ -91,17 +92,17 @@ fn switch(app: &AppContext, then: Callback<()>) -> Html {
 }
 
 fn steps(app: &AppContext) -> Html {
-    let player = app.player();
-    let at_start = player.now() == SimTime::ZERO;
-    let mut broken = player.each(|run, _| !run.all_violations().is_empty());
+    let simulation = app.run();
+    let at_start = simulation.now() == SimTime::ZERO;
+    let mut broken = simulation.each(|run, _| !run.all_violations().is_empty());
     html! {
         <>
-            <button type="button" class="icon to-start" aria-label={tr!("To the start")} title={tr!("To the start")} aria-disabled={idle(player.now() == app.start())} onclick={app.does(AppContext::restart)}>{ "|◂" }</button>
-            <button type="button" aria-disabled={idle(at_start)} onclick={app.does(AppContext::step_back)}>{ tr!(context: "button of the player", "◂ step") }</button>
-            <button type="button" aria-disabled={idle(player.over().is_some())} onclick={app.does(AppContext::step)}>{ tr!(context: "button of the player", "step ▸") }</button>
+            <button type="button" class="icon to-start" aria-label={tr!("To the start")} title={tr!("To the start")} aria-disabled={idle(simulation.now() == app.start())} onclick={app.callback(AppContext::restart)}>{ "|◂" }</button>
+            <button type="button" aria-disabled={idle(at_start)} onclick={app.callback(AppContext::step_back)}>{ tr!(context: "button of the player", "◂ step") }</button>
+            <button type="button" aria-disabled={idle(simulation.over().is_some())} onclick={app.callback(AppContext::step)}>{ tr!(context: "button of the player", "step ▸") }</button>
             if broken.any(|is_broken| is_broken) {
-                <button type="button" class="icon" aria-label={tr!("Previous broken promise")} title={tr!("Previous broken promise (Shift+N)")} aria-disabled={idle(player.violation_behind().is_none())} onclick={app.does(AppContext::previous_violation)}>{ "◂ ✗" }</button>
-                <button type="button" class="icon" aria-label={tr!("Next broken promise")} title={tr!("Next broken promise (N)")} aria-disabled={idle(player.is_known() && player.violation_ahead().is_none())} onclick={app.does(AppContext::next_violation)}>{ "✗ ▸" }</button>
+                <button type="button" class="icon" aria-label={tr!("Previous broken promise")} title={tr!("Previous broken promise (Shift+N)")} aria-disabled={idle(simulation.violation_behind().is_none())} onclick={app.callback(AppContext::previous_violation)}>{ "◂ ✗" }</button>
+                <button type="button" class="icon" aria-label={tr!("Next broken promise")} title={tr!("Next broken promise (N)")} aria-disabled={idle(simulation.is_known() && simulation.violation_ahead().is_none())} onclick={app.callback(AppContext::next_violation)}>{ "✗ ▸" }</button>
             }
         </>
     }

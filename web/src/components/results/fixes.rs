@@ -1,7 +1,5 @@
 //! The tab “Fixes”: the changes that keep a broken promise, and those that only sound right.
 
-use std::sync::Arc;
-
 use controls::fix_list::{FixGroup, InForce};
 use controls::playback::violations::told_or_coming;
 use controls::searches::fixes::{Job, WorkProgress};
@@ -20,14 +18,17 @@ use crate::platform;
 pub fn FixesTab(props: &Turning) -> Html {
     let app = &use_turns(&props.app, props.part);
     let store = app.store();
-    // While the scenario is kept here, no other one can have its address.
-    let run = (Arc::as_ptr(&store.scenario), store.seed);
-    let search = app.found(|job| (Arc::as_ptr(job.subject().0), job.work().promise_id()));
-    let in_force = use_memo((run, search), |_| {
-        let in_force = app.found(|job| job.in_force(store)).flatten();
-        (in_force, Arc::clone(&store.scenario))
+    let run = store.generation;
+    let search = app.found(|job| {
+        (
+            job.is_about(&store.scenario, store.seed),
+            job.work().promise_id(),
+        )
     });
-    let listed = in_force.0.zip(search.map(|(_, promise)| promise));
+    let in_force = use_memo((run, search), |_| {
+        app.found(|job| job.in_force(&store)).flatten()
+    });
+    let listed = in_force.zip(search.map(|(_, promise)| promise));
     let is_new = use_mut_ref(|| true).replace(false);
     let wanted = wanted(app, listed, is_new);
     // In an exercise, a fix is the answer. So the visitor has to ask for it.
@@ -57,7 +58,7 @@ pub fn FixesTab(props: &Turning) -> Html {
                 { question(promise) }
                 if is_exercise {
                     <p>{ tr!("This gives the answer to the exercise away.") }</p>
-                    <button type="button" onclick={app.does(move |app| { platform::focus_on(".inspector-body"); app.search(promise); })}>{ tr!("Look for a fix") }</button>
+                    <button type="button" onclick={app.run_callback(move |app, _| { platform::focus_on(".inspector-body"); app.search(promise); })}>{ tr!("Look for a fix") }</button>
                 }
             </>
         },
@@ -65,7 +66,7 @@ pub fn FixesTab(props: &Turning) -> Html {
             let list = app.found(|job| list(app, job, in_force));
             html! { <>{ question(promise) }{ list.unwrap_or_default() }</> }
         }
-        (None, None) if app.player().is_known() => {
+        (None, None) if app.run().is_known() => {
             html! { <h2>{ tr!("No promise breaks in this run.") }</h2> }
         }
         (None, None) => html! { <h2>{ tr!("No promise is broken so far.") }</h2> },
@@ -161,7 +162,7 @@ fn fix(app: &AppContext, row: &FixRow, is_applied: bool) -> Html {
         ),
         false => (tr!(context: "button: try a fix", "Try"), None),
     };
-    let onclick = app.does(move |app| app.try_fix((!is_applied).then_some(number)));
+    let onclick = app.run_callback(move |app, _| app.try_fix((!is_applied).then_some(number)));
     html! {
         <li key={number} class={classes!("fix", class, is_applied.then_some("applied"))}>
             <span class="sign" aria-hidden="true">{ sign }</span>
@@ -182,7 +183,7 @@ fn fix(app: &AppContext, row: &FixRow, is_applied: bool) -> Html {
 /// What theory says, what happened, and all measurements.
 fn details(app: &AppContext, row: &FixRow) -> Html {
     let (number, helps) = (row.number, row.finding <= Finding::Unproven);
-    let beside = app.does(move |app| app.compare_fix(number));
+    let beside = app.run_callback(move |app, _| app.compare_fix(number));
     html! {
         <div class="more">
             <p>{ &row.why }</p>

@@ -1,10 +1,8 @@
 //! What paper shows of a figure that nobody has played: its key moment, with its words.
 
-use std::sync::Arc;
-
 use controls::links::address::{StorySource, listed_key_moment};
+use controls::playback::simulation::Simulation;
 use controls::playback::violations::moment_of;
-use controls::playback::watched::Watched;
 use controls::playground;
 use controls::writing::still_of;
 use replication::primitives::time::SimTime;
@@ -15,9 +13,8 @@ use scene::own_violation;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, Turning, use_turns};
-use crate::app::player::open;
-use crate::app::store::RunPicture;
 use crate::app::{language, links, stories};
+use controls::store::RunPicture;
 
 /// The size of one of two runs side by side.
 const HALF: (u32, u32) = (420, 420);
@@ -27,16 +24,12 @@ const HALF: (u32, u32) = (420, 420);
 pub fn PrintedStill(props: &Turning) -> Html {
     let app = &use_turns(&props.app, props.part);
     let store = app.store();
-    let is_unplayed = app.player().now() == app.start()
+    let is_unplayed = app.run().now() == app.start()
         && !store.is_going()
         && store.picture != RunPicture::AllModes;
     let shown = is_unplayed.then(|| {
         // A changed story gets its words only when it is known to its end.
-        let run = (
-            Arc::as_ptr(&store.scenario) as usize,
-            store.seed,
-            app.player().is_known(),
-        );
+        let run = (store.generation, app.run().is_known());
         (
             run,
             store.picture,
@@ -52,7 +45,7 @@ fn draw(app: &AppContext) -> Html {
     let store = app.store();
     let mut still = app.with(Still::again);
     let round = store.is_playground().then(|| at_result(app));
-    let at = (round.as_ref().map(Watched::now))
+    let at = (round.as_ref().map(Simulation::now))
         .or_else(|| chosen_moment(app))
         .or_else(|| Some(moment_of(still.run(), own_violation(still.run())?)))
         .unwrap_or(still.run().now());
@@ -86,8 +79,8 @@ fn draw(app: &AppContext) -> Html {
 }
 
 /// The playground's round once more, with its cursor at the result.
-fn at_result(app: &AppContext) -> Watched {
-    let round = Watched::of(open(Arc::clone(&app.store().scenario), app.store().seed));
+fn at_result(app: &AppContext) -> Simulation {
+    let round = Simulation::of(app.store().simulate(&app.run().scenario, app.run().seed));
     round.seek(SimTime(u64::MAX));
     if let Some(episode) = round.episode() {
         round.seek(episode.end);

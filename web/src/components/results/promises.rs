@@ -52,7 +52,7 @@ pub(super) fn promises(
 
 fn broken(app: &AppContext, row: &PromiseRow) -> Html {
     let promise = row.promise;
-    let onclick = app.does(move |app| app.show_promise(promise));
+    let onclick = app.callback(move |app| app.show_promise(promise));
     html! {
         <button key={promise.name()} type="button" class={class_of(row)} title={format!("{}\n{}", tr(promise.meaning()), row.note)} {onclick}>
             { name(row) }

@@ -1,11 +1,8 @@
 //! One violation: its promise, its diagram and its steps.
 
-use std::sync::Arc;
-
 use controls::playback::cached_run::Known;
 use controls::playback::violations::{cases_beside, moment_of};
 use replication::promise::{AnyViolation, DETAILS_MAX};
-use replication::scenario::Scenario;
 use scene::Walkthrough;
 use scene::quantity::moment;
 use text::tr;
@@ -16,14 +13,14 @@ use crate::components::dialogs::terms::Prose;
 use crate::components::results::why::folded;
 use crate::paint::{number, shapes};
 use crate::platform;
+use controls::store::Generation;
 
 /// While time runs, a violation is told for at least this long, in milliseconds, unless time stops at another one.
 const READ_MS: f64 = 10_000.0;
 
 /// The violation that the tab tells.
 pub(super) struct ToldCase {
-    scenario: Arc<Scenario>,
-    seed: u64,
+    generation: Generation,
     /// Its number in its run.
     number: usize,
     /// How much of the run was known. A late message may be in the rest.
@@ -37,12 +34,12 @@ impl ToldCase {
     /// The violation to tell now, after `last`.
     pub fn after(last: Option<ToldCase>, app: &AppContext) -> Option<ToldCase> {
         let (store, told) = (app.store(), app.current_violation());
-        let known = app.player().cached().known();
+        let known = app.run().cached().known();
         let stays = |last: &ToldCase| {
             let is_read = store.is_going()
                 && app.focus().is_none()
                 && platform::now_ms() < last.since_ms + READ_MS;
-            last.is_here(app)
+            last.generation == store.generation
                 && if told == Some(last.number) {
                     last.known == known || store.playback.is_playing()
                 } else {
@@ -54,8 +51,7 @@ impl ToldCase {
             Some(app.with(|run, index| {
                 let violation = run.all_violations()[number].clone();
                 ToldCase {
-                    scenario: Arc::clone(&store.scenario),
-                    seed: store.seed,
+                    generation: store.generation,
                     number,
                     known,
                     since_ms: platform::now_ms(),
@@ -64,15 +60,6 @@ impl ToldCase {
                 }
             }))
         })
-    }
-
-    /// Whether it is a violation of the current run.
-    fn is_here(&self, app: &AppContext) -> bool {
-        let store = app.store();
-        let is_it = |it: &AnyViolation| it.at == self.violation.at;
-        Arc::ptr_eq(&self.scenario, &store.scenario)
-            && self.seed == store.seed
-            && app.with(|run, _| run.all_violations().get(self.number).is_some_and(is_it))
     }
 }
 
@@ -108,7 +95,7 @@ fn cases(app: &AppContext, number: usize) -> Html {
         let Some(to) = to else {
             return Html::default();
         };
-        let onclick = app.does(move |app| {
+        let onclick = app.run_callback(move |app, _| {
             // At the first or the last case, this button disappears.
             let (earlier, later) = app.with(|run, _| cases_beside(run, to));
             if (if to < number { earlier } else { later }).is_none() {
@@ -121,7 +108,7 @@ fn cases(app: &AppContext, number: usize) -> Html {
     html! {
         <>
             { way(earlier, "earlier", tr!("Earlier case"), "‹") }
-            <button type="button" class="link at" title={tr!("Go to that moment")} onclick={app.does(move |app| app.show_violation(number))}>{ tr!(context: "a moment", "at {time}", time = moment(at.0)) }</button>
+            <button type="button" class="link at" title={tr!("Go to that moment")} onclick={app.run_callback(move |app, _| app.show_violation(number))}>{ tr!(context: "a moment", "at {time}", time = moment(at.0)) }</button>
             { way(later, "later", tr!("Later case"), "›") }
         </>
     }
@@ -133,7 +120,7 @@ pub(super) fn exactly(app: &AppContext, case: &ToldCase) -> Html {
     let count = app.with(|run, _| run.verdict_of(violation.promise).violations);
     let content = html! {
         <>
-            if case.is_here(app) { <p>{ app.with(|run, index| scene::plain_words(run, index, violation)) }</p> }
+            <p>{ app.with(|run, index| scene::plain_words(run, index, violation)) }</p>
             <p>{ &violation.sentence }</p>
             if count > DETAILS_MAX {
                 <p>{ tr!("If a promise has broken {DETAILS_MAX} times, only one case in each second gets a mark. All are counted.") }</p>

@@ -40,7 +40,7 @@ pub fn Why(props: &Turning) -> Html {
     }
     let (case, verdicts) = &*shown;
     html! {
-        <div class="results" data-at-us={app.player().now().0.to_string()}>
+        <div class="results" data-at-us={app.run().now().0.to_string()}>
             if let Some(case) = case {
                 { violation(app, case) }
             } else {
@@ -126,7 +126,8 @@ fn backups(app: &AppContext) -> Html {
 
 /// What the story is about. A changed run has no story, so this is the story of the first run.
 fn summary(app: &AppContext) -> Html {
-    let story = story_text(&app.store().branches.first().scenario.story);
+    let store = app.store();
+    let story = story_text(&store.branches.first().scenario.story);
     let whose = match app.store().scenario.story.is_empty() {
         true => tr!("The original story"),
         false => tr!("This story"),

@@ -14,29 +14,26 @@ use crate::platform;
 pub fn Announce(props: &Turning) -> Html {
     let app = &use_turns(&props.app, props.part);
     let announcer = use_mut_ref(Announcer::default);
-    let over = app.player().over();
+    let over = app.run().over();
     let words = app.with_lit(|run, index, lit| {
         let situation = Situation {
-            store: app.store(),
+            store: &app.store(),
             run,
             index,
             lit,
             over,
             now_ms: platform::now_ms(),
         };
-        let beside = || {
-            app.player()
-                .with_beside(|run, _| second_run_violation(run))?
-        };
+        let beside = || app.run().with_beside(|run, _| second_run_violation(run))?;
         let words = announcer.borrow_mut().words(&situation, beside);
         if app
-            .player()
+            .run()
             .episode()
             .is_none_or(|episode| episode.end != run.now())
         {
             return words;
         }
-        let Caption { headline, text } = playground::caption(app.player(), lit);
+        let Caption { headline, text } = playground::caption(&app.run(), lit);
         sentences(&[
             words,
             headline,

@@ -13,20 +13,23 @@ use crate::app::context::AppContext;
 use crate::paint::shapes;
 use crate::platform;
 use crate::platform::listeners::use_listener;
+use scene::stage::Press;
 
 /// The buttons of a stage.
-#[derive(Properties)]
+#[derive(PartialEq, Properties)]
 pub struct Props {
-    /// The context.
-    pub app: AppContext,
+    /// Called when one is pressed.
+    pub on_press: Callback<Press>,
     /// The buttons, with their places.
     pub buttons: Vec<Button>,
 }
 
-/// Equal if the buttons look the same, as they do at most moments.
-impl PartialEq for Props {
-    fn eq(&self, other: &Self) -> bool {
-        self.app.player() == other.app.player() && self.buttons == other.buttons
+/// Does what a button says.
+pub fn press(app: &AppContext, press: Press) {
+    app.act(app.with(|run, _| one_click::entry(run, press)));
+    app.close();
+    if !app.store().is_playground() {
+        app.play();
     }
 }
 
@@ -48,16 +51,10 @@ pub fn Buttons(props: &Props) -> Html {
         });
     }
     let button = |button: &Button| {
-        let (app, press, is_blind) = (props.app.clone(), button.press, is_blind.clone());
+        let (on_press, press, is_blind) = (props.on_press.clone(), button.press, is_blind.clone());
         let pressed = Callback::from(move |()| {
-            if is_blind.take() {
-                return;
-            }
-            let entry = app.with(|run, _| one_click::entry(run, press));
-            app.act_all(&[entry]);
-            app.close();
-            if !app.store().is_playground() {
-                app.play();
+            if !is_blind.take() {
+                on_press.emit(press);
             }
         });
         // Without keys, a button keeps its element, and so the focus, when "Crash" turns into "Restart".

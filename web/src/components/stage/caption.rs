@@ -10,9 +10,9 @@ use yew::prelude::*;
 
 use crate::app::context::AppContext;
 use crate::app::language;
-use crate::app::store::RunPicture;
 use crate::components::dialogs::terms::Prose;
 use crate::platform;
+use controls::store::RunPicture;
 
 /// The caption of a story or of the playground: a headline, and one or two more sentences.
 pub fn caption(app: &AppContext) -> Html {
@@ -40,10 +40,10 @@ pub fn caption(app: &AppContext) -> Html {
             [None, None],
         );
     }
-    let mut caption = app.with_lit(|_, _, lit| playground::caption(app.player(), lit));
+    let mut caption = app.with_lit(|_, _, lit| playground::caption(&app.run(), lit));
     // The playground has no row for notices, such as what a lamp has changed. They take the place of the rule, but not of a cause.
     let notice = store.notice.as_deref().unwrap_or_default();
-    if let Some(playground) = store.playground().filter(|_| is_at_result(app.player())) {
+    if let Some(playground) = store.playground().filter(|_| is_at_result(&app.run())) {
         let hint = app
             .with(|run, _| playground.replay_hint(run))
             .unwrap_or_default();
@@ -56,7 +56,8 @@ pub fn caption(app: &AppContext) -> Html {
 
 /// The tag of the story's language, if a text is shown as its author wrote it and the page is in another language.
 pub fn language_of(app: &AppContext, shown: &str) -> Option<String> {
-    let scenario = &app.store().branches.first().scenario;
+    let store = app.store();
+    let scenario = &store.branches.first().scenario;
     let tag = of_story(scenario).unwrap_or(ENGLISH);
     // A headline gets a full stop.
     let shown = shown.trim_end_matches('.');

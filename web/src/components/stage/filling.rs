@@ -21,7 +21,7 @@ struct Filling {
 /// What lies on top of a copy. Only running time fills it: a slider and a jump show their picture at once.
 #[hook]
 pub fn use_filling(actor: Option<&Actor>, is_playing: bool) -> Html {
-    let (state, redraw) = (use_mut_ref(Filling::default), use_force_update());
+    let (state, finished_ms) = (use_mut_ref(Filling::default), use_state(|| 0.0));
     let mut filling = state.borrow_mut();
     let before = std::mem::replace(&mut filling.actor, actor.cloned());
     if let Some((before, actor)) = before.zip(actor)
@@ -39,14 +39,11 @@ pub fn use_filling(actor: Option<&Actor>, is_playing: bool) -> Html {
             Vec::new()
         };
     }
-    if filling.old.is_empty() {
+    if filling.old.is_empty() || *finished_ms == filling.changed_ms {
         return Html::default();
     }
-    let ended = state.clone();
-    let onanimationend = Callback::from(move |_| {
-        ended.borrow_mut().old.clear();
-        redraw.force_update();
-    });
+    let changed_ms = filling.changed_ms;
+    let onanimationend = Callback::from(move |_| finished_ms.set(changed_ms));
     html! {
         <g key={filling.changed_ms as u64} class="old-value" aria-hidden="true" {onanimationend}>{ shapes(&filling.old) }</g>
     }

@@ -25,13 +25,13 @@ use yew::prelude::*;
 use crate::app::context::{AppContext, Part, Turning, use_turns};
 use crate::app::late::{Late, LateView};
 use crate::app::player::Again;
-use crate::app::store::Open;
 use crate::components::dialogs::menu::Whose;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::components::widgets::in_turn::in_turn;
 use crate::paint::{Painter, Surroundings, number, shapes};
 use crate::platform;
 use buttons::Buttons;
+use controls::store::Open;
 use filling::use_filling;
 use sight::use_sight;
 
@@ -49,7 +49,12 @@ pub fn Stage(props: &Turning) -> Html {
     use_repaint(app, &painter, &scene);
     let open = open_menu(app, &scene);
     let onclick = on_click(app, &area, &painter);
-    let title = title(&app.store().scenario.title);
+    let on_open = use_stable(app.run_callback(AppContext::show));
+    let on_open = (!app.is_only_watched()).then_some(on_open);
+    let on_press = use_stable(app.run_callback(buttons::press));
+    let animates = app.store().playback.is_playing() && !app.player().is_sliding();
+    let store = app.store();
+    let title = title(&store.scenario.title);
     let [width, height] = [size.0, size.1].map(number);
     // On paper the stage has another size.
     let view_box = format!("0 0 {width} {height}");
@@ -68,13 +73,13 @@ pub fn Stage(props: &Turning) -> Html {
                 onkeydown={|event: KeyboardEvent| _ = keys::move_focus(&event)}
             >
                 <g class="grounds" aria-hidden="true">{ shapes(&scene.grounds) }</g>
-                <Stands app={app.clone()} what={Standing::Wires(scene.wires.clone())}/>
-                for (index, each) in scene.actors().enumerate() { <Stands key={Scene::key(each.place)} app={app.clone()} what={Standing::Actor { actor: each.clone(), is_open: app.store().open == Open::Menu(each.place), is_tab_stop: index == 0 }}/> }
+                <Stands on_open={on_open.clone()} animates=false what={Standing::Wires(scene.wires.clone())}/>
+                for (index, each) in scene.actors().enumerate() { <Stands key={Scene::key(each.place)} on_open={on_open.clone()} {animates} what={Standing::Actor { actor: each.clone(), is_open: app.store().open == Open::Menu(each.place), is_tab_stop: index == 0 }}/> }
                 <g class="signs" aria-hidden="true">{ shapes(&scene.signs) }</g>
                 if !app.is_only_watched() {
                     <g class="buttons">
                         <g aria-hidden="true">{ shapes(&scene.invitation()) }</g>
-                        <Buttons app={app.clone()} buttons={scene.buttons()}/>
+                        <Buttons {on_press} buttons={scene.buttons()}/>
                     </g>
                 }
             </svg>
@@ -90,6 +95,17 @@ pub fn Stage(props: &Turning) -> Html {
             { text_alternative(&props.app) }
         </div>
     }
+}
+
+/// A callback that stays equal, and calls the one of the last render. So a new run renders only the shapes that have changed.
+#[hook]
+fn use_stable<T: 'static>(callback: Callback<T>) -> Callback<T> {
+    let latest = use_mut_ref(Callback::noop);
+    latest.replace(callback);
+    use_callback((), move |input, ()| {
+        let callback = latest.borrow().clone();
+        callback.emit(input);
+    })
 }
 
 /// What paints the moving messages. It is `None` until its elements are in the document.
@@ -181,10 +197,10 @@ fn open_menu(app: &AppContext, scene: &Scene) -> Option<(Whose, Rect)> {
 
 /// Opens the menu of the message under the pointer, or closes the open menu.
 fn on_click(app: &AppContext, area: &NodeRef, painter: &SharedPainter) -> Callback<MouseEvent> {
-    let (app, area, painter) = (app.clone(), area.clone(), painter.clone());
+    let (area, painter) = (area.clone(), painter.clone());
     // Messages move and are not buttons. So a click or tap near one counts, and the menu gives the visitor time to
     // choose.
-    Callback::from(move |event: MouseEvent| {
+    app.run_callback(move |app, event: MouseEvent| {
         let Some(area) = area.cast::<Element>() else {
             return;
         };
@@ -220,7 +236,7 @@ struct Below {
 /// Equal if only time can have changed the messages.
 impl PartialEq for Below {
     fn eq(&self, other: &Self) -> bool {
-        self.app.is_of_same_intent(&other.app)
+        self.app.has_same_state(&other.app)
             && self.stage.stands_like(&other.stage)
             && self.around == other.around
             && (self.focus, self.still) == (other.focus, other.still)
@@ -235,7 +251,7 @@ pub fn text_alternative(app: &AppContext) -> Html {
 fn described(app: &AppContext) -> Html {
     let lines = app.with(scene::text_alternative);
     html! {
-        <div class="unseen" data-at-us={app.player().now().0.to_string()}>
+        <div class="unseen" data-at-us={app.run().now().0.to_string()}>
             <p>{ tr!("On the stage now:") }</p>
             <ul>
                 for line in lines { <li>{ line }</li> }
@@ -256,17 +272,13 @@ enum Standing {
     },
 }
 
-#[derive(Properties)]
+#[derive(PartialEq, Properties)]
 struct StandsProps {
-    app: AppContext,
     what: Standing,
-}
-
-/// Equal if the thing looks the same, as most things do at most moments.
-impl PartialEq for StandsProps {
-    fn eq(&self, other: &Self) -> bool {
-        self.app.player() == other.app.player() && self.what == other.what
-    }
+    /// Opens a menu. `None` on a read-only stage.
+    on_open: Option<Callback<Open>>,
+    /// Whether a new value fills its copy gradually.
+    animates: bool,
 }
 
 #[component]
@@ -275,35 +287,34 @@ fn Stands(props: &StandsProps) -> Html {
         Standing::Actor { actor, .. } if !actor.cylinder.is_empty() => Some(actor),
         _ => None,
     };
-    let filling = use_filling(copy, props.app.store().playback.is_playing());
+    let filling = use_filling(copy, props.animates);
     match &props.what {
-        Standing::Wires(all) => wires(all, &props.app),
+        Standing::Wires(all) => wires(all, props.on_open.as_ref()),
         Standing::Actor {
             actor: it,
             is_open,
             is_tab_stop,
-        } => actor(it, filling, *is_open, *is_tab_stop, &props.app),
+        } => actor(it, filling, *is_open, *is_tab_stop, props.on_open.as_ref()),
     }
 }
 
-fn wires(all: &[Wire], app: &AppContext) -> Html {
+fn wires(all: &[Wire], on_open: Option<&Callback<Open>>) -> Html {
     html! {
         <g class="wires" aria-hidden="true">
-            for each in all { { wire(each, app) } }
+            for each in all { { wire(each, on_open) } }
         </g>
     }
 }
 
 /// A wire, and an invisible wider one that reacts to clicks and taps. The keyboard reaches a link through the menu at
 /// either end.
-fn wire(wire: &Wire, app: &AppContext) -> Html {
-    let acts = !app.is_only_watched();
-    let (app, (from, to)) = (app.clone(), wire.link);
-    let onclick = Callback::from(move |_: MouseEvent| app.show(Open::Link(from, to)));
+fn wire(wire: &Wire, on_open: Option<&Callback<Open>>) -> Html {
+    let (from, to) = wire.link;
+    let onclick = on_open.map(|open| open.reform(move |_: MouseEvent| Open::Link(from, to)));
     html! {
         <g key={wire.key()} data-wire={wire.key()}>
             { shapes(std::slice::from_ref(&wire.line)) }
-            if acts { <path class="wire-hit" d={wire.curve.path()} {onclick}/> }
+            if onclick.is_some() { <path class="wire-hit" d={wire.curve.path()} {onclick}/> }
         </g>
     }
 }
@@ -323,21 +334,25 @@ fn middle_of(scene: &Scene, one: Place, other: Place) -> Option<Rect> {
 }
 
 /// A node or a person. If the visitor can act, it is a button that opens its menu.
-fn actor(actor: &Actor, filling: Html, open: bool, is_tab_stop: bool, app: &AppContext) -> Html {
-    let (place, acts) = (actor.place, !app.is_only_watched());
-    let opened = app.clone();
-    let pressed = Callback::from(move |()| {
-        opened.show(if open {
-            Open::Nothing
-        } else {
-            Open::Menu(place)
-        });
-    });
+fn actor(
+    actor: &Actor,
+    filling: Html,
+    open: bool,
+    is_tab_stop: bool,
+    on_open: Option<&Callback<Open>>,
+) -> Html {
+    let (place, acts) = (actor.place, on_open.is_some());
+    let toggled = if open {
+        Open::Nothing
+    } else {
+        Open::Menu(place)
+    };
+    let pressed = on_open.map(|on_open| on_open.reform(move |()| toggled));
     html! {
         <g class={classes!(acts.then_some("actor"), actor.class.clone())} data-place={Scene::key(place)}>
             <g aria-hidden="true">{ shapes(&actor.shapes) }</g>
             { filling }
-            if acts { { hit(actor.rect, &actor.aria, Some(open), is_tab_stop, pressed) } }
+            if let Some(pressed) = pressed { { hit(actor.rect, &actor.aria, Some(open), is_tab_stop, pressed) } }
         </g>
     }
 }

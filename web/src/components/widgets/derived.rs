@@ -1,8 +1,9 @@
-//! What takes several runs to derive from the playground's value. It follows a moment later, so that the picture is first.
+//! Results that take several runs to derive from the open one. They follow a moment later, so that the picture is first.
 
 use std::rc::Rc;
 
 use controls::playground::Playground;
+use controls::store::OpenRun;
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
@@ -11,37 +12,58 @@ use crate::app::context::AppContext;
 /// How long a slider has to rest, in milliseconds.
 const SLIDER_MS: u32 = 250;
 
-/// The last result of `derive`, and whether it is that of the present value.
+/// The result of `derive` for the open run and `input`, once both have stayed for `wait_ms`. Without an input, there is none.
+#[hook]
+pub fn use_deferred<I, T, F>(
+    app: &AppContext,
+    input: Option<I>,
+    wait_ms: u32,
+    derive: F,
+) -> Option<Rc<T>>
+where
+    I: Copy + PartialEq + 'static,
+    T: 'static,
+    F: Fn(&OpenRun, I) -> T + 'static,
+{
+    let (run, last) = (app.run(), use_state(|| None));
+    let known = last.as_ref().and_then(|last| run.accept(last));
+    let result = known
+        .filter(|(of, _)| Some(*of) == input)
+        .map(|(_, result)| Rc::clone(result));
+    let last = last.setter();
+    let compute = app.run_callback(move |app, input| {
+        let run = app.run();
+        last.set(Some(run.tag((input, Rc::new(derive(&run, input))))));
+    });
+    use_effect_with(
+        (run.generation, input.filter(|_| result.is_none())),
+        move |(_, missing)| {
+            let timer = missing.map(|input| Timeout::new(wait_ms, move || compute.emit(input)));
+            move || drop(timer)
+        },
+    );
+    result
+}
+
+/// The last result of `derive`, and whether it is that of the open playground.
 #[hook]
 pub fn use_derived<T: 'static>(
     app: &AppContext,
     derive: fn(&Playground) -> T,
 ) -> Option<(Rc<T>, bool)> {
-    let (last, redraw) = (
-        use_mut_ref(|| None::<(Option<Rc<Playground>>, Rc<T>)>),
-        use_force_update(),
-    );
-    let (present, kept) = (app.store().playground().cloned(), last.clone());
     let wait_ms = if app.player().is_sliding() {
         SLIDER_MS
     } else {
         0
     };
-    use_effect_with(present.clone(), move |present| {
-        let waiting = present.clone().map(|value| {
-            Timeout::new(wait_ms, move || {
-                let derived = Rc::new(derive(&value));
-                kept.replace(Some((Some(value), derived)));
-                redraw.force_update();
-            })
-        });
-        move || drop(waiting)
+    let current = use_deferred(app, Some(()), wait_ms, move |run, ()| {
+        run.playground.as_deref().map(derive).map(Rc::new)
     });
-    let mut last = last.borrow_mut();
-    let (value, derived) = last.as_mut()?;
-    // Otherwise the result would flash up whenever a slider passes its old position.
-    if *value != present {
-        *value = None;
+    let last = use_mut_ref(|| None);
+    if let Some(current) = &current {
+        last.replace(Option::clone(current));
     }
-    Some((Rc::clone(derived), value.is_some()))
+    last.borrow()
+        .clone()
+        .map(|result| (result, current.is_some()))
 }

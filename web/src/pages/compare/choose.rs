@@ -31,7 +31,7 @@ pub fn Choose(props: &Props) -> Html {
     let button = |group: usize, place: usize| {
         let offers = props.offers.clone();
         let onclick: Callback<MouseEvent> =
-            app.does(move |app| take(app, &offers[group].rivals[place]));
+            app.callback(move |app| take(app, &offers[group].rivals[place]));
         let name = props.offers[group].rivals[place].name();
         html! { <li key={place}><button type="button" {onclick}>{ name }</button></li> }
     };

@@ -7,19 +7,19 @@ mod choose;
 mod results;
 mod standing;
 
+use controls::store::Intent;
 use std::rc::Rc;
-use std::sync::Arc;
 
 use controls::searches::offers::{CompareOffer, Offer, offers};
+use controls::store::Branches;
 use replication::fixes;
-use scene::Branches;
 use text::language::title;
 use text::{msg, tr};
 use web_sys::Element;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps, Part, use_app};
-use crate::app::store::{Beside, PageState, Rival};
+use crate::app::player::first_state;
 use crate::app::stories;
 use crate::components::dialogs::terms::Prose;
 use crate::components::player::lecture::lecture as lecture_bar;
@@ -32,6 +32,7 @@ use crate::components::stage::caption::{language_of, pauses_for_words};
 use crate::components::widgets::in_turn::in_turn;
 use crate::platform;
 use choose::Choose;
+use controls::store::{Beside, Rival};
 use results::{Results, use_outcomes};
 use standing::Standing;
 
@@ -46,16 +47,16 @@ pub fn Compare(props: &AppProps) -> Html {
         let store = app.store();
         let branches = store.branches.all().iter();
         let branches = Vec::from_iter(branches.map(|it| (it.id, it.name.clone())));
-        let key = (Arc::as_ptr(&store.scenario) as usize, store.seed, branches);
+        let key = (store.generation, branches);
         let app = app.clone();
-        use_memo(key, move |_| app.with(|run, _| offers(app.store(), run)))
+        use_memo(key, move |_| app.with(|run, _| offers(&app.store(), run)))
     };
     let head = html! {
         <div class="compare-head">
             <h2>{ tr(TITLE) }</h2>
             // In a figure that begins with two runs, nothing would lead here again.
             if !stories::is_small() || app.store().branches.parent().is_some() {
-                <button type="button" onclick={app.does(AppContext::compare_no_more)}>{ tr!("Back to the run") }</button>
+                <button type="button" onclick={app.callback(|app| app.dispatch(Intent::Compare(None)))}>{ tr!("Back to the run") }</button>
             }
         </div>
     };
@@ -96,13 +97,13 @@ fn Pair(props: &PairProps) -> Html {
     let (app, rival) = (props.app.to_watch(), &props.rival);
     let other = {
         let rival = rival.clone();
-        use_app(move || PageState::open(rival.scenario, rival.seed, "".into())).taken_along_by(&app)
+        use_app(move || first_state(rival.scenario, rival.seed, "")).following(&app)
     };
     {
         let (player, other) = (app.player().clone(), other.player().clone());
-        let captions = app.store().captions.to_vec();
+        let captions = app.store().captions.clone();
         use_effect_with((), move |()| {
-            other.cached_mut().set_captions(captions);
+            other.run().cached_mut().set_captions(&captions);
             player.set_beside(Some(other));
             move || player.set_beside(None)
         });
@@ -114,7 +115,7 @@ fn Pair(props: &PairProps) -> Html {
         use_effect(move || player.align());
     }
     let lecture = is_lecture(&app);
-    let over = app.player().over().is_some();
+    let over = app.run().over().is_some();
     let results = use_node_ref();
     {
         let results = results.clone();
@@ -128,8 +129,7 @@ fn Pair(props: &PairProps) -> Html {
         let (left, right) = (app.store().scenario.clone(), rival.scenario.clone());
         let is_story = [Branches::STORY, tr(Branches::STORY)].contains(&&*rival.name);
         let changed = rival.branch.is_none() && !is_story;
-        let key = (Arc::as_ptr(&left) as usize, Arc::as_ptr(&right) as usize);
-        use_memo(key, move |_| {
+        use_memo(app.run().generation, move |_| {
             let back = changed.then(|| fixes::variant_to(&right, &left)).flatten();
             back.map(|fix| fix.name)
         })
@@ -170,7 +170,7 @@ fn Pair(props: &PairProps) -> Html {
             }
             if !lecture {
                 <div class="compare-foot">
-                    <button type="button" onclick={app.does(AppContext::go_on_with_rival)}>{ tr!("Go on with “{run}”", run = rival.name) }</button>
+                    <button type="button" onclick={app.callback(AppContext::go_on_with_rival)}>{ tr!("Go on with “{run}”", run = rival.name) }</button>
                 </div>
             }
         </>
@@ -191,7 +191,8 @@ fn says(app: &AppContext) -> Html {
 
 /// `setting` is the value in the left run of the setting that differs.
 fn pick_left(app: &AppContext, setting: Option<&str>) -> Html {
-    let (rows, current) = (app.store().branches.all(), app.store().id);
+    let branches = &app.store().branches;
+    let (rows, current) = (branches.all(), branches.current().id);
     let is_alone = rows.len() == 1;
     let onchange = {
         let app = app.clone();

@@ -1,17 +1,14 @@
 //! Where two runs diverge, and how each ended.
 
-use std::cell::RefCell;
 use std::rc::Rc;
-use std::sync::Arc;
 
-use gloo_timers::callback::Timeout;
 use scene::narration::compare::unequal_lengths;
 use scene::{OutcomeRow, RunSummary, outcome_rows};
 use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, Part, use_turns};
-use crate::app::player::Player;
+use crate::components::widgets::derived::use_deferred;
 use crate::platform;
 
 /// The results of both runs; empty until both are known to their ends.
@@ -34,44 +31,17 @@ impl PartialEq for Summaries {
 /// Runs both to their ends, in pieces that leave the page time to draw.
 #[hook]
 pub fn use_outcomes(app: &AppContext, other: &AppContext) -> Summaries {
-    let found = use_state(Summaries::default);
-    let key = |app: &AppContext| {
-        let store = app.store();
-        (Arc::as_ptr(&store.scenario) as usize, store.seed)
-    };
-    {
-        let found = found.setter();
-        let players = (app.player().clone(), other.player().clone());
-        use_effect_with((key(app), key(other)), move |_| {
-            found.set(Summaries::default());
-            let next = Rc::new(RefCell::new(None));
-            look_on(&next, players, found);
-            move || *next.borrow_mut() = None
-        });
-    }
-    (*found).clone()
-}
-
-fn look_on(
-    next: &Rc<RefCell<Option<Timeout>>>,
-    players: (Player, Player),
-    found: UseStateSetter<Summaries>,
-) {
-    let again = Rc::downgrade(next);
-    let timeout = Timeout::new(0, move || {
-        let (one, other) = (&players.0, &players.1);
-        if let (Some(left), Some(right)) =
-            (one.cached_mut().outcome(), other.cached_mut().outcome())
-        {
-            return found.set(Summaries(Some((left, right))));
-        }
-        // This looks ahead in both runs, because the other one is watched beside this one.
-        one.look_ahead(&platform::now_ms);
-        if let Some(next) = again.upgrade() {
-            look_on(&next, players, found);
-        }
+    let outcome = |app: &AppContext| app.run().cached_mut().outcome();
+    let found = outcome(app).zip(outcome(other));
+    // Each piece renders this again. It simulates both runs, because the second is beside the first.
+    let known = found.is_none().then(|| {
+        (
+            app.run().is_pair(),
+            [app, other].map(|app| app.run().cached().known()),
+        )
     });
-    *next.borrow_mut() = Some(timeout);
+    use_deferred(app, known, 0, |run, _| run.look_ahead(&platform::now_ms));
+    Summaries(found)
 }
 
 #[derive(Clone, Properties)]
@@ -98,9 +68,9 @@ impl PartialEq for Props {
 #[component]
 pub fn Results(props: &Props) -> Html {
     let app = &use_turns(&props.app, Part::Read);
-    let course = app.player().course();
-    let there = app.player().parting().map(|at| {
-        let onclick: Callback<MouseEvent> = app.does(move |app| app.wait_at(at));
+    let course = app.run().course();
+    let there = app.run().parting().map(|at| {
+        let onclick: Callback<MouseEvent> = app.run_callback(move |app, _| app.wait_at(at));
         html! { <button type="button" class="link" {onclick}>{ tr!("Go there") }</button> }
     });
     let rows = props

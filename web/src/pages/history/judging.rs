@@ -160,7 +160,7 @@ impl Judging {
             judging.is_judging.set(false);
             match judged {
                 Some(judged) => judging.tell(judged, said.clone(), given.as_ref()),
-                None => judging.app.complain(FAILED.to_owned()),
+                None => judging.app.show_error(FAILED.to_owned()),
             }
         });
         self.worker.take();
@@ -204,7 +204,7 @@ impl Judging {
             Some((said, file)) => judging.judge((said, Ok(file))),
             None => {
                 judging.is_judging.set(false);
-                judging.app.complain(FAILED.to_owned());
+                judging.app.show_error(FAILED.to_owned());
             }
         });
         self.worker.replace(of_the_run(&self.app, done));
@@ -256,5 +256,5 @@ fn of_the_run(app: &AppContext, done: Callback<Option<(String, Uint8Array)>>) ->
         let done = done.clone();
         platform::read_bytes(&file, move |bytes| done.emit(Some((said, bytes))));
     });
-    worker::write_run(app.store(), Format::History, heard)
+    worker::write_run(&app.store(), Format::History, heard)
 }

@@ -5,7 +5,6 @@ mod note;
 
 use std::cell::RefCell;
 use std::rc::Rc;
-use std::sync::Arc;
 
 use controls::links::host::HostEvent;
 use controls::puzzles::levels::{self, Grade, LEVELS};
@@ -38,24 +37,21 @@ const NEXT_TO_PRESS: &str = ".puzzle :is(.hit, .reasons button, .actions > *)";
 pub fn Puzzle(props: &AppProps) -> Html {
     let store = props.app.store();
     // Another address of the same puzzle has other moves, and reads the scenario anew.
-    let opened = use_memo(
-        (store.scenario.clone(), Arc::as_ptr(&store.scenario)),
-        |(level, _)| {
-            let mut session = PuzzleSession::new(level)?;
-            let damage = session.restore(&platform::fragment()).err();
-            Ok::<_, String>((Rc::new(RefCell::new(session)), damage))
-        },
-    );
+    let opened = use_memo(store.generation, |_| {
+        let mut session = PuzzleSession::new(&store.scenario)?;
+        let damage = session.restore(&platform::fragment()).err();
+        Ok::<_, String>((Rc::new(RefCell::new(session)), damage))
+    });
     let (app, damaged) = (props.app.clone(), opened.clone());
-    use_effect_with(Rc::as_ptr(&opened).addr(), move |_| {
+    use_effect_with(store.generation, move |_| {
         if let Ok((session, Some(damage))) = &*damaged {
             save(&session.borrow());
-            app.complain((*damage).to_owned());
+            app.show_error((*damage).to_owned());
         }
     });
     match &*opened {
         Ok((session, _)) => {
-            html! { <Playing key={Rc::as_ptr(session).addr()} session={session.clone()}/> }
+            html! { <Playing key={store.generation.0} session={session.clone()}/> }
         }
         Err(why) => html! {
             <main><div class="error" role="alert"><p>{ sentences(&[tr!("This puzzle can’t be played."), why]) }</p></div></main>

@@ -21,7 +21,7 @@ use yew::prelude::*;
 use crate::app::context::{AppContext, AppProps, Part, use_app};
 use crate::app::drafts::{SCENARIO, TEXT_NOT_SAVED};
 use crate::app::late::{Late, LateView};
-use crate::app::store::{Open, PageState};
+use crate::app::player::first_state;
 use crate::components::diagram::arrivals::OnMove;
 use crate::components::dialogs::share::Share;
 use crate::components::stage::Stage;
@@ -31,6 +31,7 @@ use crate::components::widgets::text_file::read_chosen;
 use crate::pages::heading;
 use crate::platform;
 use crate::platform::listeners::use_listener;
+use controls::store::{Open, PageState};
 use editing::{DrawnPart, Editing};
 use field::use_field_kind;
 
@@ -50,7 +51,7 @@ pub fn Write(props: &AppProps) -> Html {
     // A callback that calls a function with the text and the visitor's context.
     let does = |act: fn(&Editing, &AppContext)| {
         let editing = editing.clone();
-        app.does::<()>(move |app| act(&editing, app))
+        app.callback::<()>(move |app| act(&editing, app))
     };
 
     let first = does(texts::open_first);
@@ -184,7 +185,7 @@ fn first_picture(app: &AppContext) -> PageState {
     let example = is_round(&store.scenario).then(|| writing::read(EXAMPLE).ok());
     let scenario = (example.flatten()).map_or_else(|| store.scenario.clone(), Arc::new);
     let seed = scenario.seed;
-    PageState::open(scenario, seed, "".into())
+    first_state(scenario, seed, "")
 }
 
 /// Calls `follow` when the text or the cursor of the field may have changed.
@@ -213,7 +214,7 @@ fn verdicts(picture: &AppContext) -> Html {
         let lamp = |first| {
             let number = run.all_violations().element_offset(first)?;
             Some(html! {
-                <button type="button" class="lamp broken" title="Go to that moment" onclick={picture.does(move |app| app.show_violation(number))}>
+                <button type="button" class="lamp broken" title="Go to that moment" onclick={picture.run_callback(move |app, _| app.show_violation(number))}>
                     <i aria-hidden="true">{ "✗" }</i><small class="unseen">{ "Broken: " }</small>{ first.promise.title() }
                 </button>
             })
@@ -226,10 +227,10 @@ fn verdicts(picture: &AppContext) -> Html {
             .retain(|promise| is_unsure(run.scenario(), *promise, run.foreseen_of(*promise).state));
         unsure
     });
-    let is_clean = broken.is_empty() && unsure.is_empty() && picture.player().is_known();
+    let is_clean = broken.is_empty() && unsure.is_empty() && picture.run().is_known();
     html! {
         <div class="outcome" lang="en">
-            <button type="button" class="play" onclick={picture.does(AppContext::toggle)}>
+            <button type="button" class="play" onclick={picture.callback(AppContext::toggle)}>
                 { if picture.store().playback.is_playing() { "Pause" } else { "Play" } }
             </button>
             <div class="broken-promises" role="status">

@@ -16,10 +16,10 @@ use crate::app::context::AppContext;
 use crate::app::drafts::{
     SCENARIO, STORY_NOT_SAVED, change_stories, keep_title_beside, own_stories, title_beside,
 };
-use crate::app::store::Intent;
 use crate::app::stories;
 use crate::components::widgets::text_file::FileError;
 use crate::platform::{self, files};
+use controls::store::Intent;
 
 /// Shows the first text: that of a link, the visitor's draft, that of their run, or the example.
 pub fn open_first(editing: &Editing, app: &AppContext) {
@@ -46,7 +46,7 @@ pub fn open_link(editing: &Editing, app: &AppContext) -> bool {
     platform::replace_fragment(&fragment.moved_to(Page::Write.name()));
     let (address, problems) = Address::read_valid_parts(&fragment);
     if let Some(why) = problems.first() {
-        app.complain(format!("A part of this link was not used. {why}."));
+        app.show_error(format!("A part of this link was not used. {why}."));
     }
     let StorySource::Text(text) = &address.story else {
         return false;
@@ -112,7 +112,7 @@ pub fn keep(editing: &Editing, app: &AppContext) {
 
 /// The text of the run that the visitor came from.
 pub fn text_of_run(app: &AppContext) -> String {
-    in_english(|| drafts::text_of_run(&own_stories(), app.store()))
+    in_english(|| drafts::text_of_run(&own_stories(), &app.store()))
 }
 
 /// Has the browser save the text as it is, even with a mistake.
@@ -175,6 +175,6 @@ pub fn open_in_player(editing: &Editing, app: &AppContext) {
         }
     }
     if !is_saved {
-        app.complain(STORY_NOT_SAVED.to_owned());
+        app.show_error(STORY_NOT_SAVED.to_owned());
     }
 }

@@ -185,7 +185,12 @@ fn a_run_is_named_after_the_knob_that_has_made_it() {
             replication::primitives::time::SimTime(at_us),
             &change,
         );
-        store.after(edit.unwrap().action).name.clone()
+        store
+            .after(edit.unwrap().action)
+            .branches
+            .current()
+            .name
+            .clone()
     };
     assert_eq!(name(0), "A heartbeat every: 50 ms");
     assert_eq!(name(299_999), "A heartbeat every: 50 ms at 300 ms");

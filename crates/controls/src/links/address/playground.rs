@@ -11,8 +11,8 @@ use text::address::{PLAYGROUND, refusal};
 use super::run::with_valid;
 use super::{Address, CHANGES_MAX, Patch, StorySource, name_of, notation, one_of};
 use crate::playground::{
-    ACTIONS_MAX, Extra, ExtraSource, Fit, Mode, Parameter, Playground, PlaygroundScene, Setup,
-    VisitorAction, named_operations,
+    ACTIONS_MAX, Extra, ExtraSource, ExtraStatus, Mode, Parameter, Playground, PlaygroundScene,
+    Setup, VisitorAction, named_operations,
 };
 
 /// The parameters, in the order in which they are read.
@@ -56,7 +56,7 @@ pub(super) fn write(value: &Playground) -> Address {
     }
     let implied = usual
         .setup
-        .turned(Parameter::Copies, setup.n)
+        .with_slider(Parameter::Copies, setup.n)
         .in_mode(setup.mode);
     // A preset moves the sliders, so beside one they are all written.
     let number = |own: u32, implied: u32| (own != implied || preset.is_some()).then(|| json!(own));
@@ -139,7 +139,7 @@ pub(super) fn read(address: &Address, problems: &mut Vec<String>) -> Playground 
                 .map(|(pointer, value)| (pointer.as_str(), value.clone()))
         };
         value
-            .changed(&|calm| calm.with_all(changes()))
+            .changed(&|fault_free| fault_free.with_all(changes()))
             .map_err(|why| why.to_string())
     };
     with_valid("set", &address.changes, problems, &apply).unwrap_or(value)
@@ -172,15 +172,15 @@ fn take(value: &mut Playground, name: &str, item: &Json, names_mode: bool) -> Re
                 .map_err(|why| why.message)?
         }
         ("n", _) => {
-            let [least, _, most] = setup.places(Parameter::Copies);
-            value.setup = setup.turned(Parameter::Copies, whole(least, most)?);
+            let [least, _, most] = setup.slider_range(Parameter::Copies);
+            value.setup = setup.with_slider(Parameter::Copies, whole(least, most)?);
         }
         ("mode", _) => value.setup = setup.in_mode(one_of(text, &MODES)?),
         ("w", Mode::SemiSync) if names_mode => value.setup.w = whole(2, setup.n)?,
         ("w", mode) if names_mode && mode != Mode::Leaderless => _ = whole(setup.w, setup.w)?,
         ("r", mode) if names_mode && mode != Mode::Leaderless => _ = whole(1, 1)?,
-        ("w", _) => value.setup = setup.turned(Parameter::Write, whole(1, setup.n)?),
-        ("r", _) => value.setup = setup.turned(Parameter::Read, whole(1, setup.n)?),
+        ("w", _) => value.setup = setup.with_slider(Parameter::Write, whole(1, setup.n)?),
+        ("r", _) => value.setup = setup.with_slider(Parameter::Read, whole(1, setup.n)?),
         ("lag", _) => value.setup.lag_ms = whole(0, *limits::LAG_MS.end() as u32)?,
         ("fix", _) if names_mode => value.extras.push(Extra::of_fix(&read_fix(item)?)),
         ("fix", _) => {
@@ -192,8 +192,8 @@ fn take(value: &mut Playground, name: &str, item: &Json, names_mode: bool) -> Re
             value.extras.push(Extra::of_settings(
                 patches(item).ok_or("settings are allowed, as (/network/jitter:5)")?,
             ));
-            in_some_mode(value, &|other| match other.round().fits.pop() {
-                Some(Fit::Rejected(why)) => Some(why.to_string()),
+            in_some_mode(value, &|other| match other.round().extra_statuses.pop() {
+                Some(ExtraStatus::Rejected(why)) => Some(why.to_string()),
                 _ => None,
             })?;
         }
@@ -248,7 +248,7 @@ fn in_some_mode(
     let Some(why) = objection(value) else {
         return Ok(());
     };
-    let largest: Setup = value.setup.turned(Parameter::Copies, u32::MAX);
+    let largest: Setup = value.setup.with_slider(Parameter::Copies, u32::MAX);
     let fits = |mode| objection(&value.with_setup(largest.in_mode(mode))).is_none();
     if Mode::ALL.into_iter().any(fits) {
         Ok(())

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
+use crate::store::Branches;
 use replication::fixes::{self, Locks, from_the_start};
 use replication::primitives::time::SimTime;
 use replication::run::ENGINE;
 use replication::scenario::{Scenario, ScenarioError};
 use replication::trace::{Record, fingerprint};
-use scene::Branches;
 use serde_json::{Value as Json, json};
 use text::address::refusal;
 use text::tr;
@@ -125,9 +125,9 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
     let is_story = !differs && story.seed == scenario.seed;
     let name = match differs {
         _ if is_story => tr(Branches::STORY).to_owned(),
-        false => scene::change_words(&story, &scenario, (story.seed, scenario.seed)),
+        false => scene::describe_change(&story, &scenario, (story.seed, scenario.seed)),
         // Another setting says more than another seed.
-        true => scene::change_words(&story, &scenario, (0, 0)),
+        true => scene::describe_change(&story, &scenario, (0, 0)),
     };
     let is_untold = !scenario.is_narrated() && story.is_narrated();
     let listed = match (&address.story, address.at) {
@@ -194,7 +194,7 @@ pub(super) fn with_valid<T>(
 /// What a run is called beside another one: as in the page's list of runs to compare with, if it is there.
 fn difference(scenario: &Scenario, rival: &Scenario) -> String {
     let variant = fixes::variant_to(scenario, rival).filter(|_| scenario.seed == rival.seed);
-    let words = || scene::change_words(scenario, rival, (scenario.seed, rival.seed));
+    let words = || scene::describe_change(scenario, rival, (scenario.seed, rival.seed));
     variant.map_or_else(words, |fix| fix.name)
 }
 
@@ -222,7 +222,9 @@ pub fn of_run(
     let base = base.or_else(|| is_locked.then(|| StorySource::Text(store.written.to_string())));
     // A round that has come as a document keeps that until the next click.
     let value = store
-        .playground_of(&store.scenario)
+        .run
+        .playground
+        .as_ref()
         .filter(|value| value.scenario().document == run);
     let based = base
         .filter(|_| value.is_none())

@@ -1,10 +1,10 @@
 use std::sync::Arc;
 
+use crate::store::Branches;
 use replication::fixes;
 use replication::run;
 use replication::scenario::Scenario;
 use replication::trace::{Record, fingerprint};
-use scene::Branches;
 use serde_json::json;
 use trials::{Random, exceeds, try_all};
 

@@ -3,21 +3,21 @@
 use scene::Caption;
 
 use super::*;
+use crate::playback::simulation::Simulation;
 use crate::playback::violations::lit_here;
-use crate::playback::watched::Watched;
 
-pub(super) fn watch(round: &Scenario, at: SimTime) -> Watched {
-    let watched = Watched::of(run::open(Arc::new(round.clone()), round.seed));
-    watched.look_ahead(&|| 0.0);
-    watched.seek(at);
-    watched
+pub(super) fn watch(round: &Scenario, at: SimTime) -> Simulation {
+    let simulation = Simulation::of(run::open(Arc::new(round.clone()), round.seed));
+    simulation.look_ahead(&|| 0.0);
+    simulation.seek(at);
+    simulation
 }
 
 /// The caption, with the violation at the cursor lit.
-pub(super) fn said(watched: &Watched) -> Caption {
-    watched.with(|run, _| {
+pub(super) fn said(simulation: &Simulation) -> Caption {
+    simulation.with(|run, _| {
         let lit = lit_here(run).map(|number| &run.all_violations()[number]);
-        caption(watched, lit)
+        caption(simulation, lit)
     })
 }
 
@@ -41,17 +41,17 @@ fn no_copy_is_said_to_lack_a_write_that_it_has() {
         .flat_map(|it| (0..24).map(move |seed| (it, seed)))
     {
         let round = round(setup).with("/seed", json!(seed)).expect("a seed");
-        let (run, watched) = (whole(&round), watch(&round, START));
+        let (run, simulation) = (whole(&round), watch(&round, START));
         for (number, violation) in run.all_violations().iter().enumerate() {
             if violation.promise != PromiseId::ReadYourWrites {
                 continue;
             }
-            watched.seek(moment_of(run.as_ref(), number));
-            let text = said(&watched).text;
+            simulation.seek(moment_of(run.as_ref(), number));
+            let text = said(&simulation).text;
             let (_, copy) = scene::stale_answers(run.as_ref(), violation)
                 .next()
                 .expect("a copy");
-            let (has_it, shows_old) = watched.with(|run, _| {
+            let (has_it, shows_old) = simulation.with(|run, _| {
                 let (node, seen) = (
                     &run.nodes()[usize::from(copy.0)],
                     run.records()[violation.at.index()].kind,

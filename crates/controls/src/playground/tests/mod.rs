@@ -43,7 +43,7 @@ fn setups() -> impl Iterator<Item = Setup> {
     let with_copies = |mode| {
         (2..=7)
             .chain([12])
-            .map(move |n| Setup::USUAL.turned(Parameter::Copies, n).in_mode(mode))
+            .map(move |n| Setup::USUAL.with_slider(Parameter::Copies, n).in_mode(mode))
     };
     Mode::ALL.into_iter().flat_map(with_copies)
 }
@@ -51,14 +51,14 @@ fn setups() -> impl Iterator<Item = Setup> {
 #[test]
 fn with_a_leader_the_mode_follows_w_and_r_leads_away_from_it() {
     let five = Setup::USUAL
-        .turned(Parameter::Copies, 5)
+        .with_slider(Parameter::Copies, 5)
         .in_mode(Mode::MultiLeader);
-    let modes = [2, 3, 4, 5].map(|w| five.turned(Parameter::Write, w).mode);
+    let modes = [2, 3, 4, 5].map(|w| five.with_slider(Parameter::Write, w).mode);
     let (some, most) = (Mode::SemiSync, Mode::Majority);
     assert_eq!(modes, [some, most, some, Mode::Sync]);
     let sync = five.in_mode(Mode::Sync);
-    assert_eq!(sync.turned(Parameter::Write, 1).mode, Mode::Async);
-    let left = sync.turned(Parameter::Read, 2);
+    assert_eq!(sync.with_slider(Parameter::Write, 1).mode, Mode::Async);
+    let left = sync.with_slider(Parameter::Read, 2);
     assert_eq!((left.mode, left.w, left.r), (Mode::Leaderless, 5, 2));
 }
 
@@ -108,12 +108,14 @@ fn saved_links_open_the_same_runs() {
 
 #[test]
 fn each_position_of_each_slider_reaches_the_run() {
-    for (setup, dial) in setups().flat_map(|setup| Parameter::ALL.map(|dial| (setup, dial))) {
-        let [first, _, last] = setup.places(dial);
+    for (setup, parameter) in
+        setups().flat_map(|setup| Parameter::ALL.map(|parameter| (setup, parameter)))
+    {
+        let [first, _, last] = setup.slider_range(parameter);
         for place in first..=last {
-            let turned = setup.turned(dial, place);
+            let turned = setup.with_slider(parameter, place);
             assert_eq!(
-                (Setup::of(&round(turned)), turned.places(dial)[1]),
+                (Setup::of(&round(turned)), turned.slider_range(parameter)[1]),
                 (turned, place)
             );
         }
@@ -122,7 +124,7 @@ fn each_position_of_each_slider_reaches_the_run() {
 
 #[test]
 fn each_lamp_has_a_case_in_the_same_mode_unless_there_is_a_reason() {
-    let all = setups().flat_map(|setup| [setup, setup.turned(Parameter::Lag, 0)]);
+    let all = setups().flat_map(|setup| [setup, setup.with_slider(Parameter::Lag, 0)]);
     for setup in trials::sweep(all).chain(Mode::ALL.map(|mode| Setup::USUAL.in_mode(mode))) {
         for promise in ALWAYS {
             let mode = value(setup).breaking(promise).map(|case| case.setup.mode);
@@ -141,7 +143,7 @@ fn each_lamp_has_a_case_in_the_same_mode_unless_there_is_a_reason() {
 fn a_setting_that_is_turned_back_leaves_nothing() {
     let set = |value: &Playground, jitter: u8| {
         value
-            .changed(&|calm| calm.with("/network/jitter", json!(jitter)))
+            .changed(&|fault_free| fault_free.with("/network/jitter", json!(jitter)))
             .unwrap()
     };
     let changed = set(&set(&Playground::default(), 5), 9);

@@ -76,7 +76,12 @@ fn check(value: &Playground) {
 fn each_preset_is_in_force_and_has_its_w() {
     for preset in presets() {
         let value = Playground::default().with_preset(&preset).unwrap();
-        assert_eq!(value.round().fits, [Fit::Whole], "{}", preset.id);
+        assert_eq!(
+            value.round().extra_statuses,
+            [ExtraStatus::Whole],
+            "{}",
+            preset.id
+        );
         assert!(
             crate::editing::presets::holds(&preset, &value.scenario().document),
             "{}",
@@ -103,13 +108,13 @@ fn so_have_random_settings() {
     for seed in trials::sweep(0..600) {
         let mut random = Random::of(seed);
         let setup = Setup::USUAL
-            .turned(Parameter::Copies, random.between(2, 5))
-            .turned(Parameter::Lag, random.between(6, 12));
+            .with_slider(Parameter::Copies, random.between(2, 5))
+            .with_slider(Parameter::Lag, random.between(6, 12));
         let mut value = value(setup.in_mode(Mode::ALL[random.below(6) as usize]));
         for (pointer, values) in choices.as_object().unwrap() {
             if let Some(chosen) = values.get(random.below(8) as usize) {
                 value = value
-                    .changed(&|calm| calm.with(pointer, chosen.clone()))
+                    .changed(&|fault_free| fault_free.with(pointer, chosen.clone()))
                     .unwrap_or(value);
             }
         }
@@ -137,13 +142,13 @@ fn a_short_timeout_or_a_window_guarantees_nothing() {
 
 #[test]
 fn in_the_chat_bob_answers_at_every_position_of_every_slider() {
-    for (mode, dial) in Mode::ALL
+    for (mode, parameter) in Mode::ALL
         .into_iter()
-        .flat_map(|mode| Parameter::ALL.map(|dial| (mode, dial)))
+        .flat_map(|mode| Parameter::ALL.map(|parameter| (mode, parameter)))
     {
         let setup = Setup::USUAL.in_mode(mode);
-        let [first, _, last] = setup.places(dial);
-        for setup in (first..=last).map(|place| setup.turned(dial, place)) {
+        let [first, _, last] = setup.slider_range(parameter);
+        for setup in (first..=last).map(|place| setup.with_slider(parameter, place)) {
             let run = value(setup).in_scene(PlaygroundScene::Chat).run();
             assert_ne!(run.clients()[2].seen[1].value, Value::Absent, "{setup:?}");
         }

@@ -78,8 +78,8 @@ fn other_quorums_give_what_theory_says() {
     let quorums = [2, 3, 4, 5, 7, 12].into_iter().flat_map(|n| {
         (1..=n).map(move |w| {
             Setup::USUAL
-                .turned(Parameter::Copies, n)
-                .turned(Parameter::Write, w)
+                .with_slider(Parameter::Copies, n)
+                .with_slider(Parameter::Write, w)
         })
     });
     let all = quorums.flat_map(|led| {
@@ -93,7 +93,7 @@ fn other_quorums_give_what_theory_says() {
     });
     for (seed, setup) in (0..).zip(all) {
         let (Setup { n, w, r, .. }, has_leader) = (setup, setup.mode != Mode::Leaderless);
-        let [calm, crash, down, split, two] = SITUATIONS.map(|scene| {
+        let [fault_free, crash, down, split, two] = SITUATIONS.map(|scene| {
             Playground {
                 seed,
                 ..value(setup).in_scene(scene)
@@ -106,7 +106,7 @@ fn other_quorums_give_what_theory_says() {
         let is_safe = w > 1 && (!has_leader || w + n / 2 + 1 > n);
         assert_eq!(
             [
-                calm == "fresh",
+                fault_free == "fresh",
                 crash == "safe",
                 down == "blocked",
                 split == "blocked",
@@ -123,7 +123,7 @@ fn other_quorums_give_what_theory_says() {
                 has_leader,
                 !has_leader
             ],
-            "{setup:?}: {calm} {crash} {down} {split} {two}"
+            "{setup:?}: {fault_free} {crash} {down} {split} {two}"
         );
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use replication::primitives::ids::{Held, Value};
 use replication::primitives::time::SimTime;
 use replication::promise::State;
-use replication::run::{self, Run};
+use replication::run::Run;
 use replication::scenario::{Scenario, ShownAs};
 use replication::trace::{Kind, Outcome};
 
@@ -16,7 +16,6 @@ use crate::knobs::KnobChange;
 use crate::links::address::{self, LinkedMoment};
 use crate::playback::anchor::Anchor;
 use crate::playback::violations::{lit_here, moment_of};
-use crate::playback::watched::Watched;
 use crate::store::PageState;
 use crate::{edits, writing};
 
@@ -26,7 +25,6 @@ const PHONE: (f64, f64) = (390.0, 375.0);
 pub(super) struct Reader<'a> {
     figure: &'a Figure,
     store: PageState,
-    watched: Watched,
     /// The event that stays in the picture while knobs are turned.
     anchor: Anchor,
 }
@@ -34,31 +32,29 @@ pub(super) struct Reader<'a> {
 impl<'a> Reader<'a> {
     pub fn opens(figure: &'a Figure) -> Self {
         let scenario = &figure.scenario;
-        let watched = Watched::of(run::open(Arc::clone(scenario), scenario.seed));
+        let mut store = PageState::open(
+            Arc::clone(scenario),
+            scenario.seed,
+            figure.written.as_str().into(),
+        );
+        let simulation = store.run.clone();
         let opened = address::open_story(&figure.address, Scenario::clone(scenario));
-        watched
-            .cached_mut()
-            .set_captions(opened.expect(&figure.title).captions);
-        watched.look_ahead(&|| 0.0);
+        store.captions = opened.expect(&figure.title).captions.into();
+        simulation.cached_mut().set_captions(&store.captions);
+        simulation.look_ahead(&|| 0.0);
         let at = match figure.address.at {
             None => Some(SimTime::ZERO),
             Some(LinkedMoment::Time(at)) => Some(at),
             Some(LinkedMoment::Key) => writing::still_of(&figure.written, scenario),
             Some(LinkedMoment::Broken) => {
-                watched.with(|run, _| Some(moment_of(run, scene::own_violation(run)?)))
+                simulation.with(|run, _| Some(moment_of(run, scene::own_violation(run)?)))
             }
         };
-        watched.seek(at.expect(&figure.title));
-        let store = PageState::open(
-            Arc::clone(scenario),
-            scenario.seed,
-            figure.written.as_str().into(),
-        );
-        let anchor = watched.with(|run, _| Anchor::of(run));
+        simulation.seek(at.expect(&figure.title));
+        let anchor = simulation.with(|run, _| Anchor::of(run));
         Reader {
             figure,
             store,
-            watched,
             anchor,
         }
     }
@@ -70,10 +66,11 @@ impl<'a> Reader<'a> {
             Action::Choose(place) => (None, place),
             Action::Turn(knob, place) => (Some(knob), place),
             Action::Play => {
-                let stop = self.watched.next_stop(self.watched.now());
-                self.watched
-                    .seek(stop.map_or(SimTime(self.watched.length_us()), |(at, _)| at));
-                self.anchor = self.watched.with(|run, _| Anchor::of(run));
+                let stop = self.store.run.next_stop(self.store.run.now());
+                self.store
+                    .run
+                    .seek(stop.map_or(SimTime(self.store.run.length_us()), |(at, _)| at));
+                self.anchor = self.store.run.with(|run, _| Anchor::of(run));
                 return Ok(());
             }
         };
@@ -93,12 +90,11 @@ impl<'a> Reader<'a> {
         };
         self.store = self
             .store
-            .after(edits::change(&self.store, self.watched.now(), &change)?.action);
-        self.watched
-            .replace(run::open(Arc::clone(&self.store.scenario), self.store.seed));
-        self.watched.look_ahead(&|| 0.0);
-        self.watched.seek(
-            self.watched
+            .after(edits::change(&self.store, self.store.run.now(), &change)?.action);
+        self.store.run.look_ahead(&|| 0.0);
+        self.store.run.seek(
+            self.store
+                .run
                 .with(|run, _| self.anchor.find(run))
                 .expect("the run is known"),
         );
@@ -107,7 +103,7 @@ impl<'a> Reader<'a> {
 
     /// The words on the stage.
     pub fn stage(&self) -> Vec<String> {
-        self.watched.with(|run, index| {
+        self.store.run.with(|run, index| {
             let focus = lit_here(run).map(|number| &run.all_violations()[number]);
             let stage = scene::stage(run, index, PHONE.0, PHONE.1, focus);
             texts_of(&scene::svg(
@@ -121,11 +117,11 @@ impl<'a> Reader<'a> {
     }
 
     pub fn now(&self) -> SimTime {
-        self.watched.now()
+        self.store.run.now()
     }
 
     pub fn caption(&self) -> String {
-        self.watched.with(|run, index| {
+        self.store.run.with(|run, index| {
             let lit = lit_here(run).map(|number| &run.all_violations()[number]);
             let caption = scene::caption(run, index, lit);
             format!("{} {}", caption.headline, caption.text)
@@ -139,14 +135,15 @@ impl<'a> Reader<'a> {
             || story.narration.iter().any(|line| line.say == shown)
             || story.step_lines().iter().any(|line| line.say == shown)
             || self
-                .watched
+                .store
+                .run
                 .with(|_, index| index.captions.iter().any(|(_, text)| *text == shown))
     }
 
     /// All that a claim can say about this moment: "copies paid, open", "Alice gets done", "Alice waited 40 ms", and "broken causal" or
     /// "nothing broken" for the figure's own promises.
     pub fn facts(&self) -> Vec<String> {
-        self.watched.with(|run, _| {
+        self.store.run.with(|run, _| {
             let scenario = run.scenario();
             let copies = run
                 .nodes()
@@ -239,7 +236,7 @@ fn an_authors_caption_goes_at_another_moment_and_with_other_settings() {
         assert_eq!(reader.has_authors_caption(), has_one, "{lag}");
     }
     for (at_ms, has_one) in [(340, false), (341, true), (400, false)] {
-        reader.watched.seek(SimTime(at_ms * 1000));
+        reader.store.run.seek(SimTime(at_ms * 1000));
         assert_eq!(reader.has_authors_caption(), has_one, "{at_ms} ms");
     }
 }

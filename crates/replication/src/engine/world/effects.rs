@@ -81,7 +81,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                     if let Some(Effect::Send(_, message)) = left.next()
                         && let Some(arrival) = arrival
                     {
-                        arrival.load(Packet::Peer { from, era, message });
+                        arrival.set_packet(Packet::Peer { from, era, message });
                     }
                     continue;
                 }

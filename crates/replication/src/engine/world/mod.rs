@@ -477,7 +477,8 @@ impl<R: Replica> World<R> {
         // of a delivery always comes before that delivery.
         let comes_first = |at| {
             let entry = self.scenario.script.get(self.scripted);
-            let quiescent_at = self.quiescence.due(self.now, false);
+            let is_queue_empty = false;
+            let quiescent_at = self.quiescence.due(self.now, is_queue_empty);
             at <= self.scenario.limits.time
                 && entry.is_none_or(|entry| at < entry.at)
                 && quiescent_at.is_none_or(|quiescent_at| at <= quiescent_at)
@@ -633,7 +634,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 if self.world.nodes[index(from)].life == life
                     && let Some(arrival) = self.send_to_peer(from, to, era, &message)
                 {
-                    arrival.load(Packet::Peer { from, era, message });
+                    arrival.set_packet(Packet::Peer { from, era, message });
                 }
             }
             // Its own arm saves two copies of the message.

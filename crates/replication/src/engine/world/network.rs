@@ -38,7 +38,7 @@ pub(super) struct Arrival<'a, R: Replica> {
 
 impl<R: Replica> Arrival<'_, R> {
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub(super) fn load(self, packet: Packet<R::Message>) {
+    pub(super) fn set_packet(self, packet: Packet<R::Message>) {
         let Arrival { slot, sent, way } = self;
         let (cause, what) = (Some(sent), EventKind::Deliver { way, packet });
         in_place::fill(slot, Some(Event { cause, what }));
@@ -144,7 +144,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             return self.schedule_after(0, EventKind::Within { to, packet }, self.cause);
         }
         if let Some(arrival) = self.put_on_the_wire((from, to), message, topic, carries) {
-            arrival.load(packet);
+            arrival.set_packet(packet);
         }
     }
 
@@ -164,7 +164,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             let (carries, message) = (message.carries(), message.clone());
             let packet = Packet::Peer { from, era, message };
             if let Some(arrival) = self.put_on_the_wire(ends, kind, topic, carries) {
-                arrival.load(packet);
+                arrival.set_packet(packet);
             }
         }
     }

@@ -1,230 +1,24 @@
-//! The runs that a visitor has tried, as a tree. An intervention in the past starts a new branch.
-//!
-//! A branch is only a scenario, a seed and a cursor. That is enough to return to it exactly.
+//! Names a run after the change that made it.
 
-use std::sync::Arc;
-
-use replication::primitives::time::SimTime;
 use replication::scenario::{
     ClientOperation, Conflicts, Intervention, OnTheWire, Promotion, ProtocolKind, Scenario,
     Scripted, Target, Targets, Topology, Versions, Winner,
 };
 use replication::trace::MessageKind;
 use text::language::title;
-use text::{msg, tr, trn};
+use text::{tr, trn};
 
 use crate::phrases::added;
 use crate::phrases::events::kind_words;
 use crate::phrases::settings::{differences, set_by};
 use crate::quantity::{duration, listed, moment, uncapitalised};
 
-/// The first run, or one that was made from another.
-#[derive(Clone, Debug)]
-pub struct Branch {
-    /// Its key, which no other branch ever has.
-    pub id: u32,
-    /// The branch that it was made from, if that is still kept.
-    pub parent: Option<u32>,
-    /// The change that made it: "crash L at 1.200 s".
-    pub name: String,
-    /// Its scenario.
-    pub scenario: Arc<Scenario>,
-    /// Its seed.
-    pub seed: u64,
-    /// Where the cursor was when the visitor left the branch.
-    pub cursor: SimTime,
-    /// Up to this moment, it is the same as its parent's run.
-    pub forked_at: SimTime,
-}
-
-/// All branches of one story, and which of them is the current one.
-#[derive(Clone, Debug)]
-pub struct Branches {
-    /// In the order in which they were made, so a parent comes before its children.
-    all: Vec<Branch>,
-    current: u32,
-    next: u32,
-}
-
-impl Branches {
-    /// The most branches that are kept.
-    pub const MAX: usize = 50;
-
-    /// The name of a story that nobody has changed, in English.
-    pub const STORY: &str = msg!("the story as it was");
-
-    /// A story that nobody has changed.
-    pub fn of(scenario: Arc<Scenario>, seed: u64) -> Self {
-        let first = Branch {
-            id: 0,
-            parent: None,
-            name: tr(Self::STORY).to_owned(),
-            scenario,
-            seed,
-            cursor: SimTime::ZERO,
-            forked_at: SimTime::ZERO,
-        };
-        Branches {
-            all: vec![first],
-            current: 0,
-            next: 1,
-        }
-    }
-
-    /// Branches that were kept elsewhere, with the current one. Returns `None` if they don't belong together.
-    pub fn restored(all: Vec<Branch>, current: u32) -> Option<Self> {
-        let next = all.last()?.id.checked_add(1)?;
-        let is_in_order = all.is_sorted_by(|one, other| one.id < other.id);
-        let restored = Branches { all, current, next };
-        (is_in_order && restored.get(current).is_some()).then_some(restored)
-    }
-
-    /// All of them, in the order in which they were made.
-    pub fn all(&self) -> &[Branch] {
-        &self.all
-    }
-
-    /// How many there are, at least 1.
-    pub fn count(&self) -> usize {
-        self.all.len()
-    }
-
-    /// The branch with this key.
-    pub fn get(&self, id: u32) -> Option<&Branch> {
-        self.all.iter().find(|branch| branch.id == id)
-    }
-
-    /// The oldest branch that is kept. This is the story as it was, unless there were too many.
-    pub fn first(&self) -> &Branch {
-        self.all.first().unwrap_or_else(|| self.current())
-    }
-
-    /// The current branch.
-    pub fn current(&self) -> &Branch {
-        self.get(self.current)
-            .expect("the branch that is run is never removed")
-    }
-
-    /// The branch that the current one was made from.
-    pub fn parent(&self) -> Option<&Branch> {
-        self.get(self.current().parent?)
-    }
-
-    /// The moments at which other branches leave the current run, with their names.
-    pub fn forks(&self) -> Vec<(SimTime, &str)> {
-        let children = self.all.iter().filter(|branch| {
-            branch.parent == Some(self.current) && branch.forked_at > SimTime::ZERO
-        });
-        children
-            .map(|branch| (branch.forked_at, branch.name.as_str()))
-            .collect()
-    }
-
-    /// Leaves the current run at `left` for a new one, which is made from it at `forked_at`. If there are too many
-    /// branches, it removes the oldest one and returns it, but never the first or the current branch.
-    pub fn grow(
-        &mut self,
-        name: String,
-        scenario: Arc<Scenario>,
-        seed: u64,
-        left: SimTime,
-        forked_at: SimTime,
-    ) -> Option<Branch> {
-        self.leave(left);
-        let full = self.all.len() >= Self::MAX;
-        let oldest = || {
-            let mut others = self.all.iter().skip(1);
-            others.find(|branch| branch.id != self.current)
-        };
-        let oldest = full.then(oldest).flatten().map(|branch| branch.id);
-        let forgotten = oldest.and_then(|id| self.remove(id));
-        let id = self.next;
-        self.next += 1;
-        self.all.push(Branch {
-            id,
-            parent: Some(self.current),
-            name: self.unused(name),
-            scenario,
-            seed,
-            cursor: forked_at,
-            forked_at,
-        });
-        self.current = id;
-        forgotten
-    }
-
-    /// Gives the current branch another scenario. So all moves of one slider make a single branch.
-    pub fn amend(&mut self, name: String, scenario: Arc<Scenario>) {
-        let (id, mut all) = (self.current, self.all.iter_mut());
-        if let Some(branch) = all.find(|branch| branch.id == id) {
-            (branch.name, branch.scenario) = (name, scenario);
-        }
-    }
-
-    /// Goes to another branch, and remembers the cursor of the current one.
-    pub fn go_to(&mut self, id: u32, left: SimTime) {
-        if self.get(id).is_some() {
-            self.leave(left);
-            self.current = id;
-        }
-    }
-
-    /// Renames a branch. An empty name changes nothing.
-    pub fn rename(&mut self, id: u32, name: &str) {
-        let name: String = name.trim().chars().take(Self::NAME_MAX).collect();
-        if let (false, Some(branch)) = (name.is_empty(), self.find(id)) {
-            branch.name = name;
-        }
-    }
-
-    /// How long a name may be, in characters.
-    pub const NAME_MAX: usize = 60;
-
-    /// Removes a branch that is not the current one. Its children then belong to its parent.
-    pub fn remove(&mut self, id: u32) -> Option<Branch> {
-        let place = self.all.iter().position(|branch| branch.id == id)?;
-        if id == self.current {
-            return None;
-        }
-        let removed = self.all.remove(place);
-        for child in &mut self.all {
-            if child.parent == Some(id) {
-                child.parent = removed.parent;
-                // The child agrees with its new parent only up to the earlier of the two forks.
-                child.forked_at = child.forked_at.min(removed.forked_at);
-            }
-        }
-        Some(removed)
-    }
-
-    fn leave(&mut self, left: SimTime) {
-        let current = self.current;
-        if let Some(branch) = self.find(current) {
-            branch.cursor = left;
-        }
-    }
-
-    fn find(&mut self, id: u32) -> Option<&mut Branch> {
-        self.all.iter_mut().find(|branch| branch.id == id)
-    }
-
-    /// The name, with a number if another branch already has it.
-    fn unused(&self, name: String) -> String {
-        let taken = |name: &String| self.all.iter().any(|branch| branch.name == *name);
-        let numbered = (2..).map(|number| format!("{name} ({number})"));
-        let mut names = [name.clone()].into_iter().chain(numbered);
-        names
-            .find(|name| !taken(name))
-            .expect("there are more numbers than branches")
-    }
-}
-
 /// The change that made one run from another, in a few words: "crash L at 1.200 s", "seed 8", "5 copies".
-pub fn change_words(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> String {
+pub fn describe_change(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> String {
     described(before, after, seeds).0
 }
 
-/// Whether [`change_words`] names the change. Some settings have no words of their own.
+/// Whether [`describe_change`] names the change. Some settings have no words of their own.
 pub fn is_named(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> bool {
     described(before, after, seeds).1
 }

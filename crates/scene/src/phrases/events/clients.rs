@@ -16,7 +16,7 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             let name = names.client(op.client);
             match action {
                 Action::Write { write, key, change } => {
-                    let does = change_words(moment, names.key(key), change);
+                    let does = describe_change(moment, names.key(key), change);
                     tr!(context: "who does what, and the number of the write", "{name} {does} (#{number}).", number = write.0)
                 }
                 Action::Read { keys } => {
@@ -85,7 +85,7 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
 }
 
 /// "sets balance to 40", "takes 60 from balance".
-fn change_words(moment: &Moment<'_>, key: &str, change: Change) -> String {
+fn describe_change(moment: &Moment<'_>, key: &str, change: Change) -> String {
     match change {
         Change::Set(Value::Absent) => tr!(context: "after a client’s name", "clears {key}"),
         Change::Set(value) => {
