@@ -20,9 +20,11 @@ await page.locator('.lamp.lit').waitFor();
 const cdp = await page.context().newCDPSession(page);
 const first = await after(WARM_UP_MINUTES);
 const last = await after(MINUTES);
+await page.getByRole('button', { name: 'Pause' }).dispatchEvent('click');
+await after(1);
 const hour = {
   // If the playground had stopped, its memory would be flat for the wrong reason.
-  violations: Number(await page.locator('.lamp b').first().innerText()),
+  seed: Number(/seed=(\d+)/.exec(page.url())?.[1]),
   wasm_mib: mib(last.wasm),
   wasm_grown_mib: mib(last.wasm - first.wasm),
   heap_grown_mib: mib(last.heap - first.heap),

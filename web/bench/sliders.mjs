@@ -16,7 +16,7 @@ const TURNS = 3;
 
 const site = await serve();
 const browser = await chromium.launch({ executablePath: executablePath(), args: ARGUMENTS });
-const figures = { slider: await slider(1), slower: await slider(SLOWER), map: await map(), languages: await languages(), before: await against(process.env.BEFORE_SITE) };
+const figures = { slider: await slider(1), slower: await slider(SLOWER), rates: await rates(), map: await map(), languages: await languages(), before: await against(process.env.BEFORE_SITE) };
 await browser.close();
 await site.close();
 console.log(JSON.stringify(figures));
@@ -32,6 +32,41 @@ async function paused(url = site.url) {
   return page;
 }
 
+/** The same in live traffic, with complete rates. It is paused too, so that only a slider changes the picture. */
+async function live(url = site.url) {
+  const page = await paused(url);
+  await page.locator('.to-live').click();
+  await page.locator('.traffic[aria-busy=false]').waitFor();
+  await page.getByRole('button', { name: 'Pause' }).click();
+  return page;
+}
+
+/** The median times from a step of the lag to its first rates, and to the complete ones, while traffic flows. */
+async function rates() {
+  const page = await live();
+  await page.locator('.play').click();
+  const times = [];
+  for (let turn = 0; turn < 3 * TURNS; turn += 1) {
+    times.push(await page.locator('.toolbar input[type=range]').nth(LAG).evaluate(async (/** @type {HTMLInputElement} */ input) => {
+      const from_ms = performance.now();
+      const until = async (holds) => {
+        do await new Promise(requestAnimationFrame); while (!holds(document.querySelector('.traffic')));
+        return performance.now() - from_ms;
+      };
+      input.stepDown();
+      input.dispatchEvent(new Event('input', { bubbles: true }));
+      return { first_ms: await until((lanes) => lanes.textContent.includes('%')), all_ms: await until((lanes) => lanes.ariaBusy === 'false') };
+    }));
+  }
+  await page.close();
+  return medians(times);
+}
+
+function medians(times) {
+  const median = (name) => rank(times.map((each) => each[name]), 50);
+  return { first_ms: median('first_ms'), all_ms: median('all_ms') };
+}
+
 /** Drags the lag and W with a leader, and R and the lag without one. `before` is awaited before each drag. */
 async function drags(page, before = async () => {}) {
   const times_ms = [];
@@ -44,8 +79,8 @@ async function drags(page, before = async () => {}) {
 }
 
 /** The drags on a processor that is `rate` times slower. */
-async function slowed(rate, url = site.url) {
-  const page = await paused(url);
+async function slowed(rate, url = site.url, open = paused) {
+  const page = await open(url);
   const cdp = await page.context().newCDPSession(page);
   await cdp.send('Emulation.setCPUThrottlingRate', { rate });
   return drags(page);
@@ -60,13 +95,14 @@ async function slider(rate) {
 async function against(folder) {
   if (!folder) return null;
   const other = await serve({ folder });
-  const [own_ms, other_ms] = [[], []];
+  const [own_ms, live_ms, other_ms] = [[], [], []];
   for (let turn = 0; turn < TURNS; turn += 1) {
     other_ms.push(...(await slowed(SLOWER, other.url)));
     own_ms.push(...(await slowed(SLOWER)));
+    live_ms.push(...(await slowed(SLOWER, site.url, live)));
   }
   await other.close();
-  return ratios(own_ms, other_ms);
+  return { ...ratios(own_ms, other_ms), live_p95_ratio: ratios(live_ms, other_ms).p95_ratio };
 }
 
 function ratios(times_ms, others_ms) {
@@ -99,8 +135,7 @@ async function map() {
     filled.push(await page.getByRole('tab', { name: 'How often' }).evaluate(fill));
     with_ms.push(...(await drags(page, () => page.locator('.how-often progress').evaluate(grows))));
   }
-  const median = (name) => rank(filled.map((times) => times[name]), 50);
-  return { first_ms: median('first_ms'), all_ms: median('all_ms'), ...ratios(with_ms, without_ms) };
+  return { ...medians(filled), ...ratios(with_ms, without_ms) };
 }
 
 /**
@@ -144,7 +179,7 @@ async function drag(input, moves) {
   });
   let changed_ms = 0;
   const observer = new MutationObserver(() => { changed_ms = performance.now(); });
-  for (const picture of document.querySelectorAll('.stage svg')) {
+  for (const picture of document.querySelectorAll('.stage svg, .traffic svg')) {
     observer.observe(picture, { subtree: true, childList: true, attributes: true, characterData: true });
   }
   const times_ms = [];

@@ -25,7 +25,7 @@ const PICTURES = {
     await page.locator('button.lamp.lit').waitFor();
     await page.getByRole('button', { name: 'Pause' }).click();
     await page.getByRole('radio', { name: 'Leaderless' }).check();
-    await page.locator('.play', { hasText: 'Go on' }).waitFor();
+    await page.locator('.play', { hasText: 'Live traffic' }).waitFor();
     await page.getByRole('slider', { name: 'Copies N' }).fill('5');
     await page.getByRole('slider', { name: 'Write W' }).fill('3');
     await page.getByRole('slider', { name: 'Read R' }).fill('3');
@@ -47,24 +47,25 @@ const PICTURES = {
 };
 
 /**
- * Async loses the payment, Semi-sync keeps it, Sync blocks, and the table has it all.
+ * In live traffic, the red marks come and go with the lag. A higher W then trades them for longer writes.
  * @param {import('@playwright/test').Page} page
  * @param {string} file
  */
 async function film(page, file) {
-  const READING_MS = 2500;
-  await page.goto('./#playground?mode=async');
-  await page.locator('[data-stage-ready]').waitFor();
-  await screencast(page, file, async () => {
-    const button = (/** @type {string} */ name) => page.getByRole('button', { name, exact: true });
-    const sync = page.getByRole('radio', { name: 'Sync', exact: true });
-    for (const controls of [[button('The leader crashes')], [button('Try: Semi-sync')], [button('A follower is down'), sync]]) {
-      for (const control of controls) await control.click();
-      for (const hasText of ['Pause', 'Go on']) await page.locator('.play', { hasText }).waitFor();
-      await page.waitForTimeout(READING_MS);
+  const READING_MS = 2000;
+  await page.goto('./#playground?whatif=live');
+  await page.locator('.modes .rate').nth(5).waitFor();
+  const slide = async (/** @type {string} */ name, /** @type {number} */ steps) => {
+    for (let step = 0; step < Math.abs(steps); step += 1) {
+      await page.getByRole('slider', { name, exact: true }).press(steps > 0 ? 'ArrowRight' : 'ArrowLeft', { delay: 100 });
     }
-    await button('All modes').click();
-    await page.waitForTimeout(2 * READING_MS);
+    await page.waitForTimeout(READING_MS);
+  };
+  await screencast(page, file, async () => {
+    await page.waitForTimeout(READING_MS);
+    await slide('Lag', -8);
+    await slide('Lag', 12);
+    await slide('Write W', 2);
   });
 }
 

@@ -5,18 +5,25 @@ use std::sync::Arc;
 
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
+use replication::trace::Kind;
 use serde_json::Value as Json;
 use text::language::sentences;
 use text::tr;
 
-use crate::playback::episode::time_of;
+use crate::playback::episode::{Finished, time_of};
+use crate::playback::lamps::violation_of;
 use crate::playback::simulation::Simulation;
 use crate::playback::violations::lit_here;
+use crate::playground::live::WARM_UP;
 use crate::playground::{
     ACTIONS_MAX, ExtraSource, Mode, Parameter, Playground, PlaygroundScene, START, scene_name,
+    start_of,
 };
-use crate::store::{HeldEvent, Intent, NewRun, Open, PageState, RoundStart};
+use crate::store::{HeldEvent, Intent, NewRun, Open, PageState, PanelTab, Replay, RoundStart};
 use crate::texts::bidi::as_written;
+
+/// How long before a violation its replay begins, in microseconds.
+const REPLAY_US: u64 = 600_000;
 
 /// What the visitor does in the playground.
 #[derive(Clone, Debug)]
@@ -37,7 +44,9 @@ pub enum Click {
     Lamp(PromiseId, Mode),
     /// Plays the episode again.
     Again,
-    /// Lets time run. After a result, that plays the next scene, or else the same one again.
+    /// In live traffic: slowly replays the violation with this index.
+    Replay(usize),
+    /// Lets time run. After a result or a replay, live traffic follows.
     GoOn,
 }
 
@@ -55,6 +64,20 @@ pub fn apply(state: &PageState, click: Click) -> Option<Transition> {
     Some(Current { state, playground }.apply(click))
 }
 
+/// The round of live traffic that follows the open one, if the cursor is at its end.
+pub fn next_round(state: &PageState) -> Option<Transition> {
+    // If a limit has ended a round during its warm-up, the next one would have nothing to play either.
+    let playground = state
+        .live()
+        .filter(|_| state.run.over().is_some() && state.run.now() > WARM_UP)?;
+    let state = Current { state, playground }.open_round(
+        playground.next_round(),
+        None,
+        RoundStart::Follows,
+    );
+    Some(at_episode_start(state))
+}
+
 /// The state before the click.
 struct Current<'a> {
     state: &'a PageState,
@@ -65,6 +88,18 @@ impl Current<'_> {
     fn apply(&self, click: Click) -> Transition {
         let (playground, old_mode) = (self.playground, self.playground.setup.mode);
         match click {
+            Click::Mode(mode) if playground.is_live() => {
+                self.keep_moment(playground.in_mode(mode), None, None)
+            }
+            Click::Try(next) if playground.is_live() => self.keep_moment(next, None, None),
+            Click::Scene(PlaygroundScene::Live, _) if playground.is_live() => self.go_on(),
+            Click::Lamp(promise, _) if playground.is_live() => {
+                match self.state.run.with(|run, _| violation_of(run, promise)) {
+                    Some(violation) => self.replay(violation),
+                    None => self.keep_run(Intent::Panel(Some(PanelTab::Why))),
+                }
+            }
+            Click::Replay(violation) => self.replay(violation),
             Click::Mode(mode) => {
                 let labels = (mode != old_mode).then(|| [mode.name(), old_mode.name()]);
                 self.play_episode(playground.in_mode(mode), labels, None)
@@ -113,6 +148,12 @@ impl Current<'_> {
 
     fn go_on(&self) -> Transition {
         let state = self.state;
+        if self.playground.is_live() {
+            return next_round(state).unwrap_or_else(|| Transition {
+                state: state.after(Intent::Play(None)),
+                cursor: state.traffic_time(),
+            });
+        }
         if !is_at_result(&state.run) {
             return self.keep_run(if state.can_tour() {
                 Intent::PlayOn
@@ -120,15 +161,35 @@ impl Current<'_> {
                 Intent::Play(None)
             });
         }
-        match self.playground.next_scene() {
-            Some(next) if state.can_tour() => {
-                let tally = Rc::new(state.run.with(|run, _| state.tally.with(run)));
-                let state = self.open_round(next, None, RoundStart::Tours(tally));
-                state.run.set_baseline(None);
-                at_episode_start(state)
-            }
-            Some(next) => self.play_episode(next, None, None),
-            None => self.again(),
+        let start = if state.can_tour() {
+            RoundStart::Follows
+        } else {
+            RoundStart::Plays
+        };
+        at_episode_start(self.open_round(
+            self.playground.in_scene(PlaygroundScene::Live),
+            None,
+            start,
+        ))
+    }
+
+    fn replay(&self, violation: usize) -> Transition {
+        // A read of two partitions ends with its second answer, which may come after the violation.
+        let until = self.state.run.with(|run, _| {
+            let record = run.records()[run.all_violations()[violation].at.index()];
+            let read = match record.kind {
+                Kind::Saw { op, .. } => Finished::of(run, op),
+                _ => None,
+            };
+            read.map_or(record.at, |read| read.end)
+        });
+        let replay = Replay {
+            violation,
+            resume_at: self.state.traffic_time(),
+        };
+        Transition {
+            state: self.state.after(Intent::Replay(replay, until)),
+            cursor: SimTime(until.0.saturating_sub(REPLAY_US)),
         }
     }
 
@@ -162,6 +223,16 @@ impl Current<'_> {
             notice,
             RoundStart::Holds(HeldEvent { anchor, slider }),
         );
+        if self.playground.is_live() {
+            // The violation that was being replayed is gone with its run.
+            if self.state.replay.is_some() {
+                state = state.after(Intent::PlayOn);
+            }
+            return Transition {
+                state,
+                cursor: self.state.traffic_time(),
+            };
+        }
         let mut cursor = state.run.with(|run, _| anchor.find(run)).unwrap_or(START);
         if !state.playback.is_playing() {
             state.run.seek(cursor);
@@ -236,7 +307,10 @@ impl Current<'_> {
 }
 
 fn at_episode_start(state: PageState) -> Transition {
-    let cursor = state.run.episode().map_or(START, |episode| episode.start);
+    let cursor = state
+        .run
+        .episode()
+        .map_or(start_of(&state.scenario), |episode| episode.start);
     Transition { state, cursor }
 }
 

@@ -127,8 +127,8 @@ pub fn remake(
         0 => String::new(),
         _ => trn!(
             left_out,
-            "One entry of the script does not fit here, and was previous_cursor out.",
-            "{left_out} entries of the script do not fit here, and were previous_cursor out."
+            "One entry of the script does not fit here, and was left out.",
+            "{left_out} entries of the script do not fit here, and were left out."
         ),
     };
     let delays = made
@@ -465,10 +465,7 @@ mod tests {
             ])
         );
         let notice = store.notice.as_deref().unwrap_or_default();
-        assert!(
-            notice
-                .contains("2 entries of the script do not fit here, and were previous_cursor out.")
-        );
+        assert!(notice.contains("2 entries of the script do not fit here, and were left out."));
     }
 
     /// The store after a visitor has chosen the settings of a real system.

@@ -99,7 +99,7 @@ fn toolbar(setup: Setup) -> String {
             "<label class=\"dial\"><span>{name}</span><b aria-hidden=\"true\">{written}</b><input type=\"range\" min=\"{first}\" max=\"{last}\" value=\"{now}\" aria-valuetext=\"{written}\" data-words=\"{words}\" autocomplete=\"off\"></label>"
         );
     }
-    out += "</div>\n<div class=\"what-if\" role=\"group\" aria-label=\"What if\"><b>What if</b>\n";
+    out += "</div>\n<button type=\"button\" class=\"to-live\" aria-pressed=\"false\">Live traffic</button>\n<div class=\"what-if\" role=\"group\" aria-label=\"What if\"><b>What if</b>\n";
     let mut options = String::new();
     for (place, name) in SITUATIONS.map(scene_name).into_iter().enumerate() {
         let _ = writeln!(

@@ -62,7 +62,7 @@ pub use query::focus::stale_answers;
 pub use query::harm::{fresh_harm, harm_on_screen};
 pub use query::index::{EarlierWait, SceneIndex};
 pub use query::role_names::stage_names;
-pub use query::round::{BEAT_US, PICTURED, is_round};
+pub use query::round::{BEAT_US, PICTURED, is_live, is_round};
 pub use query::trip::Trip;
 pub use records::is_quiet;
 pub use stage::backups::{BackupRow, BackupStrip, backup_strip};

@@ -14,6 +14,9 @@ use controls::store::{Open, Stopped};
 /// What keeps it waiting: a slider that is held, and a fix that the visitor is about to try.
 const IN_USE: &str = "input:active, .offer button:hover, .offer button:focus";
 
+/// How much longer a replayed violation stays, so that the visitor can choose its fix.
+const OFFER_MS: u32 = 3_000;
+
 /// Draws nothing. It starts time again when the visitor has had time to look.
 #[component]
 pub fn Flow(props: &AppProps) -> Html {
@@ -52,7 +55,12 @@ fn wait(app: AppContext) -> Interval {
             }
         }
     });
-    Interval::new(wait_ms as u32, move || go_on.emit(()))
+    let offer_ms = if app.store().replay.is_some() {
+        OFFER_MS
+    } else {
+        0
+    };
+    Interval::new(wait_ms as u32 + offer_ms, move || go_on.emit(()))
 }
 
 /// A box to choose whether the story waits for its reader.

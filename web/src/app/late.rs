@@ -14,6 +14,7 @@ use std::cell::{Cell, RefCell};
 
 use controls::editing::best_fix::best_fix;
 use controls::links::address::{Address, SavedStory, in_editor, open_saved};
+use controls::playground::{Playground, live};
 use replication::fixes::Fix;
 use replication::promise::PromiseId;
 use replication::run::Run;
@@ -40,6 +41,7 @@ use crate::components::knobs::{knobs, told_knobs};
 use crate::components::often::Often;
 use crate::components::panels::exercise::Exercise;
 use crate::components::panels::extras::Extras;
+use crate::components::player::lanes::Lanes;
 use crate::components::player::lecture::lecture;
 use crate::components::player::luck::Luck;
 use crate::components::player::notices::notices;
@@ -56,7 +58,9 @@ use crate::pages::practice::Practice;
 use crate::pages::puzzle::Puzzle;
 use crate::pages::write::Write;
 use crate::platform;
-use crate::workers::requests::{self, ExportRun, JudgeHistory, RunSurvey, WorkerRequest};
+use crate::workers::requests::{
+    self, ExportRun, JudgeHistory, MeasureRates, RunSurvey, WorkerRequest,
+};
 
 /// Why a part did not load. In a program with a single part, this can't happen.
 #[cfg(not(feature = "parts"))]
@@ -102,6 +106,8 @@ pub enum LateView {
     Keys,
     /// The panel's tab “Settings”.
     Knobs,
+    /// The lanes of live traffic.
+    Lanes,
     /// The buttons of the lecture view.
     Lecture,
     /// Finds out whether a change has helped only by luck.
@@ -135,6 +141,7 @@ impl LateView {
             LateView::Designs | LateView::Often => Later::Surveys,
             LateView::AllModes
             | LateView::Extras
+            | LateView::Lanes
             | LateView::Notices
             | LateView::ToldKnobs
             | LateView::Translator => Later::Common,
@@ -164,6 +171,8 @@ pub struct CommonFunctions {
     pub open: fn(&AppContext),
     /// The change to offer for a promise that a run breaks.
     pub best_fix: fn(&Scenario, &dyn Run, PromiseId) -> Option<Fix>,
+    /// The same in live traffic.
+    pub live_fix: fn(&Playground, &dyn Run, PromiseId) -> Option<Fix>,
 }
 
 /// What [`Later::Tools`] offers besides.
@@ -184,6 +193,7 @@ pub struct ToolFunctions {
 static COMMON: CommonFunctions = CommonFunctions {
     draw: |app, view| match view {
         LateView::Notices => notices(&app),
+        LateView::Lanes => html! { <Lanes {app}/> },
         LateView::AllModes => html! { <AllModes {app}/> },
         LateView::Extras => html! { <Extras {app}/> },
         LateView::ToldKnobs => in_turn(&app, Part::Read, told_knobs),
@@ -191,13 +201,14 @@ static COMMON: CommonFunctions = CommonFunctions {
     },
     open: opening::open,
     best_fix,
+    live_fix: live::fix_for,
 };
 
 #[cfg_attr(feature = "parts", wasm_split(common, fallible))]
 fn common() -> Result<Offered, Failure> {
     Ok(Offered {
         draw: COMMON.draw,
-        answer: |_, _| Err(JsValue::NULL),
+        answer: |_, request| MeasureRates::serve(request),
         common: COMMON,
         tools: None,
     })

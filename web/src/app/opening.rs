@@ -21,7 +21,7 @@ use crate::app::{catalogue, language, late, links, stories};
 use crate::components::host;
 use crate::components::translator::in_wanted_language;
 use crate::platform;
-use controls::store::{Intent, NewRun};
+use controls::store::{Intent, NewRun, RunPicture};
 
 thread_local! {
     /// The theme that the page around a figure has asked for. It is newer than that of the address.
@@ -253,8 +253,12 @@ impl PendingRun {
             app.show_panel(address.panel);
         }
         // The page writes `play=seen` for a playground that is playing. There is no first sentence to wait at.
-        let was_playing =
-            address.play == Play::Seen && app.store().is_playground() && !stories::is_small();
+        let flows = app.store().live().is_some()
+            && address.at.is_none()
+            && address.picture != RunPicture::AllModes;
+        let was_playing = (flows || address.play == Play::Seen)
+            && app.store().is_playground()
+            && !stories::is_small();
         let may_play = !platform::prefers_still() && !opened.scenario.is_puzzle();
         if (plays || was_playing) && may_play {
             app.play_on();

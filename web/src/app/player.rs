@@ -10,6 +10,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
+use controls::clicks::{self, Transition};
 pub use controls::playback::clock::Pace;
 use controls::playback::clock::{Clock, STEP_MS};
 use controls::playback::own_promises::with_other_promises;
@@ -623,6 +624,13 @@ impl Inner {
     /// time, if the story says something new, at the moment set by `pace`, or at the end of the run.
     fn advance(&self, to: SimTime) -> bool {
         let by_itself = self.run().advance(to);
+        let next_round = clicks::next_round(&self.state.borrow());
+        if let Some(Transition { state, cursor }) = next_round {
+            self.state.replace(state.into());
+            self.put_down(cursor);
+            self.show(false);
+            return true;
+        }
         let is_over = self.run().over().is_some();
         let stopped = self.clock.borrow().stops(to, by_itself, is_over);
         if let Some(why) = stopped {

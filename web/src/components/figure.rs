@@ -35,7 +35,8 @@ pub struct Props {
 pub fn Figure(props: &Props) -> Html {
     let app = &props.app;
     // The figure of a story is about that story's promise alone.
-    let has_lamps = !props.is_small || app.store().is_playground();
+    let has_lamps =
+        (!props.is_small || app.store().is_playground()) && app.store().live().is_none();
     html! {
         <section class="figure" aria-label={tr!("The run")}>
             if app.store().picture == RunPicture::AllModes {

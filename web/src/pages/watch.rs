@@ -122,6 +122,7 @@ fn whole(app: &AppContext, is_small: bool) -> Html {
         (!is_lecture && !is_survey && !is_small).then_some("of-run"),
         panel.map(|_| "inspected"),
         store.is_playground().then_some("of-playground"),
+        store.live().map(|_| "of-live"),
     );
     let has_toolbar = !is_survey && (!is_lecture || store.is_playground());
     let toolbar = || html! { <Toolbar app={app.clone()} has_more={!is_lecture && !is_small}/> };
@@ -289,7 +290,7 @@ fn act(app: &AppContext, event: &KeyboardEvent) -> bool {
         // A button that has the focus is pressed by Space, and nothing else is.
         " " if !is_within(
             event,
-            "button:not(.what-if [aria-pressed=true]), summary, a, [role=button]",
+            "button:not(.toolbar [aria-pressed=true]), summary, a, [role=button]",
         ) =>
         {
             app.toggle()

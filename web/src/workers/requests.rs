@@ -8,6 +8,7 @@ use std::ops::Range;
 
 use ::exports::Format;
 use controls::judged::{self, Judged};
+use controls::playground::live::Rates;
 use controls::searches::explore::{SearchReport, Searcher};
 use controls::searches::results::{Listed, Lister};
 use controls::worker_api::{RunSpec, SeekTimes, Throughput};
@@ -72,6 +73,19 @@ impl WorkerRequest for RunTrial {
 
     fn answer(self) -> Result<Given, String> {
         self.run.trial(self.seeds)
+    }
+}
+
+/// Measures a batch of rounds of live traffic.
+#[derive(Serialize, Deserialize)]
+pub struct MeasureRates(pub RunSpec);
+
+impl WorkerRequest for MeasureRates {
+    const NAME: &str = "rates";
+    type Response = Rates;
+
+    fn answer(self) -> Result<Rates, String> {
+        Rates::of_batch(&self.0)
     }
 }
 

@@ -81,7 +81,9 @@ async function play(moves, parameters = 'at=broken') {
   const shared = await share();
   // A figure begins at the start, with the settings in force from there. So it can be another run than the link.
   const figure = /href="([^"]*)"/.exec(shared.frame)[1].replaceAll('&amp;', '&');
-  return { ...shared, fingerprint: await fingerprintAt(shared.link), figure_fingerprint: await fingerprintAt(figure) };
+  // The frame always has a parameter. Without any, the link would open the newest default run.
+  const sameRun = figure.includes('?') ? figure : `${figure}?at=0`;
+  return { ...shared, fingerprint: await fingerprintAt(shared.link), figure_fingerprint: await fingerprintAt(sameRun) };
 }
 
 const edition = Math.max(...readJson('preset_editions.json').map((/** @type {{ edition: number }} */ table) => table.edition)) + 1;

@@ -116,6 +116,16 @@ fn write(run: &dyn Run, client: ClientId) -> Json {
             None if names.items.is_empty() => ("insert", WORDS[0].into()),
             None => ("remove", names.items[0].as_str().into()),
         }
+    } else if scene::is_live(scenario) {
+        // The next number belongs to the person's next step, so this posts the newest one again.
+        let numbers = known.iter().filter_map(|value| {
+            if let Value::Number(number) = value {
+                Some(*number)
+            } else {
+                None
+            }
+        });
+        ("write", numbers.max().unwrap_or(1).into())
     } else if way.name == "add" || (shown_as == ShownAs::Counter && !is_text) {
         ("add", if is_money { 5 } else { 1 }.into())
     } else {

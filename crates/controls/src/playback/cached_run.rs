@@ -255,7 +255,7 @@ impl CachedRun {
             let next = later.find(|number| scene::is_about(run, all[*number].promise))?;
             return Some(moment_of(run, next));
         }
-        if self.episode.is_some() {
+        if self.episode.is_some() || scene::is_live(run.scenario()) {
             return None;
         }
         let mut breaks =

@@ -38,9 +38,12 @@ pub struct Episode {
 }
 
 impl Episode {
-    /// `None` for a story, and until the end of the run is known.
+    /// `None` for a story and for live traffic, and until the end of the run is known.
     pub fn of(run: &dyn Run) -> Option<Episode> {
-        let (scene, (_, last)) = (PlaygroundScene::of(run.scenario())?, run.ended()?);
+        let (scene, (_, last)) = (
+            PlaygroundScene::of(run.scenario()).filter(|scene| *scene != PlaygroundScene::Live)?,
+            run.ended()?,
+        );
         let (mut write, mut read) = scene_operations(run, scene)?;
         let acted = action_times(run).max();
         let is_own = |op: OpId| {

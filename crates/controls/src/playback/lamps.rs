@@ -24,71 +24,49 @@ pub struct Lamp {
     pub count: u32,
 }
 
-/// What the playground's earlier rounds have broken under the same settings.
-#[derive(Clone, Default)]
-pub struct EarlierBreaks {
-    counts: [u32; PromiseId::COUNT],
-    tested: [bool; PromiseId::COUNT],
+/// The lamps at the cursor. `story` is the scenario before the visitor's changes.
+///
+/// One old answer often breaks several promises, and the weakest of them says most. So the others get no lamp for it.
+pub fn lamps(run: &dyn Run, story: &Scenario) -> Vec<Lamp> {
+    let standing = standing(story);
+    let mut lamps = Vec::from_iter(standing.iter().map(|promise| lamp(run, *promise)));
+    if !scene::is_round(run.scenario()) {
+        let shown = shown_in(run);
+        let others = PromiseId::all().filter(|promise| {
+            !standing.contains(promise) && shown[promise.number()] && scene::is_about(run, *promise)
+        });
+        lamps.extend(
+            others
+                .map(|promise| lamp(run, promise))
+                .filter(|lamp| lamp.count > 0),
+        );
+    }
+    lamps
 }
 
-impl EarlierBreaks {
-    /// The tally with this round, up to its cursor.
-    #[must_use]
-    pub fn with(&self, run: &dyn Run) -> EarlierBreaks {
-        let mut tally = self.clone();
-        for promise in PromiseId::all() {
-            let (place, lamp) = (promise.number(), self.lamp(run, promise));
-            (tally.counts[place], tally.tested[place]) = (lamp.count, lamp.is_tested);
-        }
-        tally
+/// The lamp of a promise at the cursor, whether it is shown or not.
+pub fn lamp(run: &dyn Run, promise: PromiseId) -> Lamp {
+    let verdict = run.verdict_of(promise);
+    Lamp {
+        promise,
+        is_tested: verdict.state != State::Unknown,
+        count: verdict.violations,
     }
+}
 
-    /// The lamps at the cursor. `story` is the scenario before the visitor's changes.
-    ///
-    /// One old answer often breaks several promises, and the weakest of them says most. So the others get no lamp for it.
-    pub fn lamps(&self, run: &dyn Run, story: &Scenario) -> Vec<Lamp> {
-        let standing = standing(story);
-        let mut lamps = Vec::from_iter(standing.iter().map(|promise| self.lamp(run, *promise)));
-        if !scene::is_round(run.scenario()) {
-            let shown = Self::shown_in(run);
-            let others = PromiseId::all().filter(|promise| {
-                !standing.contains(promise)
-                    && shown[promise.number()]
-                    && scene::is_about(run, *promise)
-            });
-            lamps.extend(
-                others
-                    .map(|promise| self.lamp(run, promise))
-                    .filter(|lamp| lamp.count > 0),
-            );
-        }
-        lamps
+/// Which promises have been the most telling one of some moment, or are what the story is about.
+fn shown_in(run: &dyn Run) -> [bool; PromiseId::COUNT] {
+    let mut shown = [false; PromiseId::COUNT];
+    let so_far = violations_until(run, run.now());
+    let (first, last) = (0..so_far.min(RECENT), so_far.saturating_sub(RECENT)..so_far);
+    let telling = |number| most_telling(run, moment_of(run, number));
+    for number in first.chain(last).filter_map(telling) {
+        shown[run.all_violations()[number].promise.number()] = true;
     }
-
-    /// The lamp of a promise at the cursor, whether it is shown or not.
-    pub fn lamp(&self, run: &dyn Run, promise: PromiseId) -> Lamp {
-        let (place, verdict) = (promise.number(), run.verdict_of(promise));
-        Lamp {
-            promise,
-            is_tested: self.tested[place] || verdict.state != State::Unknown,
-            count: self.counts[place].saturating_add(verdict.violations),
-        }
+    for promise in run.scenario().expected_broken() {
+        shown[promise.number()] = true;
     }
-
-    /// Which promises have been the most telling one of some moment, or are what the story is about.
-    fn shown_in(run: &dyn Run) -> [bool; PromiseId::COUNT] {
-        let mut shown = [false; PromiseId::COUNT];
-        let so_far = violations_until(run, run.now());
-        let (first, last) = (0..so_far.min(RECENT), so_far.saturating_sub(RECENT)..so_far);
-        let telling = |number| most_telling(run, moment_of(run, number));
-        for number in first.chain(last).filter_map(telling) {
-            shown[run.all_violations()[number].promise.number()] = true;
-        }
-        for promise in run.scenario().expected_broken() {
-            shown[promise.number()] = true;
-        }
-        shown
-    }
+    shown
 }
 
 /// The promises that have a lamp from the start: the goal of an exercise, or those that a story breaks, or else those that

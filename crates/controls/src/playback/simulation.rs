@@ -66,7 +66,10 @@ impl Simulation {
     /// The simulation of the run that replaces this one. It keeps the layout, the second run, and what it is compared with.
     pub fn successor(&self, run: Box<dyn Run>) -> Self {
         let is_comparable = self.with(|old, _| {
-            is_round(old.scenario()) && is_round(run.scenario()) && old.seed() == run.seed()
+            is_round(old.scenario())
+                && !scene::is_live(run.scenario())
+                && is_round(run.scenario())
+                && old.seed() == run.seed()
         });
         // After several changes at one event, the round is compared with the last one that had a violation there.
         let baseline = match self.with(|old, _| lit_here(old)) {
@@ -347,7 +350,12 @@ impl Simulation {
         // Of several reasons at one moment, the first counts.
         let stops = [
             (self.next_break(after), Stopped::Violation),
-            (cached.next_told(after).filter(|_| is_alone), Stopped::Told),
+            (
+                cached
+                    .next_told(after)
+                    .filter(|_| is_alone && !scene::is_live(run.scenario())),
+                Stopped::Told,
+            ),
             (
                 result.map(|episode| episode.end),
                 if result.is_some_and(is_harm) {

@@ -44,6 +44,12 @@ impl Speed {
         steps.find(is_soon).unwrap_or(Speed(Self::LAST))
     }
 
+    /// The speed for the replay of a violation.
+    #[must_use]
+    pub fn slowed(self) -> Self {
+        Speed(self.0.saturating_sub(2))
+    }
+
     /// Its number.
     pub fn step(self) -> u8 {
         self.0

@@ -17,6 +17,10 @@ const CROWD: (usize, f64) = (24, 2_000.0);
 
 /// The next moment after the cursor at which the stage changes. `None` if there is none, or if too many follow each other.
 pub fn next_change(simulation: &Simulation, clock: &Clock) -> Option<SimTime> {
+    // The clock of live traffic waits for nothing.
+    if simulation.with(|run, _| scene::is_live(run.scenario())) {
+        return None;
+    }
     let first = change_after(simulation, simulation.now())?;
     let is_crowded = simulation.with_pacing(|pacing| {
         let next = |at: &SimTime| change_after(simulation, clock.later(pacing, *at, TOGETHER_MS));

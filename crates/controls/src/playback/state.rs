@@ -16,12 +16,12 @@ pub enum Playback {
         /// Where it stops at the latest.
         until: Option<SimTime>,
     },
-    /// Time runs in the untouched playground, which goes from scene to scene.
+    /// Time runs in the untouched playground, whose payment leads into live traffic.
     Touring {
         /// The revision of the store with which it began to.
         since: u32,
     },
-    /// That tour waits until its caption could be read.
+    /// A result waits until its caption could be read. Then live traffic follows.
     Resting(Stopped),
 }
 

@@ -82,6 +82,8 @@ impl VisitorAction {
                 json!(names.nodes[usize::from(situations::own_copy(value, fault_free).0)]);
         }
         match self.when {
+            Some(trigger) if value.is_live() => entry["at_us"] = json!(trigger.wait_us),
+            None if value.is_live() => entry["at_ms"] = json!(super::live::EARLIER_FAULTS_MS),
             Some(trigger) => entry["once"] = trigger.to_json(names),
             None => {
                 let writes_ms = if value.scene == PlaygroundScene::Chat {
@@ -177,6 +179,13 @@ impl Playground {
     /// A moment of a run, by the last operation before it that every mode has.
     pub(super) fn trigger_at(&self, run: &dyn Run, at: SimTime) -> Trigger {
         let named = named_operations(self.scene);
+        if self.is_live() {
+            return Trigger {
+                op: named[0],
+                begun: true,
+                wait_us: at.0,
+            };
+        }
         let is_made_from_this = PlaygroundScene::of_released(run.scenario()).is_none();
         let mut earlier = run
             .records()
@@ -204,10 +213,28 @@ impl Playground {
         })
     }
 
-    /// What a replay plays: the faults that are in force. One that was repaired is gone, and one that came after the result
-    /// is there from the start. But a leader's crash asks what becomes of the write before it, so from there on all stays.
-    #[must_use]
-    pub fn with_replayable_actions(&self) -> Self {
+    /// The same with only the faults that are still in force at the end, and these from the start.
+    pub(super) fn with_lasting_faults(&self) -> Self {
+        let is_fault = |action: &VisitorAction| {
+            LASTING
+                .iter()
+                .any(|(verb, _)| action.entry.get(verb).is_some())
+                || action.entry.get("skew").is_some()
+        };
+        let faults = self.unrepaired_actions().into_iter().filter(is_fault);
+        Playground {
+            actions: faults
+                .map(|fault| VisitorAction {
+                    when: None,
+                    ..fault
+                })
+                .collect(),
+            ..self.clone()
+        }
+    }
+
+    /// The actions without each fault that was repaired, and without its repair.
+    fn unrepaired_actions(&self) -> Vec<VisitorAction> {
         let mut actions: Vec<VisitorAction> = Vec::new();
         for action in &self.actions {
             let before = actions.len();
@@ -216,6 +243,18 @@ impl Playground {
                 actions.push(action.clone());
             }
         }
+        actions
+    }
+
+    /// What a replay plays: the faults that are in force. One that was repaired is gone, and one that came after the result
+    /// is there from the start. But a leader's crash asks what becomes of the write before it, so from there on all stays.
+    #[must_use]
+    pub fn with_replayable_actions(&self) -> Self {
+        // Live traffic is never replayed from its start.
+        if self.is_live() {
+            return self.clone();
+        }
+        let mut actions = self.unrepaired_actions();
         let [write, last] = named_operations(self.scene);
         for action in actions
             .iter_mut()

@@ -136,6 +136,7 @@ struct Narrator<'a> {
 impl Narrator<'_> {
     fn plan(&self, scene: Scene) -> &'static str {
         match (scene, self.mode) {
+            (Scene::Live, _) => tr!("Alice asks, Bob answers, Carol reads."),
             (Scene::NothingFails, _) => tr!("Alice pays $60, and checks her balance."),
             (Scene::LeaderCrashes, Mode::Leaderless) => {
                 tr!("Alice pays $60, and a copy that has it crashes.")

@@ -49,8 +49,13 @@ pub(super) fn headline(run: &dyn Run, index: &SceneIndex, violation: &AnyViolati
         _ => false,
     });
     match violation.promise {
-        PromiseId::ReadYourWrites if is_payment => tr!("{who}’s payment is missing."),
+        PromiseId::ReadYourWrites if is_payment && !scene::is_live(run.scenario()) => {
+            tr!("{who}’s payment is missing.")
+        }
         PromiseId::MonotonicReads => tr!("For {who}, time runs backwards."),
+        PromiseId::ConsistentPrefix if scene::is_live(run.scenario()) => {
+            tr!("{who} sees an answer before its question.")
+        }
         PromiseId::ConsistentPrefix => tr!("{who} sees only the answer."),
         PromiseId::Linearizable => tr!("{who} sees an old value."),
         _ => scene::harm_headline(run, index, violation),

@@ -10,6 +10,7 @@ mod cases;
 mod documents;
 mod extras;
 mod harm;
+pub mod live;
 mod readers;
 mod results;
 mod round;
@@ -91,23 +92,10 @@ impl Playground {
         }
     }
 
-    /// The scene of the next lamp, or the next situation. `None` while the visitor has actions of their own.
-    pub fn next_scene(&self) -> Option<Self> {
-        let row: &[_] = if cases::LAMP_SCENES.contains(&self.scene) {
-            &cases::LAMP_SCENES
-        } else {
-            &SITUATIONS
-        };
-        let place = row
-            .iter()
-            .position(|scene| *scene == self.scene)
-            .filter(|_| self.actions.is_empty())?;
-        Some(self.in_scene(row[(place + 1) % row.len()]))
-    }
-
     /// Whether the visitor has changed nothing.
     pub fn is_untouched(&self) -> bool {
-        cases::LAMP_SCENES.contains(&self.scene) && *self == Self::default().in_scene(self.scene)
+        (self.is_live() || cases::LAMP_SCENES.contains(&self.scene))
+            && *self == Self::default().in_scene(self.scene)
     }
 }
 
@@ -118,7 +106,9 @@ pub fn opening() -> Scenario {
 
 /// Where a scenario is worth watching from.
 pub fn start_of(scenario: &Scenario) -> SimTime {
-    if is_round(scenario) {
+    if scene::is_live(scenario) {
+        live::WARM_UP
+    } else if is_round(scenario) {
         START
     } else {
         SimTime::ZERO

@@ -7,7 +7,7 @@ use replication::run::{self, Run};
 use replication::scenario::{PlaygroundScene, Scenario, ScenarioError, limits, pointer};
 use serde_json::{Value as Json, json};
 
-use super::{Extra, ExtraSource, Playground, Setup, readers, situations};
+use super::{Extra, ExtraSource, Playground, Setup, live, readers, situations};
 
 /// Each click makes several whole runs, so they must stay short.
 const RECORDS_MAX: u32 = 30_000;
@@ -82,10 +82,12 @@ impl Playground {
                 .iter()
                 .map(|action| action.longest_ms(timeout_ms))
                 .sum();
-            document["limits"]["time_ms"] = json!(
-                (fault_free.limits.time.0 / 1000 + read_delay_ms + actions_ms + settle_ms)
-                    .min(*limits::RUN_MS.end())
-            );
+            if !self.is_live() {
+                document["limits"]["time_ms"] = json!(
+                    (fault_free.limits.time.0 / 1000 + read_delay_ms + actions_ms + settle_ms)
+                        .min(*limits::RUN_MS.end())
+                );
+            }
             round.add_script(&document, script);
         }
         if let Some(timed) = readers::with_timed_reads(self.scene, &round.scenario) {
@@ -97,7 +99,11 @@ impl Playground {
     /// The round with its people and all its settings, but without faults.
     pub(crate) fn round_without_faults(&self) -> Round {
         let mut document = json!({ "version": 1, "title": "Playground", "story": "", "chapter": "Playground", "playground": self.scene.id(), "seed": self.seed });
-        situations::write_people(self.scene, self.payment_delay_ms(), &mut document);
+        if self.is_live() {
+            document["clients"] = live::people(self.seed);
+        } else {
+            situations::write_people(self.scene, self.payment_delay_ms(), &mut document);
+        }
         self.setup.write(&mut document);
         let mut time_ms = self.payment_delay_ms() + 8_000 + 6 * u64::from(self.setup.lag_ms);
         if self.scene == PlaygroundScene::Chat {
@@ -108,6 +114,9 @@ impl Playground {
             }
         }
         document["limits"] = json!({ "time_ms": time_ms, "records": RECORDS_MAX });
+        if self.is_live() {
+            live::write_settings(self, &mut document);
+        }
         (
             document["script"],
             document["narration"],

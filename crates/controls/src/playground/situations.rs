@@ -36,6 +36,7 @@ pub fn scene_name(scene: Scene) -> &'static str {
         Scene::TwoPay => tr!("Two pay at once"),
         Scene::TwoReads => tr!("Bob reads twice"),
         Scene::Chat => tr!("Carol reads a chat"),
+        Scene::Live => tr!("Live traffic"),
     }
 }
 
@@ -53,6 +54,7 @@ pub fn scene_question(scene: Scene) -> &'static str {
 /// The write that a scene is about, and its last operation.
 pub(crate) fn named_operations(scene: Scene) -> [OpId; 2] {
     match scene {
+        Scene::Live => [(ALICE, 0); 2],
         Scene::Chat => [(ALICE, 0), (CAROL, 0)],
         Scene::TwoReads => [(ALICE, 1), (BOB, 1)],
         Scene::FollowerDown => [(ALICE, 1); 2],
@@ -153,7 +155,7 @@ pub(super) fn settle_periods(scene: Scene) -> u64 {
 
 /// Alice's leader. Without one, it is the copy whose acknowledgement of the scene's write arrives first.
 pub(super) fn own_copy(value: &Playground, fault_free: &Scenario) -> NodeId {
-    if fault_free.structure.kind != ProtocolKind::Leaderless {
+    if fault_free.structure.kind != ProtocolKind::Leaderless || value.is_live() {
         return NodeId(0);
     }
     let mut run = run::open(Arc::new(fault_free.clone()), fault_free.seed);

@@ -151,10 +151,11 @@ impl Branches {
     }
 
     /// Gives the current branch another scenario. So all moves of one slider make a single branch.
-    pub fn amend(&mut self, name: String, scenario: Arc<Scenario>) {
+    pub fn amend(&mut self, name: String, scenario: Arc<Scenario>, seed: u64) {
         let (id, mut all) = (self.current, self.all.iter_mut());
         if let Some(branch) = all.find(|branch| branch.id == id) {
             (branch.name, branch.scenario, branch.playground) = (name, scenario, None);
+            branch.seed = seed;
         }
     }
 

@@ -23,12 +23,12 @@ use text::{tr, trn};
 use crate::notice::Notice;
 use crate::playback::anchor::Anchor;
 use crate::playback::cached_run::FigureCaption;
-use crate::playback::lamps::EarlierBreaks;
 use crate::playback::simulation::Simulation;
 use crate::playback::speed::Speed;
 pub use crate::playback::state::Playback;
 pub use crate::playback::stops::Stopped;
 use crate::playground::Playground;
+use crate::playground::live::{RateCache, Rates};
 pub use branches::{Branch, Branches};
 pub use open_run::{Generation, OpenRun, Tagged};
 
@@ -60,8 +60,10 @@ pub struct PageState {
     pub speed: Speed,
     /// Whether a told story goes on by itself once it could be read, or waits for its reader.
     pub flows: bool,
-    /// What the earlier rounds of the playground have broken.
-    pub tally: Rc<EarlierBreaks>,
+    /// The rates of live traffic.
+    pub rates: Rc<RateCache>,
+    /// The violation of live traffic that is being replayed.
+    pub replay: Option<Replay>,
     /// The event that the picture holds while settings change. Anything else that the visitor does lets it go.
     pub held: Option<HeldEvent>,
     /// The open tab of the panel beside the stage, if the panel is open.
@@ -132,6 +134,15 @@ impl PanelTab {
             Self::Often => tr!(context: "tab", "How often"),
         }
     }
+}
+
+/// The slow replay of one violation in live traffic.
+#[derive(Clone, Copy)]
+pub struct Replay {
+    /// Its index in the open run.
+    pub violation: usize,
+    /// Where the traffic goes on afterwards.
+    pub resume_at: SimTime,
 }
 
 /// An event that stays in the picture while settings change.
@@ -211,8 +222,8 @@ pub enum RoundStart {
     Plays,
     /// It is at the same event as the round before, and plays on if that was playing.
     Holds(HeldEvent),
-    /// It is the next scene of the tour, whose lamps go on counting.
-    Tours(Rc<EarlierBreaks>),
+    /// Nobody has asked for it, so it takes the place of the round before, and plays on.
+    Follows,
 }
 
 /// What the visitor does.
@@ -300,6 +311,10 @@ pub enum Intent {
     },
     /// The visitor has chosen the preset with this index.
     ChoosePreset(usize),
+    /// A worker has measured a batch of live traffic.
+    Measured(Playground, Box<Rates>),
+    /// Plays slowly up to the moment of a violation.
+    Replay(Replay, SimTime),
     /// The runs that the visitor has tried in this story before, and the story's text. The current run stays.
     Recall(Branches, Rc<str>),
     /// To a branch. Where the cursor of the run that is left stood is kept.
@@ -344,7 +359,8 @@ impl PageState {
             branches,
             flows: false,
 
-            tally: Rc::default(),
+            rates: Rc::default(),
+            replay: None,
             held: None,
             panel: None,
             picture: RunPicture::Stage,
@@ -402,13 +418,26 @@ impl PageState {
         }
     }
 
-    /// Whether it is the playground as it begins, which goes from scene to scene by itself.
+    /// Whether it is the playground as it begins, which leads into live traffic by itself.
     pub fn can_tour(&self) -> bool {
         self.branches.count() == 1
             && self.panel.is_none()
             && self
                 .playground()
-                .is_some_and(|playground| playground.is_untouched())
+                .is_some_and(|playground| playground.is_untouched() && !playground.is_live())
+    }
+
+    /// The playground's value, if it shows live traffic.
+    pub fn live(&self) -> Option<&Playground> {
+        self.playground()
+            .map(Rc::as_ref)
+            .filter(|playground| playground.is_live())
+    }
+
+    /// How far the traffic has come. During a replay, the cursor is elsewhere.
+    pub fn traffic_time(&self) -> SimTime {
+        self.replay
+            .map_or_else(|| self.run.now(), |replay| replay.resume_at)
     }
 
     /// Whether time runs, or will go on by itself in a moment. Then the visitor can pause it.
@@ -477,6 +506,21 @@ impl PageState {
                 store.shows_survey = shows_survey;
             }
             Intent::Compared(compared) => store.compared = compared,
+            Intent::Measured(batch, rates) => {
+                Rc::make_mut(&mut store.rates).add(&batch, *rates);
+                (store.held, store.is_exam) = (self.held.clone(), self.is_exam);
+            }
+            Intent::Replay(replay, until) => {
+                store.play(Some(until), false);
+                store.replay = Some(replay);
+            }
+            Intent::Stop(_) if let Some(replay) = self.replay => {
+                store.focus = Some(replay.violation);
+                store.playback = Playback::Resting(Stopped::Violation);
+                if self.panel == Some(PanelTab::Why) {
+                    store.halt();
+                }
+            }
             Intent::Stop(why) if self.playback.is_tour() => store.playback = Playback::Resting(why),
             Intent::Stop(why) => store.playback = Playback::Paused(Some(why)),
             Intent::Pace(speed) => store.speed = speed,
@@ -497,6 +541,7 @@ impl PageState {
             }
             Intent::Focus(focus) => {
                 store.focus = focus;
+                store.replay = self.replay.filter(|_| self.playback.is_playing());
                 if !self.playback.is_playing() {
                     store.playback = Playback::Paused(None);
                 }
@@ -580,12 +625,16 @@ impl PageState {
                         );
                         store.hold(held, self.playback);
                     }
-                    RoundStart::Tours(tally) => {
-                        (store.branches, store.tally) =
-                            (Branches::of(new.scenario, new.seed), tally);
+                    RoundStart::Follows => {
+                        store.branches.amend(
+                            self.branches.current().name.clone(),
+                            new.scenario,
+                            new.seed,
+                        );
                         store.branches.set_playground(playground);
                         store.open_current_branch(false);
-                        store.play(None, true);
+                        store.play(None, false);
+                        store.refused.clone_from(&self.refused);
                     }
                 }
             }
@@ -651,7 +700,6 @@ impl PageState {
         self.compared.clear();
         self.picture = RunPicture::Stage;
         self.panel = None;
-        self.tally = Rc::default();
         self.beside = None;
         self.shows_survey = false;
         self.notice = None;
@@ -673,7 +721,7 @@ impl PageState {
     ) {
         (self.notice, self.is_notice_routine) = (notice, false);
         if amends {
-            self.branches.amend(new.name, new.scenario);
+            self.branches.amend(new.name, new.scenario, new.seed);
         } else if let Some(forgotten) = self.branches.grow(
             new.name,
             new.scenario,
@@ -686,7 +734,6 @@ impl PageState {
         }
         self.branches.set_playground(playground);
         self.open_current_branch(false);
-        self.tally = Rc::default();
     }
 
     /// A run that was playing plays on. A slider is remembered even then, so that its drag makes only one branch.
@@ -705,6 +752,7 @@ impl PageState {
 
     fn play(&mut self, until: Option<SimTime>, tours: bool) {
         let since = self.revision;
+        self.replay = None;
         self.playback = if tours {
             Playback::Touring { since }
         } else {
@@ -741,6 +789,7 @@ impl PageState {
         );
         self.playback = Playback::Paused(None);
         self.focus = None;
+        self.replay = None;
         self.open = Open::Nothing;
         self.refused = None;
     }

@@ -12,7 +12,7 @@ use serde_json::json;
 
 use crate::edits;
 use crate::playback::cached_run::CachedRun;
-use crate::playback::lamps::EarlierBreaks;
+use crate::playback::lamps::lamps;
 use crate::playback::violations::{current_violation, moment_of};
 use crate::store::PageState;
 use crate::tests::shipped;
@@ -169,7 +169,7 @@ fn each_declared_promise_gets_its_lamp_its_row_and_its_words() {
         let (run, index) = (cached.run.as_ref(), &cached.index);
         assert!(scene::is_about(run, promise), "{promise:?}");
 
-        let lamps = EarlierBreaks::default().lamps(run, &scenario);
+        let lamps = lamps(run, &scenario);
         assert!(
             lamps
                 .iter()

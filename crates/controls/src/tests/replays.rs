@@ -15,7 +15,7 @@ use crate::clicks::Click;
 use crate::editing::best_fix::best_fix;
 use crate::edits;
 use crate::playback::violations::lit_here;
-use crate::playground::{self, Mode, Parameter, PlaygroundScene, SITUATIONS};
+use crate::playground::{Mode, Parameter, PlaygroundScene, SITUATIONS};
 
 fn distinct<T: PartialEq>(mut frames: Vec<T>) -> Vec<T> {
     frames.dedup();
@@ -43,36 +43,6 @@ fn each_cell_sets_off_at_once_has_one_sentence_and_rests_at_its_result_within_tw
         );
         assert!(visitor.headline() != said[0] && !visitor.store.is_going());
     }
-}
-
-#[test]
-fn untouched_it_shows_three_violations_and_at_most_twenty_headlines_in_a_minute() {
-    let (mut visitor, mut ms, mut headlines) = (Visitor::of(playground::opening()), 0.0, 0);
-    let mut shown = Vec::new();
-    while ms < 60_000.0 {
-        let frames = visitor.play(Visitor::headline);
-        let Caption { headline, text } = visitor.caption();
-        ms += frames.len() as f64 * FRAME_MS + reading_ms(&format!("{headline} {text}"));
-        headlines += distinct(frames).len() + 1;
-        shown.extend(
-            visitor
-                .store
-                .run
-                .with(|run, _| Some(run.all_violations()[lit_here(run)?].promise)),
-        );
-        assert!(visitor.store.playback.is_tour());
-        visitor.click(Click::GoOn);
-    }
-    println!("{headlines} headlines in {ms} ms");
-    assert!(
-        shown.len() > 3 && shown.starts_with(&PICTURED) && headlines <= 20,
-        "{shown:?} {headlines}"
-    );
-    let lamps = visitor
-        .store
-        .run
-        .with(|run, _| visitor.store.tally.lamps(run, run.scenario()));
-    assert!(lamps.len() == 3 && lamps.iter().all(|lamp| lamp.count > 0));
 }
 
 #[test]

@@ -134,7 +134,7 @@ pub(super) fn do_anything(visitor: &mut Visitor, random: &mut Random, presets: &
             Click::Slide(parameter, random.between(first, last))
         }
         5 => match &candidates_for(&visitor.store.scenario, promise)[..] {
-            [] => Click::GoOn,
+            [] => Click::Again,
             fixes => Click::Try(value.with_fix(&pick(random, fixes)).unwrap()),
         },
         6 => Click::Adjust(value.with_preset(&pick(random, presets)).unwrap(), None),

@@ -12,7 +12,7 @@ use serde_json::Value as Json;
 use crate::edits;
 use crate::knobs::{self, Board};
 use crate::playback::cached_run::CachedRun;
-use crate::playback::lamps::{EarlierBreaks, standing};
+use crate::playback::lamps::{lamps, standing};
 use crate::store::PageState;
 use crate::tests::shipped;
 use crate::writing;
@@ -173,7 +173,7 @@ fn a_story_has_its_own_lamps_and_tests_each_of_them() {
     {
         let mut run = run::open(story.clone(), story.seed);
         run.seek(SimTime(u64::MAX));
-        let lamps = EarlierBreaks::default().lamps(run.as_ref(), &story);
+        let lamps = lamps(run.as_ref(), &story);
         assert!(lamps.iter().all(|lamp| lamp.is_tested), "{file}: {lamps:?}");
     }
 }

@@ -68,12 +68,18 @@ fn scenarios() -> Vec<(String, Scenario)> {
                 usual.with_setup(setup).scenario(),
             ));
         }
-        all.extend(PlaygroundScene::NAMED.map(|(name, scene)| {
-            (
-                format!("{}-{name}", mode.name()),
-                usual.in_scene(scene).scenario(),
-            )
-        }));
+        // Live traffic has no caption for each moment.
+        all.extend(
+            PlaygroundScene::NAMED
+                .into_iter()
+                .filter(|(_, scene)| *scene != PlaygroundScene::Live)
+                .map(|(name, scene)| {
+                    (
+                        format!("{}-{name}", mode.name()),
+                        usual.in_scene(scene).scenario(),
+                    )
+                }),
+        );
     }
     all
 }

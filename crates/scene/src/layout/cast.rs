@@ -77,6 +77,7 @@ impl Cast {
             is_chain: scenario.is_chain(),
             keys: usize::from(structure.keys),
             cell_rows: match structure.kind {
+                _ if PlaygroundScene::of(scenario) == Some(PlaygroundScene::Live) => 0,
                 ProtocolKind::SingleLeader => usize::from(structure.partitions),
                 ProtocolKind::MultiLeader => usize::from(structure.keys > 1),
                 ProtocolKind::Leaderless => 0,

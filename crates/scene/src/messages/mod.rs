@@ -284,6 +284,14 @@ fn is_dot(
     (seq, message): (Seq, &Message),
     shape: ChipShape,
 ) -> bool {
+    if moment.is_live
+        && matches!(
+            shape,
+            ChipShape::ReadRequest | ChipShape::Answer | ChipShape::AckCheck
+        )
+    {
+        return true;
+    }
     let is_one_of_many = matches!(
         shape,
         ChipShape::Replicate | ChipShape::AckCheck | ChipShape::Repair

@@ -18,7 +18,8 @@ pub fn harm_on_screen(run: &dyn Run, index: &SceneIndex) -> Option<usize> {
 
 /// The same, as long as it is the last thing worth telling. So long its screen is red, unless another violation is lit.
 pub fn fresh_harm<'a>(run: &'a dyn Run, index: &'a SceneIndex) -> Option<&'a AnyViolation> {
-    let now = Moment::of(run, index);
+    // In live traffic, each screen is red for its own read, and the headline stays.
+    let now = Some(Moment::of(run, index)).filter(|now| !now.is_live)?;
     let violation = &run.all_violations()[now.harm_on_screen()?];
     let at = now.record(violation.at)?.at;
     let is_since = |seq: Seq| seq.index() < now.happened && run.records()[seq.index()].at > at;

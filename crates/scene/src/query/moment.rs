@@ -7,6 +7,7 @@ use std::cell::OnceCell;
 use replication::primitives::ids::{
     ClientId, Held, ItemId, KeyId, KeySet, NodeId, OpId, PartitionId, Place, Value, WriteId,
 };
+use replication::protocol::write_wait::write_quorum;
 use replication::run::{ClientView, NodeView, Run};
 use replication::scenario::{Names, Options, ProtocolKind, ReadPolicy, Structure};
 use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
@@ -28,6 +29,8 @@ pub(crate) struct Moment<'a> {
     /// How many records have happened.
     pub happened: usize,
     pub now_us: u64,
+    /// Whether it is live traffic, which draws less than a film.
+    pub is_live: bool,
     in_flight: OnceCell<Vec<Seq>>,
     options: OnceCell<Options>,
 }
@@ -45,6 +48,7 @@ impl<'a> Moment<'a> {
             // Records that the index does not know yet don't exist for the scene.
             happened: run.happened().min(index.trace.known()),
             now_us: run.now().0,
+            is_live: super::round::is_live(scenario),
             in_flight: OnceCell::new(),
             options: OnceCell::new(),
         }
@@ -76,6 +80,15 @@ impl<'a> Moment<'a> {
             message.to == Place::Node(NodeId(0)) && (is_cut || !self.nodes()[0].up)
         };
         match message.kind {
+            MessageKind::Heartbeat | MessageKind::Alive | MessageKind::Ping | MessageKind::Pong
+                if self.is_live =>
+            {
+                true
+            }
+            // Nobody waits for these.
+            MessageKind::Ack | MessageKind::Replicated if self.is_live => {
+                write_quorum(self.run.scenario()) == 1
+            }
             MessageKind::Ask | MessageKind::Told => self.is_round() && !self.asks_for_lag(),
             MessageKind::Append | MessageKind::Heartbeat => self.is_round() && is_in_vain(),
             _ => false,

@@ -17,6 +17,11 @@ pub fn is_round(scenario: &Scenario) -> bool {
     PlaygroundScene::of(scenario).is_some()
 }
 
+/// Whether it is a round of live traffic.
+pub fn is_live(scenario: &Scenario) -> bool {
+    PlaygroundScene::of(scenario) == Some(PlaygroundScene::Live)
+}
+
 /// A round is about its three promises, about a lost write, and about a conflict.
 pub(super) fn is_about(promise: PromiseId) -> bool {
     matches!(

@@ -9,6 +9,8 @@ use crate::query::moment::Moment;
 
 /// The most characters of a set whose items are listed.
 const LISTED_MAX: usize = 32;
+/// The first key of live traffic. The other one holds the answers.
+const QUESTION: KeyId = KeyId(0);
 
 /// The class that gives something the colour of a write, or the grey of no write.
 pub(crate) fn hue_class(write: Option<WriteId>) -> &'static str {
@@ -21,6 +23,12 @@ impl Moment<'_> {
         let is_money =
             self.run.scenario().shown_as.get(usize::from(key.0)) == Some(&ShownAs::Money);
         match value {
+            Value::Number(number) if self.is_live && key == QUESTION => {
+                tr!(context: "short for a numbered question", "Q{number}")
+            }
+            Value::Number(number) if self.is_live => {
+                tr!(context: "short for a numbered answer", "A{number}")
+            }
             Value::Number(number) if is_money => {
                 let sign = if number < 0 { "−" } else { "" };
                 format!("{sign}${}", number.unsigned_abs())
@@ -38,10 +46,23 @@ impl Moment<'_> {
         }
     }
 
+    /// A question or an answer of live traffic in full, where there is room for that.
+    pub fn post(&self, key: KeyId, value: Value) -> Option<String> {
+        match value {
+            Value::Number(number) if self.is_live && key == QUESTION => {
+                Some(tr!("Question {number}"))
+            }
+            Value::Number(number) if self.is_live => Some(tr!("Answer {number}")),
+            _ => None,
+        }
+    }
+
     /// A value of a key in a sentence. Words are in quotes.
     pub fn cited(&self, key: KeyId, value: Value) -> String {
         match value {
-            Value::Number(_) => self.shown(key, value),
+            Value::Number(_) => self
+                .post(key, value)
+                .unwrap_or_else(|| self.shown(key, value)),
             Value::Absent => tr!("nothing").to_owned(),
             _ => tr!("“{value}”", value = self.shown(key, value)),
         }
@@ -54,6 +75,7 @@ impl Moment<'_> {
             return value;
         };
         match facts.change {
+            Change::Set(value) if let Some(post) = self.post(facts.key, value) => post,
             // A bare number would not say which of several keys it is.
             Change::Set(Value::Number(_)) | Change::Add(_) if self.structure.keys > 1 => {
                 let value = tr!("{name}: {value}", name = self.names.key(facts.key));

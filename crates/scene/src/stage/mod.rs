@@ -28,6 +28,7 @@ mod wires;
 use replication::primitives::ids::Place;
 use replication::promise::AnyViolation;
 use replication::run::Run;
+use replication::trace::Action;
 
 use crate::layout::{Cast, Layout};
 use crate::picture::geometry::Rect;
@@ -111,6 +112,11 @@ struct Context<'a> {
 }
 
 impl Context<'_> {
+    /// Whether it is live traffic in which no violation is selected.
+    fn is_flowing(&self) -> bool {
+        self.now.is_live && self.violation.is_none()
+    }
+
     /// Whether a place is a person who has done nothing yet. In a puzzle, nobody is idle: they wait for the player.
     fn is_idle(&self, place: Place) -> bool {
         matches!(place, Place::Client(client) if self.last[usize::from(client.0)].is_none())
@@ -144,6 +150,17 @@ fn drawn(
     let last = moment.clients().iter().map(|client| {
         let invoked = match harmed.filter(|op| op.client == client.id) {
             Some(op) => moment.index.op(op)?.invoked,
+            // A screen keeps its content during a reload, so that it does not flicker.
+            None if moment.is_live => {
+                let mut ops = moment.index.ops_back(client.id, moment.happened);
+                ops.find(|op| {
+                    matches!(op.action, Action::Write { .. })
+                        || op
+                            .ended
+                            .is_some_and(|(seq, _)| seq.index() < moment.happened)
+                })?
+                .invoked
+            }
             None => moment.last_op(client.id)?.invoked,
         };
         Exchange::of(moment, invoked, None)
@@ -173,7 +190,9 @@ fn drawn(
         last: last.collect(),
         changes: Changes::default(),
     };
-    context.changes = Changes::of(&context);
+    if !context.is_flowing() {
+        context.changes = Changes::of(&context);
+    }
     context.quorums.drop_outdated(&context.changes);
     let context = &context;
     let m = &layout.metrics;
@@ -235,11 +254,17 @@ fn draw_mechanisms(
     signs.avoid_wires(wires);
     quorum_bars::draw(context, &mut signs.pen);
     notes::outline_in_sync_set(context.now, nodes, ground, signs);
-    arrows::draw(context, wires, signs);
+    if !context.is_flowing() {
+        arrows::draw(context, wires, signs);
+    }
     notes::chain::draw_arrows(context.now, wires, signs);
     cuts::draw_crosses(context, wires, signs);
     failover::draw_undelivered(context, wires, signs);
-    let handovers = notes::handovers(context.now);
+    let handovers = if context.now.is_live {
+        Vec::new()
+    } else {
+        notes::handovers(context.now)
+    };
     notes::draw_handovers(context, &handovers, ground, signs);
     changed::draw_tags(context, nodes, wires, signs);
     two_reads::draw_tags(context, wires, signs);

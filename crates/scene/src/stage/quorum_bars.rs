@@ -97,7 +97,7 @@ impl Inequality {
             Some(tr!("no promise: the quorum is sloppy"))
         } else if [settings.write_quorum, settings.read_quorum] != [QuorumScope::All; 2] {
             Some(tr!("but quorums count by region"))
-        } else if w + r > n && misses_open_write(context) {
+        } else if w + r > n && !context.is_flowing() && misses_open_write(context) {
             Some(tr!("but the write was not “done”"))
         } else {
             None

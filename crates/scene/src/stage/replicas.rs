@@ -77,7 +77,7 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
         wait.draw(&mut pen, stand.wait, body.centre().x);
     }
     // In a puzzle or the playground with one key, the values tell what the logs would.
-    let is_plain = (context.is_board || now.is_round()) && now.structure.keys <= 1;
+    let is_plain = (context.is_board || now.is_round()) && now.structure.keys <= 1 || now.is_live;
     let mut rows = match is_copy && !is_plain && cells::are_shown(now) {
         true => cells::rows(now, node),
         false => Vec::new(),
@@ -163,7 +163,11 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
                 });
                 for held in now.kept(node, *key) {
                     let is_lost = held.version.is_some_and(|it| now.is_left_behind(*key, it));
-                    let text = words(now, *key, held, m.small, disc.w - m.gap);
+                    let text = match now.post(*key, held.value) {
+                        Some(post) if width(&post, Face::Title, m.small) <= disc.w - m.gap => post,
+                        Some(_) => now.shown(*key, held.value),
+                        None => words(now, *key, held, m.small, disc.w - m.gap),
+                    };
                     parts.push((
                         text,
                         coloured_as(now, *key, held),
@@ -217,6 +221,16 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
                 text,
             );
         }
+    }
+    if now.is_live && now.structure.partitions > 1 && rows > 1 {
+        // A gap splits the copy into its two partitions.
+        pen.path(
+            "partition-gap",
+            path(
+                "M# #a# # 0 0 0 # 0",
+                &[body.x, side.centre().y, rx, ry, body.w],
+            ),
+        );
     }
     let numbers = [body.x, side.y, rx, ry, body.w, rx, ry, -body.w];
     let lid = path("M# #a# # 0 0 0 # 0a# # 0 0 0 # 0z", &numbers);

@@ -27,7 +27,13 @@ pub(super) type Shown = (String, Option<WriteId>);
 /// The violation for which an operation is red.
 pub(super) fn harm<'a>(context: &Context<'a>, last: &Exchange) -> Option<&'a AnyViolation> {
     let now = context.now;
-    let violation = context.violation.filter(|_| !context.is_exam)?;
+    let own = || Some(&now.run.all_violations()[now.harm_of(last.invoked)?]);
+    let violation = if context.is_flowing() {
+        own()
+    } else {
+        context.violation
+    };
+    let violation = violation.filter(|_| !context.is_exam)?;
     let is_its = match last.write() {
         Some(write) => context.focus.lost == Some(write),
         None => now.wrong_read(violation) == Some(last.op),
@@ -132,7 +138,9 @@ impl PersonScreen<'_> {
     fn draw_write(&self, context: &Context<'_>, pen: &mut Pen<'_>, body: Rect, write: WriteId) {
         let (now, last, harm, m) = (context.now, self.last, self.harm, pen.m);
         let is_saved = matches!(last.ended, Some(Outcome::Written { .. }));
-        let text = if is_saved {
+        let text = if now.is_live {
+            now.cited_write(write)
+        } else if is_saved {
             now.written(write)
         } else {
             now.requested(write)
@@ -193,6 +201,12 @@ impl PersonScreen<'_> {
                 row(pen, upper, first, &[before]);
                 row(pen, lower, then, &seen(key));
             }
+            Harm::Gap { .. }
+                if now.is_live
+                    && let Action::Read { keys } = self.last.action =>
+            {
+                self.draw_values(now, pen, body, keys)
+            }
             Harm::Gap { missing, shown } => {
                 let gap = upper.inset(0.0, 0.15 * m.gap);
                 pen.rect(&format!("gap {wrong}"), gap, 0.8 * m.gap);
@@ -219,7 +233,16 @@ impl PersonScreen<'_> {
 
     /// What a read returned, with a cell for each key.
     fn draw_values(&self, now: &Moment<'_>, pen: &mut Pen<'_>, body: Rect, keys: KeySet) {
-        let seen = |key: KeyId| self.seen(now, key);
+        let size = pen.m.small;
+        let seen = |key: KeyId| {
+            let in_full = |held: Held| {
+                now.post(key, held.value)
+                    .filter(|post| width(post, Face::Title, size) + size <= body.w)
+            };
+            Vec::from_iter(self.read(now, key).into_iter().map(|held| {
+                in_full(held).map_or_else(|| shown(now, key, held), |post| (post, held.write))
+            }))
+        };
         let keys: Vec<KeyId> = keys.iter().take(KEYS_MAX).collect();
         let rows = keys.len().min(2);
         let values = keys.iter().flat_map(|key| seen(*key));
@@ -230,7 +253,9 @@ impl PersonScreen<'_> {
             body
         };
         for (i, key) in keys.iter().enumerate() {
-            let is_named = keys.len() == 2 && seen(*key).iter().all(|(text, _)| text.len() < 5);
+            let is_named = !now.is_live
+                && keys.len() == 2
+                && seen(*key).iter().all(|(text, _)| text.len() < 5);
             let name = if is_named { now.names.key(*key) } else { "" };
             row(
                 pen,
@@ -243,8 +268,30 @@ impl PersonScreen<'_> {
 
     /// The value that the client saw for a key, and its siblings.
     fn seen(&self, now: &Moment<'_>, key: KeyId) -> Vec<Shown> {
-        let all = Moment::all_held(&self.client.seen, &self.client.siblings, key);
-        all.map(|held| shown(now, key, held)).collect()
+        self.read(now, key)
+            .into_iter()
+            .map(|held| shown(now, key, held))
+            .collect()
+    }
+
+    fn read(&self, now: &Moment<'_>, key: KeyId) -> Vec<Held> {
+        if !now.is_live {
+            return Moment::all_held(&self.client.seen, &self.client.siblings, key).collect();
+        }
+        // The client may have a part of its next answer already.
+        let since = &now.run.records()[self.last.invoked.index()..now.happened];
+        since
+            .iter()
+            .filter_map(|record| match record.kind {
+                Kind::Saw {
+                    op,
+                    key: read,
+                    held,
+                    ..
+                } if (op, read) == (self.last.op, key) => Some(held),
+                _ => None,
+            })
+            .collect()
     }
 }
 

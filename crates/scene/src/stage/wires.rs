@@ -64,13 +64,16 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
             .filter(|_| !is_chatter(message.kind, asks) && !now.hides(&message))
         {
             let is_read = matches!(message.kind, MessageKind::Read | MessageKind::Answer);
-            join(from, to, if is_read { Use::Read } else { Use::Plain });
+            if !(is_read && now.is_live) {
+                join(from, to, if is_read { Use::Read } else { Use::Plain });
+            }
         }
     }
     let last = context.last.iter().chain([&context.quorums.write]);
     for it in last.flatten().filter(|it| !context.changes.is_gone(it)) {
         let why = match it.write() {
             None if screen::harm(context, it).is_some() => Use::Harm,
+            _ if now.is_live => continue,
             // Only the read whose quorum is marked keeps its paths.
             None if context.quorums.read.is_some_and(|read| read.op != it.op) => Use::Plain,
             None => Use::Read,

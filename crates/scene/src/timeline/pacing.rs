@@ -38,6 +38,8 @@ const EVEN_MS_PER_US: f64 = 0.002;
 /// A run is busy while it has more than this many hops within [`BUSY_US`].
 const BUSY_HOPS: usize = 200;
 const BUSY_US: u64 = 4_000_000;
+/// The pace of live traffic: a third of real time.
+const STEADY_MS_PER_US: f64 = 0.003;
 
 /// A mapping between model time and screen time, for one run or for two that share a cursor.
 ///
@@ -65,6 +67,8 @@ pub struct Pacing {
     is_repaired: bool,
     /// The messages in it so far, so that a repeated one gets no time.
     shown: Vec<MessageKey>,
+    /// Whether it is live traffic, whose clock is steady, so that more lag looks slower.
+    is_steady: bool,
 }
 
 /// What a message has in common with its retries: sender, receiver, kind, operation and write.
@@ -149,6 +153,10 @@ impl Pacing {
 
     /// Takes in the records that are new since the last call. If it is shown other runs, it starts again.
     pub fn update(&mut self, runs: &[&dyn Run]) {
+        self.is_steady = matches!(runs, [run] if crate::is_live(run.scenario()));
+        if self.is_steady {
+            return;
+        }
         let is_same = |(run, (count, last)): (&&dyn Run, &(usize, Option<Record>))| {
             last.is_none() || run.records().get(count - 1) == last.as_ref()
         };
@@ -215,7 +223,14 @@ impl Pacing {
     fn segment(&self, number: usize) -> (Segment, f64) {
         let before = number.checked_sub(1).map(|before| self.segments[before]);
         let own = self.segments.get(number);
-        let ms_per_us = own.map_or(EVEN_MS_PER_US, |own| own.ms_per_us);
+        let ms_per_us = own.map_or(
+            if self.is_steady {
+                STEADY_MS_PER_US
+            } else {
+                EVEN_MS_PER_US
+            },
+            |own| own.ms_per_us,
+        );
         (before.unwrap_or_default(), ms_per_us)
     }
 

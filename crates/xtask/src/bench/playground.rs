@@ -13,6 +13,13 @@ pub fn sliders(project: &Project) -> Result<Vec<Row>, String> {
         ("slider to picture, 5 copies, p50", "slider", "p50_ms", "ms"),
         ("slider to picture, 5 copies, p95", "slider", "p95_ms", "ms"),
         ("the same, 6 times slower, p95", "slower", "p95_ms", "ms"),
+        (
+            "live traffic: slider to first rates",
+            "rates",
+            "first_ms",
+            "ms",
+        ),
+        ("the same, to all 40 runs", "rates", "all_ms", "ms"),
         ("in Spanish, p50", "languages", "es", "times as long"),
         ("in Chinese, p50", "languages", "zh", "times as long"),
         (
@@ -39,6 +46,12 @@ pub fn sliders(project: &Project) -> Result<Vec<Row>, String> {
                 "times as long",
             ),
             ("the same, p95", "before", "p95_ratio", "times as long"),
+            (
+                "the same in live traffic, p95",
+                "before",
+                "live_p95_ratio",
+                "times as long",
+            ),
         ]);
     }
     rows_of(&report(project, "web/bench/sliders.mjs")?, &rows)
@@ -50,7 +63,7 @@ pub fn sliders(project: &Project) -> Result<Vec<Row>, String> {
 /// If the script fails.
 pub fn hour(project: &Project) -> Result<Vec<Row>, String> {
     let rows = [
-        ("an hour: own writes missed", "hour", "violations", ""),
+        ("an hour: the last round’s seed", "hour", "seed", ""),
         ("an hour: WebAssembly memory", "hour", "wasm_mib", "MiB"),
         ("the same: grown", "hour", "wasm_grown_mib", "MiB"),
         ("the script heap grown", "hour", "heap_grown_mib", "MiB"),

@@ -46,7 +46,7 @@ async function openAtPayment(/** @type {Page} */ page) {
 /** Waits for the result of a replay in a playground that was paused. */
 async function played(/** @type {Page} */ page) {
   await expect(page.locator('.play')).toHaveText('Pause');
-  await expect(page.locator('.play')).toHaveText('Go on', { timeout: 40_000 });
+  await expect(page.locator('.play')).toHaveText('Live traffic', { timeout: 40_000 });
 }
 
 test('the modes, the sliders, the lamps and the stage are there without a click or scrolling', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, isMobile, axe }) => {
@@ -99,11 +99,19 @@ test('the first screen is mostly stage, and has no small type', async ({ page })
   expect(sizes[0]).toBeGreaterThanOrEqual(12);
 });
 
-test('untouched, it goes on by itself to the next promise, and the lamps keep counting', async ({ page }) => {
+test('untouched, it leads into live traffic, which flows on under a slider and replays a violation', { tag: ['@desk', '@firefox'] }, async ({ page, axe }) => {
   await arrive(page);
-  await expect(page.locator('.caption h2')).toHaveText('Alice pays $60, and Bob reads twice.');
-  await expect(lamp(page, 'Read your writes')).toHaveAccessibleName(/broken once/);
+  const [headline, lane] = [page.locator('.caption h2'), page.locator('.traffic .lamp').first()];
+  await expect(headline).toHaveText(/^About 1 read in \d is wrong/, { timeout: 40_000 });
+  await slider(page, 'Write W').fill('3');
+  await expect(lane).toHaveAccessibleName('Read your writes: 0 %, guaranteed');
+  await expect(page.locator('.traffic .violated').first()).toHaveAttribute('d', '');
   await expect(page.locator('.play')).toHaveText('Pause');
+  await slider(page, 'Write W').fill('1');
+  await lane.click();
+  await page.getByRole('button', { name: 'Why?' }).click();
+  await expect(page.getByRole('tabpanel', { name: 'Why' })).toContainText('Question');
+  await axe();
 });
 
 test('a mode plays the payment beside the run before, and the buttons follow a slider', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, axe }) => {

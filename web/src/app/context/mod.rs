@@ -107,7 +107,13 @@ pub fn use_app(open: impl FnOnce() -> PageState) -> AppContext {
         let player = (*player).clone();
         // The player may have stopped by itself and be started again before this effect runs. `playback` shows that.
         let pace = (
-            store.playback.is_playing().then_some(store.speed),
+            store.playback.is_playing().then(|| {
+                if store.replay.is_some() {
+                    store.speed.slowed()
+                } else {
+                    store.speed
+                }
+            }),
             store.playback.until(),
             store.playback,
         );

@@ -1,7 +1,7 @@
 //! A lamp for each of the playground's or the story's promises, and in a story for others once they break.
 
 use controls::clicks::Click;
-use controls::playback::lamps::{ALWAYS, Lamp, readers, violation_of};
+use controls::playback::lamps::{self, ALWAYS, Lamp, readers, violation_of};
 use controls::playground::{Setup, WEAKEST, why_kept};
 use replication::guarantees::is_guaranteed;
 use replication::promise::PromiseId;
@@ -22,7 +22,7 @@ pub fn lamps(app: &AppContext) -> Html {
         // The story's own lamps would give the answer away.
         return unlit();
     }
-    let mut lamps = app.with(|run, _| store.tally.lamps(run, story));
+    let mut lamps = app.with(|run, _| lamps::lamps(run, story));
     let lit = app.with_lit(|_, _, lit| lit.map(|violation| violation.promise));
     let is_luck = |promise| {
         store.is_playground()
@@ -34,7 +34,7 @@ pub fn lamps(app: &AppContext) -> Html {
     };
     let unsure = beyond_the_model(&store.scenario);
     for promise in unsure.iter().filter(|_| !store.is_playground()) {
-        let lamp = app.with(|run, _| store.tally.lamp(run, *promise));
+        let lamp = app.with(|run, _| lamps::lamp(run, *promise));
         if lamp.count == 0 && !lamps.contains(&lamp) {
             lamps.push(lamp);
         }

@@ -69,6 +69,9 @@ pub fn Offer(props: &AppProps) -> Html {
             // No way of reading brings a write back.
             Some(playground) if is_loss => playground.safer_mode().map(Remedy::Mode),
             Some(_) if lacks_leader(run, index) => None,
+            Some(playground) if playground.is_live() => {
+                (common?.live_fix)(playground, run, promise).map(Remedy::Fix)
+            }
             _ => (common?.best_fix)(&open.scenario, run, promise).map(Remedy::Fix),
         })
     });

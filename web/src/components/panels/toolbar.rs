@@ -1,9 +1,7 @@
 //! The controls that are always in sight: the playground's modes and sliders, or the settings that a story is about.
 
 use controls::clicks::Click;
-use controls::playground::{
-    Mode, Parameter, Playground, PlaygroundScene, SITUATIONS, Setup, scene_name,
-};
+use controls::playground::{Mode, Parameter, PlaygroundScene, SITUATIONS, Setup, live, scene_name};
 use controls::store::Intent;
 use scene::quantity::wait_words;
 use text::tr;
@@ -64,18 +62,39 @@ pub fn Toolbar(props: &Props) -> Html {
 #[component]
 fn Modes(props: &AppProps) -> Html {
     let (app, chosen) = (&props.app, Setup::of(&props.app.store().scenario).mode);
-    let results = use_derived(app, Playground::results).filter(|(_, is_current)| {
+    let results = use_derived(app, |playground| {
+        if playground.is_live() {
+            Default::default()
+        } else {
+            playground.results()
+        }
+    })
+    .filter(|(_, is_current)| {
         *is_current && !app.is_exam && app.store().picture != RunPicture::AllModes
     });
+    let store = app.store();
     let button = |mode: Mode| {
+        let rates = store
+            .live()
+            .filter(|_| store.picture != RunPicture::AllModes)
+            .and_then(|playground| store.rates.get(&playground.in_mode(mode)));
+        let summary = rates
+            .filter(|rates| mode == chosen || rates.runs() >= live::SEEDS)
+            .map(live::mode_summary);
+        let described = summary.as_ref().map(|(_, result, wait)| {
+            wait.as_ref().map_or(result.clone(), |time| {
+                tr!("{result}. A write waits {time}.")
+            })
+        });
         let result = results
             .as_ref()
             .and_then(|(results, _)| results[mode as usize]);
         html! {
             <label>
-                <input type="radio" name="mode" checked={mode == chosen} title={result.map(|result| result.sentence())} onclick={app.callback(move |app| app.click(Click::Mode(mode)))}/>
+                <input type="radio" name="mode" checked={mode == chosen} title={result.map(|result| result.sentence()).or(described)} onclick={app.callback(move |app| app.click(Click::Mode(mode)))}/>
                 <span>
                     { mode.name() }
+                    if let Some((is_bad, result, wait)) = summary { <small class={classes!("rate", is_bad.then_some("of-harm"))} aria-hidden="true">{ result }{ " " }if let Some(time) = wait { <i><u>{ tr!("a write:") }{ " " }</u>{ time }</i> }</small> }
                     if let Some(result) = result { <small class={result.look().0} aria-hidden="true">{ format!("{} {} ", result.look().1, result.word()) }<i>{ wait_words(result.wait_us) }</i></small> }
                 </span>
             </label>
@@ -124,19 +143,24 @@ fn what_if(app: &AppContext) -> Html {
             },
         )
     };
-    let of_lamp = chosen.filter(|scene| !SITUATIONS.contains(scene));
+    let is_live = chosen == Some(PlaygroundScene::Live);
+    let of_lamp = chosen.filter(|scene| !SITUATIONS.contains(scene) && !is_live);
     html! {
+        <>
+        <button type="button" class="to-live" aria-pressed={is_live.to_string()} onclick={app.callback(move |app| play(app, PlaygroundScene::Live))}>{ scene_name(PlaygroundScene::Live) }</button>
         <div class="what-if" role="group" aria-labelledby="what-if">
             <b id="what-if">{ tr!("What if") }</b>
             for scene in SITUATIONS.into_iter().chain(of_lamp) {
                 <button type="button" aria-pressed={(chosen == Some(scene)).to_string()} onclick={app.callback(move |app| play(app, scene))}>{ scene_name(scene) }</button>
             }
             <select aria-labelledby="what-if" {onchange}>
+                if is_live { <option disabled=true selected=true>{ tr!("What if") }</option> }
                 for scene in SITUATIONS.into_iter().chain(of_lamp) {
                     <option key={scene.id()} value={(scene as usize).to_string()} selected={chosen == Some(scene)}>{ scene_name(scene) }</option>
                 }
                 <option value="" selected={is_table}>{ tr!("All modes") }</option>
             </select>
         </div>
+        </>
     }
 }

@@ -1,6 +1,7 @@
 //! The player, for one run or for two side by side: the main button, the time line, and more tools on request.
 
 pub mod ended;
+pub mod lanes;
 pub mod lecture;
 pub mod luck;
 pub mod making;
@@ -10,16 +11,18 @@ pub mod timeline;
 pub mod tools;
 
 use controls::clicks::{Click, is_at_result};
+use controls::playground::{PlaygroundScene, scene_name};
 use replication::primitives::time::SimTime;
 use scene::quantity::{clock, moment};
 use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
+use crate::app::late::{Late, LateView};
 use crate::app::stories;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
-use controls::store::{PanelTab, Stopped};
+use controls::store::{PanelTab, RunPicture, Stopped};
 use timeline::Timeline;
 use tools::PlayerTools;
 
@@ -51,12 +54,8 @@ pub fn transport(app: &AppContext) -> Html {
         simulation.over().is_some(),
     ) {
         (true, _, _) => (tr!(context: "button of the player", "Pause"), PAUSE),
-        _ if let Some(playground) = store.playground().filter(|_| is_at_result(simulation)) => {
-            if playground.next_scene().is_some() {
-                (tr!(context: "button of the player", "Go on"), PLAY)
-            } else {
-                (tr!("Play again"), PLAY)
-            }
+        _ if store.is_playground() && is_at_result(simulation) => {
+            (scene_name(PlaygroundScene::Live), PLAY)
         }
         (false, _, true) => (tr!("Play again"), AGAIN),
         (false, Some(Stopped::Violation | Stopped::Result), _) => {
@@ -65,24 +64,28 @@ pub fn transport(app: &AppContext) -> Html {
         (false, Some(Stopped::Told), _) => (tr!(context: "button of the player", "Next"), PLAY),
         _ => (tr!(context: "button of the player", "Play"), PLAY),
     };
-    let class = match shows_tools(app) {
-        true => "transport with-tools",
-        false => "transport",
-    };
+    let has_lanes = store.live().is_some() && store.picture != RunPicture::AllModes;
+    let class = classes!(
+        "transport",
+        shows_tools(app).then_some("with-tools"),
+        has_lanes.then_some("of-traffic")
+    );
     html! {
         <div {class} role="group" aria-label={tr!(context: "the controls that play a run", "Player")}>
             <button type="button" class="primary play" onclick={app.callback(AppContext::toggle)}>
                 <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={picture} fill="currentColor"/></svg>
                 <span>{ play }</span>
             </button>
-            if store.is_playground() {
+            if has_lanes {
+                <Late app={app.clone()} view={LateView::Lanes}/>
+            } else if store.is_playground() {
                 <button type="button" class="again" title={tr!("Play the same write and read again")} onclick={app.callback(|app| app.click(Click::Again))}>
                     <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={AGAIN} fill="currentColor"/></svg>
                     <span>{ tr!(context: "button of the player", "Again") }</span>
                 </button>
             }
             <div class="scrub">
-                { after_sliding(app, |app| html! { <Timeline {app}/> }) }
+                if !has_lanes { { after_sliding(app, |app| html! { <Timeline {app}/> }) } }
                 <input
                     type="range"
                     aria-label={tr!("Moment of the run")}

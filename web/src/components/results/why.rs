@@ -35,7 +35,7 @@ pub fn Why(props: &Turning) -> Html {
     };
     let mut shown = shown.borrow_mut();
     if !(app.store().is_going() && is_in_use()) {
-        let verdicts = app.with(|run, index| Verdicts::of(run, index, &app.store().tally));
+        let verdicts = app.with(Verdicts::of);
         *shown = (ToldCase::after(shown.0.take(), app), verdicts);
     }
     let (case, verdicts) = &*shown;

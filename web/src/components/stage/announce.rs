@@ -16,6 +16,11 @@ pub fn Announce(props: &Turning) -> Html {
     let announcer = use_mut_ref(Announcer::default);
     let over = app.run().over();
     let words = app.with_lit(|run, index, lit| {
+        if app.store().live().is_some() {
+            // Nobody could listen to each event of live traffic.
+            let Caption { headline, text } = super::caption::of_playground(app);
+            return sentences(&[headline, text]);
+        }
         let situation = Situation {
             store: &app.store(),
             run,

@@ -40,7 +40,7 @@ pub fn caption(app: &AppContext) -> Html {
             [None, None],
         );
     }
-    let mut caption = app.with_lit(|_, _, lit| playground::caption(&app.run(), lit));
+    let mut caption = of_playground(app);
     // The playground has no row for notices, such as what a lamp has changed. They take the place of the rule, but not of a cause.
     let notice = store.notice.as_deref().unwrap_or_default();
     if let Some(playground) = store.playground().filter(|_| is_at_result(&app.run())) {
@@ -52,6 +52,23 @@ pub fn caption(app: &AppContext) -> Html {
         notice.clone_into(&mut caption.text);
     }
     view(app, caption, false, [None, None])
+}
+
+/// The caption of the playground. Flowing traffic has that of its rates.
+pub fn of_playground(app: &AppContext) -> Caption {
+    let store = app.store();
+    app.with_lit(
+        |run, index, lit| match store.live().filter(|_| lit.is_none()) {
+            Some(_) if store.replay.is_some() => Caption {
+                headline: tr!("Once more, slowly…").to_owned(),
+                ..Caption::default()
+            },
+            Some(value) => scene::figure_caption(run, index).unwrap_or_else(|| {
+                playground::live::caption(&store.scenario, store.rates.get(value))
+            }),
+            None => playground::caption(&store.run, lit),
+        },
+    )
 }
 
 /// The tag of the story's language, if a text is shown as its author wrote it and the page is in another language.

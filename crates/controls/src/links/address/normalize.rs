@@ -14,7 +14,7 @@ const PAGE_PARAMETERS: [&str; 5] = ["q", "chapter", "kind", "version", "review"]
 /// The parameters that may be given several times.
 const LISTS: [&str; 5] = ["set", "beside", "fix", "with", "do"];
 /// The screen's and the text form's words, [`folded`], for names and values that a URL spells differently.
-const ALIASES: [(&str, &str); 15] = [
+const ALIASES: [(&str, &str); 16] = [
     ("copies", "n"),
     ("copiesn", "n"),
     ("writew", "w"),
@@ -28,6 +28,7 @@ const ALIASES: [(&str, &str); 15] = [
     ("twopayatonce", "two-pay"),
     ("bobreadstwice", "two-reads"),
     ("carolreadsachat", "chat"),
+    ("livetraffic", "live"),
     ("allmodes", "modes"),
     ("howoften", "often"),
 ];

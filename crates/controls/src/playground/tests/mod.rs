@@ -13,7 +13,7 @@ mod situations;
 
 use super::*;
 use crate::links::address::{self, Address};
-use crate::playback::lamps::{ALWAYS, EarlierBreaks};
+use crate::playback::lamps::{ALWAYS, lamps};
 use crate::playback::violations::moment_of;
 
 fn value(setup: Setup) -> Playground {
@@ -90,7 +90,7 @@ fn the_lag_is_the_median_way_of_a_write_to_another_copy_in_every_mode() {
 fn one_old_answer_lights_one_lamp() {
     let mut run = whole(&opening());
     run.seek(moment_of(run.as_ref(), 0));
-    let lamps = EarlierBreaks::default().lamps(run.as_ref(), &opening());
+    let lamps = lamps(run.as_ref(), &opening());
     let counts: Vec<u32> = lamps.iter().map(|lamp| lamp.count).collect();
     assert_eq!(counts, [1, 0, 0]);
 }

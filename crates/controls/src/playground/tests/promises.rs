@@ -54,7 +54,10 @@ fn check(value: &Playground) {
         (least..=w).contains(&fewest),
         "{link}: {fewest} copies, but W = {w}"
     );
-    for (_, scene) in PlaygroundScene::NAMED {
+    for (_, scene) in PlaygroundScene::NAMED
+        .into_iter()
+        .filter(|(_, scene)| *scene != PlaygroundScene::Live)
+    {
         let results =
             Vec::from_iter(seeded(&value.in_scene(scene), 5).map(|value| value.result().unwrap()));
         for (kept, broken) in [

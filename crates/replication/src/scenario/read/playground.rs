@@ -20,11 +20,13 @@ pub enum PlaygroundScene {
     TwoReads,
     /// Alice asks, Bob answers, and Carol reads both.
     Chat,
+    /// Steady traffic: Alice keeps asking, Bob answering, and Carol reading.
+    Live,
 }
 
 impl PlaygroundScene {
     /// Their names in files and URLs, in the order of the variants.
-    pub const NAMED: [(&str, Self); 7] = [
+    pub const NAMED: [(&str, Self); 8] = [
         ("nothing-fails", Self::NothingFails),
         ("leader-crashes", Self::LeaderCrashes),
         ("follower-down", Self::FollowerDown),
@@ -32,6 +34,7 @@ impl PlaygroundScene {
         ("two-pay", Self::TwoPay),
         ("two-reads", Self::TwoReads),
         ("chat", Self::Chat),
+        ("live", Self::Live),
     ];
 
     /// Its name in files and URLs.

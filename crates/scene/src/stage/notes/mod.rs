@@ -241,7 +241,26 @@ pub(super) fn draw(
         notes.extend(sessions::of_node(context, node));
         notes.extend(vector);
         if now.is_round() {
-            notes.retain(|note| node.up && !LEFT_TO_STORIES.contains(&note.subject));
+            notes
+                .retain(|note| node.up && !now.is_live && !LEFT_TO_STORIES.contains(&note.subject));
+            // An upright stage has no place that stays free of wires, so there the note would jump about.
+            if now.is_live
+                && !context.layout.is_top_down
+                && node.up
+                && now.structure.partitions > 1
+                && now.is_leader(node.id)
+            {
+                let count = now.structure.partitions;
+                notes.push(Note::new(
+                    "partitions",
+                    Tone::Muted,
+                    &[&text::trn!(
+                        count,
+                        "{count} partition",
+                        "{count} partitions"
+                    )],
+                ));
+            }
             notes.extend((!node.up).then(|| {
                 Note::new(
                     "crash",
@@ -257,7 +276,9 @@ pub(super) fn draw(
         let mut notes = applications::of_client(now, client.id, handovers);
         notes.extend(sessions::of_client(now, client));
         notes.extend(timers::of_client(context, client.id));
-        notes.retain(|note| !(now.is_round() && LEFT_TO_STORIES.contains(&note.subject)));
+        notes.retain(|note| {
+            !(now.is_live || now.is_round() && LEFT_TO_STORIES.contains(&note.subject))
+        });
         notes
     });
     let notes: Vec<Vec<Note>> = of_nodes.chain(of_people).collect();

@@ -1,0 +1,126 @@
+//! The marks on the lanes: each request of a round, with the monitors' verdicts on it.
+
+use replication::primitives::ids::OpId;
+use replication::primitives::time::SimTime;
+use replication::promise::PromiseId;
+use replication::run::Run;
+use replication::trace::{Action, Kind, Outcome};
+use scene::PICTURED;
+
+/// All that the lanes show of one round.
+#[derive(Debug, Default)]
+pub struct Lanes {
+    /// The requests that have ended, in that order.
+    pub requests: Vec<Request>,
+    /// When acknowledged writes were lost, each with the index of its violation.
+    pub losses: Vec<(SimTime, usize)>,
+}
+
+/// A read of both keys, or a write.
+#[derive(Clone, Copy, Debug)]
+pub struct Request {
+    /// Which operation it is.
+    pub op: OpId,
+    /// Whether it is a write.
+    pub is_write: bool,
+    /// When it began.
+    pub start: SimTime,
+    /// When it ended.
+    pub end: SimTime,
+    /// Whether it was rejected, or timed out.
+    pub has_failed: bool,
+    /// Whether a write of its client was acknowledged before. Only then can it test read-your-writes.
+    follows_own_write: bool,
+    /// For each promise of [`PICTURED`], the index of its first violation.
+    violations: [Option<usize>; 3],
+}
+
+/// The mark of a read on a lane.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RequestResult {
+    /// It kept the promise.
+    Right,
+    /// It caused the violation with this index.
+    Wrong(usize),
+    /// It got no answer.
+    Failed,
+}
+
+impl Request {
+    /// Its mark on the lane of a promise of [`PICTURED`]. `None` if it can't test that.
+    pub fn result(&self, lane: usize) -> Option<RequestResult> {
+        let tests = !self.is_write
+            && (self.follows_own_write || PICTURED[lane] != PromiseId::ReadYourWrites);
+        tests.then(|| match self.violations[lane] {
+            _ if self.has_failed => RequestResult::Failed,
+            Some(index) => RequestResult::Wrong(index),
+            None => RequestResult::Right,
+        })
+    }
+
+    /// Whether it has broken any of the three promises.
+    pub fn is_wrong(&self) -> bool {
+        self.violations != [None; 3]
+    }
+}
+
+impl Lanes {
+    /// The marks of a run, as far as it is known.
+    pub fn of(run: &dyn Run) -> Lanes {
+        let (mut lanes, mut pending, mut writers) =
+            (Lanes::default(), Vec::<Request>::new(), Vec::new());
+        for record in run.records() {
+            match record.kind {
+                Kind::Invoked { op, action } => pending.push(Request {
+                    op,
+                    is_write: matches!(action, Action::Write { .. }),
+                    start: record.at,
+                    end: record.at,
+                    has_failed: false,
+                    follows_own_write: writers.contains(&op.client),
+                    violations: [None; 3],
+                }),
+                Kind::Ended { op, outcome }
+                    if let Some(index) = pending.iter().position(|request| request.op == op) =>
+                {
+                    let is_written = matches!(outcome, Outcome::Written { .. });
+                    if is_written && !writers.contains(&op.client) {
+                        writers.push(op.client);
+                    }
+                    lanes.requests.push(Request {
+                        end: record.at,
+                        has_failed: !is_written && outcome != Outcome::Answered,
+                        ..pending.swap_remove(index)
+                    });
+                }
+                _ => {}
+            }
+        }
+        for (index, violation) in run.all_violations().iter().enumerate() {
+            let record = run.records()[violation.at.index()];
+            if violation.promise == PromiseId::NoAckedWriteLost {
+                lanes.losses.push((record.at, index));
+            } else if let Some(lane) = PICTURED
+                .iter()
+                .position(|promise| *promise == violation.promise)
+                && let Kind::Saw { op, .. } = record.kind
+                && let Some(read) = lanes.requests.iter_mut().find(|request| request.op == op)
+            {
+                read.violations[lane].get_or_insert(index);
+            }
+        }
+        lanes
+    }
+
+    /// The red marks of a lane, each with the index of its violation. The lane after the promises is that of the writes.
+    pub fn red_marks(&self, lane: usize) -> Vec<(SimTime, usize)> {
+        if lane == PICTURED.len() {
+            return self.losses.clone();
+        }
+        let red = |request: &Request| match request.result(lane)? {
+            RequestResult::Wrong(index) => Some((request.end, index)),
+            _ => None,
+        };
+        self.requests.iter().filter_map(red).collect()
+    }
+}
