@@ -87,7 +87,7 @@ export interface ReplicaScopeAttributes {
   captions?: string;
   /** With `story="playground"`: its parameters, as in a URL. */
   mode?: 'async' | 'semi-sync' | 'sync' | 'majority' | 'leaderless' | 'multi-leader';
-  whatif?: 'nothing-fails' | 'leader-crashes' | 'follower-down' | 'network-splits' | 'two-pay' | 'two-reads' | 'chat';
+  whatif?: 'live' | 'nothing-fails' | 'leader-crashes' | 'follower-down' | 'network-splits' | 'two-pay' | 'two-reads' | 'chat';
   v?: string | number;
   n?: string | number;
   w?: string | number;

@@ -15,7 +15,8 @@ use crate::query::values::hue_class;
 
 /// Whether the wait is the point: in the playground, and where the rule for "done" is all that a visitor chooses.
 pub(super) fn is_wanted(scenario: &Scenario) -> bool {
-    is_round(scenario) && !crate::is_live(scenario) || scenario.knobs == ["/protocol/ack/mode"]
+    is_round(scenario) && !crate::query::round::is_live(scenario)
+        || scenario.knobs == ["/protocol/ack/mode"]
 }
 
 /// Draws it at the lower edge of `within`, and returns the room that is left above.

@@ -153,7 +153,7 @@ impl Pacing {
 
     /// Takes in the records that are new since the last call. If it is shown other runs, it starts again.
     pub fn update(&mut self, runs: &[&dyn Run]) {
-        self.is_steady = matches!(runs, [run] if crate::is_live(run.scenario()));
+        self.is_steady = matches!(runs, [run] if crate::query::round::is_live(run.scenario()));
         if self.is_steady {
             return;
         }
