@@ -110,7 +110,7 @@ test('untouched, it leads into live traffic, which flows on under a slider and r
   await slider(page, 'Write W').fill('1');
   await lane.click();
   await page.getByRole('button', { name: 'Why?' }).click();
-  await expect(page.getByRole('tabpanel', { name: 'Why' })).toContainText('Question');
+  await expect(page.getByRole('tabpanel', { name: 'Why' })).toContainText('too late');
   await axe();
 });
 
