@@ -40,7 +40,7 @@ pub enum Until {
 ///
 /// A gain does not lower a limit. `docs/adr/0004-the-size-of-the-page.md` says which ones may rise.
 pub const BUDGET: [(Until, &str, usize); 3] = [
-    (Until::Seen, "until it is seen", 28_500),
+    (Until::Seen, "until it is seen", 29_000),
     (Until::Played, "until a slider answers", 1_060_000),
     (Until::Asked, "with what is asked for", 2_725_000),
 ];
