@@ -19,8 +19,8 @@ const NOTICES = 'THIRD-PARTY-NOTICES.txt';
 /** How a zip says that a file is compressed in the usual way. */
 const DEFLATED = 8;
 
-/** The files that only the whole page needs, and no figure. With them, a package would be over that limit. */
-const NOT_FOR_FIGURES = /(^|\/)(split_(authoring|judge|surveys)\.wasm|editor\.js|offline\.js)$/;
+/** Whether only the whole page needs a file, and no figure. With these, a package would be over that limit. */
+const isPageOnly = (/** @type {string} */ path) => ['editor.js', 'offline.js', ...globalThis.PAGE_ONLY_WASM].includes(path.split('/').pop());
 
 /** A file in the page that is a single file: its name, and its content. */
 const PACKED_FILE = /<script [^>]*data-file="([^"]+)">([^<]*)<\/script>/g;
@@ -110,7 +110,7 @@ async function figure(html, isExercise) {
   }
   // Of the other stories, only their list stays.
   const catalogues = [tag, tag.split('-')[0]].map((name) => `${name}.json`);
-  const isSpare = (name) => NOT_FOR_FIGURES.test(name) || name === NOTICES || (/\.(json|svg)$/.test(name) && !['index.json', ...catalogues].includes(name));
+  const isSpare = (name) => isPageOnly(name) || name === NOTICES || (/\.(json|svg)$/.test(name) && !['index.json', ...catalogues].includes(name));
   let page = (await read('replicascope.html')).replace(PACKED_FILE, (file, name) => (isSpare(name) ? '' : file));
   // A package has no Share, and so does not need this script.
   page = page.replace(/<script type="text\/plain" id="scorm\/save\.js">[\s\S]*?<\/script>/, '');
@@ -134,7 +134,7 @@ async function lessons() {
   const chapters = names.filter((name) => /^learn-[^.]*\.html$/.test(name));
   const pages = await Promise.all(['learn.html', ...chapters].map(async (name) => [name, graded(strFromU8(await bytes(name)))]));
   const text = pages.map(([, page]) => page).join('');
-  const isOfProgram = (name) => /^(web-|index\.html$)|^[^/]*\.svg$|\.(css|js)$/.test(name) && !NOT_FOR_FIGURES.test(name);
+  const isOfProgram = (name) => /^(web-|index\.html$)|^[^/]*\.svg$|\.(css|js)$/.test(name) && !isPageOnly(name);
   // A story and its picture are named without their folder and their ending.
   const isNamed = (name) => {
     const story = /^(scenarios|gallery)\/(.*)\.(json|svg)$/.exec(name);

@@ -1,5 +1,6 @@
 //! The folder `scorm/` of the site: what Share needs to make a SCORM package.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
@@ -20,6 +21,9 @@ pub const OF_A_FIGURE: [&str; 4] = [
     "THIRD-PARTY-NOTICES.txt",
 ];
 
+/// The chunks that only the whole page loads. With them, a package would be over Moodle's limit.
+const PAGE_ONLY: [&str; 3] = ["authoring", "judge", "surveys"];
+
 /// Writes the folder into a site that has all its pages.
 ///
 /// # Errors
@@ -31,13 +35,42 @@ pub fn write(project: &Project, dist: &Path) -> Result<(), String> {
         let others = ["scorm/", "pictures/posters/", one_file::NAME];
         !others.iter().any(|start| name.starts_with(start))
     });
+    let loader = files.iter().find(|name| name.ends_with("/parts.js"));
+    let loader = loader.map(|name| {
+        fs::read_to_string(dist.join(name)).map_err(|error| format!("{name}: {error}"))
+    });
+    let spare = page_only_files(&loader.transpose()?.unwrap_or_default());
     let mut command = project.command("esbuild");
     command
         .args(["--bundle", "--minify", "--log-level=error"])
+        .arg(format!(
+            "--define:globalThis.PAGE_ONLY_WASM={}",
+            json!(spare)
+        ))
         .arg(format!("--outdir={}", dist.join("scorm").display()))
         .args(["save.js", "launch.js", "launch.css"].map(|name| format!("web/js/scorm/{name}")));
     parts::run(command)?;
     let list = dist.join("scorm/site-files.json");
     fs::write(&list, json!(files).to_string())
         .map_err(|error| format!("{}: {error}", list.display()))
+}
+
+/// The files of [`PAGE_ONLY`], with those that they share with no other chunk. The splitter's loader lists each chunk's files.
+fn page_only_files(loader: &str) -> Vec<String> {
+    let (mut spare, mut needed) = (BTreeSet::new(), BTreeSet::new());
+    for export in loader.split("export const __wasm_split_load_").skip(1) {
+        let words = export.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
+        let files = words
+            .map(|word| word.trim_start_matches('_'))
+            .filter(|word| word.starts_with("chunk_") || word.starts_with("split_"));
+        if PAGE_ONLY.iter().any(|name| export.starts_with(name)) {
+            spare.extend(files);
+        } else {
+            needed.extend(files);
+        }
+    }
+    spare
+        .difference(&needed)
+        .map(|name| format!("{name}.wasm"))
+        .collect()
 }
