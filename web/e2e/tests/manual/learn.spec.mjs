@@ -49,7 +49,7 @@ test('a chapter is done when its questions are answered and its challenge solved
   await axe();
 
   // Play the figure of the question.
-  const [, run, race, , , , challenge] = await figures(page);
+  const [, run, race, , , , , challenge] = await figures(page);
   // The paragraph says what to try, so the figure offers no other fix.
   await expect(race.getByRole('heading', { name: 'Alice sees her old balance.' })).toBeVisible();
   await expect(race.getByRole('button', { name: /^Try: / })).toHaveCount(0);
