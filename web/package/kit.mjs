@@ -5,6 +5,9 @@ import { join } from 'node:path';
 /** The line of `web/replica-scope.js` that says where its own simulation is. */
 const PLACE = 'const OWN = {};';
 
+/** A doc comment on lines of its own. Bundlers copy some into every page, and the types are in `replica-scope.d.ts`. */
+const DOC_COMMENT = /^ +\/\*\*(?:[^*]|\*(?!\/))*\*\/\n/gm;
+
 /**
  * Writes the kit: a script and the page beside it for script tags, and the same as modules for bundlers.
  * @param {string} site The folder of the built site.
@@ -17,7 +20,7 @@ export async function writeKit(site, folder) {
   const files = {
     'replica-scope.js': element.replace(PLACE, "const OWN = { address: new URL('replicascope.html', HOME || document.baseURI).href };"),
     'replicascope.html': page,
-    'module.js': element.replace(PLACE, "const OWN = { load: () => import('./simulation.js') };"),
+    'module.js': element.replace(DOC_COMMENT, '').replace(PLACE, "const OWN = { load: () => import('./simulation.js') };"),
     'simulation.js': `export default ${JSON.stringify(page)};\n`,
   };
   await rm(folder, { recursive: true, force: true });

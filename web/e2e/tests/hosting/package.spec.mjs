@@ -63,7 +63,7 @@ test('one import and one tag are enough, without a site', { tag: '@firefox' }, a
   complaints.expect(/another host|^failed: .*\/replicascope\/ 404$/);
   expect(await readFile(join(project, 'node_modules/replicascope/THIRD-PARTY-NOTICES.txt'), 'utf8')).toContain('fflate');
   const folder = await bundled(project, TAG);
-  expect((await readFile(join(folder, 'app.js'))).length, 'pages without a figure load no simulation').toBeLessThan(25_000);
+  expect((await readFile(join(folder, 'app.js'))).length, 'pages without a figure load no simulation').toBeLessThan(20_000);
   const host = await serve({ folder, headers: {} });
   await page.goto(host.url);
   await plays(page);
