@@ -3,7 +3,7 @@
 //! These are sufficient conditions: where none applies, nothing is claimed. Delays have no upper bound, so a timeout
 //! counts as never firing only if it is several times longer than a rare delay. The swarm tests each claim against runs.
 
-use crate::primitives::ids::{ClientId, NodeId, Place};
+use crate::primitives::ids::{Change, ClientId, NodeId, Place, Value};
 use crate::promise::PromiseId;
 use crate::protocol::write_wait::write_quorum;
 use crate::scenario::{
@@ -87,6 +87,8 @@ struct Premises<'a> {
     reads: ReadPolicy,
     /// Whether it ever writes.
     writes: bool,
+    /// Whether anybody ever deletes. Otherwise no tombstone can expire.
+    has_deletes: bool,
     crashed: Vec<Target>,
     has_cuts: bool,
 }
@@ -141,6 +143,12 @@ impl<'a> Premises<'a> {
                 || acts.iter().any(|(who, act)| {
                     *who == client && matches!(act.deed, ClientOperation::Write(..))
                 }),
+            has_deletes: acts.iter().any(|(_, act)| {
+                matches!(
+                    act.deed,
+                    ClientOperation::Write(_, Change::Set(Value::Absent))
+                )
+            }),
             crashed,
             has_cuts,
         })
@@ -236,7 +244,8 @@ impl<'a> Premises<'a> {
 
     fn without_leader(&self, promise: PromiseId) -> bool {
         let (settings, n) = (self.settings, self.structure.copies);
-        let is_strict = settings.sloppy.is_none() && settings.tombstone_expires_us.is_none();
+        let is_strict = settings.sloppy.is_none()
+            && !(self.has_deletes && settings.tombstone_expires_us.is_some());
         let overlaps = settings.overlap(self.structure);
         is_strict
             && match promise {

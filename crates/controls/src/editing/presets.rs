@@ -1,6 +1,6 @@
 //! The settings of a real system, applied to a scenario of any kind.
 
-use replication::scenario::presets::{Preset, is_default};
+use replication::scenario::presets::{Preset, has_value, is_default};
 use replication::scenario::{ProtocolKind, Scenario, ScenarioError, limits};
 use serde_json::Value as Json;
 
@@ -12,9 +12,7 @@ pub fn holds(preset: &Preset, document: &Json) -> bool {
     let mut changes = preset.changes_in(document);
     document["protocol"]["kind"] == *preset.kind
         && changes.all(|(pointer, value)| {
-            document
-                .pointer(pointer)
-                .map_or_else(|| is_default(pointer, value), |own| own == value)
+            has_value(document, pointer, value).unwrap_or_else(|| is_default(pointer, value))
         })
 }
 

@@ -25,7 +25,11 @@ const UNRECORDED: u32 = 5;
 const NEED_THEIR_EDITION: &[&str] = &["1.0.0 no catch-up", "1.0.0 no catch-up, as a verdict"];
 
 /// The presets that were corrected after 1.1.0. Their links say that they run with its edition, if that matters.
-const CORRECTED: [&str; 4] = [
+const CORRECTED: [&str; 8] = [
+    "cassandra-quorum",
+    "cassandra-local-quorum",
+    "cassandra-all",
+    "riak",
     "patroni",
     "mysql-group-replication",
     "mysql-group-replication-eventual",

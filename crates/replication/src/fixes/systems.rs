@@ -25,7 +25,7 @@ use super::{Fix, TIME_LIMIT};
 use crate::primitives::time::SimTime;
 use crate::promise::PromiseId;
 use crate::scenario::measured::server_of;
-use crate::scenario::presets::{Preset, is_default};
+use crate::scenario::presets::{Preset, has_value, is_default};
 use crate::scenario::read::lenient_json;
 use crate::scenario::read::systems::{may_be_missing, without_edition};
 use crate::scenario::{Scenario, fields, text_of};
@@ -406,7 +406,7 @@ fn distance(preset: &Json, document: &Json) -> Option<(usize, usize)> {
         {
             continue;
         }
-        let differs = usize::from(document.pointer(pointer)? != value);
+        let differs = usize::from(!has_value(document, pointer, value)?);
         if pointer.ends_with("_ms") {
             retimed += differs;
         } else {

@@ -35,6 +35,8 @@ pub use counted::LostWrite;
 pub use declaration::{GlossaryEntry, SearchNeeds, SearchRequest, single_runs_only};
 pub use explain::evidence::{Case, Index};
 pub use monitors::linearizable::{Judgement, linearizable};
+#[doc(hidden)]
+pub use monitors::no_silent_overwrite::updates::can_lose_updates;
 pub use watch::{DETAILS_MAX, RecordFilter, Watch};
 pub(crate) use watch::{belongs, together};
 

@@ -73,6 +73,31 @@ pub fn is_default(pointer: &str, value: &Json) -> bool {
     })
 }
 
+/// The size of a quorum that is given by name, among this many copies.
+#[doc(hidden)]
+pub fn named_quorum(name: &Json, copies: u64) -> Option<u64> {
+    match name.as_str()? {
+        "majority" => Some(copies / 2 + 1),
+        "all" => Some(copies),
+        _ => None,
+    }
+}
+
+/// Whether a document has a preset's value at a pointer. It may give a named quorum as a number. `None` if it has nothing there.
+#[doc(hidden)]
+pub fn has_value(document: &Json, pointer: &str, value: &Json) -> Option<bool> {
+    let own = document.pointer(pointer)?;
+    let size = || {
+        named_quorum(
+            value,
+            fields::COPIES
+                .steps(document)
+                .or(fields::NODES.steps(document))?,
+        )
+    };
+    Some(own == value || own.is_u64() && own.as_u64() == size())
+}
+
 impl Preset {
     /// The preset that a file means by this name. An older edition, as `patroni@2`, has its own id and settings, and today's texts.
     ///
@@ -234,6 +259,30 @@ mod tests {
                 );
             }
         }
+    }
+
+    #[test]
+    fn quorum_and_all_follow_the_copies_except_in_older_editions() {
+        let of_five = |preset: &str| {
+            let five = base("leaderless")
+                .with_all([
+                    ("/preset", json!(preset)),
+                    ("/protocol/nodes", json!(7)),
+                    ("/protocol/copies", json!(5)),
+                ])
+                .unwrap();
+            (five.settings.w, five.settings.r)
+        };
+        assert_eq!(
+            [
+                "cassandra-quorum",
+                "cassandra-all",
+                "riak",
+                "cassandra-quorum@6"
+            ]
+            .map(of_five),
+            [(3, 3), (5, 5), (3, 3), (2, 2)]
+        );
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! The settings: the words of the form, `set`, and a preset under both.
 
+use replication::scenario::presets::named_quorum;
 use replication::scenario::presets::{Preset, presets, without_edition};
 use serde_json::{Value as Json, json};
 use text::suggestion::nearest;
@@ -186,7 +187,13 @@ impl<'a> Settings<'a> {
             .document
             .pointer("/protocol/r")
             .or(self.field("/protocol/r"));
-        if let Some((from, r)) = fewest.zip(r.and_then(Json::as_u64))
+        let copies = plot
+            .document
+            .pointer("/protocol/copies")
+            .or(self.field("/protocol/copies"));
+        let copies = copies.and_then(Json::as_u64);
+        if let Some((from, r)) =
+            fewest.zip(r.and_then(|r| r.as_u64().or_else(|| named_quorum(r, copies?))))
             && (from.it.len() as u64) < r
             && r <= plot.cast.copies.len() as u64
         {

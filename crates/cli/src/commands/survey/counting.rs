@@ -1,16 +1,18 @@
 //! By which rules the monitors counted a survey. Releases can give the same runs, and still count a promise differently.
 
-use replication::promise::Promise;
+use replication::promise::{Promise, can_lose_updates};
+use replication::scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
 use super::basis::Basis;
 
-/// Each version of the rules, with a promise whose counts it has changed. Version 1 is that of 1.0.0, and 2 that of 1.1.0.
-const CHANGES: [(u32, Promise); 4] = [
+/// Each version of the rules, with a promise whose counts it has changed. Version 1 is that of 1.0.0, 2 of 1.1.0, and 3 of 1.2.0.
+const CHANGES: [(u32, Promise); 5] = [
     (2, Promise::ReadYourWrites),
     (2, Promise::MonotonicReads),
     (3, Promise::MonotonicReads),
     (3, Promise::NoAckedWriteLost),
+    (4, Promise::NoSilentOverwrite),
 ];
 const VERSION: u32 = CHANGES[CHANGES.len() - 1].0;
 /// Since this version, the recovery point is that of one failure, and a write in flight is not lost.
@@ -30,11 +32,23 @@ pub struct Counting {
 }
 
 impl Counting {
-    pub const CURRENT: Counting = Counting {
+    const CURRENT: Counting = Counting {
         version: VERSION,
         left_out: Vec::new(),
         mixes_losses: false,
     };
+
+    /// That of a new survey: the oldest version that counts its scenario as today's rules do, so that more parts merge whole.
+    pub fn of(scenario: &Scenario) -> Self {
+        Counting {
+            version: if can_lose_updates(scenario) {
+                VERSION
+            } else {
+                LOSSES_CHANGED
+            },
+            ..Counting::CURRENT
+        }
+    }
 
     /// That of a part which does not name its rules. Only 1.1.0 wrote a basis and no rules.
     pub fn unnamed(basis: &Basis) -> Self {

@@ -11,7 +11,7 @@ use text::language::in_english;
 use text::tr;
 use text_form::{Truth, best_edition, edition_of, preset_of, with_edition};
 
-use super::{Address, LinkedMoment, Opened, StorySource, open_story};
+use super::{Address, LinkedMoment, Opened, Patch, StorySource, open_story};
 use crate::editing::presets::holds;
 use crate::store::Beside;
 use crate::writing;
@@ -123,8 +123,14 @@ pub fn in_editor(text: &str) -> String {
 
 /// Whether a preset has been corrected since this edition of it. Most presets stay the same from one edition to the next.
 fn is_outdated(edition: &str) -> bool {
-    let both = [edition, without_edition(edition)].map(Preset::named);
-    !matches!(both, [Ok(then), Ok(today)] if holds(&today, &then.fields()))
+    let [Ok(then), Ok(today)] = [edition, without_edition(edition)].map(Preset::named) else {
+        return true;
+    };
+    let then = then.fields();
+    // For `holds`, 2 of 3 copies are a majority. But a story may have other copies.
+    let is_changed =
+        |(pointer, value): &Patch| then.pointer(pointer).is_some_and(|old| old != value);
+    !holds(&today, &then) || today.changes.iter().any(is_changed)
 }
 
 /// An address and its story, in which each bare name of a preset stands for one edition.

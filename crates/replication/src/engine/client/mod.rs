@@ -60,6 +60,8 @@ pub struct Client {
     silent: u16,
     /// Replicas of whose crash it was told, as bits. It does not even ask whether they are back.
     crashed: u16,
+    /// Replicas from which it was told that it is cut off, as bits.
+    cut_off: u16,
     /// How often it has asked replicas for the leader and their lag, and when it last did.
     asked: u32,
     asked_at: SimTime,
@@ -171,6 +173,7 @@ impl Client {
             sticky_region: None,
             silent: 0,
             crashed: 0,
+            cut_off: 0,
             asked: 0,
             asked_at: SimTime::ZERO,
             wrote_at: None,
@@ -213,6 +216,7 @@ impl Client {
             sticky_region,
             silent,
             crashed,
+            cut_off,
             asked,
             asked_at,
             wrote_at,
@@ -230,7 +234,7 @@ impl Client {
         } = self;
         (*step, *due, *last_began, *unanswered) = (0, None, SimTime::ZERO, false);
         scripted.clear();
-        *crashed = 0;
+        (*crashed, *cut_off) = (0, 0);
         (*scripted_begun, *busy) = (0, None);
         leaders.fill(KnownLeader {
             epoch: 0,
@@ -414,6 +418,22 @@ impl Client {
     /// It is told that a node has crashed.
     pub(super) fn on_crash(&mut self, node: NodeId, structure: &Structure) {
         self.crashed |= node.bit();
+        self.lose_connection(node, structure);
+    }
+
+    /// It is told that its link to a node is cut.
+    pub(super) fn on_cut(&mut self, node: NodeId, structure: &Structure) {
+        self.cut_off |= node.bit();
+        self.lose_connection(node, structure);
+    }
+
+    /// Its link to a node works. That is news only if it was told of the cut.
+    pub(super) fn on_heal(&mut self, node: NodeId) {
+        self.silent &= !(self.cut_off & !self.crashed & node.bit());
+        self.cut_off &= !node.bit();
+    }
+
+    fn lose_connection(&mut self, node: NodeId, structure: &Structure) {
         self.avoid(node.bit(), structure);
         for partition in 0..structure.partitions {
             self.suspect_leader(PartitionId(partition), node);
@@ -422,7 +442,7 @@ impl Client {
 
     /// A node has restarted. It knows that only if it was told of the crash.
     pub(super) fn on_restart(&mut self, node: NodeId) {
-        self.silent &= !(self.crashed & node.bit());
+        self.silent &= !(self.crashed & !self.cut_off & node.bit());
         self.crashed &= !node.bit();
     }
 
@@ -972,7 +992,7 @@ impl Client {
         self.asked_at = ctx.now;
         for node in structure
             .replicas()
-            .filter(|node| whom & !self.crashed & node.bit() != 0)
+            .filter(|node| whom & !(self.crashed | self.cut_off) & node.bit() != 0)
         {
             ctx.effects.push(ClientEffect::Send(node, request.clone()));
         }

@@ -80,11 +80,15 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                         crosses(way.from, way.to) || both_ways && crosses(way.to, way.from)
                     });
                 }
+                if self.world.scenario.entry_has(entry, "tells_clients") {
+                    self.tell_of_links(true);
+                }
             }
             Intervention::Heal { from, to } => {
                 let (from, to) = self.link(*from, *to);
                 self.world.faults.heal(from, to);
                 self.world.faults.heal(to, from);
+                self.tell_of_links(false);
                 self.world.mind_rest();
                 self.record(Kind::Healed { from, to });
             }
@@ -132,6 +136,20 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             }
             Intervention::Do { client, act } => {
                 self.client(*client, |client, ctx| client.on_scripted(*act, ctx))
+            }
+        }
+    }
+
+    /// Tells each client which of its links are cut or, with `of_cuts` off, which work.
+    fn tell_of_links(&mut self, of_cuts: bool) {
+        let (structure, faults) = (&self.world.scenario.structure, &self.world.faults);
+        for (id, client) in (0..).zip(&mut self.world.clients) {
+            for node in structure.replicas() {
+                match faults.is_cut(Place::Client(ClientId(id)), Place::Node(node)) {
+                    true if of_cuts => client.on_cut(node, structure),
+                    false if !of_cuts => client.on_heal(node),
+                    _ => {}
+                }
             }
         }
     }

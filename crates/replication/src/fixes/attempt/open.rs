@@ -94,9 +94,9 @@ pub(super) fn value_at(scenario: &Scenario, place: &str) -> Json {
     let document = &scenario.document;
     let field = fields::settings().find(|field| field.pointer == place);
     match (place, document.pointer(place), field) {
-        (_, Some(written), _) if !written.is_null() => written.clone(),
         ("/protocol/w", ..) => scenario.settings.w.into(),
         ("/protocol/r", ..) => scenario.settings.r.into(),
+        (_, Some(written), _) if !written.is_null() => written.clone(),
         ("/protocol/nodes", ..) => scenario.structure.nodes.into(),
         ("/protocol/copies", ..) => scenario.structure.copies.into(),
         (.., Some(field)) => match field.form {
@@ -150,6 +150,10 @@ fn values_in(form: FieldForm) -> Vec<Json> {
         FieldForm::Whole(least, most) | FieldForm::Number(least, most) => {
             let fits = |value: &u32| (least..=most).contains(&f64::from(*value));
             SCALE.into_iter().filter(fits).map(Json::from).collect()
+        }
+        // The names of quorums only repeat their numbers.
+        FieldForm::Either([number @ FieldForm::Whole(..), FieldForm::Choice(_)]) => {
+            values_in(*number)
         }
         FieldForm::Either(forms) => forms.iter().copied().flat_map(values_in).collect(),
         _ => Vec::new(),

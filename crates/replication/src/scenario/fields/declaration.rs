@@ -65,6 +65,17 @@ pub(super) const fn whole(range: RangeInclusive<u64>) -> Declaration<u32> {
     form(whole).read_as(0, |number| number.unwrap_or(0.0) as u32)
 }
 
+/// A number of copies, or a name for one that follows N.
+pub(super) const fn quorum_size() -> Declaration<u32> {
+    const FORMS: &[FieldForm] = &[
+        whole(limits::NODES).field.form,
+        FieldForm::Choice(&["majority", "all"]),
+    ];
+    let mut size = whole(limits::NODES);
+    size.field.form = FieldForm::Either(FORMS);
+    size
+}
+
 pub(super) const fn number(range: RangeInclusive<f64>) -> Declaration<f64> {
     let number = FieldForm::Number(*range.start(), *range.end());
     form(number).read_as(0.0, |number| number.unwrap_or(0.0))

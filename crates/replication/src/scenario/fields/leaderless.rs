@@ -19,14 +19,14 @@ settings! {
     COPIES: u32 = "/protocol/copies", whole(limits::NODES).nullable().only(NONE).fixed().own_reader(),
         default: "`nodes`", knob: CUSTOM;
 
-    /// Write quorum size. At most `copies`.
-    W: u32 = "/protocol/w", whole(limits::NODES).only(NONE).own_reader(),
+    /// Write quorum size: at most `copies`, or `majority` or `all` of them.
+    W: u32 = "/protocol/w", quorum_size().only(NONE).own_reader(),
         default: "a majority of `copies`",
         needs: Condition::AnyOf(&[is(WRITE_QUORUM, &["w"]), is(SLOPPY, &["sloppy"])]),
         knob: CUSTOM;
 
-    /// Read quorum size. At most `copies`.
-    R: u32 = "/protocol/r", whole(limits::NODES).only(NONE).own_reader(),
+    /// Read quorum size: at most `copies`, or `majority` or `all` of them.
+    R: u32 = "/protocol/r", quorum_size().only(NONE).own_reader(),
         default: "a majority of `copies`",
         needs: Condition::AnyOf(&[is(READ_QUORUM, &["r"]), Condition::Ask]),
         knob: CUSTOM;

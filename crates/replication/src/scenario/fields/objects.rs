@@ -336,7 +336,7 @@ objects! {
         "within_ms": ms(limits::TIME_MS).or(0);
         /// `crash`, `cut`: drop messages in flight from that node, or on those links.
         "drops_messages": flag(false);
-        /// `crash`: clients notice immediately, and avoid the node until it restarts.
+        /// `crash`, `cut`: clients notice immediately, and avoid the nodes that they can't reach until the restart or the heal.
         "tells_clients": flag(false);
         /// `client`: it also asks all replicas who leads. Its later operations use the newest leader that they name.
         "finds_leader": flag(false);

@@ -9,9 +9,11 @@ use crate::primitives::delay::Delay;
 use crate::primitives::ids::{NodeId, RegionId};
 use crate::scenario::fields::{self, KIND};
 use crate::scenario::limits;
+use crate::scenario::presets::named_quorum;
 use crate::scenario::{
     Ack, AckWhen, Conflicts, Fencing, LeaderReads, NetworkSettings, NodeList, Promotion,
-    ProtocolKind, ReadPolicy, Settings, Sloppy, Structure, Token, Topology, Visible, WritePolicy,
+    ProtocolKind, QuorumScope, ReadPolicy, Settings, Sloppy, Structure, Token, Topology, Visible,
+    WritePolicy,
 };
 
 const NODES_MAX: u8 = *limits::NODES.end() as u8;
@@ -332,10 +334,27 @@ fn multi_leader(structure: &mut Structure, settings: &mut Settings) {
 }
 
 fn leaderless(document: &Json, structure: &Structure, settings: &mut Settings) -> Read<()> {
-    let (copies, why) = (structure.copies, " (the copies)");
-    let majority = copies / 2 + 1;
-    settings.w = fields::W.count(document, copies, why)?.unwrap_or(majority);
-    settings.r = fields::R.count(document, copies, why)?.unwrap_or(majority);
+    let copies = structure.copies;
+    for (field, scope, size) in [
+        (&fields::W, settings.write_quorum, &mut settings.w),
+        (&fields::R, settings.read_quorum, &mut settings.r),
+    ] {
+        // A quorum of the own region counts that region's share of the copies.
+        let among = if scope == QuorumScope::OwnRegion {
+            (copies / structure.regions).max(1)
+        } else {
+            copies
+        };
+        *size = match field
+            .written(document)
+            .and_then(|name| named_quorum(name, among.into()))
+        {
+            Some(named) => named as u8,
+            None => field
+                .count(document, copies, " (the copies), majority or all")?
+                .unwrap_or(copies / 2 + 1),
+        };
+    }
     if settings.sloppy.is_some() && copies == structure.nodes {
         let allowed = "every node holds a copy, so that nobody is left to stand in; strict";
         return Err(fields::SLOPPY.refuse(document, &allowed));

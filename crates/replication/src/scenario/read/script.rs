@@ -29,7 +29,7 @@ const BESIDE: [(&str, &[&str]); 10] = [
     ("lose_disk", &["crash"]),
     ("within_ms", &["crash"]),
     ("drops_messages", &["crash", "cut"]),
-    ("tells_clients", &["crash"]),
+    ("tells_clients", &["crash", "cut"]),
     ("by_ms", &["skew", "slow", "delay"]),
     ("from", &["cut", "heal", "slow"]),
     ("one_way", &["cut"]),

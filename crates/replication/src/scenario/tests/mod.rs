@@ -543,11 +543,11 @@ fn a_refusal_of_an_event_lists_all_there_are() {
 fn a_refusal_of_a_leaderless_field_says_so_too() {
     let table = r#"
 /protocol/w = 4
-    /protocol/w: 4 is not allowed: a whole number from 1 to 3 (the copies)
+    /protocol/w: 4 is not allowed: a whole number from 1 to 3 (the copies), majority or all
 /protocol/copies = 6
     /protocol/copies: 6 is not allowed: a whole number from 1 to 5 (the nodes)
 /protocol/copies = 2
-    /protocol/r: 3 is not allowed: a whole number from 1 to 2 (the copies)
+    /protocol/r: 3 is not allowed: a whole number from 1 to 2 (the copies), majority or all
 /protocol/repair = "on"
     /protocol/repair: "on" is not allowed: off, background, contacted, write_back
 /protocol/legs/x = {}

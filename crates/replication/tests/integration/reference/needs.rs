@@ -27,6 +27,7 @@ fn values(field: &Field, scenario: &Scenario) -> Vec<Json> {
                 json!(most as u64),
             ]
         }
+        (FieldForm::Either(_), "w" | "r") => vec![json!(1), json!(3), json!("all")],
         (_, "of" | "upgraded") => vec![json!([names.nodes.get(1)])],
         (_, "together") => vec![json!([names.keys])],
         (_, "manager_region") => vec![json!(names.regions.last())],

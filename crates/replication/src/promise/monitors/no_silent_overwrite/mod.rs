@@ -5,12 +5,14 @@
 //! - *They overlapped*: they were in progress at the same time at different leaders or coordinators. With
 //!   several leaders, a write is in progress until the other leader has it, and the replicas report such
 //!   conflicts themselves. In a leaderless system, a write ends when it is acknowledged.
+//! - *An update was lost*: they were in progress at the same time at one coordinator, and the other one is an `add`,
+//!   `insert` or `remove`. Its client computed it from a value that lacks the dropped write, so ordering them does not help.
 //! - *A clock reversed them*: the dropped write began after the other one had been acknowledged.
 //!
 //! *Acknowledged* means that the client heard "done": only then can it be harmed silently. *Seen* means that
 //! the session had read the write, or a later one that supersedes it, or had heard "done" for it. With version vectors,
 //! "done" also shows the earlier writes of the same leader or coordinator. If a single
-//! leader or proxy has ordered two writes, the older one is overwritten, not dropped, unless the clock was
+//! leader or proxy has ordered two plain writes, the older one is overwritten, not dropped, unless the clock was
 //! set back. A write is also not dropped if an acknowledged write whose writer had seen it had already
 //! replaced it. Siblings and merged values drop no write. If a version claims to have seen another, the
 //! monitor still checks whether its writer had.
@@ -19,10 +21,12 @@
 //! at most once. A write tests the promise if it met another one that it did not know of, and could have been
 //! dropped. With a single leader, or until two such writes meet, the promise stays unknown.
 
+use std::sync::Arc;
+
 use smallvec::SmallVec;
 use text::msg;
 
-use crate::primitives::ids::{ClientId, KeyId, NodeId, Vector, Version, WriteId};
+use crate::primitives::ids::{ClientId, KeyId, NodeId, OpId, Vector, Version, WriteId};
 use crate::primitives::in_place::clone_in_place;
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
 use crate::promise::read_value;
@@ -30,10 +34,12 @@ use crate::promise::sessions::Sessions;
 use crate::promise::{Case, Monitor, RecordFilter, Violation};
 use crate::scenario::{Conflicts, ProtocolKind, Scenario};
 use crate::trace::{Action, Kept, Kind, Outcome, Record, Seq};
+use updates::Updates;
 
 mod explain;
 #[cfg(test)]
 mod tests;
+pub(crate) mod updates;
 
 #[rustfmt::skip]
 impl Declared for NoSilentOverwrite {
@@ -49,7 +55,8 @@ impl Declared for NoSilentOverwrite {
         tested_by: "A write meets another one that its writer did not know of.",
         details: &[
             "Both clients must have heard “done”. The writes overlapped at different leaders or coordinators, or a clock reversed their order.",
-            "Siblings and merged values drop no write. With a single leader, the promise is unknown.",
+            "Without a leader, `add`, `insert` and `remove` read and then write. They drop an overlapping write even at one coordinator (a lost update).",
+"Siblings and merged values drop no write. With a single leader, the promise is unknown.",
         ],
         source: Some("Kleppmann, “Designing Data-Intensive Applications” (2017), chapter 5"),
         story: "two-titles",
@@ -80,6 +87,7 @@ pub(crate) struct NoSilentOverwrite {
     over_when_told: bool,
     keys: usize,
     sessions: Sessions,
+    updates: Arc<Updates>,
     /// By client and key: the dots that the client knows.
     known: Vec<Vector>,
     /// By write, from #1.
@@ -95,7 +103,7 @@ pub(crate) struct NoSilentOverwrite {
     checked: u32,
 }
 
-clone_in_place!(NoSilentOverwrite: has_contests, over_when_told, keys, sessions, known,
+clone_in_place!(NoSilentOverwrite: has_contests, over_when_told, keys, sessions, updates, known,
     writes, seen, disks, replaced, waiting, checked);
 
 /// A write.
@@ -111,6 +119,7 @@ struct Written {
     told: Option<Seq>,
     /// Whether its client has given up. Then nobody will hear "done".
     given_up: bool,
+    is_update: bool,
     is_checked: bool,
     is_dropped: bool,
 }
@@ -165,6 +174,7 @@ impl NoSilentOverwrite {
                 || structure.conflicts == Conflicts::Siblings,
             keys,
             sessions: Sessions::new(clients),
+            updates: Arc::new(Updates::of(scenario)),
             known: vec![Vector::default(); rooms(clients * keys)],
             writes: Vec::new(),
             seen: Vec::new(),
@@ -183,7 +193,8 @@ impl NoSilentOverwrite {
         self.writes.get_mut(write.0 as usize - 1)?.as_mut()
     }
 
-    fn invoke(&mut self, write: WriteId, client: ClientId, key: KeyId, invoked: Seq) {
+    fn invoke(&mut self, write: WriteId, op: OpId, key: KeyId, invoked: Seq) {
+        let client = op.client;
         let knew = self.known[usize::from(client.0) * self.keys + usize::from(key.0)];
         let number = write.0 as usize;
         if self.writes.len() < number {
@@ -198,6 +209,7 @@ impl NoSilentOverwrite {
             version: None,
             told: None,
             given_up: false,
+            is_update: self.updates.contains(op),
             is_checked: false,
             is_dropped: false,
         });
@@ -349,7 +361,7 @@ impl NoSilentOverwrite {
                 // A coordinator that keeps siblings does not order them.
                 let apart = is_dotted(lower) || taken_by(lower) != taken_by(higher);
                 let at_once = dropped.invoked < by_told && by.invoked < dropped_told;
-                self.over_when_told && apart && at_once
+                self.over_when_told && (apart || by.is_update) && at_once
             }
         };
         if dropped.is_dropped
@@ -468,7 +480,7 @@ impl Monitor for NoSilentOverwrite {
             Kind::Invoked { op, action } => {
                 self.sessions.begin(op, action, at);
                 if let Action::Write { write, key, .. } = action {
-                    self.invoke(write, op.client, key, at);
+                    self.invoke(write, op, key, at);
                 }
             }
             Kind::Saw { op, key, .. } if self.sessions.open(op).is_some() => {
