@@ -381,7 +381,12 @@ impl Plan {
     pub fn seat(&mut self, area: &mut Rect, edge: Edge, people: &[usize]) {
         let Layout { metrics, cast, .. } = &self.layout;
         let seats = if self.layout.is_top_down && people.len() > 1 {
-            seats::below_screens(metrics, area, people.len())
+            seats::below_screens(
+                metrics,
+                area,
+                people.len(),
+                cast.is_round && people.len() == 2,
+            )
         } else {
             seats::along(metrics, area, edge, people.len(), cast)
         };

@@ -120,7 +120,19 @@ pub(super) fn along(
 
 /// Seats people in one row at the top of `area`, each below their screen, and takes their room away from it. The circles are
 /// near the middle, so that their wires can pass the leader on either side.
-pub(super) fn below_screens(sizes: &Sizes, area: &mut Rect, count: usize) -> Option<Vec<Seat>> {
+pub(super) fn below_screens(
+    sizes: &Sizes,
+    area: &mut Rect,
+    count: usize,
+    has_buttons: bool,
+) -> Option<Vec<Seat>> {
+    // Below the screens, the buttons would be in the way of the wires.
+    let buttons = Rect {
+        h: if has_buttons { sizes.button_h } else { 0.0 },
+        ..*area
+    };
+    let taken = 1.15 * buttons.h;
+    (area.y, area.h) = (area.y + taken, area.h - taken);
     let row = Rect {
         h: sizes.screen_h + 0.6 * sizes.gap + 2.0 * sizes.person_r,
         ..*area
@@ -132,6 +144,13 @@ pub(super) fn below_screens(sizes: &Sizes, area: &mut Rect, count: usize) -> Opt
             .cell(count, 1, place)
             .inset(if count == 2 { 1.0 } else { 0.2 } * sizes.gap, 0.0);
         let mut seat = without_buttons(sizes, cell, Edge::Top, false);
+        if buttons.h > 0.0 {
+            seat.buttons = Rect {
+                x: cell.x,
+                w: cell.w,
+                ..buttons
+            };
+        }
         let inwards = if count == 2 {
             0.14 * cell.w
         } else {

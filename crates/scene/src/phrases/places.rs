@@ -32,7 +32,10 @@ pub(crate) fn places(moment: &Moment<'_>, these: Places, those: Places) -> Strin
 /// The words of [`places`], and how many names they list. "everybody else" lists none.
 fn side(moment: &Moment<'_>, these: Places, those: Places) -> (String, usize) {
     let all = everywhere(moment);
-    let mine = minus(these, those);
+    // One side may be a part of the other, as a replica is of its region.
+    let mine = Some(minus(these, those))
+        .filter(|rest| *rest != Places::default())
+        .unwrap_or(these);
     if mine == Places::default() {
         return (tr!("nobody").to_owned(), 1);
     }

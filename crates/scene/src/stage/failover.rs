@@ -1,8 +1,8 @@
-//! A crash as the playground draws it: what died with the copy, what it never delivered, and the crown that moves on.
+//! A failover as the playground draws it: what died with the copy, what it never delivered or has discarded, and the crown that moves on.
 
 use replication::primitives::ids::{KeyId, NodeId, PartitionId, Place, WriteId};
 use replication::run::NodeView;
-use replication::trace::{Kind, MessageKind, Record};
+use replication::trace::{Action, Kind, MessageKind, Record};
 use text::tr;
 
 use super::pen::Style;
@@ -10,6 +10,7 @@ use super::picture::Wire;
 use super::signs::Signs;
 use super::{Context, cuts};
 use crate::picture::geometry::{Point, Rect, path};
+use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::query::moment::Moment;
 use crate::query::round::BEAT_US;
@@ -104,42 +105,113 @@ pub(super) fn undelivered(now: &Moment<'_>) -> Vec<((Place, Place), WriteId)> {
     found
 }
 
-/// Draws each of them on its wire, struck out.
+/// After a split has healed: the write that the old leader has discarded, and its link to the new leader, which was cut.
+/// That stays in sight until somebody writes again.
+pub(super) fn discarded_after_split(now: &Moment<'_>) -> Option<((Place, Place), WriteId)> {
+    if !now.is_round() || now.is_live {
+        return None;
+    }
+    let (cut, leader) = (
+        now.last_turn(|kind| matches!(kind, Kind::Cut { .. }))?,
+        Place::Node(now.reference(PartitionId(0))?.node),
+    );
+    let Kind::Cut { from, to, .. } = cut.kind else {
+        return None;
+    };
+    let since = now.run.records()[cut.seq.index()..now.happened]
+        .iter()
+        .rev();
+    let discards = since
+        .take_while(|record| {
+            !matches!(
+                record.kind,
+                Kind::Invoked {
+                    action: Action::Write { .. },
+                    ..
+                }
+            )
+        })
+        .filter_map(|record| match record.kind {
+            Kind::Discarded { node, write, .. } => Some((Place::Node(node), write?)),
+            _ => None,
+        });
+    let (old, write) = discards.min()?;
+    (from.contains(old) && to.contains(leader) || to.contains(old) && from.contains(leader))
+        .then_some(((old, leader), write))
+}
+
+/// Draws where that split was, and the discarded write on the old leader's side of it.
+pub(super) fn draw_healed_split(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
+    let Some((wire, old, write)) = discarded_after_split(context.now)
+        .and_then(|(link, write)| Some((wire_of(wires, link)?, link.0, write)))
+    else {
+        return;
+    };
+    let from_old = |t: f64| if wire.from == old { t } else { 1.0 - t };
+    let (at, r) = (wire.curve.at(from_old(0.68)), 0.6 * signs.pen.m.chip_r);
+    signs.pen.path("healed-cut", glyphs::cross(at, r));
+    signs.reserve(Rect::around(at, 2.0 * r, 2.0 * r));
+    draw_struck_out(
+        context,
+        signs,
+        wire,
+        write,
+        [0.3, 0.25, 0.35, 0.2, 0.4].map(from_old),
+    );
+    let value = context.now.written(write);
+    _ = cuts::tag(signs, wire, "t-ink", &tr!("was cut: {value} discarded"))
+        || cuts::tag(signs, wire, "t-ink", tr!("was cut"));
+}
+
+/// Draws each undelivered write on its wire.
 pub(super) fn draw_undelivered(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
-    let (m, mut dead) = (signs.pen.m, Vec::new());
-    for ((from, to), write) in undelivered(context.now) {
-        let Some(wire) = wires
-            .iter()
-            .find(|wire| wire.link == (from.min(to), from.max(to)))
-        else {
-            continue;
-        };
-        let (text, hue) = (context.now.written(write), hue_class(Some(write)));
-        let w = width(&text, Face::Title, m.small);
-        let places = [0.4, 0.5, 0.25, 0.65, 0.8]
-            .map(|t| Rect::around(wire.curve.at(t), w + m.small, 1.6 * m.small));
-        let Some(at) = places.into_iter().find(|at| signs.is_free(*at)) else {
-            continue;
-        };
-        signs
-            .pen
-            .rect(&format!("pill hollow {hue}"), at, 0.5 * at.h);
-        signs.pen.text(
-            Style(Face::Title, m.small, &format!("undelivered in-hue {hue}")),
-            at,
-            TextAnchor::Middle,
-            &text,
-        );
-        signs.pen.path(
-            "icon t-bad",
-            path("M# #h#", &[at.centre().x - 0.5 * w, at.centre().y, w]),
-        );
-        signs.reserve(at);
-        dead.push(wire);
+    let mut dead = Vec::new();
+    for (link, write) in undelivered(context.now) {
+        dead.extend(wire_of(wires, link).filter(|wire| {
+            draw_struck_out(context, signs, wire, write, [0.4, 0.5, 0.25, 0.65, 0.8])
+        }));
     }
     _ = dead
         .iter()
         .any(|wire| cuts::tag(signs, wire, "t-ink", tr!("never delivered")));
+}
+
+fn wire_of(wires: &[Wire], (from, to): (Place, Place)) -> Option<&Wire> {
+    wires
+        .iter()
+        .find(|wire| wire.link == (from.min(to), from.max(to)))
+}
+
+/// Draws a write at the first free one of some places along a wire. Returns whether there was one.
+fn draw_struck_out(
+    context: &Context<'_>,
+    signs: &mut Signs<'_>,
+    wire: &Wire,
+    write: WriteId,
+    along: [f64; 5],
+) -> bool {
+    let m = signs.pen.m;
+    let (text, hue) = (context.now.written(write), hue_class(Some(write)));
+    let w = width(&text, Face::Title, m.small);
+    let places = along.map(|t| Rect::around(wire.curve.at(t), w + m.small, 1.6 * m.small));
+    let Some(at) = places.into_iter().find(|at| signs.is_free(*at)) else {
+        return false;
+    };
+    signs
+        .pen
+        .rect(&format!("pill hollow {hue}"), at, 0.5 * at.h);
+    signs.pen.text(
+        Style(Face::Title, m.small, &format!("undelivered in-hue {hue}")),
+        at,
+        TextAnchor::Middle,
+        &text,
+    );
+    signs.pen.path(
+        "icon t-bad",
+        path("M# #h#", &[at.centre().x - 0.5 * w, at.centre().y, w]),
+    );
+    signs.reserve(at);
+    true
 }
 
 fn stored_at(record: &Record, place: Place) -> Option<WriteId> {

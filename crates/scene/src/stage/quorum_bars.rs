@@ -1,4 +1,4 @@
-//! W + R > N as a picture: two bars over N cells, from opposite ends. That is the worst case, so they overlap only if every
+//! W + R > N as a picture: two bars along a ruler of N cells, from opposite ends. That is the worst case, so they overlap only if every
 //! read has to meet every write.
 
 use replication::primitives::ids::{KeyId, NodeId};
@@ -7,8 +7,8 @@ use replication::trace::{Kind, Outcome};
 use text::{tr, trn};
 
 use super::Context;
-use super::pen::{Pen, Style, classes};
-use crate::picture::geometry::{Point, Rect, path};
+use super::pen::{Pen, Style};
+use crate::picture::geometry::{Rect, path};
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::query::exchange::Exchange;
 
@@ -30,9 +30,12 @@ pub(super) fn draw(context: &Context<'_>, pen: &mut Pen<'_>) {
     }
     pen.rect("quorum-card", layout.bars, m.gap);
     let mut bars = layout.bars.inset(m.gap, 0.5 * m.gap);
-    let [sum_at, verdict_at] = if layout.bars.w >= m.bars_beside_w() {
+    let [sum_at, verdict_at] = if layout.bars.w >= m.bars_beside_w().min(30.0 * m.small) {
+        // Bars as wide as the stage would seem to point at the replicas below them.
         let w = 17.5 * m.small;
-        bars.w -= w + 2.0 * m.gap;
+        let room = bars.w - w - 2.0 * m.gap;
+        bars.w = room.min(15.0 * m.small);
+        bars.x += 0.5 * (room - bars.w);
         let both = Rect::new(
             bars.right() + 2.0 * m.gap,
             bars.centre().y - 1.1 * m.line,
@@ -165,12 +168,16 @@ impl Inequality {
             ),
         }
 
-        let h = 0.75 * (at.h - 2.0 * m.line);
+        // Ticks, and no cylinders: the cells count copies, and must not be taken for the replicas below them.
+        let (y, h) = (at.centre().y, 0.4 * (at.h - 2.0 * m.line));
         for cell in 0..n {
-            let class = classes("quorum-cell", &[(cell < w, by_w)]);
+            let Rect { x, w, .. } = cells(cell, 1);
             pen.path(
-                &class,
-                small_cylinder(cells(cell, 1).centre(), (0.6 * step).min(1.5 * m.line), h),
+                "quorum-cell",
+                path(
+                    "M# #v#m0 #h#m0 #v#",
+                    &[x, y - 0.5 * h, h, -0.5 * h, w, -0.5 * h, h],
+                ),
             );
         }
         let write = [tr!("Write W = {w}"), format!("W = {w}"), "W".to_owned()];
@@ -224,14 +231,4 @@ fn misses_open_write(context: &Context<'_>) -> bool {
     let ended = context.now.index.op(write.op).and_then(|facts| facts.ended);
     let was_done = matches!(ended, Some((end, Outcome::Written { .. })) if end < read.invoked);
     !was_done
-}
-
-/// The `d` of a copy in small, with the rim of its lid.
-fn small_cylinder(middle: Point, w: f64, h: f64) -> String {
-    let (rx, ry) = (0.5 * w, 0.18 * h);
-    let (x, y, side) = (middle.x - rx, middle.y - 0.5 * h + ry, h - 2.0 * ry);
-    path(
-        "M# #v#a# # 0 0 0 # 0v#a# # 0 0 0 # 0a# # 0 0 0 # 0",
-        &[x, y, side, rx, ry, w, -side, rx, ry, -w, rx, ry, w],
-    )
 }

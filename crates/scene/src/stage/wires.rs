@@ -42,7 +42,12 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
             .filter(|link| link.cut && link.from < link.to && matches!(link.to, Place::Node(_)));
         standing.extend(cuts.take(ODD_WIRES_MAX).map(|link| (link.from, link.to)));
     }
-    standing.extend(failover::undelivered(now).into_iter().map(|(link, _)| link));
+    standing.extend(
+        failover::undelivered(now)
+            .into_iter()
+            .chain(failover::discarded_after_split(now))
+            .map(|(link, _)| link),
+    );
     let mut pairs: Vec<((Place, Place), Use)> = Vec::new();
     let mut join = |a: Place, b: Place, why: Use| {
         let ends = (a.min(b), a.max(b));

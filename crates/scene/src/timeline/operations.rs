@@ -218,6 +218,8 @@ fn writes(now: &Moment<'_>, write: WriteId, change: Change, key: Option<KeyId>) 
         (Change::Set(Value::Absent), Some(key)) => tr!("deletes {key}"),
         (Change::Insert(item), _) => tr!("adds {item}", item = now.item(item)),
         (Change::Remove(item), _) => tr!("removes {item}", item = now.item(item)),
+        // What it leaves depends on the other payment.
+        (Change::Add(_), _) if now.is_round() => now.requested(write),
         (Change::Set(_), Some(key)) => tr!("writes {key} = {value}", value = now.written(write)),
         _ => tr!(context: "what a person does", "writes {value}", value = now.written(write)),
     }

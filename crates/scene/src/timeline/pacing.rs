@@ -275,7 +275,9 @@ impl Pacing {
                 self.shown.clear();
                 self.is_repaired = true;
             }
-            return flight_us.or(is_turn(&record.kind).then_some(BEAT_US));
+            return flight_us.or((is_turn(&record.kind)
+                || matches!(record.kind, Kind::FellBack { .. }))
+            .then_some(BEAT_US));
         };
         let key = (from, to, kind, carries.op, carries.write);
         let is_about_data =

@@ -17,7 +17,7 @@ const STAGES: [(f64, f64); 3] = [(1440.0, 568.0), (390.0, 460.0), (700.0, 271.0)
 #[rustfmt::skip]
 const OBJECTS: &[(&str, &str)] = &[
     ("leader-crash-async", "lost-write"), ("leader-crash-quorum", "ballot cast"), ("two-titles", "struck"),
-    ("quorum-overlap", "overlap"), ("semi-sync-falls-back", "timeout"), ("sync-one-dead-follower", "waiting"),
+    ("quorum-overlap", "overlap"), ("semi-sync-falls-back", "fallback"), ("sync-one-dead-follower", "waiting"),
     ("standby-takes-its-place", "standby t-ok"), ("in-sync-set-of-one", "in-sync"), ("power-cut", "crash"),
     ("the-lost-done", "retry t-warn"), ("the-lost-done", "retry t-ok"), ("persisted-is-not-visible", "inside"),
     ("leader-after-write", "ring"), ("session-token", "token t-ok"), ("position-lost", "token t-warn"),

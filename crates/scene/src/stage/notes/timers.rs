@@ -96,7 +96,9 @@ fn semi_sync(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let Ack::SemiSync { timeout_us, .. } = now.run.settings().ack else {
         return None;
     };
-    if !now.is_leader(node.id) {
+    // In the playground's split, the leader that falls back has been replaced without knowing it.
+    let is_replaced = now.is_round() && node.logs.iter().any(|log| log.role == Role::Leader);
+    if !now.is_leader(node.id) && !is_replaced {
         return None;
     }
     if node.logs.iter().any(|log| log.fallen_back) {
@@ -105,7 +107,7 @@ fn semi_sync(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             tr!("fell back to async"),
             tr!("async"),
         ];
-        let note = Note::new("timeout", Tone::Warn, &wordings).with(Piece::Ring(0.0));
+        let note = Note::new("fallback", Tone::Warn, &wordings).with(Piece::Ring(0.0));
         let fell = now.last_turn(|kind| matches!(kind, Kind::FellBack { .. }));
         return Some(
             note.object()
@@ -116,8 +118,8 @@ fn semi_sync(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let left_us = left_us(now, Place::Node(node.id), |it| it == TimerKind::FallBack)?;
     let (waited_us, left) = (timeout_us.saturating_sub(left_us), duration(left_us));
     let wordings = [&*tr!("stops waiting in {left}"), &left];
-    let note = Note::new("timeout", Tone::Warn, &wordings).running(now, waited_us, left_us);
-    (now.has_fault() || 4 * waited_us > timeout_us).then_some(note)
+    let note = Note::new("fallback", Tone::Warn, &wordings).running(now, waited_us, left_us);
+    (now.has_fault() && !now.is_round() || 4 * waited_us > timeout_us).then_some(note)
 }
 
 /// The lease of a leader that serves.
