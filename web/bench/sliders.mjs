@@ -16,7 +16,7 @@ const TURNS = 3;
 
 const site = await serve();
 const browser = await chromium.launch({ executablePath: executablePath(), args: ARGUMENTS });
-const figures = { slider: await slider(1), slower: await slider(SLOWER), rates: await rates(), map: await map(), languages: await languages(), before: await against(process.env.BEFORE_SITE) };
+const figures = { slider: await slider(1), slower: await slider(SLOWER), rates: await rates(), table: await table(), map: await map(), languages: await languages(), before: await against(process.env.BEFORE_SITE) };
 await browser.close();
 await site.close();
 console.log(JSON.stringify(figures));
@@ -59,6 +59,28 @@ async function rates() {
     }));
   }
   await page.close();
+  return medians(times);
+}
+
+/** The median times from opening All modes to its first new cell, and to its last. */
+async function table() {
+  const times = [];
+  for (let turn = 0; turn < TURNS; turn += 1) {
+    const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, serviceWorkers: 'block' });
+    await page.goto(`${site.url}#playground?v=2&at=key`);
+    await page.locator('.modes small').nth(5).waitFor({ state: 'attached' });
+    times.push(await page.getByRole('button', { name: 'All modes' }).evaluate(async (/** @type {HTMLElement} */ button) => {
+      const from_ms = performance.now();
+      const until = async (cells) => {
+        while (document.querySelectorAll('.all-modes button').length < cells) await new Promise(requestAnimationFrame);
+        return performance.now() - from_ms;
+      };
+      button.click();
+      // The first row is known from the modes' buttons.
+      return { first_ms: await until(7), all_ms: await until(30) };
+    }));
+    await page.close();
+  }
   return medians(times);
 }
 

@@ -54,7 +54,7 @@ const PICTURES = {
 async function film(page, file) {
   const READING_MS = 2000;
   await page.goto('./#playground?whatif=live');
-  await page.locator('.modes .rate').nth(5).waitFor({ state: 'attached' });
+  await page.locator('.modes small').nth(5).waitFor({ state: 'attached' });
   const slide = async (/** @type {string} */ name, /** @type {number} */ steps) => {
     for (let step = 0; step < Math.abs(steps); step += 1) {
       await page.getByRole('slider', { name, exact: true }).press(steps > 0 ? 'ArrowRight' : 'ArrowLeft', { delay: 100 });

@@ -28,9 +28,9 @@ const REPLAY_US: u64 = 600_000;
 /// What the visitor does in the playground.
 #[derive(Clone, Debug)]
 pub enum Click {
-    /// Plays the episode in a mode. The timeline compares it with the previous mode.
+    /// Plays the episode in a mode, with a seed that shows its harm. The timeline compares it with the previous mode.
     Mode(Mode),
-    /// Plays a scene in a mode.
+    /// Plays a scene in a mode, with such a seed.
     Scene(PlaygroundScene, Mode),
     /// Moves a slider to a position. The picture keeps its event.
     Slide(Parameter, u32),
@@ -102,19 +102,24 @@ impl Current<'_> {
             Click::Replay(violation) => self.replay(violation),
             Click::Mode(mode) => {
                 let labels = (mode != old_mode).then(|| [mode.name(), old_mode.name()]);
-                self.play_episode(playground.in_mode(mode), labels, None)
-            }
-            Click::Scene(scene, mode) => {
-                self.play_episode(playground.in_scene(scene).in_mode(mode), None, None)
-            }
-            Click::Slide(parameter, position) => {
-                let setup = playground.setup.with_slider(parameter, position);
-                let notice = (parameter == Parameter::Read && setup.mode != old_mode).then(|| tr!("With a leader, a read asks one copy. So raising R switches to Leaderless.").to_owned());
-                self.keep_moment(
-                    playground.with_setup(setup),
-                    Some(parameter.name().into()),
-                    notice,
+                self.play_episode(
+                    playground.in_mode(mode).with_worst_seed(&self.state.rates),
+                    labels,
+                    None,
                 )
+            }
+            Click::Scene(scene, mode) => self.play_episode(
+                playground
+                    .in_scene(scene)
+                    .in_mode(mode)
+                    .with_worst_seed(&self.state.rates),
+                None,
+                None,
+            ),
+            Click::Slide(parameter, position) => {
+                let next = playground.with_slider(parameter, position);
+                let notice = (parameter == Parameter::Read && next.setup.mode != old_mode).then(|| tr!("With a leader, a read asks one copy. So raising R switches to Leaderless.").to_owned());
+                self.keep_moment(next, Some(parameter.name().into()), notice)
             }
             Click::Adjust(next, slider) => self.keep_moment(next, slider, None),
             Click::Try(next) => {

@@ -125,7 +125,7 @@ fn heading(round: &Arc<Scenario>, film: &Film) -> String {
         simulation.seek(at);
         let scene::Caption { headline, text } = simulation.with(|run, _| {
             let lit = most_telling(run, at).map(|number| &run.all_violations()[number]);
-            playground::caption(&simulation, lit)
+            playground::caption(&simulation, lit, None)
         });
         let _ = writeln!(
             out,

@@ -42,6 +42,12 @@ test('a mode plays the payment again, and a slider changes the picture', async (
   await page.until(() => document.querySelectorAll('.stage .slot').length === 2);
 });
 
+test('the table of all modes fits a zoomed figure', async () => {
+  await page.open(`${site.url}#playground?mode=async&show=modes&view=figure`);
+  await page.until(() => document.querySelector('.all-modes[aria-busy=false]'));
+  assert.ok(await page.ask(() => [...document.querySelectorAll('.all-modes')].every((area) => area.scrollHeight <= area.clientHeight + 1)));
+});
+
 test('a story opens where its promise is broken, and the page names it', async () => {
   await page.open(`${site.url}#double-transfer?at=broken`);
   await page.until(() => document.querySelector('.topbar .story')?.textContent === 'The double transfer');

@@ -38,7 +38,7 @@ fn wait(app: AppContext) -> Interval {
     let is_tour = app.store().playback.is_tour();
     let caption = app.with_lit(|run, index, lit| {
         if is_tour {
-            playground::caption(&app.run(), lit)
+            playground::caption(&app.run(), lit, None)
         } else {
             scene::caption(run, index, lit)
         }

@@ -58,6 +58,7 @@ use crate::pages::practice::Practice;
 use crate::pages::puzzle::Puzzle;
 use crate::pages::write::Write;
 use crate::platform;
+use crate::workers::rates::Measurer;
 use crate::workers::requests::{
     self, ExportRun, JudgeHistory, MeasureRates, RunSurvey, WorkerRequest,
 };
@@ -110,6 +111,8 @@ pub enum LateView {
     Lanes,
     /// The buttons of the lecture view.
     Lecture,
+    /// Measures the playground's rates.
+    Measurer,
     /// Finds out whether a change has helped only by luck.
     Luck,
     /// A menu on the stage: what it belongs to, the place of that, and the size of the stage.
@@ -142,6 +145,7 @@ impl LateView {
             LateView::AllModes
             | LateView::Extras
             | LateView::Lanes
+            | LateView::Measurer
             | LateView::Notices
             | LateView::ToldKnobs
             | LateView::Translator => Later::Common,
@@ -193,6 +197,7 @@ pub struct ToolFunctions {
 static COMMON: CommonFunctions = CommonFunctions {
     draw: |app, view| match view {
         LateView::Notices => notices(&app),
+        LateView::Measurer => html! { <Measurer {app}/> },
         LateView::Lanes => html! { <Lanes {app}/> },
         LateView::AllModes => html! { <AllModes {app}/> },
         LateView::Extras => html! { <Extras {app}/> },

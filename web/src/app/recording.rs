@@ -41,7 +41,10 @@ pub async fn warm_up() {
     simulation.look_ahead(&platform::now_ms);
     simulation.seek(START);
     let_browser_draw().await;
-    black_box((simulation.markers(), playground::caption(&simulation, None)));
+    black_box((
+        simulation.markers(),
+        playground::caption(&simulation, None, None),
+    ));
     let_browser_draw().await;
     let (width, height) = platform::window_size();
     black_box(simulation.with(|run, index| scene::stage(run, index, width, height, None)));

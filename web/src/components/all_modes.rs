@@ -1,7 +1,9 @@
-//! The table of all modes in all situations. A click on a cell plays its run.
+//! The table of all modes in all situations. A click on a cell plays a run with its result.
 
 use controls::clicks::Click;
-use controls::playground::{Mode, ModeTable, SITUATIONS, scene_name, scene_question};
+use controls::playground::{
+    Column, ModeTable, PAYMENT_SEEDS, PlaygroundScene, SITUATIONS, scene_name, scene_question,
+};
 use scene::quantity::wait_words;
 use text::tr;
 use yew::prelude::*;
@@ -21,19 +23,25 @@ pub fn AllModes(props: &AppProps) -> Html {
     let (app, area) = (&props.app, use_node_ref());
     let (width, _) = use_size(&area, |_| ());
     let derived = use_derived(app, ModeTable::of);
+    let headline = derived
+        .as_ref()
+        .filter(|(_, is_current)| *is_current)
+        .and_then(|(table, _)| table.headline(&app.store().rates));
+    let is_outdated = derived.as_ref().is_some_and(|(_, is_current)| !is_current);
     let compare = format!("#{}", platform::fragment().moved_to("compare"));
     html! {
-        <div class="all-modes" ref={area} aria-busy={derived.as_ref().is_none_or(|(_, is_current)| !is_current).to_string()}>
+        <div class={classes!("all-modes", is_outdated.then_some("outdated"))} ref={area} aria-busy={headline.is_none().to_string()}>
             if let Some((table, _)) = &derived {
                 <div class="caption">
-                    <h2>{ &table.headline }</h2>
-                    <p>{ tr!("Each cell is a run with your sliders. Choose one to watch it.") }</p>
+                    <h2>{ headline.as_deref().unwrap_or(tr!("Running all modes…")) }</h2>
+                    <p>{ tr!("Choose a cell to watch it. Reads go to any copy, unless a cell says otherwise.") }</p>
                 </div>
                 <table aria-label={tr!("All modes")}>
                     if width < WIDE_MIN { { by_mode(app, table) } } else { { by_situation(app, table) } }
                 </table>
                 <p>
-                    <span>{ table.twins.clone() }</span>{ " " }
+                    { tr!("✓ is guaranteed. (✓) never went wrong in {PAYMENT_SEEDS} runs.") }{ " " }
+                    <span>{ table.caveat.clone() }</span>{ " " }
                     <a href={compare} target={stories::is_small().then_some("_blank")} rel="noopener">{ tr!("Compare real systems over many runs") }</a>
                 </p>
             }
@@ -44,16 +52,16 @@ pub fn AllModes(props: &AppProps) -> Html {
 fn by_situation(app: &AppContext, table: &ModeTable) -> Html {
     html! {
         <>
-            <thead><tr><td></td>for mode in Mode::ALL { <th scope="col">{ mode.name() }</th> }</tr></thead>
+            <thead><tr><td></td>for column in &table.columns { <th scope="col">{ &column.name }</th> }</tr></thead>
             <tbody>
                 <tr class="writer-waits">
                     <th scope="row">{ tr!("Alice waits") }<small>{ tr!("until she hears “done”") }</small></th>
-                    for mode in Mode::ALL { <td>{ wait(table, mode) }</td> }
+                    for column in &table.columns { <td>{ wait(app, table, column) }</td> }
                 </tr>
-                for (situation, scene) in SITUATIONS.into_iter().enumerate() {
+                for scene in SITUATIONS {
                     <tr>
                         <th scope="row">{ scene_name(scene) }<small>{ scene_question(scene) }</small></th>
-                        for mode in Mode::ALL { { cell(app, table, mode, situation) } }
+                        for column in &table.columns { { cell(app, column, scene) } }
                     </tr>
                 }
             </tbody>
@@ -66,10 +74,10 @@ fn by_mode(app: &AppContext, table: &ModeTable) -> Html {
         <>
             <thead><tr><td></td>for scene in SITUATIONS { <th scope="col">{ scene_name(scene) }</th> }</tr></thead>
             <tbody>
-                for mode in Mode::ALL {
+                for column in &table.columns {
                     <tr>
-                        <th scope="row">{ mode.name() }{ wait(table, mode) }</th>
-                        for situation in 0..SITUATIONS.len() { { cell(app, table, mode, situation) } }
+                        <th scope="row">{ &column.name }{ wait(app, table, column) }</th>
+                        for scene in SITUATIONS { { cell(app, column, scene) } }
                     </tr>
                 }
             </tbody>
@@ -78,14 +86,16 @@ fn by_mode(app: &AppContext, table: &ModeTable) -> Html {
 }
 
 /// How long the payment takes while nothing fails, with a bar.
-fn wait(table: &ModeTable, mode: Mode) -> Html {
-    let waits_us = table
-        .cells
-        .map(|[calm, ..]| calm.map_or(0, |result| result.wait_us));
-    let (own_us, longest_us) = (
-        waits_us[mode as usize],
-        waits_us.into_iter().fold(1, u64::max),
-    );
+fn wait(app: &AppContext, table: &ModeTable, column: &Column) -> Html {
+    let rates = &app.store().rates;
+    let Some(own_us) = column.wait_us(rates) else {
+        return Html::default();
+    };
+    let longest_us = table
+        .columns
+        .iter()
+        .filter_map(|other| other.wait_us(rates))
+        .fold(1, u64::max);
     html! {
         <span>
             { wait_words(own_us) }
@@ -94,15 +104,16 @@ fn wait(table: &ModeTable, mode: Mode) -> Html {
     }
 }
 
-fn cell(app: &AppContext, table: &ModeTable, mode: Mode, situation: usize) -> Html {
-    let Some(result) = table.cells[mode as usize][situation] else {
-        return html! { <td>{ "–" }</td> };
+fn cell(app: &AppContext, column: &Column, scene: PlaygroundScene) -> Html {
+    let Some((summary, note)) = column.cell(scene, &app.store().rates) else {
+        // If it is measured, all its runs have reached a limit.
+        return html! { <td>{ column.rates(scene, &app.store().rates).map(|_| "–") }</td> };
     };
-    let (scene, (tone, sign)) = (SITUATIONS[situation], result.look());
+    let mode = column.playground.setup.mode;
     let onclick = app.callback(move |app| {
         // The table makes room for the stage, so the player gets the focus.
         platform::focus_on(".play");
         app.click(Click::Scene(scene, mode));
     });
-    html! { <td><button type="button" class={tone} title={result.sentence()} {onclick}><i aria-hidden="true">{ sign }</i>{ " " }{ result.word() }</button></td> }
+    html! { <td><button type="button" class={summary.tone} title={summary.description()} {onclick}><i aria-hidden="true">{ summary.sign }</i>{ " " }{ &summary.words }{ " " }<small>{ note }</small></button></td> }
 }

@@ -54,6 +54,7 @@ pub fn Figure(props: &Props) -> Html {
                 }
             }
             { in_turn(app, Part::Player, transport) }
+            if app.store().is_playground() { <Late app={app.clone()} view={LateView::Measurer}/> }
             if props.is_small || is_text_form(&app.store().written) {
                 { after_sliding(app, |app| html! { <Late {app} view={LateView::PrintedStill}/> }) }
             }

@@ -1,18 +1,18 @@
-//! Measures the rates of live traffic in a worker, one batch at a time. If there can be no worker, the page does.
+//! Measures the playground's rates in a worker, one batch at a time. If there can be no worker, the page does.
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use controls::playground::Playground;
-use controls::playground::live::Rates;
-use controls::store::Intent;
-use controls::worker_api::RunSpec;
+use controls::links::address::Address;
+use controls::playground::{Playground, Rates};
+use controls::store::{Intent, RunPicture};
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
-use super::requests::{MeasureRates, WorkerRequest};
+use super::requests::MeasureRates;
 use super::worker::Worker;
-use crate::app::context::AppContext;
+use crate::app::context::{AppContext, AppProps};
+use crate::components::widgets::derived::SLIDER_MS;
 
 /// How long the page draws between two batches, if it has no worker.
 const BREAK_MS: u32 = 100;
@@ -25,11 +25,21 @@ struct Measuring {
     on_result: Callback<Option<Rates>>,
 }
 
-/// Keeps measuring until the store has the rates of all modes. A result is stored under its settings, so a late one is harmless.
-#[hook]
-pub fn use_measuring(app: &AppContext) {
-    let measuring = use_memo((), |()| Measuring::new(app.clone()));
-    use_effect_with(app.store().revision, move |_| measuring.go_on());
+/// Keeps measuring until the store has the rates that the page shows. A result is stored under its settings, so a late one
+/// is harmless.
+#[component]
+pub fn Measurer(props: &AppProps) -> Html {
+    let measuring = use_memo((), |()| Measuring::new(props.app.clone()));
+    use_effect_with(props.app.store().revision, move |_| {
+        // Only live traffic has rates that follow a moving slider.
+        let waits = measuring.waits_for_slider();
+        if !waits {
+            measuring.go_on();
+        }
+        let timer = waits.then(|| Timeout::new(SLIDER_MS, move || measuring.go_on()));
+        move || drop(timer)
+    });
+    Html::default()
 }
 
 impl Measuring {
@@ -56,24 +66,39 @@ impl Measuring {
             None if self.worker.take().is_none() => return,
             None => {}
         }
-        self.go_on();
+        if !self.waits_for_slider() {
+            self.go_on();
+        }
+    }
+
+    fn waits_for_slider(&self) -> bool {
+        self.app.player().is_sliding() && self.app.store().live().is_none()
     }
 
     fn go_on(&self) {
         let store = self.app.store();
-        let idle = store.live().filter(|_| self.pending.borrow().is_none());
-        let Some(batch) = idle.and_then(|playground| store.rates.next_batch(playground)) else {
+        let idle = store
+            .playground()
+            .filter(|_| self.pending.borrow().is_none());
+        let Some(batch) = idle.and_then(|playground| {
+            store
+                .rates
+                .next_batch(playground, store.picture == RunPicture::AllModes)
+        }) else {
             return;
         };
-        let request = MeasureRates(RunSpec::new(&batch.scenario(), batch.seed));
+        let request = MeasureRates(Address::of_playground(&batch).to_string());
         let is_sent = self
             .worker
             .borrow()
             .as_ref()
             .is_some_and(|worker| worker.send(&request).is_ok());
-        let on_result = self.on_result.clone();
-        let timer = (!is_sent)
-            .then(|| Timeout::new(BREAK_MS, move || on_result.emit(request.answer().ok())));
+        let (on_result, own) = (self.on_result.clone(), batch.clone());
+        let timer = (!is_sent).then(|| {
+            Timeout::new(BREAK_MS, move || {
+                on_result.emit(Some(Rates::of_batch(&own)))
+            })
+        });
         self.pending.replace(Some((batch, timer)));
     }
 }

@@ -8,7 +8,8 @@ use std::ops::Range;
 
 use ::exports::Format;
 use controls::judged::{self, Judged};
-use controls::playground::live::Rates;
+use controls::links::address::Address;
+use controls::playground::Rates;
 use controls::searches::explore::{SearchReport, Searcher};
 use controls::searches::results::{Listed, Lister};
 use controls::worker_api::{RunSpec, SeekTimes, Throughput};
@@ -76,16 +77,16 @@ impl WorkerRequest for RunTrial {
     }
 }
 
-/// Measures a batch of rounds of live traffic.
+/// Measures a batch of runs of the playground with this address.
 #[derive(Serialize, Deserialize)]
-pub struct MeasureRates(pub RunSpec);
+pub struct MeasureRates(pub String);
 
 impl WorkerRequest for MeasureRates {
     const NAME: &str = "rates";
     type Response = Rates;
 
     fn answer(self) -> Result<Rates, String> {
-        Rates::of_batch(&self.0)
+        Ok(Rates::of_batch(&Address::read(&self.0)?.to_playground()?))
     }
 }
 

@@ -7,7 +7,7 @@ use replication::scenario::{PlaygroundScene, ProtocolKind, Scenario, Trigger};
 use replication::trace::Kind;
 use serde_json::{Value as Json, json};
 
-use super::{Playground, START, named_operations, situations};
+use super::{Playground, START, situations};
 use crate::editing::reshape::rename_replicas;
 use crate::playback::episode::{BOB, time_of};
 
@@ -178,7 +178,7 @@ impl Playground {
 
     /// A moment of a run, by the last operation before it that every mode has.
     pub(super) fn trigger_at(&self, run: &dyn Run, at: SimTime) -> Trigger {
-        let named = named_operations(self.scene);
+        let named = self.named_operations();
         if self.is_live() {
             return Trigger {
                 op: named[0],
@@ -255,13 +255,15 @@ impl Playground {
             return self.clone();
         }
         let mut actions = self.unrepaired_actions();
-        let [write, last] = named_operations(self.scene);
+        let [write, last] = self.named_operations();
         for action in actions
             .iter_mut()
             .take_while(|action| !action.crashes_leader())
         {
             let is_after_result = |when: &mut Trigger| {
-                !when.begun && (when.op == last || when.op.number >= OpId::SCRIPTED)
+                // While a follower is down, a payment that fails is the result.
+                let ends_scene = when.op == last || self.scene == PlaygroundScene::FollowerDown;
+                !when.begun && (ends_scene || when.op.number >= OpId::SCRIPTED)
             };
             if LASTING
                 .iter()

@@ -4,7 +4,7 @@
 use replication::primitives::ids::OpId;
 use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
-use replication::scenario::PlaygroundScene as Scene;
+use replication::scenario::{Ack, PlaygroundScene as Scene};
 use replication::trace::{Action, Kind, MessageKind, Outcome};
 use scene::narration::{activity, news, retold};
 use scene::quantity::wait_words;
@@ -12,14 +12,19 @@ use scene::{Caption, SceneIndex};
 use text::language::sentences;
 use text::{tr, trn};
 
-use super::results::{Holders, tested_promise};
-use super::{Mode, ModeResult, Setup, Verdict, harm, why_kept};
+use super::results::{Holders, failed_write, reads_then_writes, tested_promise};
+use super::summary::frequency;
+use super::{Mode, ModeResult, Rates, Setup, Verdict, harm, why_kept};
 use crate::playback::episode::{Episode, Finished, action_times};
 use crate::playback::simulation::Simulation;
 use crate::playback::violations::lit_here;
 
-/// What to say at the cursor. `lit` is the violation that is highlighted.
-pub fn caption(simulation: &Simulation, lit: Option<&AnyViolation>) -> Caption {
+/// What to say at the cursor. `lit` is the violation that is highlighted. With `rates`, a result says how common it is.
+pub fn caption(
+    simulation: &Simulation,
+    lit: Option<&AnyViolation>,
+    rates: Option<&Rates>,
+) -> Caption {
     let cached = simulation.cached();
     let narrator = Narrator {
         run: cached.run.as_ref(),
@@ -46,24 +51,22 @@ pub fn caption(simulation: &Simulation, lit: Option<&AnyViolation>) -> Caption {
             harm::headline(run, index, violation),
             harm::cause(run, index, violation).unwrap_or_default(),
         )
-    } else if let Some(answer) = answer(simulation) {
+    } else if let Some(answer) = answer(simulation, rates) {
         return answer;
     } else if let Some((episode, result)) = result {
         narrator.result(episode, result)
     } else if let Some(episode) = episode {
-        let has_own_faults = run
-            .scenario()
-            .script
-            .iter()
-            .any(|entry| run.scenario().entry_has(entry.entry, "by_hand"));
         (
             narrator
                 .last_action()
                 .unwrap_or_else(|| narrator.plan(episode.scene).to_owned()),
-            if has_own_faults {
+            if narrator.has_own_faults() {
                 narrator.state()
             } else {
-                rule(run)
+                narrator
+                    .split_news()
+                    .filter(|_| episode.scene == Scene::NetworkSplits)
+                    .map_or_else(|| rule(run), str::to_owned)
             },
         )
     } else {
@@ -72,17 +75,26 @@ pub fn caption(simulation: &Simulation, lit: Option<&AnyViolation>) -> Caption {
             narrator.state(),
         )
     };
-    Caption { headline, text }
+    let how_common = result
+        .zip(rates)
+        .and_then(|((_, result), rates)| frequency(result, rates));
+    Caption {
+        headline,
+        text: sentences(&[text, how_common.unwrap_or_default()]),
+    }
 }
 
-/// At a right read that was wrong before the visitor's change: what the change has done.
-fn answer(simulation: &Simulation) -> Option<Caption> {
+/// At a right read that was wrong before the visitor's change: what the change has done, unless chance may have done it.
+fn answer(simulation: &Simulation, rates: Option<&Rates>) -> Option<Caption> {
     let cached = simulation.cached();
     let (baseline, episode) = (simulation.baseline()?, cached.episode?);
     let earlier = baseline.cached.borrow();
     let (run, before) = (cached.run.as_ref(), earlier.run.as_ref());
     let result = ModeResult::of(run)
         .filter(|result| result.verdict == Verdict::Fresh && run.now() == episode.end)?;
+    if !result.is_guaranteed && !rates?.worst()?.0.is_good() {
+        return None;
+    }
     let violation = &before.all_violations()[lit_here(before)?];
     let mut answer = retold::answer(
         (run, &cached.index),
@@ -92,7 +104,9 @@ fn answer(simulation: &Simulation) -> Option<Caption> {
     )?;
     answer.text = sentences(&[
         answer.text,
-        reason(run, episode, result).unwrap_or_default(),
+        reason(run, episode, result)
+            .or_else(|| frequency(result, rates?))
+            .unwrap_or_default(),
     ]);
     Some(answer)
 }
@@ -106,6 +120,14 @@ pub fn rule(run: &dyn Run) -> String {
         }
         Mode::Async => tr!("“Done” waits for nobody.").to_owned(),
         Mode::SemiSync if w == 2 => tr!("“Done” waits for one follower.").to_owned(),
+        Mode::Sync
+            if matches!(
+                run.scenario().settings.ack,
+                Ack::Quorum | Ack::InSync { .. }
+            ) =>
+        {
+            tr!("“Done” waits for every follower that still answers.").to_owned()
+        }
         Mode::Sync => tr!("“Done” waits for every follower.").to_owned(),
         Mode::Majority => tr!("“Done” waits for a majority.").to_owned(),
         _ => trn!(
@@ -119,7 +141,7 @@ pub fn rule(run: &dyn Run) -> String {
 /// Why a read was right, if there is more to say than the rule.
 fn reason(run: &dyn Run, episode: Episode, result: ModeResult) -> Option<String> {
     match (Setup::of(run.scenario()).mode, tested_promise(episode)) {
-        _ if result.is_luck => Some(tr!("This answer is only luck: the next one can be wrong.")),
+        _ if !result.is_guaranteed => None,
         (Mode::Leaderless, PromiseId::ReadYourWrites) => Some(tr!("Every read meets the write.")),
         (mode, PromiseId::ConsistentPrefix) => why_kept(mode, PromiseId::ConsistentPrefix),
         _ => None,
@@ -151,6 +173,29 @@ impl Narrator<'_> {
             (Scene::TwoReads, _) => tr!("Alice pays $60, and Bob reads twice."),
             (Scene::Chat, _) => tr!("Alice asks, Bob answers, and Carol reads."),
         }
+    }
+
+    fn has_own_faults(&self) -> bool {
+        let scenario = self.run.scenario();
+        scenario
+            .script
+            .iter()
+            .any(|entry| scenario.entry_has(entry.entry, "by_hand"))
+    }
+
+    /// The latest step of a split, up to the cursor.
+    fn split_news(&self) -> Option<&'static str> {
+        self.run.records()[..self.run.happened()]
+            .iter()
+            .rev()
+            .find_map(|record| match record.kind {
+                Kind::Promoted { epoch: 2.., .. } => {
+                    Some(tr!("The other side chooses a new leader."))
+                }
+                Kind::FellBack { .. } => Some(tr!("Her leader stops waiting, and says “done”.")),
+                Kind::Healed { .. } => Some(tr!("The network heals.")),
+                _ => None,
+            })
     }
 
     /// The last thing that the visitor has done, up to the cursor.
@@ -188,11 +233,12 @@ impl Narrator<'_> {
             "Only one copy had it when it was “done”.",
             "{copies} copies had it when it was “done”."
         );
-        let luck = if result.is_luck {
-            tr!("These settings don’t guarantee that.")
-        } else {
-            ""
-        };
+        let has_fallen_back = is_payment
+            && episode.scene == Scene::NetworkSplits
+            && run.records().iter().any(|record| {
+                matches!(record.kind, Kind::FellBack { .. })
+                    && record.at <= episode.start.after_us(result.wait_us)
+            });
         match result.verdict {
             Verdict::Lost => {
                 let headline = if is_payment {
@@ -202,7 +248,11 @@ impl Narrator<'_> {
                 };
                 (
                     headline,
-                    if copies > 1 || episode.scene == Scene::NetworkSplits {
+                    if has_fallen_back {
+                        tr!(
+                            "After {time}, the leader said “done” alone. The new leader never got it."
+                        )
+                    } else if copies > 1 || episode.scene == Scene::NetworkSplits {
                         tr!("The others chose a new leader, which never got it.").to_owned()
                     } else {
                         had_it
@@ -225,15 +275,10 @@ impl Narrator<'_> {
                 } else {
                     tr!("{who}’s write is safe.")
                 };
-                let cause = if result.is_luck {
-                    tr!("That is only luck: these settings can lose it.")
-                } else {
-                    &had_it
-                };
                 (
                     headline,
                     sentences(&[
-                        cause,
+                        &*had_it,
                         if news::lacks_leader(run, index) {
                             tr!("Nobody leads.")
                         } else {
@@ -244,7 +289,14 @@ impl Narrator<'_> {
             }
             Verdict::Conflict if is_payment && episode.scene == Scene::TwoPay => (
                 tr!("One payment overwrites the other.").to_owned(),
-                sentences(&[&seen, tr!("After both payments, $10 should be left.")]),
+                sentences(&[
+                    if reads_then_writes(run) {
+                        tr!("Both read $100, and then wrote a new balance.")
+                    } else {
+                        tr!("Each leader subtracted from its own $100.")
+                    },
+                    tr!("$10 should be left."),
+                ]),
             ),
             Verdict::Conflict => (
                 tr!("One write overwrites another.").to_owned(),
@@ -253,20 +305,50 @@ impl Narrator<'_> {
             _ if let Some(fault) = self.last_action().filter(|_| has_later_fault) => {
                 (fault, self.state())
             }
-            Verdict::Blocked(op) => {
+            Verdict::NoRead | Verdict::Refused | Verdict::NoAnswer => {
+                let op = failed_write(run, episode)
+                    .or(episode.test)
+                    .unwrap_or(episode.write);
                 let who = self.name(op);
                 let headline = match Finished::of(run, op).map(|op| op.outcome) {
                     Some(Outcome::Refused | Outcome::PositionLost) => {
                         tr!("{who}’s request is refused.")
                     }
-                    _ if op == episode.write => tr!("{who} waited {time}, and got no “done”."),
+                    _ if result.verdict == Verdict::NoRead => tr!("{who} can’t read."),
                     _ => tr!("{who} gets no answer."),
                 };
                 let is_sent_away = run.records().iter().any(|record| matches!(record.kind, Kind::Sent { message: MessageKind::NotLeader, carries, .. } if carries.op == Some(op)));
                 let cause = if is_sent_away {
                     tr!("It went to a copy that no longer leads.").to_owned()
+                } else if result.verdict == Verdict::NoAnswer {
+                    // The scene's own fault is in its name.
+                    let state = if self.has_own_faults() {
+                        self.state()
+                    } else {
+                        rule(run)
+                    };
+                    // That would contradict a stage on which no copy has the write.
+                    let is_held =
+                        op != episode.write || Holders::of(run, episode).is_on_a_running_copy();
+                    sentences(&[
+                        &*state,
+                        if is_held {
+                            tr!("The write may still take effect.")
+                        } else {
+                            ""
+                        },
+                    ])
                 } else if op == episode.write {
                     self.state()
+                } else if let r @ 2.. = Setup::of(run.scenario()).r {
+                    sentences(&[
+                        news::faults(run, index),
+                        trn!(
+                            r,
+                            "A read waits for {r} copy.",
+                            "A read waits for {r} copies."
+                        ),
+                    ])
                 } else {
                     news::faults(run, index)
                 };
@@ -274,7 +356,9 @@ impl Narrator<'_> {
             }
             Verdict::Paid
                 if is_payment
-                    && (episode.scene, self.mode) == (Scene::NetworkSplits, Mode::MultiLeader) =>
+                    && (episode.scene, self.mode) == (Scene::NetworkSplits, Mode::MultiLeader)
+                    && !run.scenario().structure.has_one_log()
+                    && action_times(run).next().is_none() =>
             {
                 (
                     tr!("{who} has paid, in {time}."),
@@ -285,14 +369,13 @@ impl Narrator<'_> {
             Verdict::Paid => (tr!("{who}’s write was “done” in {time}."), self.state()),
             Verdict::Both => {
                 let cause = if run.scenario().structure.has_one_log() {
-                    tr!("One leader has put them in order.")
+                    tr!(
+                        "The leader subtracts each one itself. Reading and then writing would lose one here too."
+                    )
                 } else {
-                    luck
+                    &seen
                 };
-                (
-                    tr!("Both payments are kept.").to_owned(),
-                    sentences(&[&seen, cause]),
-                )
+                (tr!("Both payments are kept.").to_owned(), cause.to_owned())
             }
             Verdict::Fresh => (
                 seen,

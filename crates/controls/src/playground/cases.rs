@@ -7,7 +7,7 @@ use scene::PICTURED;
 use scene::quantity::listed;
 use text::tr;
 
-use super::{Mode, Parameter, Playground, Setup, named_operations};
+use super::{Mode, Parameter, Playground, Setup};
 use crate::playback::episode::Episode;
 use crate::playback::violations::own_at;
 
@@ -61,7 +61,7 @@ impl Playground {
             }),
         );
         candidates.dedup();
-        let reader = named_operations(scene)[1].client;
+        let reader = candidates[0].named_operations()[1].client;
         candidates
             .iter()
             .filter(|candidate| !is_guaranteed(&candidate.scenario(), promise, reader))
@@ -69,10 +69,7 @@ impl Playground {
                 let mut seeded = [self.seed]
                     .into_iter()
                     .chain(1..=SEEDS)
-                    .map(|seed| Playground {
-                        seed,
-                        ..candidate.clone()
-                    });
+                    .map(|seed| candidate.with_seed(seed));
                 seeded.find(|seeded| seeded.ends_with(promise))
             })
     }

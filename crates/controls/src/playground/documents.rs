@@ -8,7 +8,7 @@ use replication::primitives::ordered::sort_by_key;
 use replication::run;
 use replication::scenario::{Intervention, PlaygroundScene, Scenario};
 
-use super::{Playground, START, VisitorAction};
+use super::{Playground, START, Version, VisitorAction};
 
 /// The document that the links of 1.0 and 1.1 patch with `set=`. It must never change.
 pub const OPENING: &str = include_str!("opening.json");
@@ -16,8 +16,17 @@ pub const OPENING: &str = include_str!("opening.json");
 impl Playground {
     /// `None` for a story.
     pub fn of_document(round: &Scenario, seed: u64) -> Option<Playground> {
+        // A document names no version. The clients' timeout tells the first one.
+        let is_first = round.settings.client_timeout_us == 1000 * Version::FIRST.client_timeout_ms
+            && !scene::is_live(round);
+        let is_released = PlaygroundScene::of_released(round).is_some();
         let mut value = Playground {
             seed,
+            version: if is_first || is_released {
+                Version::FIRST
+            } else {
+                Version::NEWEST
+            },
             ..Playground::default().in_scene(PlaygroundScene::of(round)?)
         }
         .with_settings_of(round);
@@ -52,6 +61,10 @@ impl Playground {
                 round.document["script"][usize::from(entry.entry)].clone(),
                 when,
             ));
+        }
+        // No version makes a round of 1.0 or 1.1, so there is no run that the next click could keep.
+        if is_released {
+            value.version = Version::NEWEST;
         }
         Some(value)
     }

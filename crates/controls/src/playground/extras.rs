@@ -1,6 +1,6 @@
 //! The settings that no mode and no slider shows: a preset, fixes, and single settings from the panel.
 
-use replication::fixes::{Fix, differs};
+use replication::fixes::{Fix, differs, has_unchecked_times};
 use replication::scenario::presets::{NEWEST_EDITION, Preset, without_edition};
 use replication::scenario::{Scenario, ScenarioError};
 use replication::trace::{Kind, Outcome};
@@ -39,6 +39,8 @@ pub struct Extra {
     pub changes: Vec<(String, Json)>,
     /// The kinds of replication that it is for, as files name them. Empty for all.
     kinds: Vec<Json>,
+    /// For a preset: its mode and quorums at each N.
+    pub(super) setups: Vec<Setup>,
 }
 
 /// Where an extra comes from.
@@ -66,7 +68,7 @@ pub struct ExtraLabel {
 }
 
 impl Extra {
-    pub(crate) fn of_preset(preset: &Preset) -> Self {
+    pub(super) fn of_preset(preset: &Preset) -> Self {
         let id = if without_edition(&preset.id) == preset.id {
             format!("{}@{NEWEST_EDITION}", preset.id)
         } else {
@@ -81,6 +83,7 @@ impl Extra {
             name: preset.name.clone(),
             changes,
             kinds: vec![preset.kind.as_str().into()],
+            setups: Vec::new(),
         }
     }
 
@@ -99,6 +102,7 @@ impl Extra {
             name,
             changes,
             kinds: fix.kinds(),
+            setups: Vec::new(),
         }
     }
 
@@ -108,7 +112,12 @@ impl Extra {
             name: String::new(),
             changes,
             kinds: Vec::new(),
+            setups: Vec::new(),
         }
+    }
+
+    pub(super) fn is_preset(&self) -> bool {
+        matches!(self.source, ExtraSource::Preset(_))
     }
 
     pub(super) fn is_for(&self, mode: Mode) -> bool {
@@ -117,30 +126,6 @@ impl Extra {
 }
 
 impl Playground {
-    /// The same with a real system's settings in place of any other's. The mode and the sliders follow it.
-    ///
-    /// # Errors
-    /// If the scene does not fit that system.
-    pub fn with_preset(&self, preset: &Preset) -> Result<Self, ScenarioError> {
-        let extra = Extra::of_preset(preset);
-        let mode = Mode::ALL
-            .into_iter()
-            .find(|mode| extra.is_for(*mode))
-            .unwrap_or(Mode::Async);
-        let plain = Playground {
-            extras: Vec::new(),
-            ..self.with_setup(self.setup.in_mode(mode))
-        };
-        let mut next = self.with_setup(Setup::of(
-            &preset.applied_to(&plain.round_without_faults().scenario)?,
-        ));
-        next.extras
-            .retain(|other| !matches!(other.source, ExtraSource::Preset(_)));
-        next.make_way_for(&extra.changes);
-        next.extras.insert(0, extra);
-        Ok(next)
-    }
-
     /// The same with a fix. One that a mode or a slider can show becomes that.
     ///
     /// # Errors
@@ -215,7 +200,7 @@ impl Playground {
     }
 
     /// Removes the fixes and the single settings that these changes would overwrite.
-    fn make_way_for(&mut self, changes: &[(String, Json)]) {
+    pub(super) fn make_way_for(&mut self, changes: &[(String, Json)]) {
         let is_overwritten =
             |(pointer, _): &(String, Json)| changes.iter().any(|(other, _)| other == pointer);
         self.extras.retain_mut(|extra| match extra.source {
@@ -250,7 +235,22 @@ impl Playground {
                 (ExtraStatus::Whole, ExtraSource::Fix(_)) => {
                     Costs::of(self).price_over(&Costs::of(&without))
                 }
+                (ExtraStatus::Whole, _) if self.has_outdated_quorums(extra) => {
+                    tr!("but W and R are not that level at this N").to_owned()
+                }
+                (ExtraStatus::Whole, ExtraSource::Preset(_))
+                    if has_unchecked_times(&round.scenario) =>
+                {
+                    tr!("not checked against a real server").to_owned()
+                }
                 (ExtraStatus::Whole, _) => String::new(),
+                (_, ExtraSource::Preset(_))
+                    if let Some(own) = self
+                        .preset_setup(self.setup.n)
+                        .filter(|own| own.mode != self.setup.mode) =>
+                {
+                    tr!("only in {mode}", mode = own.mode.name())
+                }
                 (ExtraStatus::Adapted, _) => tr!("but with your mode and sliders").to_owned(),
                 _ => tr!("off: it does not fit this mode or these sliders").to_owned(),
             };
@@ -299,11 +299,7 @@ impl Costs {
             playground.scene
         });
         for seed in 0..PRICE_SEEDS {
-            let run = Playground {
-                seed,
-                ..playground.clone()
-            }
-            .run();
+            let run = playground.with_seed(seed).run();
             let ops = Episode::of(run.as_ref())
                 .map_or([None; 2], |episode| [Some(episode.write), episode.read]);
             for (wait_us, op) in costs.wait_us.iter_mut().zip(ops) {

@@ -11,14 +11,19 @@ mod documents;
 mod extras;
 mod harm;
 pub mod live;
+mod presets;
+mod rate_cache;
+mod rates;
 mod readers;
 mod results;
 mod round;
 mod setup;
 mod situations;
+mod summary;
 mod table;
 #[cfg(test)]
 mod tests;
+mod versions;
 
 use replication::primitives::time::SimTime;
 pub use replication::scenario::PlaygroundScene;
@@ -31,12 +36,15 @@ pub use caption::{caption, rule};
 pub use cases::{WEAKEST, why_kept};
 pub use documents::OPENING;
 pub use extras::{Extra, ExtraLabel, ExtraSource};
+pub use rate_cache::RateCache;
+pub use rates::{PAYMENT_SEEDS, Rates, Share};
 pub use results::{ModeResult, Verdict};
 pub use round::{ExtraStatus, Round};
 pub use setup::{Mode, Parameter, Setup};
-pub(crate) use situations::named_operations;
 pub use situations::{SITUATIONS, scene_name, scene_question};
-pub use table::ModeTable;
+pub use summary::Summary;
+pub use table::{Column, ModeTable};
+pub use versions::Version;
 
 /// What the visitor has set up.
 #[derive(Clone, Debug, PartialEq)]
@@ -51,6 +59,8 @@ pub struct Playground {
     pub actions: Vec<VisitorAction>,
     /// The seed, which all modes share.
     pub seed: u64,
+    /// The version of its link. Choosing a scene or another mode leads to the newest.
+    pub version: Version,
 }
 
 impl Default for Playground {
@@ -60,7 +70,9 @@ impl Default for Playground {
             setup: Setup::USUAL,
             extras: Vec::new(),
             actions: Vec::new(),
+            // With this seed, the opening shows a stale read.
             seed: 4721,
+            version: Version::NEWEST,
         }
     }
 }
@@ -75,11 +87,40 @@ impl Playground {
         }
     }
 
-    /// What a click on a mode plays.
+    /// The same in a mode. A preset brings its own W and R to its mode.
     #[must_use]
     pub fn in_mode(&self, mode: Mode) -> Self {
-        self.with_setup(self.setup.in_mode(mode))
-            .with_replayable_actions()
+        let mut next = self.with_replayable_actions();
+        if mode != self.setup.mode {
+            next.version = Version::NEWEST;
+            next.setup = next
+                .preset_setup(self.setup.n)
+                .filter(|own| own.mode == mode)
+                .unwrap_or(self.setup.in_mode(mode));
+        }
+        next
+    }
+
+    /// The same with a slider at another position. A preset's W and R follow N, unless the visitor has set others.
+    #[must_use]
+    pub fn with_slider(&self, parameter: Parameter, position: u32) -> Self {
+        let setup = self.setup.with_slider(parameter, position);
+        let follows =
+            parameter == Parameter::Copies && self.preset_setup(self.setup.n) == Some(self.setup);
+        self.with_setup(
+            self.preset_setup(setup.n)
+                .filter(|_| follows)
+                .unwrap_or(setup),
+        )
+    }
+
+    /// The same with another seed.
+    #[must_use]
+    pub fn with_seed(&self, seed: u64) -> Self {
+        Playground {
+            seed,
+            ..self.clone()
+        }
     }
 
     /// Another scene. The visitor's actions are tied to the operations of this one, so they go.
@@ -88,6 +129,7 @@ impl Playground {
         Playground {
             scene,
             actions: Vec::new(),
+            version: Version::NEWEST,
             ..self.clone()
         }
     }
@@ -95,7 +137,8 @@ impl Playground {
     /// Whether the visitor has changed nothing.
     pub fn is_untouched(&self) -> bool {
         (self.is_live() || cases::LAMP_SCENES.contains(&self.scene))
-            && *self == Self::default().in_scene(self.scene)
+            && self.actions.is_empty()
+            && self.in_scene(self.scene) == Self::default().in_scene(self.scene)
     }
 }
 

@@ -1,39 +1,47 @@
 //! What an episode gives: a word and a time.
 
 use replication::guarantees::is_guaranteed;
-use replication::primitives::ids::OpId;
+use replication::primitives::ids::{Change, OpId, Version};
 use replication::promise::PromiseId;
 use replication::run::Run;
-use replication::scenario::{PlaygroundScene, ProtocolKind};
+use replication::scenario::PlaygroundScene;
 use replication::trace::{Action, Kind, Outcome};
 use scene::quantity::wait_words;
+use serde::{Deserialize, Serialize};
 use text::tr;
 
-use super::{Mode, Playground};
+use super::{Mode, PAYMENT_SEEDS, Playground, RateCache, Rates, SITUATIONS};
 use crate::playback::episode::{Episode, Finished, SECOND_PAYMENT};
 use crate::playback::violations::own_at;
 
-/// How an episode has ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// How many records a click may simulate to find a seed. The page stands still meanwhile.
+const CLICK_RECORDS_MAX: u32 = 40_000;
+
+/// How an episode has ended: the good results, then the failed requests, and then the harm, with the worst last.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Verdict {
     /// The read was right.
     Fresh,
-    /// The read broke a promise.
-    Stale,
     /// The write has survived the crash of a copy that acknowledged it.
     Safe,
-    /// An acknowledged write is gone.
-    Lost,
-    /// Only copies that are down have the write.
-    Stuck,
     /// The write was acknowledged.
     Paid,
-    /// This operation was refused, or got no answer.
-    Blocked(OpId),
     /// Both payments count.
     Both,
+    /// The write was acknowledged, but the read failed.
+    NoRead,
+    /// A write was refused.
+    Refused,
+    /// A write timed out. It may still take effect.
+    NoAnswer,
+    /// The read broke a promise.
+    Stale,
+    /// Only copies that are down have the write.
+    Stuck,
     /// One write has overwritten another that it did not know of.
     Conflict,
+    /// An acknowledged write is gone.
+    Lost,
 }
 
 /// The result of an episode.
@@ -41,10 +49,39 @@ pub enum Verdict {
 pub struct ModeResult {
     /// How it has ended.
     pub verdict: Verdict,
-    /// Whether it has kept a promise that the settings don't guarantee.
-    pub is_luck: bool,
+    /// Whether it has kept a promise that no seed can break.
+    pub is_guaranteed: bool,
     /// How long the writer has waited, in microseconds.
     pub wait_us: u64,
+}
+
+impl Verdict {
+    /// Whether all went well.
+    pub fn is_good(self) -> bool {
+        self <= Verdict::Both
+    }
+
+    /// Whether somebody was told something untrue.
+    pub fn is_harm(self) -> bool {
+        self >= Verdict::Stale
+    }
+
+    /// Its word.
+    pub fn word(self) -> &'static str {
+        match self {
+            Verdict::Fresh => tr!(context: "result of a mode", "fresh"),
+            Verdict::Safe => tr!(context: "result of a mode", "safe"),
+            Verdict::Paid => tr!(context: "result of a mode", "paid"),
+            Verdict::Both => tr!(context: "result of a mode", "both"),
+            Verdict::NoRead => tr!(context: "result of a mode", "can’t read"),
+            Verdict::Refused => tr!(context: "result of a mode", "refused"),
+            Verdict::NoAnswer => tr!(context: "result of a mode", "no answer"),
+            Verdict::Stale => tr!(context: "result of a mode", "stale"),
+            Verdict::Stuck => tr!(context: "result of a mode", "stuck"),
+            Verdict::Conflict => tr!(context: "result of a mode", "conflict"),
+            Verdict::Lost => tr!(context: "result of a mode", "lost"),
+        }
+    }
 }
 
 impl Playground {
@@ -53,32 +90,62 @@ impl Playground {
         ModeResult::of(self.run().as_ref())
     }
 
-    /// What a click on each mode gives.
-    pub fn results(&self) -> [Option<ModeResult>; Mode::ALL.len()] {
-        Mode::ALL.map(|mode| self.in_mode(mode).result())
+    /// The same with a seed that shows its worst result. It keeps its own seed if that does.
+    #[must_use]
+    pub fn with_worst_seed(self, cache: &RateCache) -> Self {
+        if !SITUATIONS.contains(&self.scene) || !self.actions.is_empty() {
+            return self;
+        }
+        let run = self.run();
+        let Some(own) = ModeResult::of(run.as_ref()) else {
+            return self;
+        };
+        let measured;
+        let rates = match cache.get(&self) {
+            Some(rates) => rates,
+            // A click does not wait for the worker.
+            None if own.verdict.is_good() && !own.is_guaranteed => {
+                let seeds = CLICK_RECORDS_MAX / run.records().len() as u32;
+                measured = Rates::measure(&self.with_seed(0), seeds.min(PAYMENT_SEEDS));
+                &measured
+            }
+            None => return self,
+        };
+        let worse = rates
+            .worst()
+            .map(|(worst, _)| worst)
+            .filter(|worst| !worst.is_good() && *worst > own.verdict);
+        match worse.and_then(|worst| {
+            rates
+                .verdicts
+                .iter()
+                .position(|verdict| *verdict == Some(worst))
+        }) {
+            Some(seed) => self.with_seed(seed as u64),
+            None => self,
+        }
     }
 
-    /// If a replay would end otherwise than this run, because the faults have changed since its write: a sentence that says so.
-    pub fn replay_hint(&self, run: &dyn Run) -> Option<&'static str> {
-        let (replayed, word) = (
-            self.with_replayable_actions(),
-            |result: Option<ModeResult>| result.map(ModeResult::word),
-        );
-        (replayed != *self && word(replayed.result()) != word(ModeResult::of(run)))
-            .then(|| tr!("Now it would end differently: press Again."))
-    }
-
-    /// The cheapest mode that loses and overwrites nothing here. Another kind of replication is the dearest change.
+    /// The cheapest mode that loses and overwrites nothing here, and that also survives a crash. Another kind of
+    /// replication is the dearest change.
     pub fn safer_mode(&self) -> Option<Mode> {
-        let results = Mode::ALL
+        let cost = |mode: Mode| {
+            let other = self.in_mode(mode);
+            let (here, crash) = (
+                other.result()?,
+                other.in_scene(PlaygroundScene::LeaderCrashes).result()?,
+            );
+            let is_chance =
+                matches!(here.verdict, Verdict::Safe | Verdict::Both) && !here.is_guaranteed;
+            (!here.verdict.is_harm() && !is_chance && crash.is_guaranteed)
+                .then_some((mode.kind() != self.setup.mode.kind(), crash.wait_us))
+        };
+        let others = Mode::ALL
             .into_iter()
-            .zip(self.results())
-            .filter_map(|(mode, result)| Some((mode, result?)));
-        let holding = results.filter(|(mode, result)| {
-            *mode != self.setup.mode && !result.is_harm() && !result.is_luck
-        });
-        holding
-            .min_by_key(|(mode, result)| (mode.kind() != self.setup.mode.kind(), result.wait_us))
+            .filter(|mode| *mode != self.setup.mode);
+        others
+            .filter_map(|mode| Some((mode, cost(mode)?)))
+            .min_by_key(|(_, cost)| *cost)
             .map(|(mode, _)| mode)
     }
 }
@@ -97,60 +164,22 @@ impl ModeResult {
         let client = episode.test.unwrap_or(episode.write).client;
         Some(ModeResult {
             verdict,
-            is_luck: promise.is_some_and(|promise| !is_guaranteed(run.scenario(), promise, client)),
+            is_guaranteed: promise
+                .is_some_and(|promise| is_guaranteed(run.scenario(), promise, client)),
             wait_us: Finished::of(run, episode.write)?.took_us(),
         })
     }
 
-    /// Whether somebody was told something untrue.
-    pub fn is_harm(self) -> bool {
-        matches!(
-            self.verdict,
-            Verdict::Stale | Verdict::Lost | Verdict::Stuck | Verdict::Conflict
-        )
-    }
-
     /// Whether an acknowledged write is gone, or out of reach.
     pub fn is_loss(self) -> bool {
-        self.is_harm() && self.verdict != Verdict::Stale
-    }
-
-    /// Whether all went well, and not by luck.
-    pub fn is_good(self) -> bool {
-        !self.is_harm() && !self.is_luck && !matches!(self.verdict, Verdict::Blocked(_))
-    }
-
-    /// The class of its colour, and its sign.
-    pub fn look(self) -> (&'static str, &'static str) {
-        match self.verdict {
-            Verdict::Blocked(_) => ("t-warn", "‖"),
-            _ if self.is_harm() => ("t-bad", "✗"),
-            _ if self.is_luck => ("t-warn", "(✓)"),
-            _ => ("t-ok", "✓"),
-        }
-    }
-
-    /// Its word.
-    pub fn word(self) -> &'static str {
-        match self.verdict {
-            _ if self.is_luck => tr!(context: "result of a mode", "luck"),
-            Verdict::Fresh => tr!(context: "result of a mode", "fresh"),
-            Verdict::Stale => tr!(context: "result of a mode", "stale"),
-            Verdict::Safe => tr!(context: "result of a mode", "safe"),
-            Verdict::Lost => tr!(context: "result of a mode", "lost"),
-            Verdict::Stuck => tr!(context: "result of a mode", "stuck"),
-            Verdict::Paid => tr!(context: "result of a mode", "paid"),
-            Verdict::Blocked(_) => tr!(context: "result of a mode", "blocked"),
-            Verdict::Both => tr!(context: "result of a mode", "both"),
-            Verdict::Conflict => tr!(context: "result of a mode", "conflict"),
-        }
+        self.verdict > Verdict::Stale
     }
 
     /// The word and the time, for screen readers.
     pub fn sentence(self) -> String {
         tr!(
             "Result: {word}. The writer waits {time}.",
-            word = self.word(),
+            word = self.verdict.word(),
             time = wait_words(self.wait_us)
         )
     }
@@ -168,17 +197,24 @@ pub(super) fn tested_promise(episode: Episode) -> PromiseId {
     }
 }
 
+/// The first write of an episode that was not acknowledged.
+pub(super) fn failed_write(run: &dyn Run, episode: Episode) -> Option<OpId> {
+    let second =
+        (episode.scene == PlaygroundScene::TwoPay && !episode.is_own()).then_some(SECOND_PAYMENT);
+    [episode.write]
+        .into_iter()
+        .chain(second)
+        .find(|op| Finished::of(run, *op).is_none_or(|op| !op.is_written()))
+}
+
 fn verdict(run: &dyn Run, episode: Episode) -> Verdict {
     let is_scene = |scene| episode.scene == scene && !episode.is_own();
-    let has_failed = |op: &OpId| {
-        Finished::of(run, *op).is_none_or(|op| !op.is_written() && op.outcome != Outcome::Answered)
-    };
-    let writes = [
-        Some(episode.write),
-        is_scene(PlaygroundScene::TwoPay).then_some(SECOND_PAYMENT),
-    ];
-    if let Some(failed) = writes.into_iter().flatten().find(has_failed) {
-        return Verdict::Blocked(failed);
+    let outcome = |op| Finished::of(run, op).map(|op| op.outcome);
+    let has_failed = |read: &OpId| outcome(*read) != Some(Outcome::Answered);
+    match failed_write(run, episode).map(outcome) {
+        Some(Some(Outcome::Refused)) => return Verdict::Refused,
+        Some(_) => return Verdict::NoAnswer,
+        None => {}
     }
     if let Some(loss) = episode.loss(run) {
         let is_lost = run.all_violations()[loss].promise == PromiseId::NoAckedWriteLost;
@@ -192,29 +228,38 @@ fn verdict(run: &dyn Run, episode: Episode) -> Verdict {
         |read| Finished::of(run, read).is_some_and(|read| own_at(run, read.end).is_some());
     let holders = Holders::of(run, episode);
     match episode.test {
-        _ if holders.at_end & !holders.down == 0 && holders.at_end != 0 => Verdict::Stuck,
+        _ if !holders.is_on_a_running_copy() && holders.at_end != 0 => Verdict::Stuck,
         _ if own_at(run, episode.end).is_some() => Verdict::Stale,
-        Some(read) if read.number >= OpId::SCRIPTED && has_failed(&read) => Verdict::Blocked(read),
+        Some(read) if read.number >= OpId::SCRIPTED && has_failed(&read) => Verdict::NoRead,
         _ if holders.has_lost_one => Verdict::Safe,
-        Some(read) if has_failed(&read) => Verdict::Blocked(read),
+        Some(read) if has_failed(&read) => Verdict::NoRead,
         Some(read) if is_wrong(read) => Verdict::Stale,
-        Some(read) if is_scene(PlaygroundScene::TwoPay) && misses_a_payment(run, read) => {
-            Verdict::Conflict
-        }
         _ if is_scene(PlaygroundScene::TwoPay) => Verdict::Both,
-        Some(_) if !is_scene(PlaygroundScene::NetworkSplits) => Verdict::Fresh,
+        Some(read)
+            if read.number >= OpId::SCRIPTED
+                || !is_scene(PlaygroundScene::NetworkSplits)
+                    && !is_scene(PlaygroundScene::FollowerDown) =>
+        {
+            Verdict::Fresh
+        }
         _ => Verdict::Paid,
     }
 }
 
-/// Without a leader, each payer writes a balance that lacks the other's payment. So only siblings keep both. No monitor
-/// objects if one proxy has put the two writes in order.
-fn misses_a_payment(run: &dyn Run, read: OpId) -> bool {
-    let balances = run
-        .records()
-        .iter()
-        .filter(|record| matches!(record.kind, Kind::Saw { op, .. } if op == read));
-    run.scenario().structure.kind == ProtocolKind::Leaderless && balances.count() == 1
+/// If two pay at once: whether a payer sends a new balance, and not the amount to subtract.
+pub(super) fn reads_then_writes(run: &dyn Run) -> bool {
+    run.records().iter().any(|record| {
+        matches!(
+            record.kind,
+            Kind::Invoked {
+                op: SECOND_PAYMENT,
+                action: Action::Write {
+                    change: Change::Set(_),
+                    ..
+                }
+            }
+        )
+    })
 }
 
 /// The copies that have got an episode's write, as bits.
@@ -229,9 +274,12 @@ pub(super) struct Holders {
 }
 
 impl Holders {
+    pub fn is_on_a_running_copy(&self) -> bool {
+        self.at_end & !self.down != 0
+    }
+
     pub fn of(run: &dyn Run, episode: Episode) -> Holders {
         let (mut holders, mut own, mut answerable) = (Holders::default(), None, 0);
-        let is_leaderless = run.scenario().structure.kind == ProtocolKind::Leaderless;
         for record in run
             .records()
             .iter()
@@ -253,15 +301,20 @@ impl Holders {
                 {
                     holders.at_end |= node.bit()
                 }
-                Kind::Acknowledged { node, op, .. } if op == episode.write => {
+                Kind::Acknowledged {
+                    node, op, version, ..
+                } if op == episode.write => {
                     holders.when_done = holders.at_end;
-                    answerable = if is_leaderless {
-                        holders.at_end
-                    } else {
+                    answerable = if matches!(version, Version::Log(_)) {
                         node.bit()
+                    } else {
+                        holders.at_end
                     };
                 }
-                Kind::Crashed { node, .. } => {
+                Kind::Crashed { node, disk_lost } => {
+                    if disk_lost {
+                        holders.at_end &= !node.bit();
+                    }
                     holders.down |= node.bit();
                     holders.has_lost_one |= answerable & node.bit() != 0;
                 }

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
-use replication::scenario::{PlaygroundScene, Scenario, ScenarioError, limits, pointer};
+use replication::scenario::{Ack, PlaygroundScene, Scenario, ScenarioError, limits, pointer};
 use serde_json::{Value as Json, json};
 
-use super::{Extra, ExtraSource, Playground, Setup, live, readers, situations};
+use super::{Extra, Playground, Setup, Version, live, readers, situations};
 
 /// Each click makes several whole runs, so they must stay short.
 const RECORDS_MAX: u32 = 30_000;
@@ -51,15 +51,24 @@ impl Playground {
     /// Its scenario, with what did not fit.
     pub fn round(&self) -> Round {
         let mut round = self.round_without_faults();
+        self.outwait_timeouts(&mut round.scenario);
         let fault_free = &round.scenario;
         let (settings, lag_ms) = (&fault_free.settings, u64::from(self.setup.lag_ms));
         let timeout_ms = settings.client_timeout_us / 1000;
         let failover_ms = if fault_free.structure.has_one_log() {
             3 * settings.failure_timeout_us / 1000
+        } else if self.scene == PlaygroundScene::NetworkSplits && self.version.outwaits_timeouts {
+            // A coordinator keeps hints for silent replicas only once the request has timed out.
+            timeout_ms
         } else {
             0
         };
-        let settle_ms = failover_ms.max(timeout_ms) + 5 * lag_ms + 100;
+        // A client that waits longer does not make the system slower.
+        let settle_ms = if self.version.outwaits_timeouts {
+            failover_ms + 8 * lag_ms + 1_000
+        } else {
+            failover_ms.max(timeout_ms) + 5 * lag_ms + 100
+        };
         let mut script = situations::script(self, fault_free, settle_ms);
         script.extend(
             self.actions
@@ -67,9 +76,11 @@ impl Playground {
                 .map(|action| action.entry_in(self, fault_free)),
         );
         if !script.is_empty() {
-            script.iter_mut().for_each(add_fault_flags);
+            script
+                .iter_mut()
+                .for_each(|entry| add_fault_flags(entry, self.version));
             let mut document = fault_free.document.clone();
-            let read_delay_ms = situations::settle_periods(self.scene) * settle_ms;
+            let read_delay_ms = situations::settle_periods(self) * settle_ms;
             if read_delay_ms > 0 {
                 _ = pointer::put(
                     &mut document,
@@ -82,9 +93,19 @@ impl Playground {
                 .iter()
                 .map(|action| action.longest_ms(timeout_ms))
                 .sum();
+            // The payment and the read may both time out.
+            let waits_ms = if self.version.outwaits_timeouts {
+                2 * timeout_ms
+            } else {
+                0
+            };
             if !self.is_live() {
                 document["limits"]["time_ms"] = json!(
-                    (fault_free.limits.time.0 / 1000 + read_delay_ms + actions_ms + settle_ms)
+                    (fault_free.limits.time.0 / 1000
+                        + read_delay_ms
+                        + actions_ms
+                        + settle_ms
+                        + waits_ms)
                         .min(*limits::RUN_MS.end())
                 );
             }
@@ -102,9 +123,10 @@ impl Playground {
         if self.is_live() {
             document["clients"] = live::people(self.seed);
         } else {
-            situations::write_people(self.scene, self.payment_delay_ms(), &mut document);
+            situations::write_people(self, &mut document);
         }
-        self.setup.write(&mut document);
+        self.setup.write(self.version, &mut document);
+        situations::write_settings(self, &mut document);
         let mut time_ms = self.payment_delay_ms() + 8_000 + 6 * u64::from(self.setup.lag_ms);
         if self.scene == PlaygroundScene::Chat {
             time_ms *= 2;
@@ -136,13 +158,35 @@ impl Playground {
         }
     }
 
+    /// Lets the clients wait until the system's longest timeout has had its effect, unless the visitor has set their timeout.
+    fn outwait_timeouts(&self, scenario: &mut Scenario) {
+        let (settings, usual_ms) = (&scenario.settings, self.version.client_timeout_ms);
+        let ack_us = match settings.ack {
+            Ack::SemiSync { timeout_us, .. } | Ack::InSync { timeout_us, .. } => timeout_us,
+            _ => 0,
+        };
+        let longest_ms = ack_us
+            .max(settings.failure_timeout_us)
+            .max(settings.doubt_after_us)
+            / 1000;
+        let needed_ms = longest_ms + (8 * u64::from(self.setup.lag_ms)).max(5_000);
+        if self.version.outwaits_timeouts
+            && !self.is_live()
+            && settings.client_timeout_us == 1000 * usual_ms
+            && needed_ms > usual_ms
+            && let Ok(patient) = scenario.with("/network/client_timeout_ms", json!(needed_ms))
+        {
+            *scenario = patient;
+        }
+    }
+
     /// How long Alice waits after her first write, so that all copies have that.
     pub(super) fn payment_delay_ms(&self) -> u64 {
         (8 * u64::from(self.setup.lag_ms)).max(5_000)
     }
 
     fn apply(&self, extra: &Extra, scenario: &mut Scenario) -> ExtraStatus {
-        if !extra.is_for(self.setup.mode) {
+        if !extra.is_for(self.setup.mode) || extra.is_preset() && self.is_preset_elsewhere() {
             return ExtraStatus::Off;
         }
         let mut document = scenario.document.clone();
@@ -159,7 +203,7 @@ impl Playground {
             Ok(_) => ExtraStatus::Off,
             Err(why) => ExtraStatus::Rejected(why),
         };
-        if !matches!(extra.source, ExtraSource::Preset(_)) {
+        if !extra.is_preset() {
             return take(document);
         }
         self.setup.write_copies(&mut document["protocol"]);
@@ -200,12 +244,12 @@ impl Round {
     }
 }
 
-/// Adds what holds for every fault here: it kills the messages on their way, and clients know of a crash.
-fn add_fault_flags(entry: &mut Json) {
+/// Adds what holds for every fault here: it kills the messages on their way, and clients know of it.
+fn add_fault_flags(entry: &mut Json, version: Version) {
     if entry.get("once").is_some() {
         entry["at_ms"] = json!(0);
     }
-    if entry.get("crash").is_some() {
+    if entry.get("crash").is_some() || version.clients_avoid_faults && entry.get("cut").is_some() {
         entry["tells_clients"] = json!(true);
     }
     if entry.get("crash").or(entry.get("cut")).is_some() {

@@ -5,12 +5,14 @@ use replication::scenario::{Ack, ProtocolKind, Scenario};
 use serde_json::{Value as Json, json};
 use text::{msg, tr};
 
+use super::Version;
+
 /// The positions of the slider for the lag, in milliseconds.
 const LAGS_MS: [u32; 19] = [
     5, 10, 20, 40, 60, 80, 120, 160, 240, 320, 400, 500, 640, 800, 1000, 1500, 2000, 3000, 5000,
 ];
 /// With a single copy, W and R would have nothing to choose from.
-const COPIES: (u32, u32) = (2, 12);
+pub(super) const COPIES: (u32, u32) = (2, 12);
 /// The regions of many leaders. The first person lives in the first one, and the others in the second.
 const REGIONS: [&str; 2] = [
     msg!(context: "story", "Oslo"),
@@ -249,10 +251,15 @@ impl Setup {
         Setup { n, w, ..self }
     }
 
+    /// The most copies that are no majority. With two copies, neither side has one.
+    pub(super) fn minority(self) -> u32 {
+        ((self.n - 1) / 2).max(1)
+    }
+
     /// Writes its settings into a document that has people.
-    pub(super) fn write(self, document: &mut Json) {
+    pub(super) fn write(self, version: Version, document: &mut Json) {
         document["protocol"] = json!({ "kind": self.mode.kind() });
-        document["network"] = json!({ "replication_lag_ms": self.lag_ms, "jitter": 3, "client_ms": 25, "client_timeout_ms": 4000 });
+        document["network"] = json!({ "replication_lag_ms": self.lag_ms, "jitter": 3, "client_ms": 25, "client_timeout_ms": version.client_timeout_ms });
         document["reads"] = json!({ "policy": "any" });
         if self.mode != Mode::Leaderless {
             // All of the lag is drawn as a message on its way. It stands for the whole backlog, so it dies with its sender.
@@ -279,7 +286,10 @@ impl Setup {
                 (
                     document["protocol"]["heartbeat_ms"],
                     document["protocol"]["failure_timeout_ms"],
-                ) = (json!(500), json!(1500))
+                ) = (json!(500), json!(1500));
+                if version.pre_vote {
+                    document["protocol"]["pre_vote"] = json!(true);
+                }
             }
         }
         let protocol = &mut document["protocol"];

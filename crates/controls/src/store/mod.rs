@@ -28,7 +28,7 @@ use crate::playback::speed::Speed;
 pub use crate::playback::state::Playback;
 pub use crate::playback::stops::Stopped;
 use crate::playground::Playground;
-use crate::playground::live::{RateCache, Rates};
+use crate::playground::{RateCache, Rates};
 pub use branches::{Branch, Branches};
 pub use open_run::{Generation, OpenRun, Tagged};
 
@@ -60,7 +60,7 @@ pub struct PageState {
     pub speed: Speed,
     /// Whether a told story goes on by itself once it could be read, or waits for its reader.
     pub flows: bool,
-    /// The rates of live traffic.
+    /// The playground's results over many seeds.
     pub rates: Rc<RateCache>,
     /// The violation of live traffic that is being replayed.
     pub replay: Option<Replay>,
@@ -425,6 +425,14 @@ impl PageState {
             && self
                 .playground()
                 .is_some_and(|playground| playground.is_untouched() && !playground.is_live())
+    }
+
+    /// The rates that the playground's caption cites. The opening leaves them to the buttons, and an exam to the student.
+    pub fn cited_rates(&self) -> Option<&Rates> {
+        self.rates.get(
+            self.playground()
+                .filter(|_| !self.can_tour() && !self.is_exam)?,
+        )
     }
 
     /// The playground's value, if it shows live traffic.

@@ -103,13 +103,15 @@ fn what_a_crashed_leader_has_not_delivered_dies_visibly_and_semi_sync_is_the_cur
 fn a_slider_holds_the_result_and_the_caption_says_what_has_changed() {
     let mut visitor = Visitor::new();
     for place in [1, 0] {
-        let Caption { headline, text } =
-            visitor.click(Click::Slide(Parameter::Lag, place)).caption();
+        let Caption { headline, text } = visitor
+            .click(Click::Slide(Parameter::Lag, place))
+            .measure()
+            .caption();
         assert_eq!(
             [headline, text],
             [
                 "Now Alice sees $40.",
-                "Before your change, it was $100. This answer is only luck: the next one can be wrong."
+                "Before your change, it was $100. None of 100 runs went wrong."
             ]
         );
     }
@@ -154,7 +156,7 @@ fn a_lamp_plays_its_violation_and_the_offered_fix_cures_it() {
             .click(Click::Try(visitor.value().with_fix(&fix).unwrap()))
             .finish();
         assert!(
-            visitor.result().unwrap().is_good(),
+            visitor.result().unwrap().is_guaranteed,
             "{}: {:?}",
             fix.name,
             visitor.result()
@@ -225,4 +227,18 @@ fn a_figure_that_is_cured_lights_no_stronger_promise() {
     }
     let cured = "This time, Alice’s read keeps “Monotonic reads”.";
     assert!(headlines.iter().any(|said| said == cured), "{headlines:?}");
+}
+
+#[test]
+fn a_split_shows_the_fallback_and_ends_on_the_cut_and_the_discarded_write() {
+    let mut visitor = Visitor::new();
+    visitor.click(Click::Scene(PlaygroundScene::NetworkSplits, Mode::SemiSync));
+    let frames = visitor.play(|visitor| visitor.caption().text);
+    let shown = frames
+        .iter()
+        .filter(|text| text.contains("stops waiting"))
+        .count();
+    assert!(shown as f64 * FRAME_MS >= 1000.0, "{shown} frames");
+    assert_eq!(visitor.texts(&["undelivered"]), ["$40"]);
+    assert_eq!(visitor.texts(&["tag"]), ["was cut: $40 discarded"]);
 }

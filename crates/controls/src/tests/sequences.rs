@@ -15,7 +15,7 @@ use crate::clicks::Click;
 use crate::edits;
 use crate::links::address::{self, Address};
 use crate::playback::episode::action_times;
-use crate::playground::{Mode, OPENING, Parameter, SITUATIONS, Setup};
+use crate::playground::{Mode, OPENING, Parameter, SITUATIONS, Setup, Summary};
 
 /// Does one step of a line of `sequences.txt`.
 fn follow(visitor: &mut Visitor, step: &str) {
@@ -82,22 +82,26 @@ fn faults(visitor: &Visitor) -> (Vec<u8>, usize) {
 /// Each sequence begins at the missing payment. Copies, people, lamps, situations and the lag's positions are counted from 0.
 #[test]
 fn known_sequences_give_their_screens() {
-    let mut screens = String::new();
+    let (mut screens, mut rates) = (String::new(), std::rc::Rc::default());
     for line in include_str!("sequences.txt")
         .lines()
         .filter(|line| !line.starts_with(' '))
     {
         let mut visitor = Visitor::new();
+        visitor.store.rates = rates;
         line.split(", ").for_each(|step| follow(&mut visitor, step));
+        rates = visitor.measure().store.rates.clone();
         let (value, said, (down, cuts)) = (visitor.value(), visitor.caption(), faults(&visitor));
-        let buttons = value
-            .results()
-            .map(|result| result.unwrap().word())
-            .join(" ");
+        let summaries = Mode::ALL
+            .into_iter()
+            .filter_map(|mode| Summary::of(rates.of_button(&value, mode)?));
+        let buttons = String::from_iter(
+            summaries.map(|summary| format!(", {} {}", summary.sign, summary.words)),
+        );
         let w = Setup::of(&visitor.store.scenario).w;
         writeln!(
             screens,
-            "{line}\n  {}\n  W {w}, down {down:?}, {cuts} cut: {buttons}",
+            "{line}\n  {}\n  W {w}, down {down:?}, {cuts} cut{buttons}",
             format!("{} {}", said.headline, said.text).trim_end()
         )
         .unwrap();
@@ -105,13 +109,7 @@ fn known_sequences_give_their_screens() {
             .labels()
             .into_iter()
             .map(|label| format!("{} {}", label.name, label.remark));
-        for more in labels.chain(visitor.store.notice.clone()).chain(
-            visitor
-                .store
-                .run
-                .with(|run, _| value.replay_hint(run))
-                .map(str::to_owned),
-        ) {
+        for more in labels.chain(visitor.store.notice.clone()) {
             writeln!(screens, "  {}", more.trim()).unwrap();
         }
     }
@@ -217,13 +215,20 @@ fn after_any_clicks_buttons_equal_their_runs_nothing_goes_silently_and_the_addre
                 .with(|run, _| action_times(run).filter(|at| *at <= episode.end).count());
             assert_eq!(waiting.count(), happened, "{seed}: {link}");
 
-            for (mode, button) in Mode::ALL.into_iter().zip(value.results()) {
+            for mode in Mode::ALL {
                 let mut clicking = Visitor {
                     store: visitor.store.clone(),
                 };
-                assert_eq!(
-                    clicking.click(Click::Mode(mode)).finish().result(),
-                    Some(button.expect(&link)),
+                let played = clicking
+                    .click(Click::Mode(mode))
+                    .finish()
+                    .result()
+                    .expect(&link);
+                // A click changes the seed only for a worse result.
+                let own = value.in_mode(mode).result().expect(&link);
+                assert!(
+                    played == own
+                        || clicking.value().actions.is_empty() && played.verdict > own.verdict,
                     "{seed}: {link}"
                 );
                 assert_ne!(clicking.headline(), "", "{seed}: {link} in {mode:?}");

@@ -73,6 +73,15 @@ impl Visitor {
         self
     }
 
+    /// Does the worker's part: measures what the buttons show.
+    pub fn measure(&mut self) -> &mut Self {
+        while let Some(batch) = self.store.rates.next_batch(&self.value(), false) {
+            let rates = playground::Rates::of_batch(&batch);
+            self.store = self.store.after(Intent::Measured(batch, rates.into()));
+        }
+        self
+    }
+
     pub fn result(&self) -> Option<ModeResult> {
         self.store.run.with(|run, _| ModeResult::of(run))
     }
@@ -105,6 +114,7 @@ impl Visitor {
             playground::caption(
                 &self.store.run,
                 lit_here(run).map(|number| &run.all_violations()[number]),
+                self.store.cited_rates(),
             )
         })
     }

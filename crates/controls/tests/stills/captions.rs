@@ -154,7 +154,7 @@ fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
                     .and_then(|_| lit_here(run))
                     .map(|number| &run.all_violations()[number]);
                 let Caption { headline, text } = if playground::is_round(run.scenario()) {
-                    playground::caption(&simulation, lit)
+                    playground::caption(&simulation, lit, None)
                 } else {
                     scene::caption(run, index, lit)
                 };

@@ -20,6 +20,8 @@ pub fn sliders(project: &Project) -> Result<Vec<Row>, String> {
             "ms",
         ),
         ("the same, to all 40 runs", "rates", "all_ms", "ms"),
+        ("All modes: first new cell", "table", "first_ms", "ms"),
+        ("All modes: all cells", "table", "all_ms", "ms"),
         ("in Spanish, p50", "languages", "es", "times as long"),
         ("in Chinese, p50", "languages", "zh", "times as long"),
         (

@@ -120,13 +120,13 @@ test('a mode plays the payment beside the run before, and the buttons follow a s
   await expect(alice(page)).toContainText(/saving.*53 ms/);
   await expect(page.locator('.track .who')).toHaveText(['Sync', 'Async']);
   await played(page);
-  await expect(page.locator('.modes small')).toHaveText(['✗ stale 53 ms', '✗ stale 348 ms', '✓ fresh 588 ms', '✗ stale 348 ms', '✓ fresh 569 ms', '✗ stale 53 ms']);
+  await expect(page.locator('.modes small')).toHaveText(['✗ stale in 64 % 51 ms', '✗ stale in 15 % 307 ms', '✓ fresh 446 ms', '✗ stale in 30 % 307 ms', '✓ fresh 366 ms', '✗ stale in 51 % 51 ms']);
   await expect(page.locator('.figure > [role=status]')).toContainText('Result: fresh. The writer waits 588 ms.');
   await axe();
   await page.getByRole('button', { name: 'Again', exact: true }).click();
   await expect(alice(page)).toContainText(/saving.*53 ms/);
   await slider(page, 'Lag').fill('0');
-  await expect(page.locator('.modes small').first()).toHaveText('(✓) luck 53 ms');
+  await expect(page.locator('.modes small').first()).toHaveText('(✓) fresh 51 ms');
 });
 
 test('the lamp of consistent prefix opens the chat, and Back returns to the bank', async ({ page }) => {
@@ -193,7 +193,8 @@ test('the table follows the sliders, a cell plays, and What if leads on from the
   await expect(table.getByRole('button', { name: 'stale' })).toHaveCount(4);
   await axe();
   await slider(page, 'Lag').fill('0');
-  await expect(table.getByRole('button', { name: 'luck' }).first()).toBeVisible();
+  await expect(table.getByRole('button', { name: 'fresh' }).first()).toHaveAttribute('title', /^fresh in 100 of 100 runs/);
+  await expect(table.getByRole('button', { name: 'conflict' })).toHaveCount(2);
   await table.getByRole('button', { name: 'conflict' }).first().click();
   await expect(mode(page, 'Leaderless')).toBeChecked();
   await expect(page).toHaveURL(/two-pay/);
@@ -206,10 +207,10 @@ test('the table follows the sliders, a cell plays, and What if leads on from the
   await expect(table).toBeVisible();
 });
 
-test('on a phone, a person’s Write acts at once', { tag: '@phone' }, async ({ page }) => {
+test('on a phone, a person’s Write takes one tap', { tag: '@phone' }, async ({ page }) => {
   await openAtPayment(page);
-  await alice(page).getByRole('button').click();
-  await page.locator('.at-once').getByRole('button', { name: 'Write' }).click();
+  await expect(page.getByRole('button', { name: 'Let Bob read' }).getByText('Read')).toBeVisible();
+  await page.getByRole('button', { name: 'Let Alice write' }).click();
   await expect(alice(page)).toContainText(/sav.*\$25/);
   await expect(page.locator('.play')).toHaveText('Pause');
 });

@@ -24,7 +24,7 @@ pub fn lamps(app: &AppContext) -> Html {
     }
     let mut lamps = app.with(|run, _| lamps::lamps(run, story));
     let lit = app.with_lit(|_, _, lit| lit.map(|violation| violation.promise));
-    let is_luck = |promise| {
+    let is_unproven = |promise| {
         store.is_playground()
             && app.with(|run, _| {
                 !readers(run)
@@ -53,10 +53,10 @@ pub fn lamps(app: &AppContext) -> Html {
                 tr!(context: "a promise", "unsure: kept here, but the real system can break it")
                     .to_owned(),
             ),
-            (0, true) if is_luck(promise) => (
+            (0, true) if is_unproven(promise) => (
                 "lucky",
                 "(✓)",
-                tr!(context: "a promise", "kept, but only by luck").to_owned(),
+                tr!(context: "a promise", "kept, but not guaranteed").to_owned(),
             ),
             (0, true) => ("kept", "✓", tr!(context: "a promise", "kept").to_owned()),
 

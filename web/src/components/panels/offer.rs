@@ -48,7 +48,9 @@ pub fn Offer(props: &AppProps) -> Html {
             .is_some_and(ModeResult::is_loss);
     let harm = if is_loss {
         Some((
-            harm.and_then(|(number, _)| number),
+            app.run()
+                .episode()
+                .and_then(|episode| app.with(|run, _| episode.loss(run))),
             PromiseId::NoAckedWriteLost,
         ))
     } else {

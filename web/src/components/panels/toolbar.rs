@@ -1,16 +1,16 @@
 //! The controls that are always in sight: the playground's modes and sliders, or the settings that a story is about.
 
 use controls::clicks::Click;
-use controls::playground::{Mode, Parameter, PlaygroundScene, SITUATIONS, Setup, live, scene_name};
+use controls::playground::{
+    Mode, Parameter, PlaygroundScene, SITUATIONS, Setup, Summary, live, scene_name,
+};
 use controls::store::Intent;
-use scene::quantity::wait_words;
 use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
 use crate::app::late::{Late, LateView};
 use crate::components::widgets::after_sliding::after_sliding;
-use crate::components::widgets::derived::use_derived;
 use crate::platform;
 use controls::store::{PanelTab, RunPicture};
 
@@ -58,44 +58,31 @@ pub fn Toolbar(props: &Props) -> Html {
     }
 }
 
-/// The modes, each with what a click on it gives.
+/// The modes, each with its result over many seeds.
 #[component]
 fn Modes(props: &AppProps) -> Html {
     let (app, chosen) = (&props.app, Setup::of(&props.app.store().scenario).mode);
-    let results = use_derived(app, |playground| {
-        if playground.is_live() {
-            Default::default()
-        } else {
-            playground.results()
-        }
-    })
-    .filter(|(_, is_current)| {
-        *is_current && !app.is_exam && app.store().picture != RunPicture::AllModes
-    });
     let store = app.store();
+    let playground = store
+        .playground()
+        .filter(|_| !app.is_exam && store.picture != RunPicture::AllModes);
     let button = |mode: Mode| {
-        let rates = store
-            .live()
-            .filter(|_| store.picture != RunPicture::AllModes)
-            .and_then(|playground| store.rates.get(&playground.in_mode(mode)));
-        let summary = rates
-            .filter(|rates| mode == chosen || rates.runs() >= live::SEEDS)
-            .map(live::mode_summary);
-        let described = summary.as_ref().map(|(_, result, wait)| {
-            wait.as_ref().map_or(result.clone(), |time| {
-                tr!("{result}. A write waits {time}.")
-            })
-        });
-        let result = results
-            .as_ref()
-            .and_then(|(results, _)| results[mode as usize]);
+        let rates = playground.and_then(|playground| store.rates.of_button(playground, mode));
+        let summary = if store.live().is_some() {
+            rates
+                .filter(|rates| mode == chosen || rates.runs() >= live::SEEDS)
+                .map(live::mode_summary)
+        } else {
+            rates.and_then(Summary::of)
+        };
         html! {
             <label>
-                <input type="radio" name="mode" checked={mode == chosen} title={result.map(|result| result.sentence()).or(described)} onclick={app.callback(move |app| app.click(Click::Mode(mode)))}/>
+                <input type="radio" name="mode" checked={mode == chosen} title={summary.as_ref().map(Summary::description)} onclick={app.callback(move |app| app.click(Click::Mode(mode)))}/>
                 <span>
                     { mode.name() }
-                    if let Some((is_bad, result, wait)) = summary { <small class={classes!("rate", is_bad.then_some("of-harm"))} aria-hidden="true">{ result }{ " " }if let Some(time) = wait { <i><u>{ tr!("a write:") }{ " " }</u>{ time }</i> }</small> }
-                    if let Some(result) = result { <small class={result.look().0} aria-hidden="true">{ format!("{} {} ", result.look().1, result.word()) }<i>{ wait_words(result.wait_us) }</i></small> }
+                    if let Some(Summary { tone, sign, words, wait, .. }) = &summary {
+                        <small class={*tone} aria-hidden="true"><b>{ format!("{sign} {words}") }</b>{ " " }if let Some(time) = wait { <i>if store.live().is_some() { <u>{ tr!("a write:") }{ " " }</u> }{ time }</i> }</small>
+                    }
                 </span>
             </label>
         }

@@ -5,6 +5,7 @@
 use std::fmt::Write;
 
 use controls::clicks::Click;
+use controls::playground::Rates;
 use controls::playground::live::{self, RequestResult, SEEDS, WARM_UP};
 use replication::primitives::time::SimTime;
 use scene::PICTURED;
@@ -14,7 +15,6 @@ use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
 use crate::platform;
-use crate::workers::rates::use_measuring;
 
 /// How much of the past a lane shows.
 const WINDOW_MS: i64 = WARM_UP.0 as i64 / 1000;
@@ -34,7 +34,6 @@ struct Marks {
 #[component]
 pub fn Lanes(props: &AppProps) -> Html {
     let (app, store) = (&props.app, props.app.store());
-    use_measuring(app);
     let marks = use_memo(store.generation, |_| {
         store.run.run_to_end();
         let lanes = app.with(|run, _| live::Lanes::of(run));
@@ -51,10 +50,10 @@ pub fn Lanes(props: &AppProps) -> Html {
     let promise_lane = |lane: usize| {
         let (promise, marks) = (PICTURED[lane], &marks[lane]);
         let share = rates.map(|rates| rates.lanes[lane]);
+        let shown_ms = ms(now) - WINDOW_MS..=ms(store.traffic_time().max(now));
+        let has_red_in_sight = marks.red.iter().any(|(at, _)| shown_ms.contains(&ms(*at)));
         let (class, sign) = match rates {
-            _ if !marks.red.is_empty() || share.is_some_and(|share| share.part > 0) => {
-                ("broken", "✗")
-            }
+            _ if has_red_in_sight || share.is_some_and(|share| share.part > 0) => ("broken", "✗"),
             Some(rates) if rates.guaranteed[lane] && rates.lanes[lane].whole > 0 => ("kept", "✓"),
             _ => ("unknown", "–"),
         };
@@ -84,9 +83,9 @@ pub fn Lanes(props: &AppProps) -> Html {
         rates.write_wait_us().map_or("–".to_owned(), wait_words)
     });
     let read_wait = rates
-        .and_then(live::Rates::read_wait_us)
+        .and_then(Rates::read_wait_us)
         .map(|us| tr!("Reads wait {time}", time = wait_words(us)));
-    let runs = rates.map_or(0, live::Rates::runs);
+    let runs = rates.map_or(0, Rates::runs);
     let lanes = Vec::from_iter((0..WRITES).map(promise_lane));
     html! {
         <div class="traffic" role="group" aria-label={tr!("Promises")} aria-busy={(runs < SEEDS).to_string()}>

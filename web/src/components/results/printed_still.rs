@@ -52,7 +52,7 @@ fn draw(app: &AppContext) -> Html {
     still.seek(at);
     let words = round
         .filter(|_| !app.is_exam)
-        .map(|round| playground::caption(&round, None));
+        .map(|round| playground::caption(&round, None, None));
     let look = PictureStyle {
         subject: match store.picture {
             RunPicture::Stage | RunPicture::AllModes => Subject::Stage,

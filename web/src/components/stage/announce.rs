@@ -38,7 +38,8 @@ pub fn Announce(props: &Turning) -> Html {
         {
             return words;
         }
-        let Caption { headline, text } = playground::caption(&app.run(), lit);
+        let Caption { headline, text } =
+            playground::caption(&app.run(), lit, app.store().cited_rates());
         sentences(&[
             words,
             headline,

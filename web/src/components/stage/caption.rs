@@ -43,11 +43,8 @@ pub fn caption(app: &AppContext) -> Html {
     let mut caption = of_playground(app);
     // The playground has no row for notices, such as what a lamp has changed. They take the place of the rule, but not of a cause.
     let notice = store.notice.as_deref().unwrap_or_default();
-    if let Some(playground) = store.playground().filter(|_| is_at_result(&app.run())) {
-        let hint = app
-            .with(|run, _| playground.replay_hint(run))
-            .unwrap_or_default();
-        caption.text = sentences(&[&*caption.text, hint, notice]);
+    if is_at_result(&app.run()) {
+        caption.text = sentences(&[&*caption.text, notice]);
     } else if !notice.is_empty() {
         notice.clone_into(&mut caption.text);
     }
@@ -66,7 +63,7 @@ pub fn of_playground(app: &AppContext) -> Caption {
             Some(value) => scene::figure_caption(run, index).unwrap_or_else(|| {
                 playground::live::caption(&store.scenario, store.rates.get(value))
             }),
-            None => playground::caption(&store.run, lit),
+            None => playground::caption(&store.run, lit, store.cited_rates()),
         },
     )
 }

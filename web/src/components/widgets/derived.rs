@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::app::context::AppContext;
 
 /// How long a slider has to rest, in milliseconds.
-const SLIDER_MS: u32 = 250;
+pub const SLIDER_MS: u32 = 250;
 
 /// The result of `derive` for the open run and `input`, once both have stayed for `wait_ms`. Without an input, there is none.
 #[hook]

@@ -194,6 +194,16 @@ impl Address {
         playground::write(value)
     }
 
+    /// The playground that it sets up.
+    ///
+    /// # Errors
+    /// If a parameter is rejected.
+    pub fn to_playground(&self) -> Result<Playground, String> {
+        let mut problems = Vec::new();
+        let value = playground::read(self, &mut problems);
+        problems.pop().map_or(Ok(value), Err)
+    }
+
     /// The address as it is written.
     pub fn fragment(&self) -> Fragment {
         Fragment::read(&self.to_string())

@@ -1,4 +1,4 @@
-//! The playground's value in an address, as `playground?v=1&mode=sync&n=5&whatif=leader-crashes`.
+//! The playground's value in an address, as `playground?v=2&mode=sync&n=5&whatif=leader-crashes`.
 
 use replication::fixes::Fix;
 use replication::primitives::ids::{ClientId, OpId};
@@ -12,14 +12,13 @@ use super::run::with_valid;
 use super::{Address, CHANGES_MAX, Patch, StorySource, name_of, notation, one_of};
 use crate::playground::{
     ACTIONS_MAX, Extra, ExtraSource, ExtraStatus, Mode, Parameter, Playground, PlaygroundScene,
-    Setup, VisitorAction, named_operations,
+    Setup, Version, VisitorAction,
 };
 
 /// The parameters, in the order in which they are read.
 pub(super) const PARTS: [&str; 11] = [
     "v", "whatif", "preset", "n", "mode", "w", "r", "lag", "fix", "with", "do",
 ];
-const VERSION: u32 = 1;
 pub(super) const MODES: [(&str, Mode); 6] = [
     ("async", Mode::Async),
     ("semi-sync", Mode::SemiSync),
@@ -68,7 +67,7 @@ pub(super) fn write(value: &Playground) -> Address {
         }
     };
     let parts = [
-        ("v", Some(json!(VERSION))),
+        ("v", Some(json!(value.version.number))),
         ("mode", Some(json!(name_of(&setup.mode, &MODES)))),
         ("n", number(setup.n, usual.setup.n)),
         ("w", number(setup.w, implied.w)),
@@ -87,7 +86,7 @@ pub(super) fn write(value: &Playground) -> Address {
                 value
                     .actions
                     .iter()
-                    .map(|action| write_action(value.scene, action))
+                    .map(|action| write_action(value, action))
                     .collect(),
             ),
         ),
@@ -108,6 +107,10 @@ pub(super) fn write(value: &Playground) -> Address {
 pub(super) fn read(address: &Address, problems: &mut Vec<String>) -> Playground {
     let mut value = Playground::default();
     value.seed = address.seed.unwrap_or(value.seed);
+    // Without `v`, a seed or a time names a run that somebody has seen in 1.2.0.
+    if address.seed.is_some() || address.at.is_some() {
+        value.version = Version::FIRST;
+    }
     let names_mode = address
         .playground
         .iter()
@@ -164,16 +167,27 @@ fn take(value: &mut Playground, name: &str, item: &Json, names_mode: bool) -> Re
         return Err(format!("at most {CHANGES_MAX} changes are allowed"));
     }
     match (name, setup.mode) {
-        ("v", _) => _ = whole(VERSION, VERSION)?,
-        ("whatif", _) => value.scene = one_of(text, &PlaygroundScene::NAMED)?,
+        ("v", _) => value.version = Version::ALL[whole(1, Version::NEWEST.number)? as usize - 1],
+        ("whatif", _) => {
+            value.scene = one_of(text, &PlaygroundScene::NAMED)?;
+            // The first version had no live traffic.
+            if value.is_live() {
+                value.version = Version::NEWEST;
+            }
+        }
         ("preset", _) => {
-            *value = Preset::named(text)
+            let pinned = value
+                .version
+                .preset_edition
+                .and_then(|edition| Preset::named(&format!("{text}@{edition}")).ok());
+            *value = pinned
+                .map_or_else(|| Preset::named(text), Ok)
                 .and_then(|preset| value.with_preset(&preset))
                 .map_err(|why| why.message)?
         }
         ("n", _) => {
             let [least, _, most] = setup.slider_range(Parameter::Copies);
-            value.setup = setup.with_slider(Parameter::Copies, whole(least, most)?);
+            *value = value.with_slider(Parameter::Copies, whole(least, most)?);
         }
         ("mode", _) => value.setup = setup.in_mode(one_of(text, &MODES)?),
         ("w", Mode::SemiSync) if names_mode => value.setup.w = whole(2, setup.n)?,
@@ -201,7 +215,7 @@ fn take(value: &mut Playground, name: &str, item: &Json, names_mode: bool) -> Re
             return Err(format!("at most {ACTIONS_MAX} actions are allowed"));
         }
         _ => {
-            let action = read_action(value.scene, item)?;
+            let action = read_action(value, item)?;
             let alone = Playground {
                 actions: vec![action.clone()],
                 ..value.clone()
@@ -276,12 +290,12 @@ fn read_fix(item: &Json) -> Result<Fix, &'static str> {
         .ok_or("the id of a fix is allowed, as leader_reads or session_token")
 }
 
-fn write_action(scene: PlaygroundScene, action: &VisitorAction) -> Json {
+fn write_action(value: &Playground, action: &VisitorAction) -> Json {
     let mut item = action.entry.clone();
     if let Some(Trigger { op, begun, wait_us }) = action.when {
         item[name_of(&begun, &MOMENTS)] = match op.number.checked_sub(OpId::SCRIPTED) {
             Some(number) => json!(format!("{}-{}", name_of(&op.client.0, &PEOPLE), number + 1)),
-            None if op == named_operations(scene)[0] => json!("write"),
+            None if op == value.named_operations()[0] => json!("write"),
             None => json!("read"),
         };
         if wait_us != 1 {
@@ -291,14 +305,14 @@ fn write_action(scene: PlaygroundScene, action: &VisitorAction) -> Json {
     item
 }
 
-fn read_action(scene: PlaygroundScene, item: &Json) -> Result<VisitorAction, String> {
+fn read_action(value: &Playground, item: &Json) -> Result<VisitorAction, String> {
     let mut fields = item
         .as_object()
         .ok_or("a script entry without its time is allowed, as (crash:F1,after:write)")?
         .clone();
     let operation = |name: &str| match name {
-        "write" => Some(named_operations(scene)[0]),
-        "read" => Some(named_operations(scene)[1]),
+        "write" => Some(value.named_operations()[0]),
+        "read" => Some(value.named_operations()[1]),
         _ => {
             let (who, number) = name.split_once('-')?;
             Some(OpId {

@@ -4,12 +4,9 @@
 //! seeds. Each begins with a warm-up that is not played, so the stage and the lanes are never empty.
 
 mod lanes;
-mod rates;
 mod summary;
 #[cfg(test)]
 mod tests;
-
-use std::sync::Arc;
 
 use replication::fixes::{self, Fix, RealSystem};
 use replication::primitives::time::SimTime;
@@ -17,11 +14,12 @@ use replication::promise::PromiseId;
 use replication::run::Run;
 use serde_json::{Value as Json, json};
 
-use super::{Mode, Playground, PlaygroundScene};
+use super::{Mode, Playground, PlaygroundScene, Rates};
 pub use lanes::{Lanes, Request, RequestResult};
-pub use rates::{RateCache, Rates, SEEDS, Share};
 pub use summary::{caption, lane_name, mode_summary};
 
+/// The rounds behind a complete rate.
+pub const SEEDS: u32 = 40;
 /// Where playback of a round begins. The lanes show as much of the past.
 pub const WARM_UP: SimTime = SimTime(10_000_000);
 /// The length of a round.
@@ -105,8 +103,8 @@ pub(super) fn write_settings(playground: &Playground, document: &mut Json) {
     match playground.setup.mode {
         Mode::Leaderless => protocol["doubt_after_ms"] = json!(patience_ms.max(5_000)),
         Mode::MultiLeader => {}
-        // In a single log, no answer could overtake its question. Without pre-vote, one cut link would depose the leader.
-        _ => (protocol["partitions"], protocol["pre_vote"]) = (json!(2), json!(true)),
+        // In a single log, no answer could overtake its question.
+        _ => protocol["partitions"] = json!(2),
     }
 }
 
@@ -118,9 +116,7 @@ pub fn fix_for(playground: &Playground, run: &dyn Run, promise: PromiseId) -> Op
     let (first, others): (Vec<_>, Vec<_>) = fixes::candidates_in(run, promise)
         .into_iter()
         .partition(|fix| TEXTBOOK_FIXES.contains(&(promise, &fix.id)));
-    let measure = |playground: &Playground| {
-        Rates::measure(&Arc::new(playground.scenario()), playground.seed, 3)
-    };
+    let measure = |playground: &Playground| Rates::measure(playground, 3);
     let failed = measure(playground).failed().part;
     first
         .into_iter()

@@ -1,12 +1,13 @@
 //! The rates in words: the caption, the modes' buttons, and the lanes' names. Failed requests come before wrong reads.
 
-use replication::scenario::{ProtocolKind, ReadPolicy, Scenario, Visible};
+use replication::scenario::{ProtocolKind, QuorumScope, ReadPolicy, Scenario, Visible};
 use scene::quantity::wait_words;
 use scene::{Caption, PICTURED};
 use text::language::sentences;
 use text::{tr, trn};
 
-use super::{Rates, SEEDS};
+use super::SEEDS;
+use crate::playground::{Rates, Summary};
 
 /// The caption of flowing traffic. It waits for the complete rates, so it changes only with the settings or a fault.
 pub fn caption(round: &Scenario, rates: Option<&Rates>) -> Caption {
@@ -77,6 +78,14 @@ fn surprise(round: &Scenario, rates: &Rates) -> Option<String> {
 
 fn rule(round: &Scenario) -> String {
     let reads = match (round.structure.kind, round.settings.reads, round.settings.r) {
+        // Sloppy and regional quorums count otherwise.
+        (ProtocolKind::Leaderless, ..)
+            if round.settings.sloppy.is_some()
+                || [round.settings.write_quorum, round.settings.read_quorum]
+                    != [QuorumScope::All; 2] =>
+        {
+            String::new()
+        }
         (ProtocolKind::Leaderless, _, r) => {
             let spare = |quorum| round.structure.copies.saturating_sub(quorum);
             return sentences(&[
@@ -98,16 +107,22 @@ fn rule(round: &Scenario) -> String {
     sentences(&[tr!("Alice asks, Bob answers, Carol reads."), &reads])
 }
 
-/// For a mode's button: whether something goes wrong, what does, and the median wait of a write.
-pub fn mode_summary(rates: &Rates) -> (bool, String, Option<String>) {
+/// What a mode's button says.
+pub fn mode_summary(rates: &Rates) -> Summary {
     let wait = rates.write_wait_us().map(wait_words);
-    let failure = match rates.wrong.percent() {
-        _ if wait.is_none() => tr!("no writes").to_owned(),
-        None => tr!("no reads").to_owned(),
-        _ if let Some(percent) = failures(rates) => tr!("{percent} fail"),
-        Some(percent) => return (rates.wrong.part > 0, tr!("{percent} wrong"), wait),
+    let (is_bad, words) = match rates.wrong.percent() {
+        _ if wait.is_none() => (true, tr!("no writes").to_owned()),
+        None => (true, tr!("no reads").to_owned()),
+        _ if let Some(percent) = failures(rates) => (true, tr!("{percent} fail")),
+        Some(percent) => (rates.wrong.part > 0, tr!("{percent} wrong")),
     };
-    (true, failure, wait)
+    Summary {
+        tone: if is_bad { "t-bad" } else { "t-muted" },
+        sign: "",
+        spoken: words.clone(),
+        words,
+        wait,
+    }
 }
 
 /// The accessible name of a promise's lane. It says what the rate is a share of.

@@ -8,6 +8,7 @@ use super::*;
 use crate::clicks::{self, Click};
 use crate::links::address::{self, Address};
 use crate::playground::{OPENING, Parameter};
+use crate::playground::{RateCache, Summary};
 use crate::store::{Intent, Stopped};
 use crate::tests::visitor::Visitor;
 
@@ -23,7 +24,7 @@ fn live(parameters: &str) -> Playground {
 }
 
 fn rates(parameters: &str) -> Rates {
-    Rates::measure(&Arc::new(live(parameters).scenario()), 0, 4)
+    Rates::measure(&live(parameters).with_seed(0), 4)
 }
 
 fn visitor() -> Visitor {
@@ -169,20 +170,23 @@ fn the_screen_says_what_the_rates_show() {
     {
         let (playground, mut cache) = (live(line), RateCache::default());
         while let Some(batch) = cache
-            .next_batch(&playground)
+            .next_batch(&playground, false)
             .filter(|batch| batch.setup == playground.setup)
         {
-            let rates = Rates::of_batch(&crate::worker_api::RunSpec::new(
-                &batch.scenario(),
-                batch.seed,
-            ))
-            .unwrap();
+            let rates = Rates::of_batch(&batch);
             // A reply that comes twice counts once.
             cache.add(&batch, rates.clone());
             cache.add(&batch, rates);
         }
         let rates = cache.get(&playground.next_round()).unwrap();
-        let (caption, (_, result, wait)) = (
+        let (
+            caption,
+            Summary {
+                words: result,
+                wait,
+                ..
+            },
+        ) = (
             caption(&playground.scenario(), Some(rates)),
             mode_summary(rates),
         );

@@ -17,7 +17,7 @@ pub(super) fn watch(round: &Scenario, at: SimTime) -> Simulation {
 pub(super) fn said(simulation: &Simulation) -> Caption {
     simulation.with(|run, _| {
         let lit = lit_here(run).map(|number| &run.all_violations()[number]);
-        caption(simulation, lit)
+        caption(simulation, lit, None)
     })
 }
 

@@ -166,7 +166,7 @@ fn a_round_that_was_saved_as_a_file_gives_its_value() {
     );
 }
 
-/// Each line has the parameters of a link of version 1, and the fingerprint of its run or its error. A run must never change.
+/// Each line has the parameters of a link, and the fingerprint of its run or its error. A run must never change.
 #[test]
 fn links_keep_their_runs() {
     let line = |line: &str| {
@@ -179,4 +179,18 @@ fn links_keep_their_runs() {
     expect_test::expect_file!["links.txt"].assert_eq(&String::from_iter(
         include_str!("links.txt").lines().map(line),
     ));
+}
+
+#[test]
+fn without_a_version_only_a_seed_or_a_time_keeps_the_first() {
+    let read = |more: &str| {
+        let value = linked(&format!("preset=cassandra-quorum&n=5{more}")).unwrap();
+        (
+            value.version.number,
+            value.setup.w,
+            value.labels()[0].remark.contains("not that level"),
+        )
+    };
+    assert_eq!(["&v=1", "&seed=10", "&at=key"].map(read), [(1, 2, true); 3]);
+    assert_eq!(["", "&v=2&seed=10"].map(read), [(2, 3, false); 2]);
 }

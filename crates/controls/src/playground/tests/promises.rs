@@ -11,10 +11,7 @@ use super::*;
 use crate::playback::episode::{ALICE, Episode};
 
 fn seeded(value: &Playground, seeds: u64) -> impl Iterator<Item = Playground> {
-    (0..seeds).map(|seed| Playground {
-        seed,
-        ..value.clone()
-    })
+    (0..seeds).map(|seed| value.with_seed(seed))
 }
 
 /// W is the fewest copies that have the payment when it is "done". A plain ✓ under one seed means that none breaks that promise.
@@ -66,9 +63,9 @@ fn check(value: &Playground) {
             (Verdict::Both, Verdict::Conflict),
         ] {
             let has = |verdict| {
-                results
-                    .iter()
-                    .any(|result| result.verdict == verdict && !result.is_luck)
+                results.iter().any(|result| {
+                    result.verdict == verdict && (result.is_guaranteed || verdict == broken)
+                })
             };
             assert!(!(has(kept) && has(broken)), "{link} {scene:?}: {results:?}");
         }

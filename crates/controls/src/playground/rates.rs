@@ -1,28 +1,25 @@
 //! How often things go wrong under one set of settings, over many seeds.
 
-use std::rc::Rc;
 use std::sync::Arc;
 
 use replication::guarantees::is_guaranteed;
+use replication::measure::outage::Outages;
 use replication::primitives::ids::ClientId;
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
-use replication::run;
+use replication::run::{self, Run};
 use replication::scenario::{ProtocolKind, Scenario};
 use scene::PICTURED;
 use serde::{Deserialize, Serialize};
 
-use super::{Lanes, RequestResult, WARM_UP};
-use crate::playground::{Mode, Playground};
-use crate::worker_api::RunSpec;
+use super::live::{self, Lanes, RequestResult, WARM_UP};
+use super::{ModeResult, Playground, Verdict};
 
-/// The runs behind a complete rate.
-pub const SEEDS: u32 = 40;
-/// The runs that a worker makes at once. A new setting waits for at most one such batch.
-const BATCH_SEEDS: u32 = 4;
-/// For how many settings the rates are kept.
-const CACHED_MAX: usize = 36;
+/// The runs behind the result of a situation.
+pub const PAYMENT_SEEDS: u32 = 100;
+/// So many rounds of live traffic share the pauses of their people, which saves building a scenario for each.
+const ROUNDS_PER_SCENARIO: u32 = 4;
 
 /// A part of some requests.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,7 +30,7 @@ pub struct Share {
     pub whole: u32,
 }
 
-/// The counts of some runs, without their warm-up.
+/// The counts of some runs: the requests of live traffic after its warm-up, or the results of a situation.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Rates {
     /// The runs in which an acknowledged write was lost, of all runs.
@@ -50,6 +47,12 @@ pub struct Rates {
     pub failed_writes: Share,
     /// How long each of the other reads took, and each of the other writes. Both are sorted.
     waits_us: [Vec<u32>; 2],
+    /// How each run of a situation has ended, by seed. `None` if it reached a limit first.
+    pub(super) verdicts: Vec<Option<Verdict>>,
+    /// Whether any of these results is not guaranteed.
+    pub(super) is_unproven: bool,
+    /// How long nobody could write in each, sorted. `u32::MAX` if that never ended.
+    outages_us: Vec<u32>,
 }
 
 impl Share {
@@ -76,26 +79,60 @@ impl Share {
 }
 
 impl Rates {
-    /// Runs a round under `count` seeds from `first_seed` on.
-    pub fn measure(round: &Arc<Scenario>, first_seed: u64, count: u32) -> Rates {
-        let mut rates = Rates {
-            guaranteed: guarantees(round),
-            ..Rates::default()
-        };
-        for seed in first_seed..first_seed + u64::from(count) {
-            let mut run = run::open(Arc::clone(round), seed);
+    /// Runs a playground under `count` seeds, from its own on.
+    pub fn measure(playground: &Playground, count: u32) -> Rates {
+        let (mut rates, mut round) = (Rates::default(), Arc::new(playground.scenario()));
+        if playground.is_live() {
+            rates.guaranteed = guarantees(&round);
+        }
+        for (number, seed) in (0..count).zip(playground.seed..) {
+            if number > 0
+                && (playground.script_depends_on_seed()
+                    || playground.is_live() && number % ROUNDS_PER_SCENARIO == 0)
+            {
+                round = Arc::new(playground.with_seed(seed).scenario());
+            }
+            let mut run = run::open(Arc::clone(&round), seed);
             run.seek(SimTime(u64::MAX));
-            rates.count(&Lanes::of(run.as_ref()));
+            if playground.is_live() {
+                rates.count(&Lanes::of(run.as_ref()));
+            } else {
+                rates.count_result(run.as_ref());
+            }
         }
         rates.joined(&Rates::default())
     }
 
-    /// Makes the runs that [`RateCache::next_batch`] has asked for.
-    ///
-    /// # Errors
-    /// If the document is no scenario.
-    pub fn of_batch(batch: &RunSpec) -> Result<Rates, String> {
-        Ok(Rates::measure(&batch.scenario()?, batch.seed, BATCH_SEEDS))
+    /// Makes the runs that [`super::RateCache::next_batch`] has asked for. Live traffic has several batches, of which the
+    /// first is small, so that a rate follows a slider at once.
+    pub fn of_batch(batch: &Playground) -> Rates {
+        let count = match batch.seed {
+            _ if !batch.is_live() => PAYMENT_SEEDS,
+            0 => ROUNDS_PER_SCENARIO,
+            _ => (live::SEEDS - ROUNDS_PER_SCENARIO) / 3,
+        };
+        Rates::measure(batch, count)
+    }
+
+    /// The median time in which nobody could write. `None` if writes do not resume.
+    pub fn outage_us(&self) -> Option<u64> {
+        median(&self.outages_us).filter(|us| *us < u32::MAX.into())
+    }
+
+    /// The worst result of a situation, and the share of the runs that have it.
+    pub fn worst(&self) -> Option<(Verdict, Share)> {
+        let worst = *self.verdicts.iter().flatten().max()?;
+        Some((worst, self.share_of(worst)))
+    }
+
+    /// The share of a situation's runs that have this result.
+    pub fn share_of(&self, verdict: Verdict) -> Share {
+        let mut share = Share::default();
+        self.verdicts
+            .iter()
+            .flatten()
+            .for_each(|own| share.count(*own == verdict));
+        share
     }
 
     /// How many runs were counted.
@@ -118,6 +155,22 @@ impl Rates {
     /// The median wait of a write. `None` if none was acknowledged.
     pub fn write_wait_us(&self) -> Option<u64> {
         median(&self.waits_us[1])
+    }
+
+    fn count_result(&mut self, run: &dyn Run) {
+        let result = ModeResult::of(run);
+        self.losses.count(result.is_some_and(ModeResult::is_loss));
+        self.verdicts.push(result.map(|result| result.verdict));
+        self.is_unproven |= result.is_none_or(|result| !result.is_guaranteed);
+        self.waits_us[1].extend(result.map(|result| result.wait_us as u32));
+        let mut outages = Outages::default();
+        outages.take(run.records(), Some(run.scenario()));
+        self.outages_us.push(
+            outages
+                .total_us(SimTime(u64::MAX))
+                .try_into()
+                .unwrap_or(u32::MAX),
+        );
     }
 
     fn count(&mut self, lanes: &Lanes) {
@@ -149,7 +202,9 @@ impl Rates {
         }
     }
 
-    fn joined(mut self, other: &Rates) -> Rates {
+    /// Adds the requests of another batch of live traffic, and sorts the times.
+    pub(super) fn joined(mut self, other: &Rates) -> Rates {
+        sort_by_key(&mut self.outages_us, |us| (0, (*us).into()));
         self.losses.add(other.losses);
         self.wrong.add(other.wrong);
         self.failed_reads.add(other.failed_reads);
@@ -191,54 +246,4 @@ fn guarantees(round: &Scenario) -> [bool; 3] {
                     .all(|reader| is_guaranteed(round, promise, ClientId(*reader)))
             })
     })
-}
-
-/// The rates of the latest settings. They depend on no run, so they stay from round to round.
-#[derive(Clone, Default)]
-pub struct RateCache(Vec<Rc<(Playground, Rates)>>);
-
-impl RateCache {
-    /// The rates so far for the settings of a playground, with its lasting faults.
-    pub fn get(&self, playground: &Playground) -> Option<&Rates> {
-        let settings = settings_of(playground);
-        self.0
-            .iter()
-            .find(|entry| entry.0 == settings)
-            .map(|entry| &entry.1)
-    }
-
-    /// The round to measure next, under the first seed of its batch. The playground's own mode comes first.
-    pub fn next_batch(&self, playground: &Playground) -> Option<Playground> {
-        [playground.setup.mode]
-            .into_iter()
-            .chain(Mode::ALL)
-            .find_map(|mode| {
-                let settings = settings_of(&playground.in_mode(mode));
-                let runs = self.get(&settings).map_or(0, Rates::runs);
-                (runs < SEEDS).then_some(Playground {
-                    seed: runs.into(),
-                    ..settings
-                })
-            })
-    }
-
-    /// Adds the result of such a batch, unless that is counted already.
-    pub fn add(&mut self, batch: &Playground, rates: Rates) {
-        let (settings, known) = (
-            settings_of(batch),
-            self.get(batch).cloned().unwrap_or_default(),
-        );
-        if u64::from(known.runs()) == batch.seed {
-            self.0.retain(|entry| entry.0 != settings);
-            self.0.truncate(CACHED_MAX - 1);
-            self.0.insert(0, Rc::new((settings, rates.joined(&known))));
-        }
-    }
-}
-
-fn settings_of(playground: &Playground) -> Playground {
-    Playground {
-        seed: 0,
-        ..playground.with_lasting_faults()
-    }
 }
