@@ -7,6 +7,7 @@ use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps, Part};
 use crate::app::late::{Late, LateView};
+use crate::app::stories;
 use crate::components::panels::lamps::lamps;
 use crate::components::panels::offer::Offer;
 use crate::components::player::transport;
@@ -34,6 +35,9 @@ pub struct Props {
 #[component]
 pub fn Figure(props: &Props) -> Html {
     let app = &props.app;
+    // Until the story of an address has loaded, the playground only stands in for it.
+    let has_rates =
+        app.store().is_playground() && (app.store().revision > 0 || stories::is_opening());
     // The figure of a story is about that story's promise alone.
     let has_lamps =
         (!props.is_small || app.store().is_playground()) && app.store().live().is_none();
@@ -54,7 +58,7 @@ pub fn Figure(props: &Props) -> Html {
                 }
             }
             { in_turn(app, Part::Player, transport) }
-            if app.store().is_playground() { <Late app={app.clone()} view={LateView::Measurer}/> }
+            if has_rates { <Late app={app.clone()} view={LateView::Measurer}/> }
             if props.is_small || is_text_form(&app.store().written) {
                 { after_sliding(app, |app| html! { <Late {app} view={LateView::PrintedStill}/> }) }
             }

@@ -1,6 +1,6 @@
 //! Measures the playground's rates in a worker, one batch at a time. If there can be no worker, the page does.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use controls::links::address::Address;
@@ -16,10 +16,14 @@ use crate::components::widgets::derived::SLIDER_MS;
 
 /// How long the page draws between two batches, if it has no worker.
 const BREAK_MS: u32 = 100;
+/// How long a worker without work is kept. In live traffic it stays, so that rates follow a slider at once.
+const IDLE_MS: u32 = 3_000;
 
 struct Measuring {
     app: AppContext,
     worker: RefCell<Option<Worker>>,
+    /// Whether a worker could not be started, or has failed.
+    lacks_worker: Cell<bool>,
     /// The batch whose result is due, and the timer that makes it if no worker does.
     pending: RefCell<Option<(Playground, Option<Timeout>)>>,
     on_result: Callback<Option<Rates>>,
@@ -30,14 +34,19 @@ struct Measuring {
 #[component]
 pub fn Measurer(props: &AppProps) -> Html {
     let measuring = use_memo((), |()| Measuring::new(props.app.clone()));
-    use_effect_with(props.app.store().revision, move |_| {
+    let store = props.app.store();
+    use_effect_with((store.revision, store.rates.batches), move |_| {
         // Only live traffic has rates that follow a moving slider.
         let waits = measuring.waits_for_slider();
         if !waits {
             measuring.go_on();
         }
-        let timer = waits.then(|| Timeout::new(SLIDER_MS, move || measuring.go_on()));
-        move || drop(timer)
+        let resting = measuring.clone();
+        let timers = (
+            waits.then(|| Timeout::new(SLIDER_MS, move || measuring.go_on())),
+            Timeout::new(IDLE_MS, move || resting.stop_if_idle()),
+        );
+        move || drop(timers)
     });
     Html::default()
 }
@@ -53,7 +62,8 @@ impl Measuring {
             });
             Measuring {
                 app,
-                worker: Worker::spawn::<MeasureRates>(on_result.clone()).into(),
+                worker: RefCell::default(),
+                lacks_worker: Cell::new(false),
                 pending: RefCell::default(),
                 on_result,
             }
@@ -62,13 +72,28 @@ impl Measuring {
 
     fn store(&self, rates: Option<Rates>) {
         match self.pending.take().zip(rates) {
+            // Storing it would render the page once more under the moving finger.
+            Some(((batch, _), _)) if self.has_slid_past(&batch) => {}
             Some(((batch, _), rates)) => self.app.dispatch(Intent::Measured(batch, rates.into())),
-            None if self.worker.take().is_none() => return,
-            None => {}
+            None => {
+                self.worker.take();
+                self.lacks_worker.set(true);
+            }
         }
         if !self.waits_for_slider() {
             self.go_on();
         }
+    }
+
+    fn stop_if_idle(&self) {
+        if self.pending.borrow().is_none() && self.app.store().live().is_none() {
+            self.worker.take();
+        }
+    }
+
+    fn has_slid_past(&self, batch: &Playground) -> bool {
+        let is_elsewhere = |now: &Playground| now.in_mode(batch.setup.mode).setup != batch.setup;
+        self.app.player().is_sliding() && self.app.store().live().is_some_and(is_elsewhere)
     }
 
     fn waits_for_slider(&self) -> bool {
@@ -87,6 +112,11 @@ impl Measuring {
         }) else {
             return;
         };
+        if self.worker.borrow().is_none() && !self.lacks_worker.get() {
+            let worker = Worker::spawn::<MeasureRates>(self.on_result.clone());
+            self.lacks_worker.set(worker.is_none());
+            self.worker.replace(worker);
+        }
         let request = MeasureRates(Address::of_playground(&batch).to_string());
         let is_sent = self
             .worker

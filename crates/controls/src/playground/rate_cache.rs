@@ -9,13 +9,17 @@ const CACHED_MAX: usize = 90;
 
 /// The rates of the latest settings. They depend on no run, so they stay from round to round.
 #[derive(Clone, Default)]
-pub struct RateCache(Vec<Rc<(Playground, Rates)>>);
+pub struct RateCache {
+    entries: Vec<Rc<(Playground, Rates)>>,
+    /// How many batches were added. Views render again when it changes.
+    pub batches: u32,
+}
 
 impl RateCache {
     /// The rates so far for the settings of a playground.
     pub fn get(&self, playground: &Playground) -> Option<&Rates> {
         let settings = settings_of(playground)?;
-        self.0
+        self.entries
             .iter()
             .find(|entry| entry.0 == settings)
             .map(|entry| &entry.1)
@@ -51,9 +55,11 @@ impl RateCache {
         let known = self.get(batch).cloned().unwrap_or_default();
         if let Some(settings) = settings_of(batch).filter(|_| u64::from(known.runs()) == batch.seed)
         {
-            self.0.retain(|entry| entry.0 != settings);
-            self.0.truncate(CACHED_MAX - 1);
-            self.0.insert(0, Rc::new((settings, rates.joined(&known))));
+            self.batches = self.batches.wrapping_add(1);
+            self.entries.retain(|entry| entry.0 != settings);
+            self.entries.truncate(CACHED_MAX - 1);
+            self.entries
+                .insert(0, Rc::new((settings, rates.joined(&known))));
         }
     }
 }

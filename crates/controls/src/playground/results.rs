@@ -10,12 +10,12 @@ use scene::quantity::wait_words;
 use serde::{Deserialize, Serialize};
 use text::tr;
 
-use super::{Mode, PAYMENT_SEEDS, Playground, RateCache, Rates, SITUATIONS};
+use super::{Mode, PAYMENT_SEEDS, Playground, RateCache, SITUATIONS};
 use crate::playback::episode::{Episode, Finished, SECOND_PAYMENT};
 use crate::playback::violations::own_at;
 
 /// How many records a click may simulate to find a seed. The page stands still meanwhile.
-const CLICK_RECORDS_MAX: u32 = 40_000;
+const CLICK_RECORDS_MAX: u32 = 20_000;
 
 /// How an episode has ended: the good results, then the failed requests, and then the harm, with the worst last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -100,30 +100,34 @@ impl Playground {
         let Some(own) = ModeResult::of(run.as_ref()) else {
             return self;
         };
-        let measured;
-        let rates = match cache.get(&self) {
-            Some(rates) => rates,
-            // A click does not wait for the worker.
-            None if own.verdict.is_good() && !own.is_guaranteed => {
-                let seeds = CLICK_RECORDS_MAX / run.records().len() as u32;
-                measured = Rates::measure(&self.with_seed(0), seeds.min(PAYMENT_SEEDS));
-                &measured
+        let is_worse = |verdict: Verdict| !verdict.is_good() && verdict > own.verdict;
+        let seed = match cache.get(&self) {
+            Some(rates) => {
+                let worst = rates
+                    .verdicts
+                    .iter()
+                    .flatten()
+                    .max()
+                    .filter(|worst| is_worse(**worst));
+                worst.and_then(|worst| {
+                    rates
+                        .verdicts
+                        .iter()
+                        .position(|verdict| *verdict == Some(*worst))
+                })
             }
-            None => return self,
+            None if own.is_guaranteed || !own.verdict.is_good() => None,
+            // A click does not wait for the worker.
+            None => {
+                let seeds = PAYMENT_SEEDS.min(CLICK_RECORDS_MAX / run.records().len() as u32);
+                (0..seeds).position(|seed| {
+                    self.with_seed(seed.into())
+                        .result()
+                        .is_some_and(|other| is_worse(other.verdict))
+                })
+            }
         };
-        let worse = rates
-            .worst()
-            .map(|(worst, _)| worst)
-            .filter(|worst| !worst.is_good() && *worst > own.verdict);
-        match worse.and_then(|worst| {
-            rates
-                .verdicts
-                .iter()
-                .position(|verdict| *verdict == Some(worst))
-        }) {
-            Some(seed) => self.with_seed(seed as u64),
-            None => self,
-        }
+        self.with_seed(seed.map_or(self.seed, |seed| seed as u64))
     }
 
     /// The cheapest mode that loses and overwrites nothing here, and that also survives a crash. Another kind of

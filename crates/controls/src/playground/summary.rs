@@ -45,7 +45,7 @@ impl Summary {
             sign,
             wait: rates.write_wait_us().map(wait_words),
             words: if has_rate {
-                tr!("{word} in {percent}")
+                tr!("{word} in {percent}", percent = unbroken(&percent))
             } else {
                 word.to_owned()
             },
@@ -76,4 +76,9 @@ pub(super) fn frequency(result: ModeResult, rates: &Rates) -> Option<String> {
     } else {
         (!result.is_guaranteed).then(|| tr!("None of {runs} runs went wrong."))
     }
+}
+
+/// A number with its unit, which a narrow cell must not wrap.
+pub(super) fn unbroken(quantity: &str) -> String {
+    quantity.replace(' ', "\u{a0}")
 }

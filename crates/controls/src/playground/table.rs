@@ -6,6 +6,7 @@ use scene::quantity::{listed, wait_words};
 use text::{tr, trn};
 
 use super::results::reads_then_writes;
+use super::summary::unbroken;
 use super::{Mode, Playground, RateCache, Rates, SITUATIONS, Summary};
 
 /// A fault's price is worth a note if it delays the payment by this much more than a slower copy could, in microseconds.
@@ -105,10 +106,10 @@ impl Column {
             PlaygroundScene::LeaderCrashes => match rates.outage_us() {
                 None => tr!("writes stop").to_owned(),
                 Some(0) => tr!("writes go on").to_owned(),
-                Some(us) => tr!("no writes for {time}", time = unbroken(us)),
+                Some(us) => tr!("no writes for {time}", time = unbroken(&wait_words(us))),
             },
             _ if wait_us > 2 * self.wait_us(cache)? + STALL_US => {
-                tr!("waits {time}", time = unbroken(wait_us))
+                tr!("waits {time}", time = unbroken(&wait_words(wait_us)))
             }
             _ => String::new(),
         };
@@ -124,9 +125,4 @@ fn reads(round: &Scenario) -> String {
         (_, ReadPolicy::Nearest, _) => tr!("reads nearby").to_owned(),
         _ => tr!("reads by your rule").to_owned(),
     }
-}
-
-/// A time that a narrow cell does not wrap.
-fn unbroken(us: u64) -> String {
-    wait_words(us).replace(' ', "\u{a0}")
 }

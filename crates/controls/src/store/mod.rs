@@ -516,7 +516,9 @@ impl PageState {
             Intent::Compared(compared) => store.compared = compared,
             Intent::Measured(batch, rates) => {
                 Rc::make_mut(&mut store.rates).add(&batch, *rates);
-                (store.held, store.is_exam) = (self.held.clone(), self.is_exam);
+                // The visitor has done nothing.
+                (store.revision, store.held, store.is_exam) =
+                    (self.revision, self.held.clone(), self.is_exam);
             }
             Intent::Replay(replay, until) => {
                 store.play(Some(until), false);

@@ -209,9 +209,8 @@ test('the table follows the sliders, a cell plays, and What if leads on from the
 
 test('on a phone, a person’s Write takes one tap', { tag: '@phone' }, async ({ page }) => {
   await openAtPayment(page);
-  await expect(page.getByRole('button', { name: 'Let Bob read' }).getByText('Read')).toBeVisible();
-  await page.getByRole('button', { name: 'Let Alice write' }).click();
-  await expect(alice(page)).toContainText(/sav.*\$25/);
+  await page.getByRole('button', { name: 'Let Bob write' }).tap();
+  await expect(page.locator('.stage [data-place=c1]')).toContainText(/sav.*\$25/);
   await expect(page.locator('.play')).toHaveText('Pause');
 });
 

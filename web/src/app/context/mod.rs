@@ -62,8 +62,9 @@ impl PartialEq for Turning {
 #[derive(Clone)]
 pub struct AppContext {
     player: Player,
-    /// The revision of the state and the version of the player for which this context was rendered.
+    /// The revision of the state, its batches of rates and the version of the player for which this context was rendered.
     revision: u32,
+    batches: u32,
     version: u32,
     search: FixWorker,
     only_watched: bool,
@@ -127,6 +128,7 @@ pub fn use_app(open: impl FnOnce() -> PageState) -> AppContext {
     }
     AppContext {
         revision: store.revision,
+        batches: store.rates.batches,
         version: player.version(),
         player: (*player).clone(),
         search: (*search).clone(),
@@ -156,9 +158,10 @@ pub fn use_turns(app: &AppContext, part: Part) -> AppContext {
 }
 
 impl AppContext {
-    /// Whether the visitor has changed nothing. Changes by time alone do not count.
+    /// Whether the visitor has changed nothing, and no rates have come. Changes by time alone do not count.
     pub fn has_same_state(&self, other: &Self) -> bool {
-        self.player == other.player && self.revision == other.revision
+        self.player == other.player
+            && (self.revision, self.batches) == (other.revision, other.batches)
     }
 
     /// Whether a part of the page would look the same. While the visitor scrubs, parts that take longer to draw wait
