@@ -75,8 +75,10 @@ fn by_mode(app: &AppContext, table: &ModeTable) -> Html {
             <thead><tr><td></td>for scene in SITUATIONS { <th scope="col">{ scene_name(scene) }</th> }</tr></thead>
             <tbody>
                 for column in &table.columns {
+                    // The name of a preset is too long for the first column.
+                    if column.is_preset { <tr aria-hidden="true"><th colspan="6">{ &column.name }</th></tr> }
                     <tr>
-                        <th scope="row">{ &column.name }{ wait(app, table, column) }</th>
+                        <th scope="row"><div class={column.is_preset.then_some("unseen")}>{ &column.name }</div>{ wait(app, table, column) }</th>
                         for scene in SITUATIONS { { cell(app, column, scene) } }
                     </tr>
                 }

@@ -24,6 +24,8 @@ pub struct ModeTable {
 pub struct Column {
     /// The name of the mode, or of the preset that takes its place.
     pub name: String,
+    /// Whether it is that of a preset.
+    pub is_preset: bool,
     /// Its settings while nothing fails.
     pub playground: Playground,
     /// Where reads go, unless to any copy.
@@ -44,8 +46,10 @@ impl ModeTable {
             if !playground.extras.is_empty() && caveat.is_none() {
                 caveat = RealSystem::caveat(run.scenario());
             }
+            let preset = playground.preset_name();
             Column {
-                name: playground.preset_name().unwrap_or(mode.name()).to_owned(),
+                is_preset: preset.is_some(),
+                name: preset.unwrap_or(mode.name()).to_owned(),
                 reads: reads(run.scenario()),
                 operation: if reads_then_writes(run.as_ref()) {
                     tr!("read, then write")

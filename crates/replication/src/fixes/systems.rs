@@ -25,7 +25,7 @@ use super::{Fix, TIME_LIMIT};
 use crate::primitives::time::SimTime;
 use crate::promise::PromiseId;
 use crate::scenario::measured::server_of;
-use crate::scenario::presets::{Preset, has_value, is_default};
+use crate::scenario::presets::{Preset, has_value, is_default, named_quorum};
 use crate::scenario::read::lenient_json;
 use crate::scenario::read::systems::{may_be_missing, without_edition};
 use crate::scenario::{Scenario, fields, text_of};
@@ -406,7 +406,10 @@ fn distance(preset: &Json, document: &Json) -> Option<(usize, usize)> {
         {
             continue;
         }
-        let differs = usize::from(!has_value(document, pointer, value)?);
+        // Older editions have a named quorum's size among three copies, whatever N is.
+        let is_older = named_quorum(value, 3)
+            .is_some_and(|size| document.pointer(pointer) == Some(&size.into()));
+        let differs = usize::from(!has_value(document, pointer, value)? && !is_older);
         if pointer.ends_with("_ms") {
             retimed += differs;
         } else {
