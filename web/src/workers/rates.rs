@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use controls::links::address::Address;
-use controls::playground::{Playground, Rates};
+use controls::playground::{Playground, PlaygroundScene, Rates, SITUATIONS};
 use controls::store::{Intent, RunPicture};
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
@@ -21,6 +21,10 @@ const IDLE_MS: u32 = 3_000;
 
 struct Measuring {
     app: AppContext,
+    /// Its rows of the table of all modes.
+    rows: &'static [PlaygroundScene],
+    /// Whether it also measures what the modes' buttons and the lanes show.
+    is_main: bool,
     worker: RefCell<Option<Worker>>,
     /// Whether a worker could not be started, or has failed.
     lacks_worker: Cell<bool>,
@@ -33,8 +37,16 @@ struct Measuring {
 /// is harmless.
 #[component]
 pub fn Measurer(props: &AppProps) -> Html {
-    let measuring = use_memo((), |()| Measuring::new(props.app.clone()));
-    let store = props.app.store();
+    // Two workers share the table. Its first row is usually known from the buttons.
+    use_measuring(&props.app, &SITUATIONS[..3], true);
+    use_measuring(&props.app, &SITUATIONS[3..], false);
+    Html::default()
+}
+
+#[hook]
+fn use_measuring(app: &AppContext, rows: &'static [PlaygroundScene], is_main: bool) {
+    let measuring = use_memo((), |()| Measuring::new(app.clone(), rows, is_main));
+    let store = app.store();
     use_effect_with((store.revision, store.rates.batches), move |_| {
         // Only live traffic has rates that follow a moving slider.
         let waits = measuring.waits_for_slider();
@@ -48,11 +60,10 @@ pub fn Measurer(props: &AppProps) -> Html {
         );
         move || drop(timers)
     });
-    Html::default()
 }
 
 impl Measuring {
-    fn new(app: AppContext) -> Rc<Self> {
+    fn new(app: AppContext, rows: &'static [PlaygroundScene], is_main: bool) -> Rc<Self> {
         Rc::<Self>::new_cyclic(|this| {
             let this = this.clone();
             let on_result = Callback::from(move |rates| {
@@ -62,6 +73,8 @@ impl Measuring {
             });
             Measuring {
                 app,
+                rows,
+                is_main,
                 worker: RefCell::default(),
                 lacks_worker: Cell::new(false),
                 pending: RefCell::default(),
@@ -86,7 +99,7 @@ impl Measuring {
     }
 
     fn stop_if_idle(&self) {
-        if self.pending.borrow().is_none() && self.app.store().live().is_none() {
+        if self.pending.borrow().is_none() && !(self.is_main && self.app.store().live().is_some()) {
             self.worker.take();
         }
     }
@@ -106,9 +119,13 @@ impl Measuring {
             .playground()
             .filter(|_| self.pending.borrow().is_none());
         let Some(batch) = idle.and_then(|playground| {
-            store
-                .rates
-                .next_batch(playground, store.picture == RunPicture::AllModes)
+            if store.picture == RunPicture::AllModes {
+                self.rows
+                    .iter()
+                    .find_map(|scene| store.rates.next_batch(&playground.in_scene(*scene)))
+            } else {
+                self.is_main.then(|| store.rates.next_batch(playground))?
+            }
         }) else {
             return;
         };

@@ -30,14 +30,9 @@ impl RateCache {
         self.get(&has_rates(playground).then(|| playground.in_mode(mode))?)
     }
 
-    /// The settings to measure next, under the first seed of their batch: those of the modes' buttons, or of the whole
-    /// table. The playground's own mode comes first.
-    pub fn next_batch(&self, playground: &Playground, is_table: bool) -> Option<Playground> {
-        if is_table {
-            return SITUATIONS
-                .into_iter()
-                .find_map(|scene| self.next_batch(&playground.in_scene(scene), false));
-        }
+    /// The settings to measure next, under the first seed of their batch: those of the modes' buttons.
+    /// The playground's own mode comes first.
+    pub fn next_batch(&self, playground: &Playground) -> Option<Playground> {
         let mut modes = [playground.setup.mode]
             .into_iter()
             .chain(Mode::ALL)

@@ -75,7 +75,7 @@ impl Visitor {
 
     /// Does the worker's part: measures what the buttons show.
     pub fn measure(&mut self) -> &mut Self {
-        while let Some(batch) = self.store.rates.next_batch(&self.value(), false) {
+        while let Some(batch) = self.store.rates.next_batch(&self.value()) {
             let rates = playground::Rates::of_batch(&batch);
             self.store = self.store.after(Intent::Measured(batch, rates.into()));
         }

@@ -170,7 +170,7 @@ fn the_screen_says_what_the_rates_show() {
     {
         let (playground, mut cache) = (live(line), RateCache::default());
         while let Some(batch) = cache
-            .next_batch(&playground, false)
+            .next_batch(&playground)
             .filter(|batch| batch.setup == playground.setup)
         {
             let rates = Rates::of_batch(&batch);

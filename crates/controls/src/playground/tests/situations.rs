@@ -6,7 +6,8 @@ use super::*;
 
 /// Measures the whole table as the worker does, which gets each batch as an address.
 fn measure(playground: &Playground, seeds: u32, cache: &mut RateCache) {
-    while let Some(batch) = cache.next_batch(playground, true) {
+    let rows = SITUATIONS.map(|scene| playground.in_scene(scene));
+    while let Some(batch) = rows.iter().find_map(|row| cache.next_batch(row)) {
         let sent = Address::read(&Address::of_playground(&batch).to_string()).unwrap();
         assert_eq!(sent.to_playground().as_ref(), Ok(&batch));
         cache.add(&batch, Rates::measure(&batch, seeds));
@@ -210,5 +211,5 @@ fn a_split_lasts_if_bob_writes_during_it_and_then_no_button_claims_a_result() {
     // His write is acknowledged by the new leader, which lacks hers.
     assert_eq!(value.result().unwrap().verdict, Verdict::Lost);
     assert!(value.run().links().iter().any(|link| link.cut));
-    assert_eq!(RateCache::default().next_batch(&value, false), None);
+    assert_eq!(RateCache::default().next_batch(&value), None);
 }
