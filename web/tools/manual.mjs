@@ -29,6 +29,7 @@ const PICTURES = {
     await page.getByRole('slider', { name: 'Copies N' }).fill('5');
     await page.getByRole('slider', { name: 'Write W' }).fill('3');
     await page.getByRole('slider', { name: 'Read R' }).fill('3');
+    await page.locator('.modes small').nth(5).waitFor({ state: 'attached' });
     await settled(page);
     return page;
   },
