@@ -51,38 +51,21 @@ impl FixGroup {
 impl Job {
     /// The fixes that keep the promise, those that do not, and those with which this story no longer tests it.
     ///
-    /// While the search goes on, rows are only added at the end, so none moves under a finger. That is why the first rows
-    /// are in the order of the search, which is the order of theory. The others come when it is over, the cheapest first.
+    /// Rows come only when their order is final, so none moves under a finger: first the advice, and at the end the others.
     pub fn groups(&self) -> [FixGroup; 3] {
-        let mut rest = self.rows();
-        let mut holding: Vec<FixRow> = Vec::new();
-        let families = Vec::from_iter(
-            rest.iter()
-                .map(|row| (row.number, self.work().fix(row.number).family())),
-        );
-        let family = |row: &FixRow| {
-            families
-                .iter()
-                .find(|it| it.0 == row.number)
-                .map(|it| &it.1)
-        };
-        // Two fixes are alike if they cost the same, or do the same kind of thing.
-        let is_alike =
-            |one: &FixRow, other: &FixRow| one.gist == other.gist || family(one) == family(other);
-        while holding.len() < HOLDING_SHOWN
-            && let Some(next) = (0..rest.len())
-                .filter(|place| rest[*place].is_advised())
-                .filter(|place| !holding.iter().any(|row| is_alike(row, &rest[*place])))
-                .min_by_key(|place| rest[*place].number)
-        {
-            holding.push(rest.remove(next));
+        let is_going = self.progress() == WorkProgress::Going;
+        if is_going && !self.work().is_decided() {
+            return Default::default();
         }
-        if self.progress() == WorkProgress::Going {
+        let (mut holding, mut rest): (Vec<_>, Vec<_>) =
+            self.rows().into_iter().partition(|row| row.is_advised);
+        let advised = holding.len();
+        if is_going {
             rest.clear();
         }
         let helping = rest.partition_point(|row| row.finding <= Finding::Unproven);
         holding.extend(rest.drain(..helping));
-        let holding = FixGroup::of(holding, HOLDING_SHOWN, WORDS_SHOWN[0]);
+        let holding = FixGroup::of(holding, HOLDING_SHOWN.min(advised), WORDS_SHOWN[0]);
         let used: usize = holding.rows[..holding.shown].iter().map(words).sum();
         let untested = FixGroup {
             rows: rest.split_off(rest.partition_point(|row| row.finding < Finding::Untested)),
@@ -215,8 +198,8 @@ mod tests {
     }
 
     fn advance(job: &mut Job) -> bool {
-        let given = job.task().map(|task| task.run());
-        given.is_some_and(|given| job.hear(given))
+        let result = job.task().map(|task| task.run());
+        result.is_some_and(|result| job.receive(result))
     }
 
     /// The same, once each change has been tried in this run.
@@ -254,16 +237,20 @@ mod tests {
             changes += usize::from(shown != before);
             before = shown;
         }
-        assert_eq!(changes, HOLDING_SHOWN + 1);
+        assert_eq!(changes, 2);
         let [holding, failing, untested] = job.groups();
         assert!(holding.rows.iter().all(|it| it.finding == Finding::Holds));
         assert!(failing.rows.iter().all(|it| it.finding >= Finding::Luck));
-        let first = holding.rows[..holding.shown].iter().map(|row| &row.name);
-        assert!(first.eq([
-            "Read from the leader",
-            "Carry a session token",
-            "Wait until every follower shows it"
-        ]));
+        let advice = job.work().advice();
+        assert!(
+            holding
+                .rows
+                .iter()
+                .map(|row| row.number)
+                .take(advice.len())
+                .eq(advice)
+        );
+        assert_eq!(holding.rows[0].name, "Read from the leader");
         let all = job.work().tried().len();
         assert_eq!(
             holding.rows.len() + failing.rows.len() + untested.rows.len(),

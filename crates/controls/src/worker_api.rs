@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use replication::fixes::{self, Given};
+use replication::fixes::{self, TaskResult};
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
@@ -64,11 +64,11 @@ impl RunSpec {
     }
 
     /// With 0, the full result of the run. Otherwise a summary of the runs under this many seeds, from this one on.
-    pub fn trial(&self, seeds: u32) -> Result<Given, String> {
+    pub fn trial(&self, seeds: u32) -> Result<TaskResult, String> {
         let (scenario, seed) = (self.scenario()?, self.seed);
         Ok(match seeds {
-            0 => Given::Trial(fixes::trial(&scenario, seed)),
-            _ => Given::Sample(fixes::sample(&scenario, seed..seed + u64::from(seeds))),
+            0 => TaskResult::Trial(fixes::trial(&scenario, seed)),
+            _ => TaskResult::Sample(fixes::sample(&scenario, seed..seed + u64::from(seeds))),
         })
     }
 

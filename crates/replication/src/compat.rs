@@ -108,7 +108,49 @@ pub(crate) mod explore {
 
 pub(crate) mod fixes {
     #[cfg_attr(not(feature = "internals"), doc(hidden))]
-    pub use crate::fixes::{AttemptOutcome as Outcome, FixEffect as Effect, FixSearch as Search};
+    pub use crate::fixes::{
+        AttemptOutcome as Outcome, FixEffect as Effect, FixSearch as Search, TaskResult as Given,
+    };
+
+    use std::sync::Arc;
+
+    use crate::fixes::trials::{Budget, Trials};
+    use crate::fixes::{Sample, Task, Timing};
+    use crate::promise::{Causes, PromiseId};
+    use crate::scenario::Scenario;
+
+    /// The trials of a changed story with other timings.
+    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    pub struct Retimed(Trials);
+
+    impl Retimed {
+        /// `changed` is `story` with a fix, and `sample` has its runs with the story's own times.
+        pub fn new(story: &Scenario, changed: &Arc<Scenario>, sample: &Sample) -> Self {
+            let mut trials = Trials::new(story, changed, Budget::SEARCH);
+            trials.take(sample.clone());
+            Retimed(trials)
+        }
+
+        /// What to run next; `None` if all timings were tried, or if one has broken the promise.
+        pub fn next_task(&mut self, promise: PromiseId) -> Option<Task> {
+            let mut budget = Budget::SEARCH;
+            budget.seeds = 0;
+            self.0
+                .next_task(budget, usize::MAX)
+                .filter(|_| self.broken(promise).is_none())
+        }
+
+        /// Takes the results of the last task.
+        pub fn take(&mut self, sample: Sample) {
+            self.0.take(sample);
+        }
+
+        /// A timing with which the incident happens again, and a seed that shows it.
+        pub fn broken(&self, promise: PromiseId) -> Option<(Timing, u64)> {
+            let (timing, _, seed) = self.0.recurrence(Some(promise), Some(Causes::NONE))?;
+            Some((timing, seed))
+        }
+    }
 }
 
 pub(crate) mod measure {

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use controls::searches::fixes::{Job, Work, WorkProgress};
 use controls::worker_api::RunSpec;
 use gloo_timers::callback::Timeout;
-use replication::fixes::{self, Given};
+use replication::fixes::{self, TaskResult};
 use replication::scenario::Scenario;
 use text::language::is_translating;
 use yew::prelude::*;
@@ -68,9 +68,9 @@ impl<W: Work + 'static> FixWorker<W> {
     pub fn start(&self, job: Job<W>) {
         self.put(Some(job));
         let weak = Rc::downgrade(&self.0);
-        let heard = Callback::from(move |given: Option<Given>| {
+        let heard = Callback::from(move |result: Option<TaskResult>| {
             if let Some(this) = weak.upgrade() {
-                Inner::hear(&this, given);
+                Inner::receive(&this, result);
             }
         });
         self.0.worker.replace(Worker::spawn::<RunTrial>(heard));
@@ -106,10 +106,10 @@ impl<W: Work + 'static> Inner<W> {
     }
 
     /// The worker has made the runs, or has failed.
-    fn hear(this: &Rc<Self>, given: Option<Given>) {
+    fn receive(this: &Rc<Self>, result: Option<TaskResult>) {
         if let Some(job) = this.job.borrow_mut().as_mut() {
             let is_first = !job.has_begun();
-            if !given.is_some_and(|given| job.hear(given)) {
+            if !result.is_some_and(|result| job.receive(result)) {
                 this.worker.take();
                 // If the worker has not made any run at all, workers do not work here. Then the page makes the runs.
                 if !is_first {

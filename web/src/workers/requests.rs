@@ -14,7 +14,7 @@ use controls::searches::explore::{SearchReport, Searcher};
 use controls::searches::results::{Listed, Lister};
 use controls::worker_api::{RunSpec, SeekTimes, Throughput};
 use js_sys::Uint8Array;
-use replication::fixes::Given;
+use replication::fixes::TaskResult;
 use replication::primitives::time::SimTime;
 use replication::run;
 use replication::survey::Survey;
@@ -70,9 +70,9 @@ pub struct RunTrial {
 
 impl WorkerRequest for RunTrial {
     const NAME: &str = "trial";
-    type Response = Given;
+    type Response = TaskResult;
 
-    fn answer(self) -> Result<Given, String> {
+    fn answer(self) -> Result<TaskResult, String> {
         self.run.trial(self.seeds)
     }
 }

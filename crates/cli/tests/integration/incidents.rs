@@ -1,4 +1,4 @@
-//! Real incidents, as people write them down. The real cure holds, with its setting, and no false one does.
+//! Real incidents, as people write them down. The advice for them is tested in `advice.rs`.
 
 use serde_json::Value as Json;
 
@@ -6,120 +6,6 @@ use crate::common::replicascope;
 
 fn path(file: &str) -> String {
     format!("crates/cli/tests/incidents/{file}")
-}
-
-/// What `fixes` says of each fix: the lines of its entry, joined.
-fn advice(file: &str, promise: &str) -> Vec<String> {
-    let given = replicascope(&["fixes", "--all", &path(file), "--promise", promise], b"");
-    assert_eq!(given.exit, Some(0), "{}", given.stderr);
-    let lines = given.stdout.lines().filter(|line| line.starts_with("  "));
-    let mut entries: Vec<String> = Vec::new();
-    for line in lines {
-        let words = line.split_whitespace().collect::<Vec<_>>().join(" ");
-        match entries.last_mut().filter(|_| line.starts_with("   ")) {
-            Some(entry) => *entry += &format!(" | {words}"),
-            None => entries.push(words),
-        }
-    }
-    entries
-}
-
-/// Checks that some entry begins in this way, and has each of these parts.
-#[track_caller]
-fn assert_says(advice: &[String], start: &str, parts: &[&str]) {
-    let is_it =
-        |entry: &String| entry.starts_with(start) && parts.iter().all(|it| entry.contains(it));
-    assert!(
-        advice.iter().any(is_it),
-        "{start} {parts:?}\n{}",
-        advice.join("\n")
-    );
-}
-
-#[test]
-fn a_cure_that_makes_a_write_wait_gets_the_time_that_it_needs() {
-    let pgpool = advice("pgpool.replicascope", "causal");
-    assert_says(&pgpool, "holds", &["synchronous_commit = remote_apply"]);
-    assert!(
-        !pgpool.iter().any(|it| it.contains("reads get no value")),
-        "{pgpool:#?}"
-    );
-    assert_says(
-        &advice("wait-1.replicascope", "read_your_writes"),
-        "holds",
-        &["WAIT 2 0"],
-    );
-}
-
-#[test]
-fn a_write_that_is_no_longer_called_done_is_a_cure_with_a_cost() {
-    let cured = "does not come back if clients go on";
-    let kafka = advice("acks-1.replicascope", "no_acked_write_lost");
-    assert_says(
-        &kafka,
-        "holds",
-        &[
-            cured,
-            "Writes take 39 ms longer",
-            "8 of 48 writes without an answer in time (before: 0)",
-            "acks=all, min.insync.replicas=2",
-        ],
-    );
-    let split = advice("split.replicascope", "no_acked_write_lost");
-    assert_says(
-        &split,
-        "holds Wait for a majority",
-        &[cured, "40 % of the writes fail (before: 0 %)"],
-    );
-    let is_false = |it: &String| it.starts_with("holds") && it.contains("managers");
-    assert!(!split.iter().any(is_false), "{split:#?}");
-    assert_says(
-        &split,
-        "luck Let three failover managers",
-        &["suffer the same faults"],
-    );
-}
-
-#[test]
-fn a_standby_that_has_a_row_may_not_show_it() {
-    let feed = advice("feed.replicascope", "causal");
-    assert_says(&feed, "luck Wait for a majority", &["to apply a write"]);
-    assert_says(&feed, "holds Pass the session token", &[]);
-}
-
-#[test]
-#[ignore = "long: a whole search for fixes, with 1,000 runs of each"]
-fn the_real_setting_is_named_whatever_the_verdict() {
-    let split = advice("split.json", "no_acked_write_lost");
-    assert_says(
-        &split,
-        "BROKEN Let a leader without a majority",
-        &["less often", "min-replicas-to-write"],
-    );
-    assert_says(
-        &advice("index.json", "read_your_writes"),
-        "holds",
-        &["not on a global secondary index"],
-    );
-}
-
-#[test]
-fn an_unclean_election_is_cured_by_turning_it_off() {
-    let kafka = advice("unclean.json", "no_acked_write_lost");
-    assert_says(&kafka, "holds", &["unclean.leader.election.enable=false"]);
-    assert!(
-        !kafka.iter().any(|it| it.contains("min.insync.replicas=2")),
-        "{kafka:#?}"
-    );
-}
-
-#[test]
-fn a_majority_in_each_region_keeps_causes_before_effects() {
-    assert_says(
-        &advice("two-regions.json", "causal"),
-        "holds",
-        &["EACH_QUORUM"],
-    );
 }
 
 #[test]
@@ -197,45 +83,6 @@ fn a_doubt_about_a_text_names_its_line_and_no_field() {
 }
 
 #[test]
-fn a_read_that_is_withheld_is_a_cure_and_comes_before_one_that_fails_every_write() {
-    for file in ["old-leader.replicascope", "old-leader.json"] {
-        let advice = advice(file, "linearizable");
-        assert!(!advice[0].contains("100 % of the writes"), "{advice:#?}");
-        assert_says(
-            &advice,
-            "holds",
-            &["does not come back if clients go on", "--consistency=l"],
-        );
-    }
-}
-
-#[test]
-fn everyday_cures_are_offered_for_a_text() {
-    for (file, promise, cure) in [
-        ("duplicate", "at_most_once", "enable.idempotence"),
-        ("read-only", "writes_resume", "Connect again"),
-        ("two-clocks", "read_your_writes", "Set the clocks right"),
-    ] {
-        assert_says(
-            &advice(&format!("{file}.replicascope"), promise),
-            "holds",
-            &[cure],
-        );
-    }
-}
-
-#[test]
-fn two_reads_of_nothing_prove_no_cure() {
-    let advice = advice("killed-commit.replicascope", "monotonic_reads");
-    assert_says(&advice, "not shown", &["Always read from the same copy"]);
-    assert_says(
-        &advice,
-        "luck Carry a session token",
-        &["broken if clients also write after each fault"],
-    );
-}
-
-#[test]
 fn the_search_does_not_deny_what_the_file_shows_and_gives_no_hint_that_it_refuses() {
     let said =
         |file, promise| replicascope(&["explore", &path(file), "--promise", promise], b"").stdout;
@@ -308,6 +155,15 @@ fn an_explanation_names_the_fault() {
             "did not know that n2 had replaced it as the leader",
         ),
         ("old-leader.json", "L had been cut off at 1.000 s"),
+        (
+            "min-isr.replicascope",
+            "The in-sync set had shrunk to Broker1",
+        ),
+        (
+            "five-copies.replicascope",
+            "W + R = 3 + 1 is not more than N = 5",
+        ),
+        ("two-primaries.replicascope", "A had been cut off at 20 ms"),
         ("comes-back.replicascope", "had gone to the old leader"),
         (
             "two-clocks.replicascope",
@@ -378,19 +234,6 @@ fn a_read_from_a_node_without_the_key_is_refused_for_that_reason() {
 }
 
 #[test]
-fn a_lag_budget_cures_a_follower_that_stops_applying() {
-    let text = "leader Oslo followers Lima, Pune\nLima stops applying\nAnn writes x = 1\nwait\n\
-                Ann reads x from Lima gets nothing\nLima applies again\nAnn reads x from Lima gets 1\n";
-    let given = replicascope(&["fixes", "-"], text.as_bytes());
-    assert!(
-        given
-            .stdout
-            .contains("holds     Read only from copies that keep up"),
-        "{given:?}"
-    );
-}
-
-#[test]
 fn a_time_says_if_its_preset_has_not_met_a_server() {
     for command in [&["run"][..], &["survey", "--seeds=0..3"]] {
         for (file, is_unchecked) in [
@@ -409,108 +252,5 @@ fn a_time_says_if_its_preset_has_not_met_a_server() {
                 "{said}"
             );
         }
-    }
-}
-
-/// The ids of the fixes that hold, in their order. Those with a remark have a star.
-fn holding(file: &str, promise: &str) -> Vec<String> {
-    let given = replicascope(&["fixes", file, "--promise", promise, "--json"], b"");
-    let answer: Json = serde_json::from_str(&given.stdout).expect("JSON");
-    let tried = answer["tried"][promise].as_array().expect("it is broken");
-    let id = |it: &Json| {
-        it["fix"]["id"].as_str().expect("an id").to_owned()
-            + if it["remark"].is_null() { "" } else { "*" }
-    };
-    tried
-        .iter()
-        .filter(|it| it["finding"] == "holds")
-        .map(id)
-        .collect()
-}
-
-#[test]
-fn no_false_cure_holds_if_the_clients_go_on() {
-    let routes = [
-        "leader_reads",
-        "one_read",
-        "confirmed_reads",
-        "session_token",
-    ];
-    for (file, promise, real, false_ones) in trials::sweep([
-        (
-            "lost-order.replicascope",
-            "read_your_writes",
-            "semi_sync*",
-            &routes[..],
-        ),
-        (
-            "stale-standby.replicascope",
-            "read_your_writes",
-            "sync",
-            &routes,
-        ),
-        (
-            "comes-back.replicascope",
-            "linearizable",
-            "fencing",
-            &routes[..2],
-        ),
-        (
-            "isolated.replicascope",
-            "linearizable",
-            "quorum",
-            &routes[..2],
-        ),
-        (
-            "isolated.replicascope",
-            "no_acked_write_lost",
-            "quorum",
-            &["fencing"],
-        ),
-        (
-            "isolated.json",
-            "no_acked_write_lost",
-            "quorum",
-            &["fencing"],
-        ),
-        (
-            "acks-one.replicascope",
-            "linearizable",
-            "quorum",
-            &["fencing", "majority_promotion"],
-        ),
-        (
-            "killed-commit.replicascope",
-            "monotonic_reads",
-            "visible_on_ack",
-            &["majority_promotion"],
-        ),
-        (
-            "patroni-watchdog.json",
-            "no_acked_write_lost",
-            "quorum",
-            &["fencing"],
-        ),
-    ]) {
-        let all = holding(&path(file), promise);
-        let holds = |id: &&str| {
-            all.iter()
-                .any(|it| it == id || it.strip_suffix('*') == Some(id))
-        };
-        assert!(
-            holds(&real) && !false_ones.iter().any(holds),
-            "{file}: {all:?}"
-        );
-    }
-}
-
-#[test]
-fn the_cure_of_the_cause_comes_first() {
-    for (file, cure) in trials::sweep([
-        ("statement-diverges".to_owned(), "logical_rows*"),
-        (path("stuck-replay.replicascope"), "lag_budget*"),
-        (path("empty-replica.replicascope"), "refuse_stale_reads*"),
-    ]) {
-        assert_eq!(holding(&file, "linearizable")[0], cure);
     }
 }

@@ -1,5 +1,6 @@
 //! Tests of the command, as its users run it. They are one program, because each program takes time to link.
 
+mod advice;
 mod catalogue;
 mod command_line;
 mod common;

@@ -1,95 +1,49 @@
 //! The one change that a broken promise offers at once.
 //!
-//! The whole search takes seconds, and is one click further ([`crate::searches::fixes`]). This takes the first change that theory
-//! suggests, that keeps the promise in this run, in a few others and with other timings, and that breaks no other promise
-//! here. It leaves out what the scenario's real system does not have, and what leaves clients unable to write.
+//! The whole search takes seconds, and is one click further ([`crate::searches::fixes`]). This asks the same judge,
+//! with a small budget.
 
-use std::ops::Range;
 use std::sync::Arc;
 
-use replication::fixes::{self, Fix, RealSystem, Retimed, Sample};
+use replication::fixes::{self, Fix, RealSystem};
 use replication::guarantees::is_guaranteed;
 use replication::primitives::ids::ClientId;
 use replication::primitives::time::SimTime;
-use replication::promise::{PromiseId, State};
+use replication::promise::PromiseId;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use replication::trace::Kind;
 
-/// Under how many other seeds a change is tried, unless the runs are large.
-const SEEDS: u64 = 24;
-/// How many events all runs may have together. The page stands still meanwhile.
-const EVENTS: usize = 500_000;
-
 /// The change to offer for a promise that `broken` breaks. `None` if none helps, or if the runs are too long to tell.
 pub fn best_fix(scenario: &Scenario, broken: &dyn Run, promise: PromiseId) -> Option<Fix> {
     broken.ended()?;
-    let each = broken.records().len();
-    let seeds_within = |events: usize| SEEDS.min((events / each.max(1)) as u64);
-    let mut left = EVENTS;
-    let mut whole = |changed: &Arc<Scenario>, seed| {
-        left.checked_sub(each)?;
-        let mut run = run::open(Arc::clone(changed), seed);
-        run.seek(SimTime(u64::MAX));
-        left = left.saturating_sub(run.records().len());
-        Some(run)
-    };
-    let is_broken = |run: &dyn Run, promise| run.foreseen_of(promise).state == State::Broken;
-    let system = RealSystem::of(scenario).keeping(promise);
-    // The playground calls every other fix luck, so there the guaranteed ones come first.
-    let is_sure = |fix: &Fix| {
-        last_reader(broken)
-            .zip(fix.applied_to(scenario).ok())
-            .is_some_and(|(reader, changed)| is_guaranteed(&changed, promise, reader))
-    };
-    let (sure, others): (Vec<_>, Vec<_>) = fixes::candidates_in(broken, promise)
-        .into_iter()
-        .partition(|fix| scene::is_round(scenario) && is_sure(fix));
-    let incident = fixes::sample(broken.scenario(), broken.seed()..broken.seed() + 1);
-    let all = sure.into_iter().chain(others);
-    'fixes: for fix in all.filter(|fix| system.lacking(fix).is_none()) {
-        let changed = Arc::new(fix.applied_to(scenario).ok()?);
-        let own = whole(&changed, broken.seed())?;
-        // A guarantee needs no more runs, as long as somebody still gets an answer.
-        if scene::is_round(scenario) && is_sure(&fix) && last_reader(own.as_ref()).is_some() {
-            return Some(fix);
-        }
-        let is_new = |other| is_broken(own.as_ref(), other) && !is_broken(broken, other);
-        let is_kept = matches!(own.foreseen_of(promise).state, State::Kept | State::AtRisk);
+    guaranteed_fix(scenario, broken, promise).or_else(|| {
+        fixes::first_advice(
+            broken.scenario(),
+            broken.seed(),
+            promise,
+            broken.records().len() as u64,
+        )
+    })
+}
 
-        if !is_kept || PromiseId::all().any(is_new) {
-            continue;
-        }
-        let mut others = Sample::default();
-        // The other timings need most of the events.
-        for seed in 0..seeds_within(EVENTS / 3) {
-            others.add(whole(&changed, seed)?.as_ref());
-            if others.broken_of(promise) > 0 {
-                continue 'fixes;
-            }
-        }
-        let mut retimed = Retimed::new(scenario, &changed, &others).curing(&incident);
-        while let Some(task) = retimed.next_task(promise) {
-            let mut sample = |seeds: Range<u64>| {
-                let mut sample = Sample::default();
-                for seed in seeds {
-                    sample.add(whole(&task.scenario, seed)?.as_ref());
-                }
-                Some(sample)
-            };
-            let was_priced = retimed.serves_writes();
-            retimed.take(sample(task.range())?);
-            // The first runs are those in which clients go on. Their writes race with the faults, so they get more seeds.
-            let is_first = !was_priced && retimed.serves_writes();
-            if is_first && !scenario.script.is_empty() && retimed.broken(promise).is_none() {
-                retimed.take(sample(task.range().end..seeds_within(EVENTS / 20))?);
-            }
-        }
-        if retimed.broken(promise).is_none() && retimed.serves_writes() {
-            return Some(fix);
-        }
-    }
-    None
+/// The playground calls a fix luck unless theory guarantees it. Such a fix needs no trials, if somebody still gets an answer.
+fn guaranteed_fix(scenario: &Scenario, broken: &dyn Run, promise: PromiseId) -> Option<Fix> {
+    let reader = last_reader(broken).filter(|_| scene::is_round(scenario))?;
+    let system = RealSystem::of(scenario).keeping(promise);
+    let answers = |changed| {
+        let mut run = run::open(Arc::new(changed), broken.seed());
+        run.seek(SimTime(u64::MAX));
+        last_reader(run.as_ref()).is_some()
+    };
+    fixes::candidates_in(broken, promise)
+        .into_iter()
+        .find(|fix| {
+            system.lacking(fix).is_none()
+                && fix
+                    .applied_to(scenario)
+                    .is_ok_and(|it| is_guaranteed(&it, promise, reader) && answers(it))
+        })
 }
 
 fn last_reader(run: &dyn Run) -> Option<ClientId> {

@@ -87,7 +87,7 @@ pub fn said(attempt: &Attempt, board: &Board) -> String {
             seeds,
             "Solved: it works in all {seeds} runs.{next_sentence}",
             "Solved: it works in all {seeds} runs.{next_sentence}",
-            next_sentence = unsure(attempt) + &not_asked_for(attempt)
+            next_sentence = flaw(attempt) + &unsure(attempt) + &not_asked_for(attempt)
         ),
         Some(AttemptOutcome::Broken { promise, runs, .. }) => trn!(
             seeds,
@@ -125,6 +125,16 @@ pub fn said(attempt: &Attempt, board: &Board) -> String {
 fn is_asked_for(attempt: &Attempt, promise: Promise) -> bool {
     let goal = attempt.scenario().goal.as_ref();
     goal.is_some_and(|goal| goal.keep.contains(&promise))
+}
+
+/// What is wrong with a solution, if the exercise allows no better one.
+fn flaw(attempt: &Attempt) -> String {
+    attempt.flaw().map_or_else(String::new, |why| {
+        format!(
+            " {}",
+            tr!("This exercise allows nothing better, but {why}.")
+        )
+    })
 }
 
 /// Names the promises of the goal that only the model keeps. The exercise is about the model, so it is solved all the same.

@@ -6,7 +6,7 @@ use std::mem;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use replication::fixes::{Attempt, Finding, FixSearch, Given, SEEDS, Sample, Task, Trial};
+use replication::fixes::{Attempt, Finding, FixSearch, SEEDS, Sample, Task, TaskResult, Trial};
 use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
@@ -21,7 +21,7 @@ pub trait Work {
     /// What to run next; `None` at the end.
     fn next_task(&mut self) -> Option<Task>;
     /// Takes the result of the last task.
-    fn take(&mut self, given: Given);
+    fn take(&mut self, result: TaskResult);
 }
 
 impl Work for FixSearch {
@@ -29,8 +29,8 @@ impl Work for FixSearch {
         FixSearch::next_task(self)
     }
 
-    fn take(&mut self, given: Given) {
-        FixSearch::take(self, given);
+    fn take(&mut self, result: TaskResult) {
+        FixSearch::take(self, result);
     }
 }
 
@@ -39,8 +39,8 @@ impl Work for Attempt {
         Attempt::next_task(self)
     }
 
-    fn take(&mut self, given: Given) {
-        Attempt::take(self, given);
+    fn take(&mut self, result: TaskResult) {
+        Attempt::take(self, result);
     }
 }
 
@@ -128,14 +128,14 @@ impl<W: Work> Job<W> {
     }
 
     /// Takes a worker's result for the task. Returns `false` if it is something else.
-    pub fn hear(&mut self, given: Given) -> bool {
-        let is_trial = matches!(given, Given::Trial(_));
+    pub fn receive(&mut self, result: TaskResult) -> bool {
+        let is_trial = matches!(result, TaskResult::Trial(_));
         let fits = self
             .task()
             .is_some_and(|task| is_trial == (task.seeds == 0));
         if fits {
             self.has_begun = true;
-            self.take(given);
+            self.take(result);
         }
         fits
     }
@@ -159,24 +159,24 @@ impl<W: Work> Job<W> {
             }
             run.seek(SimTime(u64::MAX));
             if seeds == 0 {
-                self.take(Given::Trial(Trial::of_run(run.as_ref())));
+                self.take(TaskResult::Trial(Trial::of_run(run.as_ref())));
                 news = true;
                 continue;
             }
             self.sample.add(run.as_ref());
             if self.sample.len() == seeds as usize {
                 let sample = mem::take(&mut self.sample);
-                self.take(Given::Sample(sample));
+                self.take(TaskResult::Sample(sample));
                 news = true;
             }
         }
         news
     }
 
-    fn take(&mut self, given: Given) {
+    fn take(&mut self, result: TaskResult) {
         // A worker may finish a task that was begun here.
         (self.run, self.sample) = (None, Sample::default());
-        self.work.take(given);
+        self.work.take(result);
         self.task = self.work.next_task();
         if self.task.is_none() {
             self.end(WorkProgress::Done);
@@ -278,8 +278,8 @@ mod tests {
         }
         assert!(pieces > 5, "{pieces}");
         let task = away.task().expect("a search begins with a run");
-        let given = Given::Trial(fixes::trial(&task.scenario, task.seed));
-        assert!(away.hear(given));
+        let result = TaskResult::Trial(fixes::trial(&task.scenario, task.seed));
+        assert!(away.receive(result));
         assert!(here.work().before().is_some());
         assert_eq!(here.work().before(), away.work().before());
     }
@@ -287,7 +287,7 @@ mod tests {
     #[test]
     fn what_is_no_answer_is_not_taken_for_one() {
         let mut job = job();
-        assert!(!job.hear(Given::Sample(Sample::default())));
+        assert!(!job.receive(TaskResult::Sample(Sample::default())));
         assert!(job.task().is_some());
     }
 

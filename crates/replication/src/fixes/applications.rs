@@ -34,11 +34,11 @@ pub(super) fn changes(
     (!changes.is_empty()).then_some(changes)
 }
 
-/// The steps of the clients that were `refused`, without their `via`. From now on, their pools choose the replica.
-fn unpinned(scenario: &Scenario, refused: &[OpId]) -> Vec<(String, Json)> {
+/// All steps of the clients of these operations, without their `via`.
+pub(super) fn unpinned(scenario: &Scenario, operations: &[OpId]) -> Vec<(String, Json)> {
     let steps = scenario
         .step_ops()
-        .filter(|op| refused.iter().any(|other| other.client == op.client));
+        .filter(|op| operations.iter().any(|other| other.client == op.client));
     let without_via = |pointer: String| {
         let mut step = scenario.document.pointer(&pointer)?.clone();
         step.as_object_mut()?.remove("via")?;

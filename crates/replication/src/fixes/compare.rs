@@ -8,7 +8,6 @@ use text::number::count;
 use text::time::duration;
 use text::{msg, tr};
 
-use super::answers::avoids_conflicts;
 use super::trial::{Price, Standing, Trial};
 use crate::measure::{Latency, Operations};
 use crate::promise::{Promise, PromiseId, State};
@@ -104,9 +103,11 @@ pub(super) fn untested_cure(
     after: &Trial,
     promise: PromiseId,
 ) -> Option<&'static str> {
-    avoids_conflicts(&before.price, &after.price, promise)
-        .then_some(msg!("the writes no longer conflict"))
-        .filter(|_| is_tested(before.standing(promise)) && !is_tested(after.standing(promise)))
+    // A conflict tests this promise, and it is the system that lets two writes conflict.
+    (promise == PromiseId::NoSilentOverwrite
+        && after.price.writes.ok >= before.price.writes.ok.max(2))
+    .then_some(msg!("the writes no longer conflict"))
+    .filter(|_| is_tested(before.standing(promise)) && !is_tested(after.standing(promise)))
 }
 
 /// What a change did to a promise, whatever it did to the others.
@@ -194,22 +195,12 @@ const POINTS_OF_WORK: u32 = 5;
 /// If the share of failed operations rises by this many percentage points, the price names it.
 const POINTS_OF_FAILURES: u64 = 10;
 
-/// A clause for writes, and one for reads, if a change makes many more of them fail.
-#[doc(hidden)]
-pub fn failures(before: &Price, after: &Price) -> Vec<String> {
-    let writes = more_fail([&before.writes, &after.writes])
-        .map(|[was, is]| tr!("{is} % of the writes fail (before: {was} %)"));
-    let reads = more_fail([&before.reads, &after.reads])
-        .map(|[was, is]| tr!("{is} % of the reads fail (before: {was} %)"));
-    writes.into_iter().chain(reads).collect()
-}
-
-/// The shares of operations that fail before and after a change, in percent, if the second one is much larger.
-fn more_fail(operations: [&Operations; 2]) -> Option<[u64; 2]> {
+/// By how many times [`POINTS_OF_FAILURES`] a change raises the share of operations that fail.
+pub(super) fn more_fail(operations: [&Operations; 2]) -> u64 {
     let percent =
         |of: &Operations| u64::from(begun(of) - of.ok) * 100 / u64::from(begun(of).max(1));
     let [was, is] = operations.map(percent);
-    (is >= was + POINTS_OF_FAILURES).then_some([was, is])
+    is.saturating_sub(was) / POINTS_OF_FAILURES
 }
 
 /// The differences in the cost of runs, with a phrase for each. Small ones are left out, because any change
@@ -218,7 +209,7 @@ pub fn price_changes(before: &Price, after: &Price) -> Vec<String> {
     let mut phrases = Vec::new();
     // If many more fail, the others may seem faster only because the slow ones are missing.
     let unless_flattered = |was: Option<Latency>, is: Option<Latency>, of: [&Operations; 2]| {
-        is.filter(|is| more_fail(of).is_none() || was.is_some_and(|was| is.p99 >= was.p99))
+        is.filter(|is| more_fail(of) == 0 || was.is_some_and(|was| is.p99 >= was.p99))
     };
     let (was, is) = (before.write_latency_us, after.write_latency_us);
     let is = unless_flattered(was, is, [&before.writes, &after.writes]);

@@ -2,6 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
+use super::RealSystem;
 use crate::primitives::ids::{ClientId, KeySet, OpId};
 use crate::protocol::write_wait::write_quorum;
 use crate::scenario::limits;
@@ -43,13 +44,14 @@ pub(super) fn fitted(id: &str, mut changes: Changes, scenario: &Scenario) -> Opt
     }
     let means_something = match id {
         // Without faults, no leader is replaced.
-        "fencing" | "lease_reads" | "quorum_and_fencing" | "majority_promotion" => {
-            can_fail_over(scenario)
-        }
+        "fencing" | "lease_reads" | "quorum_and_fencing" => can_fail_over(scenario),
+        // One replica of two is no majority, so this would only turn failover off.
+        "majority_promotion" => can_fail_over(scenario) && scenario.structure.nodes > 2,
         // With async replication, the leader waits for no acknowledgement, so it does not matter what one
         // means.
         "remote_apply" => write_quorum(scenario) > 1 && settings.ack_when != AckWhen::Applied,
         "clean_election" => matches!(settings.ack, Ack::InSync { unclean: true, .. }),
+        "in_sync_alone" => RealSystem::of(scenario).has_setting(id),
         "point_in_time" => settings.backups.is_some(),
         "each_region" => scenario.structure.regions > 1,
         _ => true,
@@ -104,7 +106,16 @@ pub(super) fn changes(
         "read_first" => Some((0, super::siblings::read_first(scenario))),
         "together" => together(scenario),
         "idempotency_key" => idempotency_key(scenario, done_twice),
-        "right_clocks" => right_clocks(scenario),
+        "right_clocks" => {
+            let reset = |entry| (format!("/script/{entry}/by_ms"), json!(0));
+            wrong_clocks(scenario)
+                .next()
+                .map(|_| (0, wrong_clocks(scenario).map(reset).collect()))
+        }
+        "client_timestamps" => wrong_clocks(scenario)
+            .next()
+            .map(|_| (0, client_timestamps(scenario))),
+        "switchover" => Some((0, switchover(scenario)?)),
         "working_backups" => {
             let failing = settings.backups?.failing;
             failing.then(|| (0, vec![("/backups/failing".to_owned(), json!(false))]))
@@ -313,15 +324,50 @@ fn idempotency_key(scenario: &Scenario, done_twice: &[OpId]) -> Option<(u64, Cha
     (!changes.is_empty()).then_some((0, changes))
 }
 
-/// Sets every wrong clock of the script right.
-fn right_clocks(scenario: &Scenario) -> Option<(u64, Changes)> {
+/// The entries of the script that set a clock wrong.
+pub(super) fn wrong_clocks(scenario: &Scenario) -> impl Iterator<Item = usize> {
     let skews = scenario
         .script
         .iter()
         .filter(|entry| matches!(entry.does, Intervention::Skew { by_us, .. } if by_us != 0));
-    let changes =
-        Changes::from_iter(skews.map(|skew| (format!("/script/{}/by_ms", skew.entry), json!(0))));
-    (!changes.is_empty()).then_some((0, changes))
+    skews.map(|skew| skew.entry as usize)
+}
+
+/// In the model, the coordinator sets a timestamp. So the clients have to coordinate their requests.
+fn client_timestamps(scenario: &Scenario) -> Changes {
+    let mut changes = super::applications::unpinned(scenario, &Vec::from_iter(scenario.step_ops()));
+    changes.push(("/protocol/coordinator".to_owned(), json!("client")));
+    changes
+}
+
+/// Whether the script names a new leader while a fault lasts.
+pub(super) fn has_unplanned_promotion(scenario: &Scenario) -> bool {
+    let (mut down, mut is_cut) = (0, false);
+    scenario.script.iter().any(|entry| {
+        match entry.does {
+            Intervention::Crash { .. } | Intervention::Pause(_) => down += 1,
+            Intervention::Restart(_) | Intervention::Resume(_) => down -= 1,
+            Intervention::Cut { .. } => is_cut = true,
+            Intervention::Heal { .. } => is_cut = false,
+            _ => {}
+        }
+        matches!(entry.does, Intervention::Promote { .. }) && (down > 0 || is_cut)
+    })
+}
+
+/// Lets each forced promotion catch up first. That takes a leader that still works.
+fn switchover(scenario: &Scenario) -> Option<Changes> {
+    let forces_all = scenario.first_options().forces_promote;
+    let forced = scenario.script.iter().filter(
+        |it| matches!(it.does, Intervention::Promote { forced, .. } if forced || forces_all),
+    );
+    let mut changes =
+        Changes::from_iter(forced.map(|it| (format!("/script/{}/forced", it.entry), json!(false))));
+    changes
+        .first()
+        .filter(|_| !has_unplanned_promotion(scenario))?;
+    changes.push((fields::FORCES_PROMOTE.pointer.to_owned(), json!(false)));
+    Some(changes)
 }
 
 /// The keys of each read.

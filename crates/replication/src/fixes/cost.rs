@@ -6,10 +6,91 @@ use crate::measure::{Latency, Operations};
 use crate::primitives::ids::{NodeId, OpId, Place};
 use crate::primitives::ordered::Ordered;
 use crate::primitives::time::SimTime;
-use crate::scenario::{ProtocolKind, Scenario};
+use crate::protocol::write_wait::write_quorum;
+use crate::scenario::{Ack, ProtocolKind, Scenario};
 use crate::trace::{Action, Kind, MessageKind, Outcome, Record};
 
+use super::compare::more_fail;
 use super::trial::{Load, Price};
+
+/// What a fix makes clearly worse. Each pair is for writes and for reads.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ExtraCost {
+    /// Whether they now need every replica, so that one failure stops them.
+    pub needs_all: [bool; 2],
+    /// Whether a leaderless quorum is larger than a majority, so that it survives fewer failures.
+    exceeds_majority: bool,
+    /// How many more of them fail, in tenths of all.
+    pub failures: [u64; 2],
+    /// Whether that was measured around faults.
+    pub has_faults: bool,
+    /// How much longer they take.
+    pub latency_us: [Option<Latency>; 2],
+    /// The replica that has more work.
+    pub busier: Option<String>,
+}
+
+impl ExtraCost {
+    /// Each argument is without the fix, and with it.
+    pub fn of(scenarios: [&Scenario; 2], [before, after]: &[Price; 2]) -> Self {
+        let [needed, needs] = scenarios.map(|it| match (it.structure.kind, it.settings.ack) {
+            (ProtocolKind::Leaderless, _) => {
+                [write_quorum(it), it.settings.r].map(|count| count == it.structure.copies)
+            }
+            (_, Ack::SemiSync { .. }) => [false; 2],
+            (_, Ack::InSync { min, .. }) => [min == it.structure.nodes, false],
+            _ => [write_quorum(it) == it.structure.nodes, false],
+        });
+        let longer = |was: u64, is: u64| {
+            if is > was + was / 10 + 1_000 {
+                is - was
+            } else {
+                0
+            }
+        };
+        let slower = |(was, is): (Latency, Latency)| Latency {
+            p50: longer(was.p50, is.p50),
+            p99: longer(was.p99, is.p99),
+        };
+        let fixed = scenarios[1];
+        let loads = before.busiest.as_ref().zip(after.busiest.as_ref());
+        ExtraCost {
+            has_faults: super::workload::has_faults(scenarios[0]),
+            exceeds_majority: fixed.structure.kind == ProtocolKind::Leaderless
+                && write_quorum(fixed).max(fixed.settings.r) > fixed.structure.copies / 2 + 1,
+            needs_all: [0, 1].map(|kind| needs[kind] && !needed[kind]),
+            failures: [
+                [&before.writes, &after.writes],
+                [&before.reads, &after.reads],
+            ]
+            .map(more_fail),
+            latency_us: [
+                before.write_latency_us.zip(after.write_latency_us),
+                before.read_latency_us.zip(after.read_latency_us),
+            ]
+            .map(|both| both.map(slower)),
+            busier: loads
+                .filter(|(was, is)| is.percent() > was.percent() + 5)
+                .map(|(_, is)| is.node.clone()),
+        }
+    }
+
+    /// Lower is cheaper. Of a time, only its power of two counts, so that chance seldom decides an order.
+    pub(super) fn rank(&self) -> [u8; 4] {
+        let longer_us: u64 = self
+            .latency_us
+            .iter()
+            .flatten()
+            .map(|it| it.p50.max(it.p99))
+            .sum();
+        [
+            u8::from(self.needs_all.contains(&true)) + u8::from(self.exceeds_majority),
+            self.failures.iter().sum::<u64>() as u8,
+            (longer_us / 1000 + 1).ilog2() as u8,
+            self.busier.is_some().into(),
+        ]
+    }
+}
 
 /// The costs of any number of runs of one scenario.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

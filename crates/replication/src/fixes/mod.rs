@@ -4,8 +4,9 @@
 //! The changes are data, in `fixes.json`, and each promise declares which of them it suggests. They guarantee nothing:
 //! some do not help on some runs, and it is useful to see that. [`trial`] runs a scenario to its end, and [`compare`] says what a change did.
 //!
-//! One run proves little, because a change may keep the promise there by luck. A [`FixSearch`] tries each change
-//! on many runs, with other seeds, with its clients going on, and with other timings.
+//! One run proves little, because a change may keep the promise there by luck. So one judge puts each change through a list of trials:
+//! other seeds, clients that go on, and other timings. A [`FixSearch`], an [`Attempt`] at an exercise and the fix that the page
+//! offers all use it, each with its own budget.
 //!
 //! ```
 //! use replication::{fixes, promise::Promise, scenario::Scenario};
@@ -31,47 +32,49 @@ use text::tr;
 
 use crate::primitives::ids::OpId;
 use crate::primitives::time::SimTime;
-use crate::promise::{Promise, PromiseId};
+use crate::promise::{Causes, Promise, PromiseId};
 use crate::run::{self, Run};
 use crate::scenario::{ProtocolKind, Scenario, ScenarioError, Stream};
 use crate::trace::{self, Kind};
 
-mod answers;
+mod advice;
 mod applications;
 mod attempt;
-mod causes;
+mod availability;
 mod compare;
 mod computed;
 mod cost;
-mod hardships;
+mod cures;
+mod judge;
 mod one_read;
-mod overlap;
 mod pairs;
-mod retimed;
 mod sample;
 mod search;
 mod siblings;
 mod systems;
+mod task;
 mod timing;
 mod trial;
+pub(crate) mod trials;
 mod variants;
-mod verdict;
 mod workload;
 
-use causes::{Causes, RIGHT_CLOCKS};
-
 pub use crate::compat::fixes::*;
-pub use attempt::{Attempt, AttemptOutcome, Locks, Unsolved, differences, from_the_start, solve};
-pub use compare::{Comparison, FixEffect, compare, compare_for, failures, price_changes};
-pub use retimed::Retimed;
+pub use attempt::{
+    Attempt, AttemptOutcome, Locks, Refutation, Unsolved, differences, from_the_start, solve,
+};
+pub use compare::{Comparison, FixEffect, compare, compare_for, price_changes};
+pub use judge::{Finding, SEEDS, Seeds};
 pub use sample::{Sample, sample};
-pub use search::{Finding, FixSearch, Given, SEEDS, Seeds, Task, Tried};
+pub use search::{FixSearch, Tried};
 pub use siblings::SiblingPile;
 pub use systems::{InSystem, RealSystem, Support, has_unchecked_times};
+pub use task::{Task, TaskResult};
 pub use timing::Timing;
 pub use trial::{Load, Price, Standing, Trial, Truth, trial};
 pub use variants::{Variants, variant_to, variants};
-pub use verdict::Refutation;
+#[doc(hidden)]
+pub use {advice::first_advice, attempt::solve_with_flaw, cost::ExtraCost};
 
 /// A change that may keep a promise.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -117,14 +120,6 @@ impl Fix {
             .and_then(|entry| entry["kinds"].as_array().cloned())
             .unwrap_or_default()
     }
-
-    /// A name that it shares with the fixes that do the same kind of thing, such as waiting for more copies.
-    #[doc(hidden)]
-    pub fn family(&self) -> Option<String> {
-        let id = self.id.split('+').next()?;
-        let entry = entry_of(id)?;
-        Some(entry["family"].as_str().unwrap_or(id).to_owned())
-    }
 }
 
 /// The changes that theory suggests for a promise, the most likely first. Each makes sense for the protocol,
@@ -145,21 +140,18 @@ pub fn candidates_in(run: &dyn Run, promise: impl Into<PromiseId>) -> Vec<Fix> {
     offered(run.scenario(), promise.into(), Some(run))
 }
 
-/// As [`candidates_in`], with the causes of the violations. It makes the run only if that can add a change.
-fn candidates_under(scenario: &Arc<Scenario>, seed: u64, promise: PromiseId) -> (Vec<Fix>, Causes) {
+/// As [`candidates_in`]. It makes the run only if that can add a change.
+fn candidates_under(scenario: &Arc<Scenario>, seed: u64, promise: PromiseId) -> Vec<Fix> {
     let needs_run = matches!(promise, PromiseId::AtMostOnce | PromiseId::WritesResume)
         || one_read::is_possible(scenario)
         || workload::has_faults(scenario)
         || scenario.settings.stream == Stream::Statement;
     if !needs_run {
-        return (candidates_for(scenario, promise), Causes::NONE);
+        return candidates_for(scenario, promise);
     }
     let mut run = run::open(Arc::clone(scenario), seed);
     run.seek(SimTime(u64::MAX));
-    (
-        candidates_in(run.as_ref(), promise),
-        Causes::behind(run.as_ref(), promise),
-    )
+    candidates_in(run.as_ref(), promise)
 }
 
 fn offered(scenario: &Scenario, promise: PromiseId, run: Option<&dyn Run>) -> Vec<Fix> {
@@ -173,12 +165,10 @@ fn offered(scenario: &Scenario, promise: PromiseId, run: Option<&dyn Run>) -> Ve
     let known = known.unwrap_or_default();
     let mut results: Vec<Scenario> = Vec::new();
     let mut fixes = Vec::new();
-    let causes = run.map_or(Causes::NONE, |run| Causes::behind(run, promise));
-    for (id, why) in causes
-        .cures()
-        .chain(promise.fixes().iter().copied())
-        .chain([RIGHT_CLOCKS])
-    {
+    let causes = run.map_or(Causes::NONE, |run| {
+        Sample::of_run(run).root_causes(Some(promise))
+    });
+    for (id, why) in cures::suggestions(causes, promise.fixes()) {
         let entry = known.iter().find(|entry| entry["id"] == id);
         let Some(entry) = entry else { continue };
         let kinds = entry["kinds"].as_array().into_iter().flatten();

@@ -4,7 +4,7 @@ use serde_json::Value as Json;
 use text::language::uncapitalised;
 use text::tr;
 
-use super::search::Finding;
+use super::Finding;
 use super::{Fix, data};
 use crate::primitives::ordered::sort_by_key;
 

@@ -6,20 +6,22 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::answers::{Service, is_cut_short, serves};
-use super::causes::Causes;
+use super::availability::Availability;
 use super::cost::CostMeter;
 use super::trial::Price;
 use crate::measure::{Meter, Metered};
 use crate::primitives::time::SimTime;
-use crate::promise::{Promise, PromiseId, State};
-use crate::run::{self, Run};
-use crate::scenario::Scenario;
+use crate::promise::{Causes, Promise, PromiseId, State};
+use crate::run::{self, End, Run};
+use crate::scenario::{Does, Scenario};
 
 /// The size of a task, in events, roughly. A search can stop between two tasks.
 const TASK_EVENTS: u64 = 200_000;
 /// Every timing gets this many seeds before any gets more. A change that cures nothing usually fails under them.
 pub(super) const FIRST_SEEDS: u64 = 8;
+
+/// What a change has to prevent: the violations of a promise or, with `None`, stale reads.
+pub(super) type Harm = Option<PromiseId>;
 
 /// The results of a scenario under the first seeds, from 0 on. It needs only a few bytes for each seed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,12 +30,10 @@ pub struct Sample {
     seeds: Vec<(u32, u32)>,
     /// For each promise that a seed breaks: the seed, the number of the promise, and the causes.
     causes: Vec<(u32, u8, Causes)>,
-    /// What works at the end of one of the first runs.
-    service: Service,
+    /// What works in the first runs.
+    pub(super) availability: Availability,
     /// Whether the time of some run was up before a client had taken all its steps.
-    is_cut_short: bool,
-    /// For writes and for reads: whether some run [served](serves) them. Noted only if the scenario has a goal.
-    served: [bool; 2],
+    pub(super) is_cut_short: bool,
     /// The seeds with stale reads, and the number of stale reads. Counted only if the scenario's goal is
     /// about them.
     stale: Vec<(u32, u32)>,
@@ -54,6 +54,12 @@ pub fn sample(scenario: &Arc<Scenario>, seeds: Range<u64>) -> Sample {
 }
 
 impl Sample {
+    pub(super) fn of_run(run: &dyn Run) -> Sample {
+        let mut sample = Sample::default();
+        sample.add(run);
+        sample
+    }
+
     /// Adds the run of the next seed. It must have been run to its end.
     pub fn add(&mut self, run: &dyn Run) {
         let (mut tested, mut broken) = (0, 0);
@@ -64,10 +70,14 @@ impl Sample {
             tested |= u32::from(is_broken || is_tested) << promise.number();
             broken |= u32::from(is_broken) << promise.number();
             if is_broken {
+                let violations = run
+                    .all_violations()
+                    .iter()
+                    .filter(|it| it.promise == promise);
                 self.causes.push((
                     self.seeds.len() as u32,
                     promise.number() as u8,
-                    Causes::in_run(run, promise),
+                    violations.fold(Causes::NONE, |all, it| all.and(it.causes)),
                 ));
             }
         }
@@ -81,21 +91,21 @@ impl Sample {
                 self.stale.push((self.seeds.len() as u32, stale));
             }
         }
-        if goal.is_some() {
-            self.note_served(serves(run.records()));
-        }
         self.seeds.push((tested, broken));
-        self.is_cut_short |= is_cut_short(run);
+        let has_steps = |client: u8| {
+            matches!(
+                run.scenario().clients[usize::from(client)].does,
+                Does::Steps(_)
+            )
+        };
+        self.is_cut_short |= matches!(run.ended(), Some((End::Time, _)))
+            && run.unfinished_clients().iter().any(|it| has_steps(it.0));
         self.events += run.records().len() as u64;
 
         self.cost.add(run.records(), run.scenario());
         if run.seed() < FIRST_SEEDS {
-            self.service = self.service.or(Service::at_end(run));
+            self.availability.add(run);
         }
-    }
-
-    fn note_served(&mut self, [writes, reads]: [bool; 2]) {
-        self.served = [self.served[0] || writes, self.served[1] || reads];
     }
 
     /// Adds the results of the seeds that follow.
@@ -108,9 +118,8 @@ impl Sample {
         let causes = following.causes.into_iter();
         self.causes
             .extend(causes.map(|(seed, promise, causes)| (before + seed, promise, causes)));
-        self.service = self.service.or(following.service);
+        self.availability.append(&following.availability);
         self.is_cut_short |= following.is_cut_short;
-        self.note_served(following.served);
         self.events += following.events;
         self.cost.append(following.cost);
     }
@@ -161,45 +170,43 @@ impl Sample {
         (reads, self.stale.first().map(|(seed, _)| u64::from(*seed)))
     }
 
-    /// The seeds that break a promise, each with the causes.
-    pub(super) fn violations(&self, promise: PromiseId) -> impl Iterator<Item = (u64, Causes)> {
-        let all = self
+    /// The seeds with a harm, each with the causes.
+    pub(super) fn violations(&self, harm: Harm) -> impl Iterator<Item = (u64, Causes)> {
+        let broken = self
             .causes
             .iter()
-            .filter(move |it| usize::from(it.1) == promise.number());
-        all.map(|(seed, _, causes)| (u64::from(*seed), *causes))
+            .filter(move |it| Some(it.1.into()) == harm.map(PromiseId::number));
+        let stale = self.stale.iter().filter(move |_| harm.is_none());
+        broken
+            .map(|it| (it.0.into(), it.2))
+            .chain(stale.map(|it| (it.0.into(), Causes::LAG)))
     }
 
-    /// The causes that break a promise under any seed.
-    pub(super) fn causes(&self, promise: PromiseId) -> Causes {
-        self.violations(promise)
+    /// The causes of a harm under any seed.
+    pub(super) fn causes(&self, harm: Harm) -> Causes {
+        self.violations(harm)
             .fold(Causes::NONE, |all, (_, causes)| all.and(causes))
     }
 
-    pub(super) fn service(&self) -> Service {
-        self.service
+    /// The same, and also why the write was lost, if a read misses it after a failover.
+    pub(super) fn root_causes(&self, harm: Harm) -> Causes {
+        match self.causes(harm) {
+            own if own.intersects(Causes::FAILOVER) => {
+                own.and(self.causes(Some(PromiseId::NoAckedWriteLost)))
+            }
+            own => own,
+        }
     }
 
-    /// Whether the time of some run was up before a client had taken all its steps.
-    pub(super) fn is_cut_short(&self) -> bool {
-        self.is_cut_short
-    }
-
-    /// For writes and for reads: whether some run [served](serves) them.
-    pub(super) fn served(&self) -> [bool; 2] {
-        self.served
-    }
-
-    /// How many seeds the next task should have, going by the runs so far.
-    pub(super) fn next_seeds(&self) -> u64 {
-        let tried = self.len() as u64;
-        (TASK_EVENTS * tried / self.events.max(1)).clamp(1, (3 * tried).max(1))
-    }
-
-    /// How many seeds the next task should have, if all runs together may have this many events.
-    pub(super) fn seeds_within(&self, events: u64) -> u64 {
-        let left = events.saturating_sub(self.events).min(TASK_EVENTS);
-        left * self.len() as u64 / self.events.max(1)
+    /// How many seeds the next task should have, if there may be this many seeds and events in all. The first tasks are small,
+    /// so that a change that soon fails costs little.
+    pub(super) fn next_seeds(&self, seeds: u64, events: u64) -> u64 {
+        let (tried, left) = (
+            self.len() as u64,
+            events.saturating_sub(self.events).min(TASK_EVENTS),
+        );
+        let at_once = (left * tried / self.events.max(1)).clamp(1, (3 * tried).max(1));
+        at_once.min(seeds.saturating_sub(tried)).min(left)
     }
 
     /// What all runs cost together.

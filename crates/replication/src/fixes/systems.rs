@@ -6,9 +6,10 @@
 //! |---|---|
 //! | a text | its setting. `filled_in` lists the numbers that can stand in it |
 //! | `{"application": "how"}` | the application does it |
+//! | `{"add_on": "how"}` | it takes another tool or another kind of cluster |
 //! | `false` | it can't do that |
 //! | `null` | we don't know |
-//! | none | as in the system that it is `like`. Otherwise the application does it if only clients change |
+//! | none | as in the system that it is `like`. Otherwise the application does it if only clients change, or if the fix is `in_any_system` |
 //!
 //! If a system can wait for its followers only in one way, `waits` has the settings that say how. If a setting does less than
 //! the fix, `only_for` lists the promises that it keeps. If several fixes fail only one promise, `not_for` lists them
@@ -21,7 +22,7 @@ use serde_json::Value as Json;
 use text::language::{joined, sentences, tr_with};
 use text::{msg, tr};
 
-use super::{Fix, TIME_LIMIT};
+use super::{Fix, TIME_LIMIT, entry_of};
 use crate::primitives::time::SimTime;
 use crate::promise::PromiseId;
 use crate::scenario::measured::server_of;
@@ -72,6 +73,16 @@ pub enum Support {
     Lacking,
 }
 
+/// How easily a system's users can make a fix, the easiest first.
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+pub(super) enum Effort {
+    Setting,
+    Application,
+    AddOn,
+    Unknown,
+    Impossible,
+}
+
 impl RealSystem {
     /// The system of a scenario, by its settings at the end of its script.
     pub fn of(scenario: &Scenario) -> Self {
@@ -100,6 +111,32 @@ impl RealSystem {
     /// Whether the settings are those of no real system.
     pub(super) fn is_unknown(&self) -> bool {
         self.entries.is_empty()
+    }
+
+    pub(super) fn has_setting(&self, id: &str) -> bool {
+        self.entries.iter().any(|it| it["fixes"][id].is_string())
+    }
+
+    /// Without a real system, every fix is a setting.
+    pub(super) fn effort(&self, fix: &Fix) -> Effort {
+        let in_one = |entry: &Json| match self.in_system(entry, fix).map(|it| it.support) {
+            None => Effort::Unknown,
+            Some(Support::Lacking) => Effort::Impossible,
+            _ if fix
+                .id
+                .split('+')
+                .any(|id| entry["fixes"][id]["add_on"].is_string()) =>
+            {
+                Effort::AddOn
+            }
+            Some(Support::Application) => Effort::Application,
+            Some(Support::Setting) => Effort::Setting,
+        };
+        self.entries
+            .iter()
+            .map(in_one)
+            .min_by_key(|it| *it as u8)
+            .unwrap_or(Effort::Setting)
     }
 
     /// The preset that a scenario's file names, if it does.
@@ -305,28 +342,29 @@ fn cell<'a>(system: &'a Json, id: &str, whole: &Fix) -> Option<(Support, Option<
     match system["fixes"].get(id) {
         Some(Json::String(how)) => Some((Support::Setting, Some(how))),
         Some(Json::Bool(false)) => Some((Support::Lacking, None)),
+        Some(other) if let Some(how) = other["add_on"].as_str() => {
+            Some((Support::Setting, Some(how)))
+        }
         Some(other) => Some((Support::Application, Some(other["application"].as_str()?))),
-        None => changes_only_clients(id, whole).then_some((Support::Application, None)),
+        None => needs_no_setting(id, whole).then_some((Support::Application, None)),
     }
 }
 
-/// Whether a fix only changes what clients do, and where they send it.
-pub(super) fn changes_only_clients(id: &str, whole: &Fix) -> bool {
-    let is_of_clients = |pointer: &String| {
-        let mut parts = ["/clients", "/script", "/reads", "/writes", TIME_LIMIT].into_iter();
-        parts.any(|part| pointer.starts_with(part)) && pointer != "/reads/leader"
-    };
-    let mut places = whole.changes.iter().map(|(pointer, _)| pointer);
-    if id == whole.id {
-        return places.all(is_of_clients);
-    }
+/// Whether the users of any system can make the fix with this id, which is `whole` or one half of it.
+fn needs_no_setting(id: &str, whole: &Fix) -> bool {
+    let entry = entry_of(id).unwrap_or_default();
     // A pair does not say which change is whose. If this half has no changes in the data, the pair's all count.
-    let data = super::data();
-    let mut all = data["fixes"].as_array().into_iter().flatten();
-    match all.find(|fix| fix["id"] == id).map(|fix| &fix["changes"]) {
-        Some(Json::Object(changes)) => changes.keys().all(is_of_clients),
-        _ => places.all(is_of_clients),
-    }
+    entry["in_any_system"] == true
+        || match &entry["changes"] {
+            Json::Object(changes) => changes.keys().all(|it| is_of_clients(it)),
+            _ => whole.changes.iter().all(|it| is_of_clients(&it.0)),
+        }
+}
+
+/// Whether the value at a JSON pointer only decides what clients do, and where they send it.
+pub(super) fn is_of_clients(pointer: &str) -> bool {
+    let mut parts = ["/clients", "/script", "/reads", "/writes", TIME_LIMIT].into_iter();
+    parts.any(|part| pointer.starts_with(part)) && pointer != "/reads/leader"
 }
 
 /// Whether a scenario's times and outages rest on a preset that was never compared with a real server. An earlier edition of
@@ -472,7 +510,9 @@ mod tests {
             }
             for (id, cell) in system["fixes"].as_object().unwrap() {
                 assert!(fixes.iter().any(|fix| fix["id"] == *id), "{id}");
-                let is_text = cell.is_string() || cell["application"].is_string();
+                let is_text = cell.is_string()
+                    || cell["application"].is_string()
+                    || cell["add_on"].is_string();
                 assert!(is_text || cell.is_null() || *cell == false, "{id}");
             }
         }

@@ -9,8 +9,10 @@ use serde_json::{Value as Json, json};
 use text::language::joined;
 use text::tr;
 
+use super::computed::has_unplanned_promotion;
 use super::workload::{Workload, fault_times_us, has_faults};
 use crate::primitives::delay::Delay;
+use crate::primitives::ids::NodeId;
 use crate::primitives::time::SimTime;
 use crate::scenario::{
     Ack, AckWhen, ClientOperation, Does, ProtocolKind, ReadPolicy, Scenario, limits,
@@ -38,7 +40,7 @@ pub struct Timing {
 }
 
 /// When things happen. A factor is in halves: 1 is half as long, and 4 is twice as long.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Pace {
     AsWritten,
     /// The waits of clients change by this factor.
@@ -57,137 +59,131 @@ enum Pace {
     BeyondWindow {
         window_us: u64,
     },
-    /// Delays vary.
+    /// One replica gets its writes this much later, and the script leaves the others time to acknowledge them.
+    SlowReplica {
+        node: NodeId,
+        by_us: u64,
+    },
+    /// Constant delays vary.
     Jitter,
+    /// The square of the jitter. The delays can be the same as before, but the rare ones come often.
+    MoreJitter,
+}
+
+/// What a violation in a trial says about a fix.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Scope {
+    /// The trial only retells the story, so any violation counts against the fix.
+    Story,
+    /// It can add other causes. A violation counts if it has a cause of the incident, and is a remark otherwise.
+    Incident,
+    /// It is harder than the incident. A violation is a remark.
+    Beyond,
 }
 
 impl Timing {
-    /// The story's own times.
-    const AS_WRITTEN: Timing = Timing {
-        pace: Pace::AsWritten,
-        client_timeout_ms: None,
-        had_managers: None,
-        workload: None,
-    };
-
-    /// The other times at which things could happen in `changed`, which is `story` with a fix.
-    pub(super) fn paces(story: &Scenario, changed: &Scenario) -> Vec<Timing> {
-        let has_times = changed.script.iter().any(|entry| entry.at.0 > 0);
-        let mut paces = Vec::new();
-
+    /// The trials of `changed`, which is `story` with a fix. The first has the story's own times. The second lets the clients go
+    /// on, and shows what the fix costs.
+    pub(super) fn trials(story: &Scenario, changed: &Scenario) -> Vec<(Timing, Scope)> {
+        // No manager is spared only because the story does not know it.
+        let had_managers = Some(story.structure.managers)
+            .filter(|had| (1..changed.structure.managers).contains(had));
+        let mut all = Vec::new();
+        let mut add = |pace, workload, scope| {
+            all.push((
+                Timing {
+                    pace,
+                    client_timeout_ms: None,
+                    had_managers,
+                    workload,
+                },
+                scope,
+            ))
+        };
+        let (has_faults, slow_apply) = (has_faults(story), Pace::slow_apply(changed));
+        add(Pace::AsWritten, None, Scope::Story);
+        if has_faults {
+            add(Pace::AsWritten, Some(Workload::Writes), Scope::Incident);
+        }
+        add(Pace::AsWritten, Some(Workload::Reads), Scope::Incident);
+        for fault in 0..fault_times_us(story).len().min(SINGLE_WRITES_MAX) {
+            add(
+                Pace::AsWritten,
+                Some(Workload::OneWrite(fault)),
+                Scope::Incident,
+            );
+        }
+        // A timeout may only outlast the story's faults. If the story has it too, it is no flaw of the fix.
+        let [before_us, after_us] =
+            [story, changed].map(|it| [waits_for_followers_us(it), it.settings.failure_timeout_us]);
+        let raised_us = (0..2)
+            .filter(|it| after_us[*it] > before_us[*it])
+            .map(|it| after_us[it])
+            .max();
+        let (timeout_us, scope) =
+            raised_us.map_or((after_us[0], Scope::Beyond), |us| (us, Scope::Incident));
+        if has_faults && timeout_us > 0 {
+            add(
+                Pace::LongFaults {
+                    by_us: 4 * timeout_us,
+                },
+                Some(Workload::Writes),
+                scope,
+            );
+        }
+        if jitter(changed) > Some(1.0) {
+            add(Pace::MoreJitter, None, Scope::Beyond);
+        }
+        let has_times =
+            changed.script.iter().any(|entry| entry.at.0 > 0) || !changed.deliveries.is_empty();
         for halves in [1, 4] {
-            paces.push(Pace::Clients(halves));
-            if has_times || !changed.deliveries.is_empty() {
-                paces.push(Pace::Story(halves));
+            add(Pace::Clients(halves), None, Scope::Story);
+            if has_times {
+                add(Pace::Story(halves), None, Scope::Story);
             }
         }
-        paces.extend(Pace::slow_apply(changed));
-        paces.extend(lacks_jitter(changed).then_some(Pace::Jitter));
-        let first = Timing::as_written(story, changed);
-        let timing = |pace| Timing { pace, ..first };
-        paces.into_iter().map(timing).collect()
-    }
-
-    /// The timings in which the clients of `changed` go on. The first one is that of its price.
-    pub(super) fn continued(story: &Scenario, changed: &Scenario) -> Vec<Timing> {
-        let with = |workload, pace| Timing {
-            pace,
-            workload: Some(workload),
-            ..Timing::as_written(story, changed)
+        if let Some(pace) = slow_apply {
+            add(pace, None, Scope::Incident);
+        }
+        // After a fault, an operator would hardly promote the slow follower. The story names one only because it has to.
+        let scope = if has_unplanned_promotion(story) {
+            Scope::Beyond
+        } else {
+            Scope::Incident
         };
-        let mut all = vec![with(Workload::Reads, Pace::AsWritten)];
-        if has_faults(story) {
-            all.insert(0, with(Workload::Writes, Pace::AsWritten));
-            let faults = 0..fault_times_us(story).len().min(SINGLE_WRITES_MAX);
-            all.extend(faults.map(|fault| with(Workload::OneWrite(fault), Pace::AsWritten)));
-            // A longer timeout may only outlast the story's faults.
-            let [before_us, after_us] = [story, changed]
-                .map(|it| [waits_for_followers_us(it), it.settings.failure_timeout_us]);
-            let raised_us = (0..2)
-                .filter(|it| after_us[*it] > before_us[*it])
-                .map(|it| after_us[it])
-                .max();
-            all.extend(
-                raised_us.map(|us| with(Workload::Writes, Pace::LongFaults { by_us: 4 * us })),
-            );
+        for pace in Pace::slow_replicas(changed) {
+            add(pace, has_faults.then_some(Workload::Reads), scope);
+        }
+        let mut varied = Pace::AsWritten;
+        if jitter(changed) == Some(1.0) {
+            varied = Pace::Jitter;
+            add(varied, None, Scope::Story);
+        }
+        if let ReadPolicy::LeaderAfterWrite { window_us } = changed.settings.reads {
+            add(Pace::BeyondWindow { window_us }, None, Scope::Beyond);
+        }
+        if has_faults {
+            for (trips, pace) in [(0, slow_apply.unwrap_or(varied)), (1, varied), (3, varied)] {
+                add(pace, Some(Workload::Bursts(trips)), Scope::Beyond);
+            }
         }
         all
     }
 
-    /// The timings that look for what a cure leaves open.
-    pub(super) fn busy(story: &Scenario, changed: &Scenario) -> Vec<Timing> {
-        let pace = if lacks_jitter(changed) {
-            Pace::Jitter
-        } else {
-            Pace::AsWritten
-        };
-        let slow = Pace::slow_apply(changed).unwrap_or(pace);
-        let with = |(trips, pace)| Timing {
-            pace,
-            workload: Some(Workload::Bursts(trips)),
-            ..Timing::as_written(story, changed)
-        };
-        Vec::from_iter(
-            [(0, slow), (1, pace), (3, pace)]
-                .into_iter()
-                .filter(|_| has_faults(story))
-                .map(with),
-        )
+    /// The `jitter` that it gives a scenario, if it raises that.
+    pub(super) fn more_jitter(self, scenario: &Scenario) -> Option<f64> {
+        let own = jitter(scenario).filter(|_| self.pace == Pace::MoreJitter)?;
+        Some((own * own).min(*limits::JITTER.end()))
     }
 
-    /// The story's own times for `changed`, in which no manager is spared because the story does not know it.
-    pub(super) fn as_written(story: &Scenario, changed: &Scenario) -> Timing {
-        let had = story.structure.managers;
-        let has_more = (1..changed.structure.managers).contains(&had);
-        Timing {
-            had_managers: has_more.then_some(had),
-            ..Timing::AS_WRITTEN
-        }
-    }
-
-    /// The timings in which a solution of an exercise has to work. Unlike a fix, it is not made for the story's lag. So
-    /// each of its own time limits is passed.
-    pub(super) fn in_general(solution: &Scenario) -> Vec<Timing> {
-        let mut timings = Timing::paces(solution, solution);
-        if let ReadPolicy::LeaderAfterWrite { window_us } = solution.settings.reads {
-            timings.push(Timing::at(Pace::BeyondWindow { window_us }));
-        }
-        let by_us = 4 * waits_for_followers_us(solution);
-        let pace = match by_us > 0 && script_times(solution).len() > 1 {
-            true => Pace::LongFaults { by_us },
-            false => Pace::AsWritten,
-        };
-        timings.extend(Timing::at(pace).patient(solution).pop());
-        timings
-    }
-
-    /// The same timing, but so long that it also passes the time limits of another solution.
-    pub(super) fn passing(self, other: &Scenario) -> Timing {
-        let is_alike = |it: &Timing| {
-            matches!(
-                (it.pace, self.pace),
-                (Pace::BeyondWindow { .. }, Pace::BeyondWindow { .. })
-                    | (Pace::LongFaults { .. }, Pace::LongFaults { .. })
-            )
-        };
-        let alike = Timing::in_general(other).into_iter().find(is_alike);
-        alike.filter(|it| it.pace > self.pace).unwrap_or(self)
-    }
-
-    /// Whether it can break a promise in ways that are no part of the story. Other waits or delays can't.
-    pub(super) fn adds_causes(self) -> bool {
-        self.workload.is_some() || matches!(self.pace, Pace::SlowApply { .. })
-    }
-
-    pub(super) fn has_long_faults(self) -> bool {
-        matches!(self.pace, Pace::LongFaults { .. })
-    }
-
-    fn at(pace: Pace) -> Timing {
-        Timing {
-            pace,
-            ..Timing::AS_WRITTEN
-        }
+    /// Whether clients that give up could hide a violation in it.
+    pub(super) fn may_need_patience(self) -> bool {
+        self.client_timeout_ms.is_none()
+            && match self.pace {
+                Pace::LongFaults { .. } => true,
+                Pace::SlowReplica { .. } | Pace::MoreJitter => false,
+                _ => self.workload.is_none(),
+            }
     }
 
     /// The same timing with patient clients. If the leader waits for its followers even longer than they do, or a failover
@@ -232,10 +228,15 @@ impl Timing {
         let mut later_us = self.pace.move_clients(scenario, &mut changes);
         match self.pace {
             Pace::Story(halves) => {
-                move_script(scenario, halves, &mut changes);
-                let last_us = scenario.script.last().map_or(0, |entry| entry.at.0);
-                later_us = later_us.max((last_us * halves / 2).saturating_sub(last_us));
+                later_us = later_us.max(move_script(scenario, halves, &mut changes))
             }
+            Pace::SlowReplica { node, by_us } => {
+                later_us += slow_replica(scenario, node, by_us, &mut changes)
+            }
+            Pace::MoreJitter => changes.push((
+                "/network/jitter".to_owned(),
+                json!(self.more_jitter(scenario)),
+            )),
             Pace::LongFaults { by_us } => later_us = spread_script(scenario, by_us, &mut changes),
             Pace::SlowApply { us } => later_us += slow_apply(scenario, us, &mut changes),
             Pace::BeyondWindow { window_us } => {
@@ -283,6 +284,23 @@ impl Pace {
             .then_some(Pace::SlowApply { us })
     }
 
+    /// Each follower in turn or, without a leader, each replica. None is so slow that a timeout fires.
+    fn slow_replicas(scenario: &Scenario) -> impl Iterator<Item = Pace> {
+        let (settings, structure) = (&scenario.settings, &scenario.structure);
+        let mut limit_us = settings.client_timeout_us.min(settings.failure_timeout_us);
+        if let ReadPolicy::LeaderAfterWrite { window_us } = settings.reads {
+            limit_us = limit_us.min(window_us);
+        }
+        let leaders = usize::from(structure.kind == ProtocolKind::SingleLeader);
+        structure
+            .replicas()
+            .skip(leaders)
+            .map(move |node| Pace::SlowReplica {
+                node,
+                by_us: limit_us / 8,
+            })
+    }
+
     /// Adds the changes of the clients. Returns how much later the last of them is done, at most.
     fn move_clients(self, scenario: &Scenario, changes: &mut Vec<(String, Json)>) -> u64 {
         let mut later_us = 0;
@@ -307,6 +325,7 @@ impl Pace {
                 let is_read = matches!(step.act.deed, ClientOperation::Read(_));
                 let wait_us = match self {
                     Pace::Clients(halves) | Pace::Story(halves) => step.wait_us * halves / 2,
+                    Pace::SlowReplica { .. } if has_faults(scenario) => 2 * step.wait_us,
                     Pace::BeyondWindow { window_us } if is_read && follows_write => window_us,
                     _ => step.wait_us,
                 };
@@ -326,8 +345,48 @@ impl Pace {
     }
 }
 
-fn lacks_jitter(scenario: &Scenario) -> bool {
-    matches!(scenario.settings.network.replication, Delay::LogNormal { p99_over_p50, .. } if p99_over_p50 <= 1.0)
+fn jitter(scenario: &Scenario) -> Option<f64> {
+    match scenario.settings.network.replication {
+        Delay::LogNormal { p99_over_p50, .. } => Some(p99_over_p50),
+        _ => None,
+    }
+}
+
+/// Adds the changes that slow down the links of one replica to the others. The story no longer holds back what those get.
+/// Returns how much later it ends.
+fn slow_replica(
+    scenario: &Scenario,
+    node: NodeId,
+    by_us: u64,
+    changes: &mut Vec<(String, Json)>,
+) -> u64 {
+    let name = scenario.names.node(node);
+    let others = Vec::from_iter(
+        scenario
+            .structure
+            .replicas()
+            .filter(|it| *it != node)
+            .map(|it| scenario.names.node(it)),
+    );
+    let entry = json!({ "at_ms": 0, "slow": name, "from": others, "by_ms": by_us / 1000 });
+    let script = scenario.document["script"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .cloned();
+    changes.push(("/script".to_owned(), script.chain([entry]).collect()));
+    let later_us = move_script(scenario, 4, changes) + 4 * by_us;
+    let mut pinned = scenario.document["deliveries"]
+        .as_array()
+        .cloned()
+        .unwrap_or_default();
+    pinned.retain(|it| it["to"] == name && it["lost"] == true);
+    // A slow link delays all logs alike. Here the other logs can also overtake the first write.
+    if scenario.structure.partitions > 1 && pinned.is_empty() {
+        pinned.extend(others.iter().map(|from| json!({ "message": "append", "from": from, "to": name, "at_us": scenario.settings.client_timeout_us / 2 })));
+    }
+    changes.push(("/deliveries".to_owned(), pinned.into()));
+    later_us
 }
 
 /// After how long a leader goes on without a follower; 0 if it has no such timer.
@@ -402,8 +461,8 @@ fn spread_script(scenario: &Scenario, by_us: u64, changes: &mut Vec<(String, Jso
     later_us
 }
 
-/// Adds the changes of all times in the script and the deliveries.
-fn move_script(scenario: &Scenario, halves: u64, changes: &mut Vec<(String, Json)>) {
+/// Adds the changes of all times in the script and the deliveries. Returns how much later the script ends.
+fn move_script(scenario: &Scenario, halves: u64, changes: &mut Vec<(String, Json)>) -> u64 {
     for list in ["script", "deliveries"] {
         let entries = scenario.document[list].as_array().into_iter().flatten();
         for (place, entry) in entries.enumerate() {
@@ -420,14 +479,15 @@ fn move_script(scenario: &Scenario, halves: u64, changes: &mut Vec<(String, Json
             }
         }
     }
+    let last_us = scenario.script.last().map_or(0, |entry| entry.at.0);
+    (last_us * halves / 2).saturating_sub(last_us)
 }
 
 impl fmt::Display for Timing {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let times = |halves: u64| match halves {
             1 => tr!(context: "… as long", "half").to_owned(),
-            4 => tr!(context: "… as long", "twice").to_owned(),
-            _ => tr!(context: "… as long", "{factor} times", factor = halves / 2),
+            _ => tr!(context: "… as long", "twice").to_owned(),
         };
         let pace = match self.pace {
             Pace::AsWritten => None,
@@ -450,6 +510,10 @@ impl fmt::Display for Timing {
                 "followers are more than {ms} ms behind",
                 ms = window_us / 1000
             )),
+            Pace::SlowReplica { .. } => {
+                Some(tr!("one replica is slower than the others").to_owned())
+            }
+            Pace::MoreJitter => Some(tr!("delays vary more").to_owned()),
             Pace::Jitter => Some(tr!("delays vary").to_owned()),
         };
         let patience = self

@@ -63,7 +63,9 @@ impl Workload {
                 continue;
             }
             let begin_us = match self {
-                Workload::Bursts(trips) => fault_us.saturating_sub(trips * round_trip_us(scenario)),
+                Workload::Bursts(trips) => {
+                    fault_us.saturating_sub(trips * scenario.client_round_trip_us())
+                }
                 _ => fault_us,
             };
             script.add_round(begin_us + 1000, Route::Known, true);
@@ -370,9 +372,4 @@ fn settling_time_us(scenario: &Scenario) -> u64 {
     let failover_us =
         settle_us(settings, &scenario.structure, 0) + lease_us + waits_for_followers_us(scenario);
     window_us.max(failover_us * u64::from(has_faults(scenario))) + 2 * settings.client_timeout_us
-}
-
-/// The time of a request and its answer, if nothing waits.
-pub(super) fn round_trip_us(scenario: &Scenario) -> u64 {
-    2 * scenario.settings.network.client.seldom_more_us() + 1000
 }

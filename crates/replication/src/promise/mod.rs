@@ -33,6 +33,7 @@ mod watch;
 
 pub use counted::LostWrite;
 pub use declaration::{GlossaryEntry, SearchNeeds, SearchRequest, single_runs_only};
+pub(crate) use explain::diagnosis::Causes;
 pub use explain::evidence::{Case, Index};
 pub use monitors::linearizable::{Judgement, linearizable};
 #[doc(hidden)]
@@ -91,6 +92,7 @@ pub struct AnyViolation {
     /// The writes that it harms: the one that was lost, dropped or missed by its own writer, or both tries of one that was done
     /// twice. Empty for the other promises.
     pub writes: Vec<WriteId>,
+    pub(crate) causes: Causes,
 }
 
 impl AnyViolation {
@@ -115,6 +117,7 @@ impl From<Violation> for AnyViolation {
             title: violation.title,
             sentence: violation.sentence,
             writes: Vec::new(),
+            causes: Causes::NONE,
         }
     }
 }

@@ -10,6 +10,7 @@ use crate::primitives::in_place::clone_in_place;
 use crate::primitives::promise_id::with_promises;
 use crate::promise::counted::{Count, Counted, LostWrite, Promises};
 use crate::promise::declaration::Declared;
+use crate::promise::explain::diagnosis::diagnose;
 use crate::promise::explain::evidence::{Case, Index};
 use crate::promise::{
     AnyViolation, Monitor, Promise, PromiseId, State, Verdict, Violation, monitors,
@@ -401,10 +402,12 @@ impl<M: Declared> Watched<M> {
             if broken.len() < kept.details_max as usize
                 || kept.details_max > 0 && broken.last().map(second) != Some(second(&seq))
             {
-                kept.keep(AnyViolation {
+                let mut violation = AnyViolation {
                     writes: M::writes(&finding),
                     ..self.monitor.explain(&finding, case).into()
-                });
+                };
+                diagnose(&mut violation, case);
+                kept.keep(violation);
             }
             self.history.broken.push(seq);
         }

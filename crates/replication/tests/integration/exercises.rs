@@ -111,7 +111,9 @@ fn further_runs_find_what_the_first_ones_miss() {
 
 #[test]
 fn more_jitter_finds_a_rare_failure_but_counts_only_if_the_answer_survives_it() {
-    let lucky = attempt(&reading_after(1_200, json!({ "/reads/policy": "leader" })));
+    let lowest = reading_after(1_200, json!({ "/reads/policy": "leader" }))
+        .with("/goal/least", json!(["/clients/0/does/2/wait_ms"]));
+    let lucky = attempt(&Arc::new(lowest.expect("valid")));
     let why = lucky.refutation();
     assert!(
         matches!(why, Some(Refutation::MoreJitter { .. })),
@@ -310,10 +312,26 @@ fn without_an_answer_a_rare_failure_counts_if_other_settings_survive_it() {
     let lucky = reading_after(1_200, json!({}));
     let why = attempt(&lucky).refutation();
     assert!(
-        matches!(why, Some(Refutation::MoreJitter { .. })),
+        matches!(why, Some(Refutation::OtherTiming { .. })),
         "{why:?}"
     );
     let no_better = lucky.with("/knobs", json!(["/protocol/ack/unclean"]));
     let no_better = Arc::new(no_better.expect("valid"));
-    assert_eq!(attempt(&no_better).outcome(), Some(AttemptOutcome::Reached));
+    let best = attempt(&no_better);
+    assert_eq!(
+        (best.outcome(), best.flaw()),
+        (Some(AttemptOutcome::Reached), why)
+    );
+}
+
+#[test]
+fn a_read_that_passes_by_an_isolated_primary_solves_nothing() {
+    let exercise = changed(include_str!("../exercises/isolated-primary.json"), &[]);
+    let solution = solve(&exercise).expect("writes can wait for a follower");
+    assert!(
+        solution
+            .iter()
+            .any(|(pointer, _)| pointer == "/protocol/ack/mode"),
+        "{solution:?}"
+    );
 }

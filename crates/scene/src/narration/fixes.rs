@@ -1,9 +1,9 @@
 //! Possible fixes for a broken promise: a row for each change that was tried, with its effect and its cost.
 //!
-//! Every row comes from real runs. Changes that keep the promise under other seeds and timings too come first, the
-//! cheapest at the top. Changes that helped only by luck come later, and say so. The page and the command show these rows.
+//! Every row comes from real runs. The advice comes first.
+//! Changes that helped only by luck come later, and say so. The page and the command show these rows.
 
-use replication::fixes::{Finding, FixSearch, Price, Standing, Tried, compare_for, failures};
+use replication::fixes::{ExtraCost, Finding, FixSearch, Price, Standing, Tried, compare_for};
 use replication::measure::Latency;
 use replication::promise::Promise;
 use text::language::{capital, name, sentences, tr_in};
@@ -19,8 +19,10 @@ pub struct FixRow {
     pub number: usize,
     /// The overall result, in a word.
     pub finding: Finding,
-    /// Whether no write is "done" with it after the story.
-    pub fails_every_write: bool,
+    /// Whether it is part of the short answer.
+    pub is_advised: bool,
+    /// "Safe, but writes wait while B is down."; empty unless it stops writes.
+    pub outage: String,
     /// A mark for the result.
     pub mark: &'static str,
     /// The name of the change.
@@ -52,13 +54,6 @@ pub struct FixRow {
     pub truth: Vec<String>,
 }
 
-impl FixRow {
-    /// Whether it holds, exists in the scenario's real system, and lets a write through.
-    pub fn is_advised(&self) -> bool {
-        self.finding == Finding::Holds && self.not_in.is_empty() && !self.fails_every_write
-    }
-}
-
 /// One measurement of two runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BeforeAfter {
@@ -72,15 +67,22 @@ pub struct BeforeAfter {
 
 /// A row for each change that has been tried, in the order of the search.
 pub fn fix_rows(search: &FixSearch) -> Vec<FixRow> {
-    let tried = search.tried().into_iter();
-    tried.filter_map(|tried| row(search, tried)).collect()
+    let (tried, advice) = (search.tried().into_iter(), search.advice());
+    tried
+        .filter_map(|tried| row(search, advice.contains(&tried.number), tried))
+        .collect()
 }
 
-fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
+fn row(search: &FixSearch, is_advised: bool, tried: Tried) -> Option<FixRow> {
     let (promise, finding) = (search.promise_id(), tried.finding);
     let comparison = compare_for(search.before()?, tried.after, promise);
     let standing = tried.after.standing(promise);
+    let outage = search
+        .outage(tried.number)
+        .map(|it| capital(&full_stop(&it)))
+        .unwrap_or_default();
     let mark = match finding {
+        Finding::Holds if !outage.is_empty() => "!",
         Finding::Holds => "✓",
         Finding::HoldsBut => "!",
         Finding::Unproven => "?",
@@ -102,17 +104,24 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
     let mut how: Vec<String> = in_system.iter().map(ToString::to_string).collect();
     how.dedup();
     how.retain(|_| not_in.is_none());
+    if search.has_real_system() && in_system.is_empty() && finding <= Finding::Unproven {
+        how.push(tr!("We know no setting for it in this system").to_owned());
+    }
     let (breaks, price) = (
         breaks(&tried.breaks, &comparison.now_broken),
-        price(now, then),
+        // Its cost is work for people, which no run measures.
+        match &*tried.fix.id {
+            "right_clocks" => tr!("Every clock has to be kept in step, and watched.").to_owned(),
+            _ => price(&search.extra_cost(tried.number), !outage.is_empty()),
+        },
     );
     let remark = search
         .remark(tried.number)
         .map(full_stop)
         .unwrap_or_default();
     let gist = match (finding, search.other_timing(tried.number)) {
-        (Finding::Holds, _) => sentences(&[&price, &remark]),
-        (Finding::HoldsBut, _) => sentences(&[&full_stop(&breaks), &price, &remark]),
+        (Finding::Holds, _) => sentences(&[&outage, &price, &remark]),
+        (Finding::HoldsBut, _) => sentences(&[&outage, &full_stop(&breaks), &price, &remark]),
         (Finding::Luck, Some((timing, _))) => tr!(context: "a promise", "Broken if {timing}."),
         (Finding::Luck, None) => {
             tr!(context: "a promise", "Broken in {some_runs}.", some_runs = tried.seeds.share(tried.seeds.broken))
@@ -123,7 +132,8 @@ fn row(search: &FixSearch, tried: Tried) -> Option<FixRow> {
     Some(FixRow {
         number: tried.number,
         finding,
-        fails_every_write: search.blocks_writes(tried.number),
+        is_advised,
+        outage,
         remark,
         mark,
         name: tried.fix.name.clone(),
@@ -188,48 +198,43 @@ fn times(count: u32) -> String {
     }
 }
 
-/// What gets worse, in a sentence. The numbers are in the table.
-fn price(now: &Price, then: &Price) -> String {
+/// What gets worse, in a sentence, apart from an outage of writes. The numbers are in the table.
+fn price(cost: &ExtraCost, has_outage: bool) -> String {
     let mut worse = Vec::new();
-    let latencies = [
-        (
-            tr!(context: "noun: the subject of “take 5 ms longer”", "writes"),
-            now.write_latency_us,
-            then.write_latency_us,
-        ),
-        (
-            tr!(context: "noun: the subject of “take 5 ms longer”", "reads"),
-            now.read_latency_us,
-            then.read_latency_us,
-        ),
+    let kinds = [
+        tr!(context: "noun: the subject of “take 5 ms longer”", "writes"),
+        tr!(context: "noun: the subject of “take 5 ms longer”", "reads"),
     ];
-    for (requests, now, then) in latencies {
-        let (Some(now), Some(then)) = (now, then) else {
+    for (kind, requests) in kinds.into_iter().enumerate() {
+        match cost.latency_us[kind] {
+            Some(Latency { p50: us @ 1.., .. }) => {
+                worse.push(tr!("{requests} take {time} longer", time = duration(us)))
+            }
+            Some(Latency { p99: us @ 1.., .. }) => worse.push(tr!(
+                "the slowest {requests} take {more} longer",
+                more = duration(us)
+            )),
+            _ => {}
+        }
+        if kind == 0 && has_outage {
             continue;
-        };
-        let longer = |now: u64, then: u64| then > now + now / 10 + 1_000;
-        if longer(now.p50, then.p50) {
-            worse.push(tr!(
-                "{requests} take {time} longer",
-                time = duration(then.p50 - now.p50)
-            ));
-        } else if longer(now.p99, then.p99) {
-            let more = duration(then.p99 - now.p99);
-            worse.push(tr!("the slowest {requests} take {more} longer"));
+        }
+        if cost.needs_all[kind] {
+            worse.push(tr!("{requests} stop if one replica is down"));
+        } else if cost.failures[kind] > 0 {
+            worse.push(match cost.has_faults {
+                true => tr!("{requests} fail more often during the fault"),
+                false => tr!("{requests} fail more often"),
+            });
         }
     }
-    let failed = |price: &Price| COUNTS.iter().map(|(_, number)| number(price)).sum::<u32>();
-    let failures = failures(now, then);
-    if failures.is_empty() && failed(then) > failed(now) {
-        worse.push(tr!("more requests fail").to_owned());
-    }
-    worse.extend(failures);
-    if let (Some(now), Some(then)) = (&now.busiest, &then.busiest)
-        && then.percent() > now.percent() + 5
-    {
-        worse.push(tr!("{who} has more work", who = name(&then.node)));
-    }
+    worse.extend(
+        cost.busier
+            .iter()
+            .map(|node| tr!("{who} has more work", who = name(node))),
+    );
     match worse.is_empty() {
+        true if has_outage => String::new(),
         true => tr!("It costs nothing here.").to_owned(),
         false => capital(&full_stop(&listed(&worse))),
     }
@@ -322,12 +327,12 @@ mod tests {
 
     use super::*;
 
+    const STORY: &[u8] = include_bytes!("../../../../scenarios/double-transfer.json");
     const BROKEN: Promise = Promise::ReadYourWrites;
 
     /// The rows of a search whose tasks are run up to the first one that `is_last`.
     fn searched(is_last: impl Fn(&FixSearch, u32) -> bool) -> FixSearch {
-        let text = include_bytes!("../../../../scenarios/double-transfer.json");
-        let scenario = Arc::new(Scenario::from_bytes(text).unwrap());
+        let scenario = Arc::new(Scenario::from_bytes(STORY).unwrap());
         let mut search = FixSearch::new(&scenario, scenario.seed, BROKEN);
         while let Some(task) = search.next_task() {
             if is_last(&search, task.seeds) {
@@ -424,6 +429,13 @@ mod tests {
             }),
         };
         let now = with(25, 26, "L", 2);
+        let story = Scenario::from_bytes(STORY).unwrap();
+        let price = |now: &Price, then: &Price| {
+            price(
+                &ExtraCost::of([&story; 2], &[now.clone(), then.clone()]),
+                false,
+            )
+        };
         assert_eq!(price(&now, &now), "It costs nothing here.");
         assert_eq!(
             price(&now, &with(25, 1_226, "L", 3)),

@@ -2,14 +2,15 @@
 
 use std::sync::Arc;
 
-use replication::fixes::{Attempt, AttemptOutcome, Locks, Unsolved, solve};
+use replication::fixes::{Attempt, AttemptOutcome, Locks, Refutation, Unsolved, solve_with_flaw};
 use replication::scenario::Scenario;
 use scene::quantity::listed;
+use serde_json::Value as Json;
 
 /// How many open settings a message names.
 const NAMED_MAX: usize = 6;
 
-/// The solution, in words, if the scenario is an exercise that has no answer of its own.
+/// The solution, in words, if the scenario is an exercise that has no answer of its own, or one with a flaw.
 ///
 /// # Errors
 /// What is wrong with its goal.
@@ -25,9 +26,8 @@ pub fn check(exercise: &Arc<Scenario>) -> Result<Option<String>, String> {
         return Err("the goal is reached before anything is changed".to_owned());
     }
     if goal.answer.is_empty() {
-        let changes = solve(exercise).map_err(|unsolved| in_words(&unsolved))?;
-        let changes = changes.iter().map(|(at, value)| format!("{at}={value}"));
-        return Ok(Some(changes.collect::<Vec<_>>().join(" ")));
+        let (changes, flaw) = solve_with_flaw(exercise).map_err(|unsolved| in_words(&unsolved))?;
+        return Ok(Some(solution(&changes, flaw)));
     }
     let answered = exercise.with_throughout(&goal.answer);
     let answered = answered.map_err(|error| format!("/goal/answer does not fit: {error}"))?;
@@ -35,7 +35,18 @@ pub fn check(exercise: &Arc<Scenario>) -> Result<Option<String>, String> {
     attempt.run_all();
     match missed(&attempt) {
         Some(why) => Err(format!("/goal/answer does not reach the goal: {why}")),
-        None => Ok(None),
+        None => Ok(attempt
+            .flaw()
+            .map(|flaw| solution(&goal.answer, Some(flaw)))),
+    }
+}
+
+fn solution(changes: &[(String, Json)], flaw: Option<Refutation>) -> String {
+    let changes =
+        Vec::from_iter(changes.iter().map(|(at, value)| format!("{at}={value}"))).join(" ");
+    match flaw {
+        Some(why) => format!("{changes}, but {why}"),
+        None => changes,
     }
 }
 

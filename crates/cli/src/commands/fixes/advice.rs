@@ -18,7 +18,7 @@ const IN_FULL: usize = 3;
 /// Takes the next lines of the answer.
 type Say<'a> = &'a mut dyn FnMut(Text) -> Result<(), String>;
 
-/// Says each fix as soon as it holds. Returns `false`, and says nothing, if no promise is broken that was asked for.
+/// Says what is broken, and then the advice. Returns `false`, and says nothing, if no promise is broken that was asked for.
 pub fn advise(
     scenario: &Arc<Scenario>,
     system: &RealSystem,
@@ -53,12 +53,8 @@ pub fn advise(
     say(text)?;
 
     let mut search = FixSearch::for_promise(scenario, seed, promise).with_system(system.clone());
-    let advised = say_advised(&mut search, say)?;
-    let mut text = if advised == 0 {
-        second_best(&search)
-    } else {
-        Text::default()
-    };
+    decide(&mut search);
+    let mut text = advice(&search);
     if asked.is_none()
         && let Some(pile) = Pile::of(scenario, system, seed, &before)
     {
@@ -79,68 +75,64 @@ pub fn advise(
     say(text).map(|()| true)
 }
 
-/// What the file expects comes first. A lost write is the cause of the wrong reads that follow it, and the two widest
+/// What the file expects comes first, in its order. A lost write is the cause of the wrong reads that follow it, and the two widest
 /// promises break together with most others.
-fn rank(scenario: &Scenario, promise: PromiseId) -> [bool; 3] {
-    [
-        !scenario
+fn rank(scenario: &Scenario, promise: PromiseId) -> (usize, bool, bool) {
+    (
+        scenario
             .expected_broken()
-            .any(|expected| expected == promise),
+            .position(|it| it == promise)
+            .unwrap_or(usize::MAX),
         promise != PromiseId::NoAckedWriteLost,
         matches!(promise, PromiseId::Causal | PromiseId::Linearizable),
-    ]
+    )
 }
 
-/// Makes the search, and returns how many fixes it has advised. Pairs are tried only if no single fix will do.
-fn say_advised(search: &mut FixSearch, say: Say<'_>) -> Result<usize, String> {
+/// Searches until the advice is final.
+fn decide(search: &mut FixSearch) {
     let (progress, mut lookahead) = (spinner(""), Lookahead::new(Runner::default()));
-    let (mut said, mut settled) = (Vec::new(), 0);
-    loop {
-        progress.set_message(format!("{settled} of {} fixes are judged", search.of()));
-        let has_enough = settled == search.of() && !said.is_empty();
-        let task = if has_enough { None } else { search.next_task() };
-        if let Some(task) = &task {
-            search.take(lookahead.run(task, search));
-            if search.settled() == settled {
-                continue;
-            }
-        }
-        settled = search.settled();
-        for row in fix_rows(search).iter().filter(|row| row.is_advised()) {
-            if !said.contains(&row.number) {
-                progress.suspend(|| say(entry(row, said.len() < IN_FULL)))?;
-                said.push(row.number);
-            }
-        }
-        if task.is_none() {
-            return Ok(said.len());
-        }
+    while let Some(task) = search.next_task()
+        && !search.is_decided()
+    {
+        progress.set_message(format!(
+            "{} of {} fixes are judged",
+            search.settled(),
+            search.of()
+        ));
+        search.take(lookahead.run(&task, search));
     }
 }
 
-/// If no fix is advised: those that keep the promise with a drawback.
-fn second_best(search: &FixSearch) -> Text {
+fn advice(search: &FixSearch) -> Text {
     let mut rows = fix_rows(search);
-    rows.retain(|row| row.finding <= Finding::Unproven);
+    rows.retain(|row| row.is_advised);
     let mut text = Text::default();
-    match rows.len() {
-        0 => writeln!(
+    match rows.first().map(|row| row.finding) {
+        None if search.has_real_system() => writeln!(
+            text,
+            "None of the fixes that Replicascope knows for this system holds here."
+        ),
+        None => writeln!(
             text,
             "None of the fixes that Replicascope knows holds here."
         ),
-        _ => writeln!(
-            text,
-            "No fix holds here without a drawback. These come closest:"
-        ),
+        Some(Finding::Holds) => {}
+        Some(_) => {
+            rows.truncate(IN_FULL);
+            writeln!(
+                text,
+                "No fix holds here without a drawback. These come closest:"
+            );
+        }
     }
-    rows.iter()
-        .take(IN_FULL)
-        .for_each(|row| text.append(entry(row, true)));
+    for (index, row) in rows.iter().enumerate() {
+        text.append(entry(row, index < IN_FULL));
+    }
     text
 }
 
 fn entry(row: &FixRow, is_in_full: bool) -> Text {
-    let more = [&row.not_in, &row.verdict, &row.breaks];
+    let more = [&row.verdict, &row.breaks];
     let mut text = Text::default();
     write_row(
         &mut text,

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use replication::fixes::{FixSearch, Given, Sample, Task};
+use replication::fixes::{FixSearch, Sample, Task, TaskResult};
 
 use crate::runner::Runner;
 
@@ -13,7 +13,7 @@ use crate::runner::Runner;
 pub struct Lookahead {
     runner: Runner,
     /// Each of these tasks has one run.
-    made: Vec<(Task, Given)>,
+    made: Vec<(Task, TaskResult)>,
 }
 
 impl Lookahead {
@@ -23,7 +23,7 @@ impl Lookahead {
     }
 
     /// The same as [`Task::run`], for the task that `search` has just given.
-    pub fn run(&mut self, task: &Task, search: &FixSearch) -> Given {
+    pub fn run(&mut self, task: &Task, search: &FixSearch) -> TaskResult {
         if task.seeds == 0 {
             let trials = search.untried().map(|scenario| Task {
                 scenario: Arc::clone(scenario),
@@ -33,7 +33,7 @@ impl Lookahead {
         }
         let threads = self.runner.threads as u64;
         if u64::from(task.seeds) >= threads {
-            return Given::Sample(self.runner.sample(&task.scenario, task.range()));
+            return TaskResult::Sample(self.runner.sample(&task.scenario, task.range()));
         }
         let one = |seed| Task {
             scenario: Arc::clone(&task.scenario),
@@ -42,15 +42,17 @@ impl Lookahead {
         };
         let mut all = Sample::default();
         for seed in task.range() {
-            if let Given::Sample(sample) = self.take(&one(seed), (seed..seed + threads).map(one)) {
+            if let TaskResult::Sample(sample) =
+                self.take(&one(seed), (seed..seed + threads).map(one))
+            {
                 all.append(sample);
             }
         }
-        Given::Sample(all)
+        TaskResult::Sample(all)
     }
 
     /// The result of `task`. If that is not made yet, all of `together` are made, and it must be among them.
-    fn take(&mut self, task: &Task, together: impl Iterator<Item = Task>) -> Given {
+    fn take(&mut self, task: &Task, together: impl Iterator<Item = Task>) -> TaskResult {
         if self.place_of(task).is_none() {
             let tasks = Vec::from_iter(together.filter(|it| self.place_of(it).is_none()));
             let make = |place: u64| &tasks[place as usize];
@@ -89,11 +91,11 @@ mod tests {
         for _ in 0..1 + search.of() + 3 {
             let task = search.next_task().unwrap();
             let before = lookahead.made.len();
-            let given = lookahead.run(&task, &search);
-            assert_eq!(json!(given), json!(task.run()));
+            let result = lookahead.run(&task, &search);
+            assert_eq!(json!(result), json!(task.run()));
             let most = &mut ahead[usize::from(task.seeds > 0)];
             *most = lookahead.made.len().saturating_sub(before).max(*most);
-            search.take(given);
+            search.take(result);
         }
         assert_eq!(ahead, [search.of(), 4]);
     }

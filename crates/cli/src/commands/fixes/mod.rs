@@ -42,8 +42,7 @@ pub struct Fixes {
     pub before: Trial,
     /// How each of the promises below fares under other seeds without any change.
     pub before_seeds: ByPromise<Seeds, PromiseId>,
-    /// What was tried, for each broken promise that was asked for. The changes that hold come first, the
-    /// cheapest at the top.
+    /// What was tried, for each broken promise that was asked for. The advice comes first.
     pub tried: ByPromise<Vec<FixReport>, PromiseId>,
     /// Siblings that pile up. That breaks no promise, so it is left out if only one promise was asked for.
     pub siblings: Option<Pile>,
@@ -72,6 +71,12 @@ pub struct FixReport {
     pub after: Trial,
     /// The overall result, other seeds included.
     pub finding: Finding,
+    /// The same in words.
+    pub verdict: String,
+    /// Whether the short answer has it.
+    pub advised: bool,
+    /// If it stops all writes under some fault: "safe, but writes wait while B is down".
+    pub outage: Option<String>,
     /// What can still break the promise, although the fix cures the incident.
     pub remark: Option<&'static str>,
     /// How the promise fares with it under other seeds.
@@ -194,6 +199,9 @@ fn found(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<FixRepo
             fix: tried.fix.clone(),
             after: tried.after.clone(),
             finding: tried.finding,
+            verdict: row.verdict.clone(),
+            advised: row.is_advised,
+            outage: search.outage(tried.number),
             remark: search.remark(tried.number),
             seeds: tried.seeds,
             breaks: tried.breaks,
@@ -319,8 +327,9 @@ impl FixReport {
 }
 
 /// The result of a fix, its name, and a line for each detail that is not empty.
-fn write_row<'a>(text: &mut Text, row: &FixRow, details: impl IntoIterator<Item = &'a String>) {
+fn write_row<'a>(text: &mut Text, row: &'a FixRow, details: impl IntoIterator<Item = &'a String>) {
     let (style, word) = match row.finding {
+        Finding::Holds if !row.outage.is_empty() => (UNSURE, "safe"),
         Finding::Holds => (GOOD, "holds"),
         Finding::HoldsBut => (UNSURE, "but"),
         Finding::Unproven => (UNSURE, "unproven"),
@@ -331,7 +340,11 @@ fn write_row<'a>(text: &mut Text, row: &FixRow, details: impl IntoIterator<Item 
     write!(text, "  ");
     text.label(style, word, 10);
     writeln!(text, "{}", row.name);
-    for detail in details.into_iter().filter(|detail| !detail.is_empty()) {
+    for detail in [&row.outage]
+        .into_iter()
+        .chain(details)
+        .filter(|detail| !detail.is_empty())
+    {
         writeln!(text, "            {detail}");
     }
 }

@@ -108,8 +108,8 @@ pub(super) fn write_settings(playground: &Playground, document: &mut Json) {
     }
 }
 
-/// The first fix that empties the lane of a promise in this round and in a few more, while requests still succeed. Unless the
-/// visitor has made faults, it must also guarantee the promise.
+/// The first fix that guarantees a promise, while requests still succeed. After a visitor's faults there may be none. Then the
+/// judge of fixes decides.
 pub fn fix_for(playground: &Playground, run: &dyn Run, promise: PromiseId) -> Option<Fix> {
     let lane = scene::PICTURED.iter().position(|own| *own == promise)?;
     let system = RealSystem::of(run.scenario()).keeping(promise);
@@ -127,9 +127,17 @@ pub fn fix_for(playground: &Playground, run: &dyn Run, promise: PromiseId) -> Op
                 let rates = measure(&fixed);
                 let is_tested =
                     rates.lanes[lane].whole > 0 && (failed > 0 || rates.failed().part == 0);
-                is_tested
-                    && rates.lanes[lane].part == 0
-                    && (rates.guaranteed[lane] || !playground.actions.is_empty())
+                is_tested && rates.guaranteed[lane]
             })
+        })
+        .or_else(|| {
+            playground.actions.first()?;
+            fixes::first_advice(
+                run.scenario(),
+                run.seed(),
+                promise,
+                run.records().len() as u64,
+            )
+            .filter(|fix| playground.with_fix(fix).is_ok())
         })
 }

@@ -3,8 +3,10 @@
 //! Like a [`Search`](super::FixSearch), an [`Attempt`] does not run anything itself. It gives the next [`Task`],
 //! and takes the results. A lower setting is judged exactly as the visitor's own, so the two verdicts always fit together.
 
+mod grader;
 mod locks;
-pub(super) mod open;
+mod open;
+mod overlap;
 mod solve;
 
 use std::sync::Arc;
@@ -12,20 +14,27 @@ use std::sync::Arc;
 use serde_json::{Map, Value as Json};
 
 use super::sample::Sample;
-use super::search::{Given, Task};
-use super::verdict::{Refutation, Verdict};
+use super::trials::Budget;
+use super::{Task, TaskResult};
 use crate::promise::Promise;
 use crate::scenario::{Scenario, ScenarioError};
+pub use grader::Refutation;
+use grader::{Grader, Miss, Pending, failure};
 pub use locks::{Locks, differences};
-pub use solve::{Unsolved, solve};
+pub use solve::{Unsolved, solve, solve_with_flaw};
 
 /// Runs of one scenario under many seeds, compared with its goal if it has one.
 pub struct Attempt {
     scenario: Arc<Scenario>,
-    /// The scenario itself.
-    own: Verdict,
-    /// For each setting that should be as low as possible, its JSON pointer and the scenario with a lower value.
-    lower: Vec<(String, Verdict)>,
+    /// With its settings from the start on.
+    settled: Arc<Scenario>,
+    /// The runs that were asked for, and how many these are.
+    sample: Sample,
+    seeds: u64,
+    grader: Option<Grader>,
+    /// How many runs the grader has had.
+    graded_runs: usize,
+    result: Pending<Option<Miss>>,
     settings: Vec<(String, Json)>,
     locked: Vec<String>,
 }
@@ -64,7 +73,7 @@ impl Attempt {
     /// `seeds` is the number of seeds to try. With `None`, the goal decides.
     pub fn new(scenario: &Arc<Scenario>, seeds: Option<u32>) -> Self {
         let settled = from_the_start(scenario).map_or_else(|_| Arc::clone(scenario), Arc::new);
-        Self::running(scenario, settled, seeds)
+        Self::running(&Arc::clone(&settled), scenario, settled, seeds)
     }
 
     /// The same for a scenario that a visitor has made from an exercise. If it has changed what the exercise has
@@ -91,26 +100,78 @@ impl Attempt {
         Attempt {
             settings,
             locked,
-            ..Self::running(scenario, Arc::new(settled), seeds)
+            ..Self::running(
+                &Arc::new(exercise.clone()),
+                scenario,
+                Arc::new(settled),
+                seeds,
+            )
         }
     }
 
-    fn running(scenario: &Arc<Scenario>, settled: Arc<Scenario>, seeds: Option<u32>) -> Self {
+    fn running(
+        exercise: &Arc<Scenario>,
+        scenario: &Arc<Scenario>,
+        settled: Arc<Scenario>,
+        seeds: Option<u32>,
+    ) -> Self {
         let goal = settled.goal.as_ref();
-        let seeds = seeds.or(goal.map(|goal| goal.seeds)).unwrap_or(1);
-        let lowered = |pointer: &String| {
-            let value = Json::from(whole_at(&settled, pointer)?.checked_sub(1)?);
-            let lower = settled.with_throughout(&[(pointer.clone(), value)]).ok()?;
-            Some((pointer.clone(), Verdict::new(Arc::new(lower), seeds, false)))
-        };
-        let least = goal.iter().flat_map(|goal| &goal.least);
-        Attempt {
+        let mut attempt = Attempt {
             scenario: Arc::clone(scenario),
-            lower: least.filter_map(lowered).collect(),
-            own: Verdict::new(Arc::clone(&settled), seeds, true),
+            sample: Sample::default(),
+            seeds: seeds.or(goal.map(|goal| goal.seeds)).unwrap_or(1).into(),
+            grader: goal.map(|goal| Grader::new(exercise, goal)),
+            graded_runs: 0,
+            result: Ok(None),
+            settled,
             settings: Vec::new(),
             locked: Vec::new(),
+        };
+        attempt.result = attempt.evaluate();
+        attempt
+    }
+
+    /// First the runs that were asked for, then the grader, and then each setting that should be as low as possible.
+    fn evaluate(&mut self) -> Pending<Option<Miss>> {
+        let (scenario, seeds) = (
+            &self.settled,
+            self.sample.next_seeds(self.seeds, u64::MAX) as u32,
+        );
+        if seeds > 0 {
+            return Err(Task {
+                scenario: Arc::clone(scenario),
+                seed: self.sample.len() as u64,
+                seeds,
+            });
         }
+        let (Some(grader), Some(goal)) = (&mut self.grader, &scenario.goal) else {
+            return Ok(None);
+        };
+        if let Some(failure) = failure(&self.sample, goal, Budget::EXERCISE.seeds) {
+            return Ok(Some((failure, None)));
+        }
+        match grader.miss(scenario)? {
+            Some((unseen, why @ Some(Refutation::NoOverlap { .. }))) => {
+                return Ok(Some((
+                    grader.counterexample(scenario)?.map_or(unseen, |it| it.0),
+                    why,
+                )));
+            }
+            Some(
+                luck @ (_, Some(Refutation::OtherTiming { .. } | Refutation::MoreJitter { .. })),
+            ) => return Ok(grader.counterexample(scenario)?.or(Some(luck))),
+            Some(miss) => return Ok(Some(miss)),
+            None => {}
+        }
+        for pointer in &goal.least {
+            if let Some(value) = whole_at(scenario, pointer).and_then(|it| it.checked_sub(1))
+                && let Ok(lower) = scenario.with_throughout(&[(pointer.clone(), value.into())])
+                && grader.miss(&Arc::new(lower))?.is_none()
+            {
+                return Ok(Some((AttemptOutcome::CouldBeLower(pointer.clone()), None)));
+            }
+        }
+        Ok(Some((AttemptOutcome::Reached, grader.luck(scenario))))
     }
 
     /// Makes all runs now, and returns how the attempt ended.
@@ -144,65 +205,59 @@ impl Attempt {
 
     /// The results so far, of the seeds that were asked for. The runs that rule out luck are not among them.
     pub fn sample(&self) -> &Sample {
-        self.own.sample()
+        &self.sample
     }
 
-    /// How many runs were made or turned out not to be needed, and the largest number that may be needed.
+    /// How many runs were made or turned out not to be needed, and about how many may be needed.
     pub fn runs(&self) -> (usize, usize) {
-        let lower = self.lower.iter().map(|(_, lower)| lower.runs());
-        lower.fold(self.own.runs(), |all, one| (all.0 + one.0, all.1 + one.1))
+        let graded = self
+            .settled
+            .goal
+            .as_ref()
+            .map_or(0, |goal| 1 + goal.least.len());
+        let most = self.seeds as usize + graded * 2 * Budget::EXERCISE.seeds as usize;
+        match self.result {
+            Ok(_) => (most, most),
+            Err(_) => ((self.sample.len() + self.graded_runs).min(most - 1), most),
+        }
     }
 
     /// What to run next; `None` at the end.
     pub fn next_task(&mut self) -> Option<Task> {
-        self.open()?.next_task()
+        self.result.as_ref().err().cloned()
     }
 
-    /// Takes the results of the last task.
-    pub fn take(&mut self, given: Given) {
-        if let (Some(open), Given::Sample(sample)) = (self.open(), given) {
-            open.take(sample);
+    /// Takes the result of the last task.
+    pub fn take(&mut self, result: TaskResult) {
+        match (result, &mut self.grader, &self.result) {
+            (TaskResult::Sample(sample), ..) if (self.sample.len() as u64) < self.seeds => {
+                self.sample.append(sample)
+            }
+            (result, Some(grader), Err(task)) => {
+                self.graded_runs += task.seeds as usize;
+                grader.judge.take(result);
+            }
+            _ => return,
         }
-    }
-
-    /// The verdict that needs more runs. Lower settings are tried only after the scenario itself has reached the goal,
-    /// and only until one of them reaches it too.
-    fn open(&mut self) -> Option<&mut Verdict> {
-        if self.own.next_task().is_some() {
-            return Some(&mut self.own);
-        }
-        if self.outcome().is_some() {
-            return None;
-        }
-        let mut lower = self.lower.iter_mut().map(|(_, lower)| lower);
-        lower.find(|lower| lower.next_task().is_some())
+        self.result = self.evaluate();
     }
 
     /// How it ended; `None` before the end, if there is no goal, or if a locked place differs.
     /// If there is a [`refutation`](Attempt::refutation), the numbers are about the runs that it names.
     pub fn outcome(&self) -> Option<AttemptOutcome> {
-        self.scenario.goal.as_ref()?;
-        if self.own.next_task().is_some() || !self.locked.is_empty() {
-            return None;
-        }
-        if let Some((missed, _)) = self.own.missed() {
-            return Some(missed);
-        }
-        for (pointer, lower) in &self.lower {
-            if lower.next_task().is_some() {
-                return None;
-            }
-            if lower.missed().is_none() {
-                return Some(AttemptOutcome::CouldBeLower(pointer.clone()));
-            }
-        }
-        Some(AttemptOutcome::Reached)
+        Some(self.result.clone().ok()??.0).filter(|_| self.locked.is_empty())
     }
 
     /// What shows that the goal is missed, if it is not the runs of the [`sample`](Attempt::sample).
     pub fn refutation(&self) -> Option<Refutation> {
-        self.outcome()?;
-        self.own.missed()?.1
+        self.flaw()
+            .filter(|_| self.outcome() != Some(AttemptOutcome::Reached))
+    }
+
+    /// The same, and also the flaw of a solution, if the exercise allows no better one.
+    #[doc(hidden)]
+    pub fn flaw(&self) -> Option<Refutation> {
+        self.result.clone().ok()??.1
     }
 
     /// A seed with which the scenario misses the goal, if one was found.

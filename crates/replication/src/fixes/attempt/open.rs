@@ -7,7 +7,7 @@ use crate::scenario::Scenario;
 use crate::scenario::fields::{self, Control, Field, FieldForm};
 
 /// JSON pointers, and the value for each.
-pub(in crate::fixes) type Changes = Vec<(String, Json)>;
+pub(super) type Changes = Vec<(String, Json)>;
 
 /// The values for a number that has no slider of its own, and too many values to try them all.
 #[rustfmt::skip]
@@ -16,7 +16,7 @@ const SCALE: [u32; 15] = [0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 500
 const COUNTED_MAX: f64 = 32.0;
 
 /// Open settings, each with the other values that it can have.
-pub(in crate::fixes) struct OpenSettings(Vec<(String, Vec<Json>)>);
+pub(super) struct OpenSettings(Vec<(String, Vec<Json>)>);
 
 impl OpenSettings {
     /// Those that the exercise names in `knobs` and `least`.
@@ -69,7 +69,7 @@ impl OpenSettings {
 }
 
 /// The exercise with these changes; `None` if they do not fit it.
-pub(in crate::fixes) fn changed(exercise: &Scenario, changes: &mut Changes) -> Option<Scenario> {
+pub(super) fn changed(exercise: &Scenario, changes: &mut Changes) -> Option<Scenario> {
     // As on the page, more copies bring their nodes along.
     let number = |field: &Field| {
         let change = changes.iter().find(|(place, _)| place == field.pointer);

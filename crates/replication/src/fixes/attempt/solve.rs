@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use serde_json::Value as Json;
 
+use super::grader::{Grader, Refutation};
 use super::locks::Locks;
 use super::open::{self, Changes, OpenSettings};
 use super::whole_at;
-use crate::fixes::search::Given;
-use crate::fixes::verdict::Verdict;
+use crate::fixes::TaskResult;
 use crate::scenario::Scenario;
 
 /// The most ways to change the settings that are tried, and how many events their runs may have together.
@@ -32,38 +32,55 @@ pub struct Unsolved {
 /// # Errors
 /// If it finds none.
 pub fn solve(exercise: &Scenario) -> Result<Vec<(String, Json)>, Unsolved> {
+    solve_with_flaw(exercise).map(|(changes, _)| changes)
+}
+
+/// As [`solve`], with the solution's [flaw](super::Attempt::flaw).
+///
+/// # Errors
+/// If it finds none.
+pub fn solve_with_flaw(exercise: &Scenario) -> Result<(Changes, Option<Refutation>), Unsolved> {
     let (named, all) = (OpenSettings::named(exercise), OpenSettings::all(exercise));
     let places = named.places();
     let is_further = |way: &Changes| way.iter().any(|(place, _)| !places.contains(place));
     let mut ways = named.ways(LIMIT.0 + 1);
     let further = all.ways(LIMIT.0 + 1 + ways.len());
     ways.extend(further.into_iter().filter(is_further));
-    let mut judge = Judge {
+    let mut solver = Solver {
         exercise,
         locks: Locks::of(exercise),
+        grader: exercise
+            .goal
+            .as_ref()
+            .map(|goal| Grader::new(&Arc::new(exercise.clone()), goal)),
         tried: 0,
         events: 0,
     };
     let mut is_complete = ways.len() <= LIMIT.0;
     for way in ways.into_iter().take(LIMIT.0) {
-        if judge.events > LIMIT.1 {
+        if solver.events > LIMIT.1 {
             is_complete = false;
             break;
         }
-        if let Some(solution) = judge.accepted(way) {
-            return Ok(judge.lowered(solution).changes);
+        if let Some(solution) = solver.accepted(way) {
+            let best = solver.lowered(solution);
+            return Ok((
+                best.changes,
+                solver.grader.and_then(|mut it| it.luck(&best.scenario)),
+            ));
         }
     }
     Err(Unsolved {
         open: all.places(),
-        tried: judge.tried,
+        tried: solver.tried,
         is_complete,
     })
 }
 
-struct Judge<'a> {
+struct Solver<'a> {
     exercise: &'a Scenario,
     locks: Option<Locks>,
+    grader: Option<Grader>,
     tried: usize,
     events: u64,
 }
@@ -74,7 +91,7 @@ struct Solution {
     scenario: Arc<Scenario>,
 }
 
-impl Judge<'_> {
+impl Solver<'_> {
     fn accepted(&mut self, mut changes: Changes) -> Option<Solution> {
         let scenario = Arc::new(open::changed(self.exercise, &mut changes)?);
         if let Some(locks) = &self.locks
@@ -82,15 +99,18 @@ impl Judge<'_> {
         {
             return None;
         }
-        let seeds = scenario.goal.as_ref()?.seeds;
-        let mut verdict = Verdict::new(Arc::clone(&scenario), seeds, false);
+        let grader = self.grader.as_mut()?;
         self.tried += 1;
-        while let Some(Given::Sample(sample)) = verdict.next_task().map(|task| task.run()) {
-            self.events += sample.events();
-            verdict.take(sample);
+        loop {
+            let result = match grader.miss(&scenario) {
+                Ok(miss) => return miss.is_none().then_some(Solution { changes, scenario }),
+                Err(task) => task.run(),
+            };
+            if let TaskResult::Sample(sample) = &result {
+                self.events += sample.events();
+            }
+            grader.judge.take(result);
         }
-        let is_reached = verdict.missed().is_none();
-        is_reached.then_some(Solution { changes, scenario })
     }
 
     /// Lowers the settings of `least`, until none of them can be one lower.

@@ -40,7 +40,7 @@ pub struct Index {
     replicas: Vec<Vec<Seq>>,
     /// By partition.
     promotions: Vec<Vec<Promotion>>,
-    /// By partition: each new in-sync set.
+    /// By partition: each change of the followers that a leader waits for.
     sets: Vec<Vec<Seq>>,
     /// Each record that sets a clock.
     skews: Vec<Seq>,
@@ -628,7 +628,9 @@ impl Index {
                 (0..self.partitions as u8)
                     .for_each(|partition| self.push(node, PartitionId(partition), seq));
             }
-            Kind::InSync { partition, .. } => self.sets[usize::from(partition.0)].push(seq),
+            Kind::InSync { partition, .. }
+            | Kind::FellBack { partition, .. }
+            | Kind::BackInSync { partition, .. } => self.sets[usize::from(partition.0)].push(seq),
             Kind::SteppedDown {
                 node, partition, ..
             } => end_lead(&mut self.promotions[usize::from(partition.0)], node, seq),
@@ -694,8 +696,8 @@ impl Index {
             .copied()
     }
 
-    /// The record of the last in-sync set before this one.
-    pub(crate) fn in_sync_set(&self, partition: PartitionId, before: Seq) -> Option<Seq> {
+    /// The last record before this one that changes which followers a leader waits for.
+    pub(crate) fn awaited_set(&self, partition: PartitionId, before: Seq) -> Option<Seq> {
         let sets = &self.sets[usize::from(partition.0)];
         sets[..sets.partition_point(|set| *set < before)]
             .last()

@@ -2,7 +2,9 @@
 
 pub(crate) mod answer;
 pub(crate) mod cause;
+pub(crate) mod diagnosis;
 pub(crate) mod evidence;
+mod guard;
 mod obstacle;
 #[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub mod words;

@@ -249,6 +249,7 @@ impl Monitor<AnyViolation> for AtMostOnce {
             _ => tr!("the leader"),
         };
         AnyViolation {
+            causes: Default::default(),
             writes: Self::writes(finding),
             promise: PromiseId::AtMostOnce,
             at: finding.at,

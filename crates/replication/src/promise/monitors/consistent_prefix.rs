@@ -638,7 +638,7 @@ mod tests {
             assert_eq!(
                 history.violation(PROMISE).sentence,
                 "Carol’s view showed balance = 30 (#3), from A, but photo = 20 (#2) and 40 (#4), from A. Alice had \
-                 heard “done” for #1 before writing #3."
+                 heard “done” for #1 before writing #3. W + R = 1 + 1 is not more than N = 3, so a read can miss a write."
             );
         }
     }

@@ -184,6 +184,7 @@ impl Monitor<AnyViolation> for NoStaleRefill {
             );
         }
         AnyViolation {
+            causes: Default::default(),
             writes: Vec::new(),
             promise: PromiseId::NoStaleRefill,
             at: refill.ended,

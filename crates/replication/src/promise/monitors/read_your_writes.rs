@@ -455,7 +455,7 @@ mod tests {
             history.violation(PROMISE).sentence,
             "Alice wrote balance = 10 (#1) and heard “done” at 120 ms. 120 ms later Alice saw balance = nothing, \
              the newest that A and B had: #1 was on its way to A, and would arrive 290 ms after A answered; #1 had not \
-             reached B, because the message was lost."
+             reached B, because the message was lost. W + R = 1 + 2 is not more than N = 3, so a read can miss a write."
         );
     }
 
@@ -523,7 +523,7 @@ mod tests {
         assert_eq!(
             violation.sentence,
             "Alice wrote balance = 10 (#1) and heard “done” at 200 ms. 300 ms later Alice saw balance = 20 (#2) and \
-             40 (#4), without #1."
+             40 (#4), without #1. W + R = 1 + 1 is not more than N = 3, so a read can miss a write."
         );
     }
 
@@ -571,6 +571,7 @@ mod tests {
             history.served(L, read, BALANCE, Held::default());
             history.saw(read, BALANCE, L, Held::default());
             let sentence = history.violation(PROMISE).sentence;
+            let (sentence, _guard) = sentence.split_once(" W + R").unwrap();
             sentence.rsplit(": ").next().unwrap().to_owned()
         };
         assert_eq!(

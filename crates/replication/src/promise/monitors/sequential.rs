@@ -209,6 +209,7 @@ impl Monitor<AnyViolation> for Sequential {
         }
         said.push(tr!("In any order that keeps each client’s own, one of these answers would be different.").to_owned());
         AnyViolation {
+            causes: Default::default(),
             writes: Vec::new(),
             promise: PromiseId::Sequential,
             at: answer.seq,

@@ -191,6 +191,7 @@ impl Monitor<AnyViolation> for WritesResume {
             ),
         };
         AnyViolation {
+            causes: Default::default(),
             writes: Vec::new(),
             promise: PromiseId::WritesResume,
             at: last.ended,

@@ -47,6 +47,10 @@ pub fn flaw(
     if let Some(again) = again.as_mut().filter(|_| violation.writes.is_empty()) {
         again.writes.clear();
     }
+    // Whether a leader had been replaced is looked up outside the evidence.
+    if let Some(again) = &mut again {
+        again.causes = violation.causes;
+    }
     if again.as_ref() != Some(violation) {
         return Some(format!("alone it gives {again:?}"));
     }
@@ -97,6 +101,12 @@ fn assert_told_from(evidence: &[Record], violation: &AnyViolation, scenario: &Sc
     let mut known = Known::of(evidence, scenario);
     if violation.promise == Promise::BoundedStaleness {
         known.budgets(scenario);
+    }
+    // The sizes of quorums come from the scenario.
+    if violation.sentence.contains("W + R") {
+        known
+            .numbers
+            .extend((1..=scenario.structure.copies).map(|it| it.to_string()));
     }
     let names = &scenario.names;
     for text in [&violation.title, &violation.sentence] {

@@ -131,6 +131,23 @@ impl Scenario {
         }
     }
 
+    /// The W or R that an operation sets for itself.
+    pub(crate) fn own_quorum(&self, op: OpId) -> Option<u8> {
+        let Some(number) = op.number.checked_sub(OpId::SCRIPTED) else {
+            return self.steps_of(op.client).get(op.number as usize)?.act.quorum;
+        };
+        let mut scripted = self.script.iter().filter_map(|entry| match entry.does {
+            Intervention::Do { client, act } if client == op.client => Some(act.quorum),
+            _ => None,
+        });
+        scripted.nth(number as usize)?
+    }
+
+    /// The time of a request and its answer, if nothing waits.
+    pub(crate) fn client_round_trip_us(&self) -> u64 {
+        2 * self.settings.network.client.seldom_more_us() + 1000
+    }
+
     /// The operations of all steps, client by client.
     pub(crate) fn step_ops(&self) -> impl Iterator<Item = OpId> {
         self.client_ids().flat_map(|client| {

@@ -12,7 +12,7 @@ use trials::Random;
 use super::assert_none;
 use super::small::pick;
 
-const PROMISES: [Promise; 5] = [
+pub const PROMISES: [Promise; 5] = [
     Promise::ReadYourWrites,
     Promise::NoAckedWriteLost,
     Promise::MonotonicReads,
@@ -85,7 +85,7 @@ fn story(random: &mut Random) -> Json {
 }
 
 /// A story whose own run breaks the promise.
-fn incident(promise: Promise, random: &mut Random) -> Arc<Scenario> {
+pub fn incident(promise: Promise, random: &mut Random) -> Arc<Scenario> {
     let stories = std::iter::repeat_with(|| Scenario::from_document(story(random)));
     let mut stories = stories.take(10_000).flatten().map(Arc::new);
     stories

@@ -3,6 +3,7 @@
 
 mod cures;
 mod fixes;
+mod judges;
 mod monitors;
 mod search;
 mod small;

@@ -228,7 +228,7 @@ fn of_siblings_one_must_cover_it() {
         assert_eq!(
             history.violation(PROMISE).sentence,
             "Alice wrote photo = 10 (#1), heard “done” and then wrote balance = 30 (#3); Bob saw #3 at 40 ms. 10 ms \
-             later Bob saw photo = 20 (#2) and 40 (#4), without #1."
+             later Bob saw photo = 20 (#2) and 40 (#4), without #1. W + R = 1 + 1 is not more than N = 3, so a read can miss a write."
         );
     }
 }

@@ -15,7 +15,6 @@ use crate::promise::monitors::no_acked_write_lost::holdings::{
 use crate::promise::monitors::no_acked_write_lost::{Acked, Finding, Gap};
 use crate::promise::sessions::Again;
 use crate::promise::{Case, Promise, Violation};
-use crate::scenario::{Ack, Intervention};
 use crate::trace::{Kind, Record, Seq};
 
 pub(super) fn violation(case: &Case<'_>, finding: &Finding, gaps: &[Gap]) -> Violation {
@@ -175,26 +174,6 @@ fn which_had_it(case: &Case<'_>, clause: &str, had_it: bool) -> String {
     }
 }
 
-/// If anybody may lead: the record of the in-sync set, if the leader of this promotion was not in it.
-fn set_without(case: &Case<'_>, promoted: Seq) -> Option<Seq> {
-    let record = case.record(promoted)?;
-    let Kind::Promoted {
-        node, partition, ..
-    } = record.kind
-    else {
-        return None;
-    };
-    let set = case.record(case.index.in_sync_set(partition, promoted)?)?;
-    let is_outside = matches!(set.kind, Kind::InSync { members, .. } if members & node.bit() == 0);
-    let script = case.scenario.script.iter();
-    let mut changes = script.filter_map(|entry| match &entry.does {
-        Intervention::Set(settings) if entry.at <= record.at => Some(settings.ack),
-        _ => None,
-    });
-    let ack = changes.next_back().unwrap_or(case.scenario.settings.ack);
-    (is_outside && matches!(ack, Ack::InSync { unclean: true, .. })).then_some(set.seq)
-}
-
 impl Lost {
     /// What happened to the replica that had the write, and which leader took over without it, and why.
     fn to_a_leader(
@@ -246,12 +225,6 @@ impl Lost {
             evidence.extend(lacking.evidence());
         }
         told.push(words::full_stop(&clause));
-        if let Some(set) = set_without(case, promoted) {
-            evidence.push(set);
-            told.push(tr!(
-                "{leader} was outside the in-sync set, so this was an unclean election."
-            ));
-        }
         told
     }
 

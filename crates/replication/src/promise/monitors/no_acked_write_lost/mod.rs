@@ -99,6 +99,7 @@ impl Declared for NoAckedWriteLost {
             ("more_backups", msg!("The newer the last backup is, the less a restore loses.")),
             ("point_in_time", msg!("With the log, you can restore any moment, and not only the moments of the backups.")),
             ("higher_w", msg!("A write survives the loss of W − 1 disks.")),
+            ("majorities", msg!("A write survives the loss of W − 1 disks.")),
             ("strict_quorum", msg!("A hint is deleted after a while. Only the key’s own copies keep a write.")),
             ("anti_entropy", msg!("If a write is missing on a copy, it gets it from another one, as long as one still has it.")),
             ("longer_hints", msg!("A hint is kept until the copy that was away has the write.")),

@@ -1,0 +1,78 @@
+//! The fixes that remove a cause of violations, whatever the promise is.
+
+use text::msg;
+
+use super::computed::wrong_clocks;
+use crate::promise::Causes;
+use crate::scenario::{Ack, ReadPolicy, Scenario, Stream};
+
+/// The id of a fix, and why it should help.
+type Suggestion = (&'static str, &'static str);
+/// Whether a scenario has a cure.
+type IsIn = fn(&Scenario) -> bool;
+
+const IN_SYNC: Suggestion = (
+    "in_sync",
+    msg!(
+        "Each replica in the set has the write before “done”, and only one of them can lead next."
+    ),
+);
+const RIGHT_CLOCKS: Suggestion = (
+    "right_clocks",
+    msg!("With right clocks, a later write gets a later timestamp, and a lease ends in time."),
+);
+
+#[rustfmt::skip]
+const CURES: [(Causes, IsIn, Suggestion); 7] = [
+    (Causes::STALLED, |it| matches!(it.settings.reads, ReadPolicy::LagBudget { .. }),
+        ("lag_budget", msg!("Nobody reads from copies that say they are far behind. But the newest writes may still be missing."))),
+    (Causes::DISCONNECTED, |it| it.first_options().refuses_stale_reads,
+        ("refuse_stale_reads", msg!("A follower that has lost its leader sends its readers away. But it needs some time to notice that."))),
+    (Causes::UNCLEAN_ELECTION, |it| matches!(it.settings.ack, Ack::InSync { unclean: false, .. }),
+        ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads."))),
+    (Causes::SHRUNKEN_SET, |it| matches!(it.settings.ack, Ack::InSync { min: 2.., .. }), IN_SYNC),
+    (Causes::LOG_FORMAT, |it| it.settings.stream == Stream::LogicalRows,
+        ("logical_rows", msg!("Each copy gets the finished rows from the leader, and calculates nothing itself."))),
+    (Causes::CLOCK, |it| wrong_clocks(it).next().is_none(), RIGHT_CLOCKS),
+    (Causes::TOMBSTONE, |it| it.settings.tombstone_expires_us.is_none(),
+        ("tombstones_stay", msg!("The replicas remember that a value was deleted. So an old copy of it can’t come back."))),
+];
+
+/// These save a write in a failover, and so the reads that would miss it.
+#[rustfmt::skip]
+const FOR_FAILOVERS: [Suggestion; 3] = [
+    ("switchover", msg!("Writes pause until the next leader has them all. This works only for a planned change of leader.")),
+    IN_SYNC,
+    ("in_sync_alone", msg!("Only a replica that has every acknowledged write can lead. But if the leader is the last one, a write has no second copy.")),
+];
+
+/// A wrong clock can break any promise, also if the explanation does not find it.
+const FOR_CLOCKS: [Suggestion; 2] = [
+    (
+        "client_timestamps",
+        msg!(
+            "All writes of a client get their timestamps from one clock, so they keep their order."
+        ),
+    ),
+    RIGHT_CLOCKS,
+];
+
+/// The fixes to try against these causes, around the `usual` ones of a promise.
+pub(super) fn suggestions(causes: Causes, usual: &[Suggestion]) -> Vec<Suggestion> {
+    let cures = CURES.iter().filter(|cure| causes.intersects(cure.0));
+    let mut all = Vec::from_iter(cures.map(|cure| cure.2));
+    all.extend(usual);
+    if causes.intersects(Causes::FAILOVER) {
+        all.extend(FOR_FAILOVERS);
+    }
+    all.extend(FOR_CLOCKS);
+    all
+}
+
+/// The causes for which `changed` has a cure that `story` lacks.
+pub(super) fn removed(story: &Scenario, changed: &Scenario) -> Causes {
+    let added = CURES
+        .iter()
+        .filter(|(_, is_in, _)| is_in(changed) && !is_in(story));
+    added.fold(Causes::NONE, |all, cure| all.and(cure.0))
+}

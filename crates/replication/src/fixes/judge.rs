@@ -1,0 +1,511 @@
+//! The judge of changes to a story: is the harm gone, does the system still serve, and what does it cost?
+//!
+//! A change may keep a promise in one run by luck. So it is first tried in the run that people look at, and then in all
+//! [`Trials`]. It holds if the incident stays away, something still tests the promise, and the system still works afterwards.
+//! The goal of an exercise asks for more than one incident, so there every violation counts.
+//!
+//! A change can make clients wait longer. If a run then ends before they have finished, the change gets more time, and its
+//! runs begin again.
+
+use std::sync::Arc;
+
+use serde::Serialize;
+use text::number::grouped;
+use text::trn;
+
+use super::availability::{Availability, Faults, READS, WRITES};
+use super::compare::{self, FixEffect, does_less};
+use super::sample::{Harm, Sample};
+use super::systems::is_of_clients;
+use super::trials::{Budget, Trials};
+use super::workload::has_faults;
+use super::{Price, TIME_LIMIT, Task, TaskResult, Timing, Trial, cures, differences};
+use crate::promise::{Causes, Promise, PromiseId};
+use crate::scenario::{Scenario, limits};
+use crate::warning::beyond_the_model;
+
+/// Under how many seeds a change is tried, unless the runs are large. For the shipped stories, a test checks each change
+/// that holds under as many other seeds.
+pub const SEEDS: usize = 1_000;
+/// The number of seeds if the runs are too large to prove anything.
+const FEW_SEEDS: u64 = 40;
+/// The index of the case without a change.
+pub(super) const STORY: usize = 0;
+
+/// What is known about a change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Finding {
+    /// The promise is not broken in this run or under any other seed. The incident also stays away if the clients go on, and
+    /// with other timings. If another cause can still break the promise, [a remark](super::FixSearch::remark) says so.
+    Holds,
+    /// It holds, but breaks another promise.
+    HoldsBut,
+    /// It keeps the promise in this run, but too few other seeds were tried, or the real system can break it in a way that the
+    /// model leaves out.
+    Unproven,
+    /// It keeps the promise in this run, but breaks it under another seed or with another timing.
+    Luck,
+    /// It does not keep the promise in this run.
+    Broken,
+    /// Nothing tests the promise in this run any more, and other runs don't show that it holds. Or the system stops working.
+    Untested,
+}
+
+/// How a promise fares with a change under many seeds.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Seeds {
+    /// How many seeds were tried, from 0 on.
+    pub tried: u32,
+    /// How many of them count: those that test the promise without the change, or break it with the change.
+    /// The other numbers are about these seeds only.
+    pub counted: u32,
+    /// Under how many it is kept.
+    pub kept: u32,
+    /// Under how many it is broken.
+    pub broken: u32,
+    /// Under how many it is broken without the change.
+    pub broken_before: u32,
+}
+
+impl Seeds {
+    /// A number of seeds in words: "163 of 1,000 runs", "44 of the 495 runs that test it".
+    pub fn share(&self, count: u32) -> String {
+        let (count, counted) = (grouped(count.into()), grouped(self.counted.into()));
+        match self.counted == self.tried {
+            true => trn!(
+                self.counted,
+                "{count} of {counted} runs",
+                "{count} of {counted} runs"
+            ),
+            false => trn!(
+                self.counted,
+                "{count} of the {counted} runs that test it",
+                "{count} of the {counted} runs that test it"
+            ),
+        }
+    }
+}
+
+/// A story, its changes, and all their results so far.
+pub(super) struct Judge {
+    pub seed: u64,
+    pub budget: Budget,
+    pub cases: Vec<Case>,
+    /// The index of the case that the last task was for.
+    at: usize,
+}
+
+/// The story, with or without a change.
+pub(super) struct Case {
+    /// As it was added.
+    original: Arc<Scenario>,
+    /// With the time that its clients need.
+    pub scenario: Arc<Scenario>,
+    /// The run that people look at.
+    pub own: Option<Trial>,
+    /// Whether that run has operations that are open or missing, and it is not known yet if time was up.
+    may_lack_time: bool,
+    pub trials: Trials,
+    /// The promises that its real system can break in a way that the model leaves out.
+    pub unsure: Vec<PromiseId>,
+    removes: Causes,
+    changes_only_clients: bool,
+}
+
+/// How far a case is to be tried.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Depth {
+    /// In the run that people look at.
+    Own,
+    /// Until its cost is roughly known.
+    Cost,
+    /// Under all seeds, also if it fails.
+    Seeds,
+    /// Until it has failed a trial, or passed all.
+    Verdict,
+}
+
+impl Judge {
+    pub fn new(story: &Arc<Scenario>, seed: u64, budget: Budget) -> Self {
+        let mut judge = Judge {
+            seed,
+            budget,
+            cases: Vec::new(),
+            at: STORY,
+        };
+        judge.add(Arc::clone(story));
+        judge
+    }
+
+    pub fn story(&self) -> &Arc<Scenario> {
+        &self.cases[STORY].scenario
+    }
+
+    /// Returns the index of its case. An equal change that was added before keeps its results.
+    pub fn add(&mut self, changed: Arc<Scenario>) -> usize {
+        if let Some(known) =
+            (1..self.cases.len()).find(|it| self.cases[*it].original.document == changed.document)
+        {
+            return known;
+        }
+        let story = self.cases.first().map_or(&changed, |it| &it.scenario);
+        let pointers = differences(&story.document, &changed.document, "");
+        self.cases.push(Case {
+            own: None,
+            may_lack_time: false,
+            trials: Trials::new(story, &changed, self.budget),
+            unsure: beyond_the_model(&changed),
+            removes: cures::removed(story, &changed),
+            changes_only_clients: !pointers.is_empty()
+                && pointers.iter().all(|it| is_of_clients(it)),
+            scenario: Arc::clone(&changed),
+            original: changed,
+        });
+        self.cases.len() - 1
+    }
+
+    /// What to run next for a case, or for the story that it is compared with; `None` at this depth's end.
+    pub fn next_task(&mut self, case: usize, harm: Harm, depth: Depth) -> Option<Task> {
+        for at in [STORY, case] {
+            let of = &self.cases[at];
+            if of.own.is_none() || of.may_lack_time && depth != Depth::Own {
+                self.at = at;
+                return Some(Task {
+                    scenario: Arc::clone(&of.scenario),
+                    seed: self.seed,
+                    seeds: of.may_lack_time.into(),
+                });
+            }
+        }
+        let has_failed = depth != Depth::Seeds && self.judgement(case, harm).has_failed();
+        [STORY, case]
+            .into_iter()
+            .filter(|at| depth != Depth::Own && (*at == STORY || !has_failed))
+            .find_map(|at| {
+                let (budget, count) = self.allowance(at, harm, depth);
+                self.at = at;
+                self.cases[at].trials.next_task(budget, count)
+            })
+    }
+
+    /// The budget of a case, and how many of its trials it gets.
+    fn allowance(&self, case: usize, harm: Harm, depth: Depth) -> (Budget, usize) {
+        let (mut budget, story) = (self.budget, self.cases[STORY].trials.seeds());
+        // A change may cause more events, and is still tried under the same seeds as the story.
+        budget.events *= 1 + u64::from(case != STORY);
+        let judgement = self.judgement(case, harm);
+        let is_cut_down = budget.seeds_min > 0 && (story.len() as u64) < budget.story_seeds;
+        budget.seeds = match case {
+            _ if self.is_too_large() => FEW_SEEDS,
+            STORY => budget.story_seeds,
+            // If its runs test nothing, the fewest will do.
+            _ if budget.seeds_min > 0
+                && judgement.own_effect() == FixEffect::Untested
+                && !judgement.is_mostly_tested() =>
+            {
+                budget.seeds_min
+            }
+            _ if is_cut_down || depth == Depth::Cost => story.len() as u64,
+            _ => budget.seeds,
+        };
+        let count = match depth {
+            _ if self.is_too_large() => 1,
+            _ if case == STORY => 2,
+            Depth::Verdict => usize::MAX,
+            Depth::Cost if has_faults(self.story()) => 2,
+            _ => 1,
+        };
+        (budget, count)
+    }
+
+    /// Whether the budget allows too few seeds for any change to hold.
+    fn is_too_large(&self) -> bool {
+        let story = self.cases[STORY].trials.seeds();
+        story.events() * self.budget.seeds_min > self.budget.events * story.len() as u64
+    }
+
+    /// Takes the result of the last task.
+    pub fn take(&mut self, result: TaskResult) {
+        let (story, before) = (
+            Arc::clone(self.story()),
+            self.cases[STORY].own.as_ref().map(|it| it.price.clone()),
+        );
+        let case = &mut self.cases[self.at];
+        let is_cut_short = match result {
+            TaskResult::Trial(own) => {
+                case.may_lack_time = before.is_some_and(|it| does_less(&own.price, &it))
+                    && story.step_ops().next().is_some();
+                return case.own = Some(own);
+            }
+            TaskResult::Sample(sample) if std::mem::take(&mut case.may_lack_time) => {
+                sample.is_cut_short
+            }
+            TaskResult::Sample(sample) => {
+                case.trials.take(sample);
+                self.at != STORY && case.trials.seeds().is_cut_short
+            }
+        };
+        if is_cut_short && let Some(longer) = lengthened(&story, &case.scenario) {
+            (case.own, case.trials, case.scenario) =
+                (None, Trials::new(&story, &longer, self.budget), longer);
+        }
+    }
+
+    /// What the runs so far say about a case.
+    pub fn judgement(&self, case: usize, harm: Harm) -> Judgement<'_> {
+        Judgement {
+            judge: self,
+            index: case,
+            story: &self.cases[STORY],
+            case: &self.cases[case],
+            harm,
+        }
+    }
+}
+
+/// `changed` with twice as much more time than the story. `None` if it has enough for each step to time out.
+fn lengthened(story: &Scenario, changed: &Scenario) -> Option<Arc<Scenario>> {
+    let timeout_us = changed.settings.client_timeout_us;
+    let more_us = changed.limits.time.0.saturating_sub(story.limits.time.0);
+    let end_ms = (story.limits.time.0 + timeout_us.max(2 * more_us)).div_ceil(1000);
+    if more_us > story.step_ops().count() as u64 * timeout_us || !limits::RUN_MS.contains(&end_ms) {
+        return None;
+    }
+    changed.with(TIME_LIMIT, end_ms.into()).ok().map(Arc::new)
+}
+
+/// The results of one change for one harm.
+#[derive(Clone, Copy)]
+pub(super) struct Judgement<'a> {
+    judge: &'a Judge,
+    index: usize,
+    story: &'a Case,
+    pub case: &'a Case,
+    harm: Harm,
+}
+
+impl<'a> Judgement<'a> {
+    pub fn finding(self) -> Finding {
+        let (own, is_complete) = (
+            self.own_effect(),
+            self.is_settled() && self.continued().is_some() && !self.judge.is_too_large(),
+        );
+        match own {
+            FixEffect::Broken => Finding::Broken,
+            // A change may send this run's reads elsewhere. Then only the other runs can show anything.
+            FixEffect::Untested if self.breaks_under_a_seed() => Finding::Untested,
+            _ if self.has_failed() => Finding::Luck,
+            FixEffect::Untested if !is_complete => Finding::Untested,
+            _ if !is_complete => Finding::Unproven,
+            _ if self.has_stopped() || !self.is_tested() => Finding::Untested,
+            _ if self.harm.is_some_and(|it| self.case.unsure.contains(&it)) => Finding::Unproven,
+            _ if self.breaks().is_empty() => Finding::Holds,
+            _ => Finding::HoldsBut,
+        }
+    }
+
+    /// Whether more runs can't change the finding.
+    pub fn is_settled(self) -> bool {
+        let is_done = |case: usize| {
+            let (budget, count) = self.judge.allowance(case, self.harm, Depth::Verdict);
+            self.judge.cases[case].trials.due(budget, count).is_none()
+        };
+        self.case.own.is_some() && (self.has_failed() || is_done(self.index) && is_done(STORY))
+    }
+
+    /// Whether the harm has come back in any run.
+    pub fn has_failed(self) -> bool {
+        self.own_effect() == FixEffect::Broken
+            || self.breaks_under_a_seed()
+            || self.recurrence().is_some()
+    }
+
+    pub fn breaks_under_a_seed(self) -> bool {
+        self.case
+            .trials
+            .seeds()
+            .violations(self.harm)
+            .next()
+            .is_some()
+    }
+
+    /// Another timing in which the harm comes back, its runs, and a seed that shows it.
+    pub fn recurrence(self) -> Option<(Timing, &'a Sample, u64)> {
+        let goal = self.case.scenario.goal.as_ref();
+        let is_goal = self
+            .harm
+            .is_none_or(|harm| goal.is_some_and(|goal| goal.keep.iter().any(|it| harm == *it)));
+        let incident = (!is_goal).then(|| self.story.trials.seeds().causes(self.harm));
+        self.case.trials.recurrence(self.harm, incident)
+    }
+
+    /// The causes that still do the harm in any trial.
+    pub fn remaining_causes(self) -> Causes {
+        self.case
+            .trials
+            .samples()
+            .fold(Causes::NONE, |all, it| all.and(it.causes(self.harm)))
+    }
+
+    /// What the change does to the run that people look at. Stale reads are counted only under the other seeds.
+    pub fn own_effect(self) -> FixEffect {
+        match (&self.story.own, &self.case.own, self.harm) {
+            (Some(before), Some(after), Some(promise)) => compare::effect(before, after, promise),
+            _ => FixEffect::Untested,
+        }
+    }
+
+    /// How the change keeps a promise that nothing tests any more.
+    pub fn untested_cure(self) -> Option<&'static str> {
+        compare::untested_cure(
+            self.story.own.as_ref()?,
+            self.case.own.as_ref()?,
+            self.harm?,
+        )
+    }
+
+    pub fn seeds(self) -> Seeds {
+        let standings = |of: &'a Case| {
+            of.trials
+                .seeds()
+                .standings_of(self.harm.unwrap_or(PromiseId::Linearizable))
+        };
+        let (mut seeds, needs_no_test) = (Seeds::default(), self.untested_cure().is_some());
+        for ((tested, was_broken), (is_tested, is_broken)) in
+            standings(self.story).zip(standings(self.case))
+        {
+            seeds.tried += 1;
+            seeds.counted += u32::from(tested || is_broken);
+            seeds.kept += u32::from(tested && (is_tested || needs_no_test) && !is_broken);
+            seeds.broken += u32::from(is_broken);
+            seeds.broken_before += u32::from(was_broken);
+        }
+        seeds
+    }
+
+    pub fn is_mostly_tested(self) -> bool {
+        let seeds = self.seeds();
+        seeds.kept * 2 >= seeds.counted && (seeds.kept > 0 || self.own_effect() == FixEffect::Kept)
+    }
+
+    /// Whether its runs show anything. If the story no longer tests the promise, the clients that go on have to.
+    pub fn is_tested(self) -> bool {
+        let Some(promise) = self.harm else {
+            let price = self.case.trials.seeds().price(&self.case.scenario);
+            return price.reads.ok > 0 && price.writes.ok > 0;
+        };
+        let tests = |runs: &Sample| runs.standings_of(promise).any(|(is_tested, _)| is_tested);
+        match promise {
+            _ if self.is_mostly_tested() || self.removes_cause() => true,
+            _ if self.root_causes().defeat_quorums() => false,
+            // Only a conflict tests it, and writes without one are the cure.
+            PromiseId::NoSilentOverwrite => {
+                self.availability().is_some_and(|[_, it]| it.at_end[WRITES])
+            }
+            // Another route may only lead clients past the incident.
+            _ if self.case.changes_only_clients => false,
+            // Writes that wait for a replica can't test anything. That is no excuse if they also fail without a fault.
+            _ if let (Some(_), Some([_, after])) = (self.outage(), self.availability()) => {
+                after.outages(WRITES).all(|it| it != Faults::default())
+            }
+            _ => self.case.trials.samples().any(tests),
+        }
+    }
+
+    /// Whether the harm is gone only because the system has no leader, or no longer answers the reads that it should cure.
+    /// A change that removes the cause may wait for a replica that is down, as a clean election does.
+    pub fn has_stopped(self) -> bool {
+        let Some([before, after]) = self.availability() else {
+            return false;
+        };
+        // If the wrong read came from a lost write, saving that write is a cure that needs no read to show it.
+        let loses = |runs: &Sample| runs.broken(Promise::NoAckedWriteLost) > 0;
+        let saves_write =
+            loses(self.story.trials.seeds()) && !self.case.trials.samples().take(2).any(loses);
+        let needs_reads = self.story.trials.seeds().causes(self.harm).harm_reads() && !saves_write;
+        let has_stopped = needs_reads && before.at_end[READS] && !after.at_end[READS]
+            || before.has_leader && !after.has_leader
+            || self.root_causes().defeat_quorums() && self.ends_writes();
+        has_stopped && !self.removes_cause()
+    }
+
+    /// The faults under which the change stops all writes.
+    pub fn outage(self) -> Option<Faults> {
+        let [before, after] = self.availability()?;
+        after.new_outage(before)
+    }
+
+    /// Whether that lasts to the end.
+    pub fn ends_writes(self) -> bool {
+        self.availability()
+            .is_some_and(|[before, after]| before.at_end[WRITES] && !after.at_end[WRITES])
+    }
+
+    pub fn removes_cause(self) -> bool {
+        self.case.removes.intersects(self.root_causes())
+    }
+
+    /// Whether that cause leaves wrong data on the replicas, which other changes can only hide.
+    pub fn prevents_damage(self) -> bool {
+        [
+            Causes::LOG_FORMAT,
+            Causes::TOMBSTONE,
+            Causes::UNCLEAN_ELECTION,
+        ]
+        .into_iter()
+        .any(|it| self.case.removes.intersects(it) && self.root_causes().intersects(it))
+    }
+
+    /// The other promises that it breaks more than twice as often as the story does.
+    pub fn breaks(self) -> Vec<Promise> {
+        let [before, after] = [self.story, self.case].map(|it| it.trials.seeds());
+        let count = |runs: &Sample, promise| {
+            runs.standings(promise)
+                .take(before.len())
+                .filter(|it| it.1)
+                .count()
+        };
+        let others = Promise::ALL
+            .into_iter()
+            .filter(|other| self.harm != Some((*other).into()));
+        others
+            .filter(|other| count(after, *other) > 2 * count(before, *other))
+            .collect()
+    }
+
+    /// The cost without the change, and with it.
+    pub fn prices(self) -> Option<[Price; 2]> {
+        let (both, seeds) = (
+            [self.story, self.case],
+            [self.story, self.case].map(|it| it.trials.seeds()),
+        );
+        let runs = match self.continued() {
+            Some(continued) if has_faults(&self.story.scenario) => continued,
+            _ if seeds[1].len() >= seeds[0].len().max(1) => seeds,
+            _ => {
+                return Some([
+                    self.story.own.as_ref()?.price.clone(),
+                    self.case.own.as_ref()?.price.clone(),
+                ]);
+            }
+        };
+        Some([0, 1].map(|it| runs[it].price(&both[it].scenario)))
+    }
+
+    fn root_causes(self) -> Causes {
+        self.story.trials.seeds().root_causes(self.harm)
+    }
+
+    /// The runs in which the clients go on, without the change and with it.
+    fn continued(self) -> Option<[&'a Sample; 2]> {
+        Some([
+            self.story.trials.continued.as_ref()?,
+            self.case.trials.continued.as_ref()?,
+        ])
+    }
+
+    pub fn availability(self) -> Option<[&'a Availability; 2]> {
+        Some(self.continued()?.map(|it| &it.availability))
+    }
+}
