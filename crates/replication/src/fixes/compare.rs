@@ -169,21 +169,9 @@ fn why_untested(price: &Price) -> &'static str {
     }
 }
 
-/// Whether a run ends with an open operation, or begins fewer than it did before.
-pub(super) fn does_less(after: &Price, before: &Price) -> bool {
-    let all = |price: &Price| begun(&price.writes) + begun(&price.reads);
-    after.writes.pending + after.reads.pending > 0 || all(after) < all(before)
-}
-
 /// The number of operations.
 fn begun(operations: &Operations) -> u32 {
-    let Operations {
-        ok,
-        refused,
-        unknown,
-        pending,
-    } = operations;
-    ok + refused + unknown + pending
+    operations.ok + operations.refused + operations.unknown + operations.pending
 }
 
 /// A time that changed by less than one part in this many is not mentioned.

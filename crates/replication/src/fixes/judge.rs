@@ -14,7 +14,7 @@ use text::number::grouped;
 use text::trn;
 
 use super::availability::{Availability, Faults, READS, WRITES};
-use super::compare::{self, FixEffect, does_less};
+use super::compare::{self, FixEffect};
 use super::sample::{Harm, Sample};
 use super::systems::is_of_clients;
 use super::trials::{Budget, Trials};
@@ -104,8 +104,6 @@ pub(super) struct Case {
     pub scenario: Arc<Scenario>,
     /// The run that people look at.
     pub own: Option<Trial>,
-    /// Whether that run has operations that are open or missing, and it is not known yet if time was up.
-    may_lack_time: bool,
     pub trials: Trials,
     /// The promises that its real system can break in a way that the model leaves out.
     pub unsure: Vec<PromiseId>,
@@ -153,7 +151,6 @@ impl Judge {
         let pointers = differences(&story.document, &changed.document, "");
         self.cases.push(Case {
             own: None,
-            may_lack_time: false,
             trials: Trials::new(story, &changed, self.budget),
             unsure: beyond_the_model(&changed),
             removes: cures::removed(story, &changed),
@@ -169,12 +166,12 @@ impl Judge {
     pub fn next_task(&mut self, case: usize, harm: Harm, depth: Depth) -> Option<Task> {
         for at in [STORY, case] {
             let of = &self.cases[at];
-            if of.own.is_none() || of.may_lack_time && depth != Depth::Own {
+            if of.own.is_none() {
                 self.at = at;
                 return Some(Task {
                     scenario: Arc::clone(&of.scenario),
                     seed: self.seed,
-                    seeds: of.may_lack_time.into(),
+                    seeds: 0,
                 });
             }
         }
@@ -227,26 +224,15 @@ impl Judge {
 
     /// Takes the result of the last task.
     pub fn take(&mut self, result: TaskResult) {
-        let (story, before) = (
-            Arc::clone(self.story()),
-            self.cases[STORY].own.as_ref().map(|it| it.price.clone()),
-        );
-        let case = &mut self.cases[self.at];
-        let is_cut_short = match result {
-            TaskResult::Trial(own) => {
-                case.may_lack_time = before.is_some_and(|it| does_less(&own.price, &it))
-                    && story.step_ops().next().is_some();
-                return case.own = Some(own);
-            }
-            TaskResult::Sample(sample) if std::mem::take(&mut case.may_lack_time) => {
-                sample.is_cut_short
-            }
-            TaskResult::Sample(sample) => {
-                case.trials.take(sample);
-                self.at != STORY && case.trials.seeds().is_cut_short
-            }
-        };
-        if is_cut_short && let Some(longer) = lengthened(&story, &case.scenario) {
+        let (story, case) = (Arc::clone(self.story()), &mut self.cases[self.at]);
+        match result {
+            TaskResult::Trial(own) => case.own = Some(own),
+            TaskResult::Sample(sample) => case.trials.take(sample),
+        }
+        if self.at != STORY
+            && case.trials.seeds().is_cut_short
+            && let Some(longer) = lengthened(&story, &case.scenario)
+        {
             (case.own, case.trials, case.scenario) =
                 (None, Trials::new(&story, &longer, self.budget), longer);
         }

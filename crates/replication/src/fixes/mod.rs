@@ -34,7 +34,7 @@ use crate::primitives::ids::OpId;
 use crate::primitives::time::SimTime;
 use crate::promise::{Causes, Promise, PromiseId};
 use crate::run::{self, Run};
-use crate::scenario::{ProtocolKind, Scenario, ScenarioError, Stream};
+use crate::scenario::{ProtocolKind, Scenario, ScenarioError};
 use crate::trace::{self, Kind};
 
 mod advice;
@@ -60,6 +60,7 @@ mod variants;
 mod workload;
 
 pub use crate::compat::fixes::*;
+pub use crate::scenario::recognition::has_unchecked_times;
 pub use attempt::{
     Attempt, AttemptOutcome, Locks, Refutation, Unsolved, differences, from_the_start, solve,
 };
@@ -68,7 +69,7 @@ pub use judge::{Finding, SEEDS, Seeds};
 pub use sample::{Sample, sample};
 pub use search::{FixSearch, Tried};
 pub use siblings::SiblingPile;
-pub use systems::{InSystem, RealSystem, Support, has_unchecked_times};
+pub use systems::{InSystem, RealSystem, Support};
 pub use task::{Task, TaskResult};
 pub use timing::Timing;
 pub use trial::{Load, Price, Standing, Trial, Truth, trial};
@@ -140,15 +141,8 @@ pub fn candidates_in(run: &dyn Run, promise: impl Into<PromiseId>) -> Vec<Fix> {
     offered(run.scenario(), promise.into(), Some(run))
 }
 
-/// As [`candidates_in`]. It makes the run only if that can add a change.
+/// As [`candidates_in`], for the run with this seed.
 fn candidates_under(scenario: &Arc<Scenario>, seed: u64, promise: PromiseId) -> Vec<Fix> {
-    let needs_run = matches!(promise, PromiseId::AtMostOnce | PromiseId::WritesResume)
-        || one_read::is_possible(scenario)
-        || workload::has_faults(scenario)
-        || scenario.settings.stream == Stream::Statement;
-    if !needs_run {
-        return candidates_for(scenario, promise);
-    }
     let mut run = run::open(Arc::clone(scenario), seed);
     run.seek(SimTime(u64::MAX));
     candidates_in(run.as_ref(), promise)

@@ -22,7 +22,7 @@ struct Read {
 }
 
 /// Whether the scenario has a read that could get a policy of its own, and that may go to a follower now.
-pub(super) fn is_possible(scenario: &Scenario) -> bool {
+fn is_possible(scenario: &Scenario) -> bool {
     let policy = |read: &Read| {
         scenario
             .own_read_policy(read.op)

@@ -15,17 +15,8 @@ const PAIRS_TRIED: usize = 40;
 
 /// All pairs that fit together, the most likely last. `halves` are the single changes in the order of the
 /// data, each with what is known about it.
-pub(super) fn of(halves: Vec<(Finding, &Fix)>) -> Vec<Fix> {
+pub(super) fn of(halves: &[(Finding, Fix)]) -> Vec<Fix> {
     let mut pairs = Vec::new();
-    // A change that contains another one is already several changes.
-    let is_several = |fix: &Fix| {
-        let mut others = halves.iter().map(|(_, other)| &other.changes);
-        others.any(|other| {
-            other.len() < fix.changes.len()
-                && other.iter().all(|change| fix.changes.contains(change))
-        })
-    };
-    let halves: Vec<&(Finding, &Fix)> = halves.iter().filter(|(_, fix)| !is_several(fix)).collect();
     for (later, (found, second)) in halves.iter().enumerate() {
         for (earlier, (also_found, first)) in halves[..later].iter().enumerate() {
             // A change that helps by luck is more likely to help in a pair than one that does not
@@ -48,19 +39,11 @@ fn both(one: &Fix, other: &Fix) -> Option<Fix> {
         true => (one, other),
         false => (other, one),
     };
-    let mut changes = one.changes.clone();
-    for change in &other.changes {
-        if changes.contains(change) {
-            continue;
-        }
-        if one
-            .changes
-            .iter()
-            .any(|(place, _)| overlap(place, &change.0))
-        {
-            return None;
-        }
-        changes.push(change.clone());
+    let mut added = other.changes.clone();
+    added.retain(|change| !one.changes.contains(change));
+    let is_taken = |pointer: &str| one.changes.iter().any(|it| overlap(&it.0, pointer));
+    if added.iter().any(|it| is_taken(&it.0)) {
+        return None;
     }
 
     Some(Fix {
@@ -75,7 +58,7 @@ fn both(one: &Fix, other: &Fix) -> Option<Fix> {
             one = one.why,
             other = other.why
         ),
-        changes,
+        changes: [one.changes.clone(), added].concat(),
     })
 }
 
@@ -132,16 +115,6 @@ mod tests {
     }
 
     #[test]
-    fn what_contains_another_change_makes_no_pair() {
-        let (a, b) = (("/a", json!(1)), ("/b", json!(1)));
-        let both = fix("both", "x", &[a.clone(), b.clone()]);
-        let (a, b) = (fix("a", "x", &[a]), fix("b", "x", &[b]));
-        let halves = [&both, &a, &b].map(|fix| (Finding::Luck, fix));
-        let ids: Vec<String> = of(halves.to_vec()).into_iter().map(|fix| fix.id).collect();
-        assert_eq!(ids, ["a+b"]);
-    }
-
-    #[test]
     fn changes_of_the_same_place_do_not_go_together() {
         let ack = fix("sync", "", &[("/protocol/ack", json!({ "mode": "sync" }))]);
         let inside = fix(
@@ -161,12 +134,8 @@ mod tests {
     fn those_that_help_by_luck_are_tried_first() {
         let one = |place: &str| fix(place, place, &[(place, json!(1))]);
         let (a, b, c) = (one("/a"), one("/b"), one("/c"));
-        let halves = vec![
-            (Finding::Broken, &a),
-            (Finding::Luck, &b),
-            (Finding::Luck, &c),
-        ];
-        let mut ids: Vec<String> = of(halves).into_iter().map(|fix| fix.id).collect();
+        let halves = [(Finding::Broken, a), (Finding::Luck, b), (Finding::Luck, c)];
+        let mut ids: Vec<String> = of(&halves).into_iter().map(|fix| fix.id).collect();
         ids.reverse();
         assert_eq!(ids, ["/b+/c", "/a+/b", "/a+/c"]);
     }

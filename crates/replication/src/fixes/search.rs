@@ -262,6 +262,7 @@ impl FixSearch {
             for (number, candidate) in self.candidates.iter().enumerate() {
                 let (finding, mut fix) = (self.judgement(number).finding(), candidate.fix.clone());
                 if is_needed
+                    && candidate.parts.is_null()
                     && candidate.effort < Effort::Unknown
                     && matches!(finding, Finding::Luck | Finding::Broken)
                 {
@@ -269,12 +270,7 @@ impl FixSearch {
                     halves.push((finding, fix));
                 }
             }
-            self.pairs = Some(pairs::of(
-                halves
-                    .iter()
-                    .map(|(finding, fix)| (*finding, fix))
-                    .collect(),
-            ));
+            self.pairs = Some(pairs::of(&halves));
         }
         if let Some(pair) = self.pairs.as_mut().and_then(Vec::pop) {
             self.add(pair);

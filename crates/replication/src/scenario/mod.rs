@@ -20,6 +20,7 @@ pub mod pg_stat_replication;
 pub mod pointer;
 pub mod presets;
 pub(crate) mod read;
+pub(crate) mod recognition;
 #[cfg(test)]
 mod tests;
 mod types;

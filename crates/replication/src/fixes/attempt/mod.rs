@@ -330,17 +330,6 @@ mod tests {
     }
 
     #[test]
-    fn quorums_that_overlap_reach_it_and_larger_ones_could_be_lower() {
-        assert!(matches!(
-            outcome(&exercise(1, 1)),
-            AttemptOutcome::Stale { .. }
-        ));
-        assert_eq!(outcome(&exercise(2, 2)), AttemptOutcome::Reached);
-        let lower = AttemptOutcome::CouldBeLower("/protocol/w".to_owned());
-        assert_eq!(outcome(&exercise(3, 2)), lower);
-    }
-
-    #[test]
     fn what_was_changed_on_the_way_holds_from_the_start() {
         let late = json!({ "set": { "/protocol/w": 2, "/protocol/r": 2 } });
         let changed = exercise(1, 1).with_intervention(SimTime(9_000_000), late);
