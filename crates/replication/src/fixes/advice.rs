@@ -125,7 +125,7 @@ impl FixSearch {
     fn drawbacks(&self, number: usize) -> [bool; 2] {
         let judgement = self.judgement(number);
         [
-            judgement.ends_writes() && !judgement.removes_cause(),
+            judgement.ends_writes(),
             self.remark(number).is_some() && !judgement.prevents_damage(),
         ]
     }

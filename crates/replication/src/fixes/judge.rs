@@ -422,10 +422,11 @@ impl<'a> Judgement<'a> {
         after.new_outage(before)
     }
 
-    /// Whether that lasts to the end.
+    /// Whether that lasts to the end, although the change leaves the cause in place.
     pub fn ends_writes(self) -> bool {
-        self.availability()
-            .is_some_and(|[before, after]| before.at_end[WRITES] && !after.at_end[WRITES])
+        let ends =
+            |[before, after]: [&Availability; 2]| before.at_end[WRITES] && !after.at_end[WRITES];
+        self.availability().is_some_and(ends) && !self.removes_cause()
     }
 
     pub fn removes_cause(self) -> bool {

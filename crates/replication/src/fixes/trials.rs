@@ -98,7 +98,8 @@ impl Trials {
             budget.retimes || it.timing == plain || it.timing.more_jitter(changed).is_some()
         });
         all[0].scenario = Some(Arc::clone(changed));
-        let quarters = if sets_a_timer(story, changed) {
+        // A student waits for the grade of an exercise.
+        let quarters = if story.goal.is_none() && sets_a_timer(story, changed) {
             40
         } else {
             2 - u64::from(has_faults(story))

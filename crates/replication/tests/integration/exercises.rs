@@ -328,10 +328,7 @@ fn without_an_answer_a_rare_failure_counts_if_other_settings_survive_it() {
 fn a_read_that_passes_by_an_isolated_primary_solves_nothing() {
     let exercise = changed(include_str!("../exercises/isolated-primary.json"), &[]);
     let solution = solve(&exercise).expect("writes can wait for a follower");
-    assert!(
-        solution
-            .iter()
-            .any(|(pointer, _)| pointer == "/protocol/ack/mode"),
-        "{solution:?}"
-    );
+    // Waiting for every follower is safe too, but then writes never resume.
+    let majority = ("/protocol/ack/mode".to_owned(), json!("quorum"));
+    assert!(solution.contains(&majority), "{solution:?}");
 }

@@ -42,7 +42,7 @@ pub enum Until {
 pub const BUDGET: [(Until, &str, usize); 3] = [
     (Until::Seen, "until it is seen", 29_000),
     (Until::Played, "until a slider answers", 1_060_000),
-    (Until::Asked, "with what is asked for", 2_725_000),
+    (Until::Asked, "with what is asked for", 2_740_000),
 ];
 
 /// Builds the site into `dist/`, with its program in parts.

@@ -248,7 +248,7 @@ impl Grader {
                 return self.counterexample(scenario);
             }
             None if !judgement.is_tested() || judgement.has_stopped() => untested(None),
-            _ if is_out(WRITES) => untested(Some(Refutation::NoWrites)),
+            _ if is_out(WRITES) || judgement.ends_writes() => untested(Some(Refutation::NoWrites)),
             _ if is_out(READS) => untested(Some(Refutation::NoReads)),
             Some((timing, runs, _)) => {
                 let why = timing

@@ -14,7 +14,7 @@ use super::{assert_none, shipped};
 fn decided(story: &Arc<Scenario>, promise: Promise) -> FixSearch {
     let mut search = FixSearch::new(story, story.seed, promise);
     while let Some(task) = search.next_task()
-        && !search.is_decided()
+        && !(search.is_decided() && search.settled() == search.of())
     {
         search.take(task.run());
     }
@@ -67,7 +67,6 @@ fn contradictions(name: &str, story: &Arc<Scenario>, promise: Promise) -> Vec<St
             ));
         }
     }
-    println!("{name}: {wrong:#?}");
     wrong
 }
 
@@ -93,7 +92,7 @@ fn they_agree_on_the_shipped_stories() {
 
 #[test]
 fn they_agree_on_random_stories() {
-    let wrong = trials::sweep(0..30_u64).into_iter().flat_map(|number| {
+    let wrong = trials::sweep(0..30_u64).flat_map(|number| {
         let promise = PROMISES[number as usize % PROMISES.len()];
         contradictions(
             &number.to_string(),
