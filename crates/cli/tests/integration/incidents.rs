@@ -116,16 +116,31 @@ fn the_draws_of_one_seed_leave_the_answer_open_and_make_no_puzzle() {
 
 #[test]
 fn a_client_that_reads_its_own_overwritten_value_has_not_read_its_write() {
-    let file = path("own-write.replicascope");
-    let history = replicascope(&["run", &file, "--history"], b"").stdout;
-    let judged = replicascope(&["history", "-", "--json"], history.as_bytes()).stdout;
-    let judged: Json = serde_json::from_str(&judged).expect("JSON");
-    assert_eq!(judged["read_your_writes"]["verdict"], "no", "{judged}");
-    assert!(
-        replicascope(&["run", &file], b"")
-            .stdout
-            .contains("BROKEN   Read your writes")
-    );
+    let seen = "leaders Paris, Tokyo\nTokyo has a slow clock\nAlice writes title = Blue at Paris\nBob reads title from Tokyo gets Blue\n\
+                Bob writes title = Red at Tokyo gets done\nBob reads title from Tokyo gets Blue\n";
+    let unseen = seen.replacen("Bob reads title from Tokyo gets Blue\n", "", 1);
+    for (text, of_history, of_run) in [
+        (
+            include_str!("../incidents/own-write.replicascope"),
+            "no",
+            "BROKEN  ",
+        ),
+        (seen, "no", "BROKEN  "),
+        (&unseen, "yes", "kept    "),
+    ] {
+        let history = replicascope(&["run", "-", "--history"], text.as_bytes()).stdout;
+        let judged = replicascope(&["history", "-", "--json"], history.as_bytes()).stdout;
+        let judged: Json = serde_json::from_str(&judged).expect("JSON");
+        assert_eq!(
+            judged["read_your_writes"]["verdict"], of_history,
+            "{judged}"
+        );
+        let said = replicascope(&["run", "-"], text.as_bytes()).stdout;
+        assert!(
+            said.contains(&format!("{of_run} Read your writes")),
+            "{said}"
+        );
+    }
 }
 
 #[test]

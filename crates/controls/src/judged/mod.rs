@@ -403,7 +403,11 @@ mod tests {
     #[test]
     fn without_times_nothing_is_said_about_time() {
         let rows = judge(example("two-orders").unwrap(), false).unwrap().rows;
-        assert_eq!(rows[0].state, "needs times");
+        assert_eq!(rows[0].state, "broken");
+        assert_eq!(
+            judge("P1: W(x)a\nP2: R(x)a", false).unwrap().rows[0].state,
+            "needs times"
+        );
         let proof = rows[1].proof.as_ref().unwrap();
         assert_eq!(proof.drawing.axis, "each session’s order →");
         assert_eq!(proof.lines[0].1, "Ann: W(x)red");

@@ -159,7 +159,9 @@ impl<'a> Judge<'a> {
     fn entry(&self, promise: Consistency) -> (Verdict, Entry) {
         let (history, searches) = (self.history(), self.searches());
         let is_tested = match promise {
-            Consistency::Linearizable => self.has_answers && history.has_times(),
+            Consistency::Linearizable => {
+                self.has_answers && (history.has_times() || searches.sequential().lines().is_some())
+            }
             _ => self.has_answers || promise.is_session_guarantee(),
         };
         let found = is_tested.then(|| self.verdict(promise)).flatten();
@@ -193,6 +195,10 @@ impl<'a> Judge<'a> {
             (verdict, said)
         };
         Some(match promise {
+            // No times can make a history linearizable that is not sequential.
+            Consistency::Linearizable if !history.has_times() => {
+                return self.verdict(Consistency::Sequential);
+            }
             Consistency::Linearizable => {
                 let proof = searches.timed().proof.as_ref();
                 match (

@@ -9,7 +9,7 @@ const PUBLISHED: [(&str, &str); 12] = [
     ("appends", "yes yes yes"),
     ("appends-swapped", "no no unknown"),
     ("compare-and-set", "no yes yes"),
-    ("effect-before-cause", "unknown no no"),
+    ("effect-before-cause", "no no no"),
     ("either-order", "yes yes yes"),
     ("new-then-old", "no yes yes"),
     ("one-order", "unknown yes yes"),
@@ -17,7 +17,7 @@ const PUBLISHED: [(&str, &str); 12] = [
     ("readers-disagree", "no no yes"),
     ("slow-read", "yes yes yes"),
     ("stale-read", "no yes yes"),
-    ("two-orders", "unknown no yes"),
+    ("two-orders", "no no yes"),
 ];
 
 fn text(name: &str) -> String {

@@ -1,11 +1,13 @@
 //! A session that reads a value which it has itself overwritten. That breaks read your writes in any order of the versions.
+//! It has overwritten what it had written or read before its last write.
 
 use std::collections::BTreeMap;
 
 use crate::proof::evidence::lines;
 use crate::{History, Operation, ValueId};
 
-/// The lines of such a read, of the session's last write, and of all writes of the value that was read.
+/// The lines of such a read, of the session's last write, of all writes of the value, and of an earlier read of it, if that
+/// is how the session knew it.
 pub(super) fn proof(history: &History) -> Option<Vec<u32>> {
     history
         .by_key()
@@ -47,20 +49,44 @@ fn of_key(operations: &[Operation], initial: ValueId, order: &[ValueId]) -> Opti
     }
     // By session: its last acknowledged write.
     let mut last_writes: BTreeMap<u32, usize> = BTreeMap::new();
+    // By session and value: its first read of that.
+    let mut first_reads: BTreeMap<(u32, ValueId), usize> = BTreeMap::new();
     for (place, operation) in operations.iter().enumerate() {
-        if let Some(writes) = operation.saw().and_then(|value| by_value.get(&value))
+        let seen = operation.saw().map(|value| {
+            (
+                value,
+                *first_reads
+                    .entry((operation.session.0, value))
+                    .or_insert(place),
+            )
+        });
+        if let Some((value, first_read)) = seen
+            && let Some(writes) = by_value.get(&value)
             && let Some(last) = last_writes.get(&operation.session.0).copied()
-            && !writes.has_other_source
             && writes.ordered <= writes.places.len()
-            && operations[writes.places[0]].session == operation.session
-            && writes.places.last() < Some(&last)
-            && writes.ended <= Some(operations[last].begins)
             && operations[last].ends <= Some(operation.begins)
         {
-            let places = writes.places.iter().copied().chain([last, place]);
-            return Some(lines(&Vec::from_iter(
-                places.map(|place| operations[place]),
-            )));
+            let is_over = |ends: Option<u32>| ends.is_some_and(|it| it <= operations[last].begins);
+            let had_written = !writes.has_other_source
+                && operations[writes.places[0]].session == operation.session
+                && writes.places.last() < Some(&last)
+                && is_over(writes.ended);
+            // If the value has two sources, the two reads may have seen different versions.
+            let had_read = value != initial
+                && matches!(writes.places[..], [only] if only != last)
+                && first_read < last
+                && is_over(operations[first_read].ends);
+            if had_written || had_read {
+                let places = writes
+                    .places
+                    .iter()
+                    .copied()
+                    .chain((!had_written).then_some(first_read))
+                    .chain([last, place]);
+                return Some(lines(&Vec::from_iter(
+                    places.map(|place| operations[place]),
+                )));
+            }
         }
         if operation.wrote().is_some() && operation.ends.is_some() {
             last_writes.insert(operation.session.0, place);

@@ -201,7 +201,7 @@ fn rows_get_the_verdicts_of_their_history_and_without_bars_no_times_are_invented
         for has_times in [true, false] {
             let text = written(&history, has_times);
             assert_eq!(words(&read(text.as_bytes()).unwrap()), expected, "{text}");
-            expected[0] = "unknown";
+            expected[0] = if expected[1] == "no" { "no" } else { "unknown" };
         }
     });
 }

@@ -3,7 +3,8 @@
 //! A read breaks it if it returns nothing that equals or supersedes the session's latest write to that key.
 //! Only writes that were acknowledged before the read began count: a write of unknown outcome promises
 //! nothing. Another client's value is fine if the protocol orders it after the session's own. Of siblings,
-//! one is enough. A value that the session has itself overwritten is never fine, whatever the protocol's order.
+//! one is enough. A value that the session has itself overwritten is never fine, whatever the protocol's order. That is
+//! any value that it had written or read before its latest write.
 
 use text::{msg, tr};
 
@@ -39,7 +40,7 @@ impl Declared for ReadYourWrites {
         details: &[
             "A write whose outcome is unknown promises nothing.",
             "Another client’s value is fine if the store orders it after the client’s own. Of siblings, one is enough.",
-            "A value that the client has itself overwritten breaks it, even if a wrong clock makes the store order that value last. Terry’s formal definition files this case under monotonic writes.",
+            "A value that the client has itself overwritten, after it wrote or read it, breaks it, even if a wrong clock makes the store order that value last. Terry’s formal definition files this case under monotonic writes or writes follow reads.",
         ],
         source: Some("Terry et al., “Session guarantees for weakly consistent replicated data” (1994)"),
         story: "double-transfer",
@@ -99,12 +100,12 @@ pub(crate) struct ReadYourWrites {
     sessions: Sessions,
     /// By client and key: the session's latest acknowledged write.
     own: Vec<Option<Own>>,
-    /// The writes that their own sessions have overwritten.
-    overwritten: Ordered<WriteId, Overwritten>,
+    /// The writes that each session has made or read. Version vectors keep or merge such values, so they are left out.
+    known: Ordered<(WriteId, ClientId), Known>,
     checked: u32,
 }
 
-clone_in_place!(ReadYourWrites: keys, sessions, own, overwritten, checked);
+clone_in_place!(ReadYourWrites: keys, sessions, own, known, checked);
 
 /// A session's own acknowledged write.
 #[derive(Clone, Copy, Debug)]
@@ -116,12 +117,11 @@ struct Own {
     ended: Seq,
 }
 
-/// A session's acknowledged write, after which it has written the same key again.
+/// The first operation in which a session wrote or read a value.
 #[derive(Clone, Copy, Debug)]
-struct Overwritten {
-    by: ClientId,
+struct Known {
     invoked: Seq,
-    ended: Seq,
+    since: Seq,
 }
 
 /// A read that missed the session's own write.
@@ -130,8 +130,8 @@ pub(crate) struct Finding {
     own: Own,
     read: Seq,
     shown: Shown,
-    /// The session's earlier write, if the read shows that and the protocol counts it as newer.
-    instead: Option<Overwritten>,
+    /// What the session had overwritten, if the read shows that and the protocol counts it as newer.
+    instead: Option<Known>,
 }
 
 impl ReadYourWrites {
@@ -142,9 +142,20 @@ impl ReadYourWrites {
             keys,
             sessions: Sessions::new(clients),
             own: vec![None; clients * keys],
-            overwritten: Ordered::default(),
+            known: Ordered::default(),
             checked: 0,
         }
+    }
+
+    /// Notes that a session knows a write now, and returns since when it has.
+    fn learn(&mut self, client: ClientId, write: WriteId, version: Version, now: Known) -> Known {
+        if matches!(version, Version::Dotted { .. }) {
+            return now;
+        }
+        self.known.get((write, client)).copied().unwrap_or_else(|| {
+            self.known.insert((write, client), now);
+            now
+        })
     }
 }
 
@@ -179,26 +190,18 @@ impl Monitor for ReadYourWrites {
                     if own.again.is_none()
                         || latest.is_none_or(|latest| !latest.version.covers(&version))
                     {
-                        // Version vectors keep both values, or merge them.
-                        let replaces =
-                            own.again.is_none() && !matches!(version, Version::Dotted { .. });
-                        if let Some(Own {
+                        *latest = Some(own);
+                    }
+                    if own.again.is_none() {
+                        self.learn(
+                            op.client,
                             write,
-                            invoked,
-                            ended,
-                            again: None,
-                            ..
-                        }) = latest.replace(own).filter(|_| replaces)
-                        {
-                            self.overwritten.insert(
-                                write,
-                                Overwritten {
-                                    by: op.client,
-                                    invoked,
-                                    ended,
-                                },
-                            );
-                        }
+                            version,
+                            Known {
+                                invoked: own.invoked,
+                                since: own.ended,
+                            },
+                        );
                     }
                 }
             }
@@ -207,21 +210,27 @@ impl Monitor for ReadYourWrites {
                 let Some(open) = self.sessions.open(op) else {
                     return;
                 };
+                let now = Known {
+                    invoked: open.invoked,
+                    since: record.seq,
+                };
+                let known = held
+                    .write
+                    .zip(held.version)
+                    .map(|(write, version)| self.learn(op.client, write, version, now));
                 let Some(own) = self.own[usize::from(op.client.0) * self.keys + usize::from(key.0)]
                 else {
                     return;
                 };
                 self.checked += 1;
                 let is_covered = read_value::covers(what, own.version);
-                let other = held.write.filter(|write| is_covered && *write < own.write);
-                let instead = other
-                    .and_then(|write| self.overwritten.get(write).copied())
-                    .filter(|earlier| earlier.by == op.client);
+                let instead =
+                    known.filter(|it| is_covered && own.again.is_none() && it.since < own.invoked);
                 if !is_covered || instead.is_some() {
                     found.push(Finding {
                         instead,
                         own,
-                        read: open.invoked,
+                        read: now.invoked,
                         shown: Shown::of(what),
                     });
                 }
@@ -250,7 +259,7 @@ impl Monitor for ReadYourWrites {
         evidence.extend(
             instead
                 .iter()
-                .flat_map(|earlier| [earlier.invoked, earlier.ended]),
+                .flat_map(|earlier| [earlier.invoked, earlier.since]),
         );
         let mut title = String::new();
         let mut sentence = String::new();

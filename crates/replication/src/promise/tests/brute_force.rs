@@ -231,7 +231,8 @@ pub fn all_done(trace: &[Record]) -> Vec<Done> {
 fn read_your_writes(trace: &[Record]) -> Expected {
     let done = all_done(trace);
     let mut judged = Expected::default();
-    for seen in all_seen(trace) {
+    let all = all_seen(trace);
+    for seen in &all {
         let mut own = done
             .iter()
             .filter(|done| done.client == seen.op.client && done.key == seen.key);
@@ -239,8 +240,14 @@ fn read_your_writes(trace: &[Record]) -> Expected {
             continue;
         };
         judged.checked += 1;
+        let was_read = all.iter().any(|it| {
+            it.op.client == seen.op.client
+                && it.place < latest.ended
+                && it.held[0].write == seen.held[0].write
+                && it.key == seen.key
+        });
         let is_overwritten = !matches!(latest.version, Version::Dotted { .. })
-            && own.any(|earlier| seen.held[0].write == Some(earlier.write));
+            && (was_read || own.any(|earlier| seen.held[0].write == Some(earlier.write)));
         if is_overwritten || !seen.covers(latest.version) {
             judged.broken.push(Seq(seen.place as u32));
         }

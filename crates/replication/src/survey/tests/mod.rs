@@ -12,6 +12,7 @@ use super::*;
 use crate::facts::stranded::writes_away;
 use crate::measure::measure_run;
 use crate::primitives::time::SimTime;
+use crate::promise::Causes;
 use crate::run;
 use crate::trace::{Kind, Record};
 
@@ -71,8 +72,11 @@ fn it_counts_what_ordinary_runs_give() {
                 .iter()
                 .map(|point| point.missed)
                 .sum();
-            let read_your_writes = run.verdict(Promise::ReadYourWrites).violations;
-            assert_eq!(own, u64::from(read_your_writes), "{about}");
+            // The curve is about lag, so it follows the store's order. The promise also breaks if a clock makes that order wrong.
+            let late = run.all_violations().iter().filter(|it| {
+                it.promise == Promise::ReadYourWrites && !it.causes.intersects(Causes::CLOCK)
+            });
+            assert_eq!(own, late.count() as u64, "{about}");
             let worst = |of: &PerRun| of.worst.map_or(0, |worst| worst.value);
             // Losses include writes that can come back with a region's leader. One run alone does not call them lost.
             let away = writes_away(&scenario, run.records()) as u64;

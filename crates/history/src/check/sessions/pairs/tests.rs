@@ -37,10 +37,13 @@ fn is_kept(history: &History, guarantee: usize, order: &[&Operation]) -> bool {
         })
     });
     let reads_overwritten = all().any(|read| {
-        let own = all()
-            .filter(|one| one.key == read.key && is_before(one, read) && one.wrote().is_some());
-        own.clone()
-            .any(|old| old.wrote() == read.saw() && own.clone().any(|new| is_before(old, new)))
+        let is_other = |write: &Operation| write.wrote().is_some_and(|it| Some(it) != read.saw());
+        let own = all().filter(|one| one.key == read.key && is_before(one, read) && is_other(one));
+        all().any(|old| {
+            old.key == read.key
+                && old.wrote().or(old.saw()) == read.saw()
+                && own.clone().any(|new| is_before(old, new))
+        })
     });
     within && !(guarantee == 0 && reads_overwritten) && (across || !asks_writes)
 }
