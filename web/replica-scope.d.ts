@@ -85,6 +85,8 @@ export interface ReplicaScopeAttributes {
   choices?: string;
   /** Your own captions, one on each line: a time, the settings that the reader has changed, a bar and the text. */
   captions?: string;
+  /** What paper shows: a time, and any changes, as in a caption. */
+  print?: string;
   /** With `story="playground"`: its parameters, as in a URL. */
   mode?: 'async' | 'semi-sync' | 'sync' | 'majority' | 'leaderless' | 'multi-leader';
   whatif?: 'live' | 'nothing-fails' | 'leader-crashes' | 'follower-down' | 'network-splits' | 'two-pay' | 'two-reads' | 'chat';

@@ -21,7 +21,7 @@
   const OF_THE_PLAYGROUND = ['v', 'mode', 'n', 'w', 'r', 'lag', 'whatif', 'what-if', 'preset', 'fix', 'with', 'do'];
 
   /** The attributes that are parameters of the figure's URL. */
-  const PARTS = ['src', 'seed', 'at', 'show', 'knobs', 'choices', 'captions', 'play', 'theme', 'lang', 'moves', ...OF_THE_PLAYGROUND];
+  const PARTS = ['src', 'seed', 'at', 'show', 'knobs', 'choices', 'captions', 'print', 'play', 'theme', 'lang', 'moves', ...OF_THE_PLAYGROUND];
 
   /** Attributes of frameworks, those of HTML without a property of the same name, and one that Share writes for Compare. */
   const FOREIGN = /^((data|aria|ng|hx|v|x)-|item|on|_)|[:@.]|^(class|is|key|ref|markdown|exportparts|xmlns|often)$/;

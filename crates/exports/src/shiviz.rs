@@ -6,7 +6,7 @@
 use replication::primitives::ids::Place;
 use replication::run::Run;
 use replication::scenario::Names;
-use scene::query::clocks::Clocks;
+use scene::query::requests::clocks::Clocks;
 use serde_json::json;
 
 use crate::row::Row;

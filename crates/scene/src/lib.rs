@@ -53,17 +53,17 @@ pub use phrases::settings::{
 pub use picture::label::Face;
 pub use picture::shape::{Form, Shape};
 pub use picture::tone::{Hue, Tone};
-pub use query::beats::{
+pub use query::indexes::index::{EarlierWait, SceneIndex};
+pub use query::replicas::discards::{DiscardedWrite, discarded_writes};
+pub use query::requests::trip::Trip;
+pub use query::story::beats::{
     all_lines, beats, beats_of_both, first_breaks, first_of, is_about, is_told, own_promises,
     own_violation, subjects_of, told_breaks, told_lines, told_steps,
 };
-pub use query::discards::{DiscardedWrite, discarded_writes};
-pub use query::focus::stale_answers;
-pub use query::harm::{fresh_harm, harm_on_screen};
-pub use query::index::{EarlierWait, SceneIndex};
-pub use query::role_names::stage_names;
-pub use query::round::{BEAT_US, PICTURED, is_live, is_round};
-pub use query::trip::Trip;
+pub use query::story::focus::stale_answers;
+pub use query::story::harm::{fresh_harm, harm_on_screen};
+pub use query::story::role_names::stage_names;
+pub use query::story::round::{BEAT_US, PICTURED, is_live, is_round};
 pub use records::is_quiet;
 pub use stage::backups::{BackupRow, BackupStrip, backup_strip};
 pub use stage::{Stage, draws_proxy, stage};

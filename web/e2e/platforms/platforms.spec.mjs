@@ -114,6 +114,7 @@ const LOOKS = {
     await built.page.keyboard.press('ArrowRight');
     await plays(built);
     await expect(built.page.frameLocator('iframe').locator('body')).toHaveCSS('color', DARK_INK);
+    await expect(built.page.locator('h2')).toBeInViewport({ ratio: 0.99 });
     await expect(built.page.locator('iframe')).toBeInViewport({ ratio: 0.99 });
     await built.page.frameLocator('iframe').locator('.play').press('PageUp');
     await expect(built.page.locator('section.present')).toHaveText('Week 3');

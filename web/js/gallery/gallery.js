@@ -17,9 +17,9 @@ const SMALL = matchMedia('(max-width: 720px), (max-height: 480px)');
  * @param {string} options.page The address of the page that plays stories.
  * @param {URLSearchParams} [options.choice] The search and the filters at the start.
  * @param {(choice: URLSearchParams) => void} [options.onchoice]
- * @param {string[]} [options.open] The chapters that are open at the start, on a phone.
+ * @param {string[]} [options.open] The chapters that are open at the start, on a phone. By default, the first one is.
  */
-export async function showGallery(root, { page, choice = new URLSearchParams(), onchoice, open = [] }) {
+export async function showGallery(root, { page, choice = new URLSearchParams(), onchoice, open }) {
   const { stories, glossary, isComplete } = await loadCatalogue();
   const form = formFor(stories, choice);
   const status = element('p', { className: 'found' });
@@ -49,8 +49,8 @@ export async function showGallery(root, { page, choice = new URLSearchParams(), 
     form.querySelector('fieldset').hidden = SMALL.matches && !choice.has('chapter') && !now.has('chapter');
     results.replaceChildren(
       found.glossary.length > 0 ? definitions(found.glossary) : '',
-      ...[...chapters].flatMap(([heading, cards]) => (isFolded
-        ? [group(heading, cards, open.includes(heading))]
+      ...[...chapters].flatMap(([heading, cards], index) => (isFolded
+        ? [group(heading, cards, open?.includes(heading) ?? index === 0)]
         : [element('h2', { className: query ? 'unseen' : '' }, heading), element('ul', {}, ...cards)])),
     );
     status.textContent = summary(left.length, found, left.filter(({ story }) => seen.has(story.file)).length);

@@ -92,6 +92,7 @@
   const here = chapterOf(location.href);
 
   for (const figure of document.querySelectorAll('.live')) whenNear(figure);
+  for (const instruction of document.querySelectorAll('p:has(+ .live:not([data-challenge], [data-puzzle]))')) keepInSight(instruction);
   for (const puzzle of document.querySelectorAll('[data-puzzle]')) keepMoves(puzzle);
   if (here && isGraded && !course) document.querySelector('main').prepend(notSaved());
   if (here) chapter(here);
@@ -308,6 +309,15 @@
       const { address } = /** @type {CustomEvent} */ (event).detail;
       history.replaceState({ moves: /[?&]moves=([^&]*)/.exec(address)?.[1] }, '');
     });
+  }
+
+  /**
+   * Tells the style sheet how much room the paragraph above a figure needs, so that both fit on a phone's screen.
+   * @param {Element} instruction
+   */
+  function keepInSight(instruction) {
+    const { style } = /** @type {HTMLElement} */ (instruction.nextElementSibling);
+    new ResizeObserver(() => style.setProperty('--instruction', `${instruction.clientHeight}px`)).observe(instruction);
   }
 
   /**

@@ -157,6 +157,20 @@ pub fn chosen_choices() -> Option<String> {
     })
 }
 
+/// The parameter `print` of the address that was opened.
+pub fn chosen_print() -> Option<String> {
+    OPENED.with_borrow(|opened| {
+        Address::read(&format!("?print={}", opened.part("print")?))
+            .ok()?
+            .print
+    })
+}
+
+/// Whether that address says `play=click`, so that not even its slide starts the figure.
+pub fn waits_for_click() -> bool {
+    OPENED.with_borrow(|opened| opened.part("play") == Some("click"))
+}
+
 /// Opens or leaves the lecture view, as the address says. A lecture goes on with another story.
 pub fn follow_lecture(app: &AppContext) {
     let asked = platform::fragment();

@@ -1,7 +1,6 @@
 //! A figure: caption, stage or diagram, and player. A page can have several, because no figure uses
 //! global state.
 
-use controls::writing::is_text_form;
 use text::tr;
 use yew::prelude::*;
 
@@ -59,7 +58,7 @@ pub fn Figure(props: &Props) -> Html {
             }
             { in_turn(app, Part::Player, transport) }
             if has_rates { <Late app={app.clone()} view={LateView::Measurer}/> }
-            if props.is_small || is_text_form(&app.store().written) {
+            if props.is_small || !app.store().is_playground() {
                 { after_sliding(app, |app| html! { <Late {app} view={LateView::PrintedStill}/> }) }
             }
             if !platform::is_framed() {

@@ -142,7 +142,8 @@ fn grant(
         return Err(why);
     }
     match request {
-        HostRequest::Play => app.play(),
+        HostRequest::Shown if stories::waits_for_click() => {}
+        HostRequest::Play | HostRequest::Shown => app.play(),
         HostRequest::Pause => app.pause(),
         HostRequest::Picture => {
             let app = app.clone();

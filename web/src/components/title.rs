@@ -20,6 +20,7 @@ pub fn Title(props: &AppProps) -> Html {
     let name = match platform::fragment().page() {
         Some(page) => Some(heading(page)),
         None if platform::fragment().is_empty() => None,
+        None if store.shows_survey => Some(text::tr!(context: "name of a page", "Compare")),
         None => Some(title(&store.scenario.title)),
     };
     use_effect_with((name.map(str::to_owned), site), |(name, site)| {

@@ -218,7 +218,11 @@ fn the_gif_of_each_story_is_small() {
 
 #[test]
 fn a_text_is_drawn_at_its_last_say_and_a_refused_one_gets_its_edit() {
-    let path = Folder::new("text").0.join("a.svg").display().to_string();
+    let path = Folder::new("last-say")
+        .0
+        .join("a.svg")
+        .display()
+        .to_string();
     let draw = |rest: &str| {
         let text = format!(
             "leader A followers B\nAnn writes x = 1 reaching nobody\nAnn reads x from B\n{rest}"

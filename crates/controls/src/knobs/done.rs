@@ -21,7 +21,11 @@ const MODES: ChoiceOptions = &[
         "",
     ),
     ("sync", msg!(context: "option of a setting", "Sync"), ""),
-    ("quorum", msg!(context: "option of a setting", "Quorum"), ""),
+    (
+        "quorum",
+        msg!(context: "option of a setting", "Majority"),
+        "",
+    ),
     (
         "standbys",
         msg!(context: "option of a setting", "Standbys"),
@@ -278,7 +282,7 @@ fn turn(mut ack: Map<String, Json>) -> KnobChange {
     KnobChange::of(&fields::ACK, ack)
 }
 
-fn name(ack: Ack) -> &'static str {
+pub(super) fn name(ack: Ack) -> &'static str {
     match ack {
         Ack::Async => "async",
         Ack::SemiSync { .. } => "semi_sync",

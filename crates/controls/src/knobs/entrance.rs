@@ -15,14 +15,14 @@ const ENTRANCES: ChoiceOptions = &[
     ),
     (
         "multi_leader",
-        msg!(context: "option of a setting", "Many"),
+        msg!(context: "option of a setting", "Multi-leader"),
         msg!(
             "At a leader in each region. It says “done” alone, and tells the other leaders afterwards. So two leaders may change the same key without knowing of each other."
         ),
     ),
     (
         "leaderless",
-        msg!(context: "option of a setting", "No leader"),
+        msg!(context: "option of a setting", "Leaderless"),
         msg!(
             "There is no leader. A coordinator sends writes and reads to the copies, and counts their answers."
         ),

@@ -79,6 +79,14 @@ pub fn story_knobs(board: &Board) -> Vec<Knob> {
     lines.map(|line| line.knob).filter(Knob::is_told).collect()
 }
 
+/// The `choices` of a story's main bar: the four modes of the playground, and the story's own.
+pub fn usual_choices(story: &replication::scenario::Scenario) -> String {
+    format!(
+        "async,semi_sync,sync,quorum,{}",
+        done::name(story.settings.ack)
+    )
+}
+
 /// Leaves in each menu only its present value and these `choices`, which have commas between them. A menu that has none of them
 /// stays whole.
 ///

@@ -26,6 +26,8 @@ pub const MAX: usize = 1 << 20;
 pub enum HostRequest {
     /// Let time run.
     Play,
+    /// Its slide has appeared.
+    Shown,
     /// Stop time.
     Pause,
     /// Send a picture of the stage, or of the diagram in its place.
@@ -53,7 +55,7 @@ pub fn read(text: &str) -> Option<Result<HostRequest, String>> {
     let message: Json = serde_json::from_str(text).ok()?;
     // reveal.js sends these two texts when a slide appears or disappears.
     match message.as_str() {
-        Some("slide:start") => return Some(Ok(HostRequest::Play)),
+        Some("slide:start") => return Some(Ok(HostRequest::Shown)),
         Some("slide:stop") => return Some(Ok(HostRequest::Pause)),
         _ => {}
     }
@@ -324,7 +326,7 @@ mod tests {
     fn requests_are_read_and_what_is_wrong_with_one_is_said() {
         let set = HostRequest::Set(vec![("/reads/policy".to_owned(), json!("leader"))]);
         for (message, request) in [
-            (json!("slide:start"), Ok(HostRequest::Play)),
+            (json!("slide:start"), Ok(HostRequest::Shown)),
             (json!("slide:stop"), Ok(HostRequest::Pause)),
             (
                 json!({"replicascope": 1, "type": "picture"}),

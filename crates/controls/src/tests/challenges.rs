@@ -15,19 +15,20 @@ const SOLUTIONS: &[(&str, &[&str])] = &[
     // One copy is lost. "Done" waits for most copies, so two are enough.
     ("keep the photo", &["2", "3", "4", "5", "6", "7", "8", "9", "10", "11", "12"]),
     // One machine breaks, and nothing is cut. So each rule that waits for a second one will do.
-    ("no payment gets lost", &["Semi-sync", "Sync", "Quorum", "Standbys", "In-sync set"]),
+    ("no payment gets lost", &["Semi-sync", "Sync", "Majority", "Standbys", "In-sync set"]),
     // "Own write" fails once the lag is longer than its time limit.
     ("her own payment", &["Leader", "Token"]),
     // She can't reach the leader, so "Leader" answers nothing.
     ("the comment must stay", &["Sticky", "Token"]),
     // Without fencing, semi-sync says "done" alone after its timeout. With sync, nobody can book.
     ("one room, one guest", &[
-        "Async, on", "Semi-sync, on", "Quorum, off", "Quorum, on", "Standbys, off", "Standbys, on",
+        "Async, on", "Semi-sync, on", "Majority, off", "Majority, on", "Standbys, off", "Standbys, on",
         "In-sync set, off", "In-sync set, on",
     ]),
     // Statements give each copy its own number, and the newer version can't use the bytes.
     ("one ticket, three copies", &["Rows"]),
-    ("one cart, two shoppers", &["Merge", "Keep both"]),
+    // A write that is refused is not lost in silence.
+    ("one cart, two shoppers", &["Merge", "Keep both", "Refuse one"]),
     ("choose W and R", &["1, 3", "2, 2", "3, 1"]),
     // Nobody reads, so it does not matter what a read repairs.
     ("the address that nobody reads", &[
@@ -43,10 +44,10 @@ const SOLUTIONS: &[(&str, &[&str])] = &[
     // Bob has written and seen nothing, so no promise to one person helps him.
     ("like one copy", &["Leader"]),
     // Sync and the in-sync set wait for Sydney, and Alice gives up first.
-    ("safe, and still fast", &["Semi-sync", "Quorum", "Standbys"]),
+    ("safe, and still fast", &["Semi-sync", "Majority", "Standbys"]),
     // Both problems at once. With sync, the shop takes no payment after the crash.
     ("a shop that keeps its promises", &[
-        "Semi-sync, Leader", "Semi-sync, Token", "Quorum, Leader", "Quorum, Token", "Standbys, Leader", "Standbys, Token",
+        "Semi-sync, Leader", "Semi-sync, Token", "Majority, Leader", "Majority, Token", "Standbys, Leader", "Standbys, Token",
         "In-sync set, Leader", "In-sync set, Token",
     ]),
 ];

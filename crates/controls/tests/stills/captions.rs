@@ -147,7 +147,7 @@ fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
         let simulation = Simulation::of(run::open(Arc::new(scenario), seed));
         simulation.look_ahead(&|| 0.0);
         simulation.seek(start);
-        let (mut values, mut at_line, mut stopped) = (Vec::new(), Vec::new(), None);
+        let (mut values, mut stopped) = (Vec::new(), None);
         for step in 0.. {
             simulation.with(|run, index| {
                 let lit = stopped
@@ -164,6 +164,27 @@ fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
                         (!holds).then(|| format!("{name}@{}: {what}: {said}", run.now().0)),
                     );
                 };
+                // An author's line is about its own moment. It stands until the next one, and nothing is added to it.
+                let mut told = scene::told_lines(run, index);
+                told.retain(|(at, _)| *at <= run.now().after_us(1_000));
+                let last = told
+                    .iter()
+                    .map(|(at, _)| *at)
+                    .max()
+                    .filter(|at| *at < run.now());
+                if let Some(last) = last.filter(|_| {
+                    !playground::is_round(run.scenario())
+                        && run.ended().is_none_or(|(_, end)| run.now() < end)
+                }) {
+                    let bare = |text: &str| text.trim_end_matches(['.', ' ']).to_owned();
+                    check(
+                        told.iter()
+                            .any(|(at, say)| *at == last && bare(say) == bare(&said)),
+                        "the author's last line is gone",
+                    );
+                    lines += 1;
+                    return;
+                }
                 let stage = scene::stage(run, index, SIZES[0].0, SIZES[0].1, lit);
                 for victim in stage
                     .people
@@ -185,23 +206,6 @@ fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
                 for (what, holds) in claims(&said, &stage, &values) {
                     check(holds, &what);
                     claimed += 1;
-                }
-                // An author's words can name a value in any way. They hold while the copies are as they were then.
-                let is_said = |say: &str| {
-                    say.starts_with(headline.trim_end_matches('.')) && say.ends_with(&text)
-                        || say == headline
-                };
-                let line = scene::told_lines(run, index)
-                    .into_iter()
-                    .filter(|(at, say)| *at > start && *at <= run.now() && is_said(say))
-                    .max();
-                match line {
-                    Some((at, _)) if at == run.now() => at_line = shown,
-                    Some(_) => {
-                        check(shown == at_line, "the copies have changed since this line");
-                        lines += 1;
-                    }
-                    None => {}
                 }
             });
             if simulation.over().is_some() {

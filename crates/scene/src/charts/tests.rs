@@ -11,7 +11,7 @@ use replication::scenario::Scenario;
 use replication::trace::{Action, Kind, Outcome, Record};
 
 use super::*;
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 use crate::records::Message;
 

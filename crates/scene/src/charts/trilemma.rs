@@ -11,9 +11,9 @@ use text::{tr, trn};
 use super::tally::ChartData;
 use crate::picture::tone::Tone;
 use crate::quantity::duration;
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
+use crate::query::indexes::trace_index::Acked;
 use crate::query::moment::Moment;
-use crate::query::trace_index::Acked;
 
 /// One of the three measurements.
 #[derive(Clone, Debug, PartialEq)]

@@ -17,10 +17,10 @@ use super::vectors;
 use super::view::{DiagramView, room_for_messages};
 use super::why::{Delivery, Exhibits, cast};
 use crate::quantity::moment;
-use crate::query::beats::own_promises;
-use crate::query::focus::Focus;
 use crate::query::moment::Moment;
-use crate::query::values::hue_class;
+use crate::query::story::beats::own_promises;
+use crate::query::story::focus::Focus;
+use crate::query::story::values::hue_class;
 use crate::records::Message;
 
 /// The most messages that a diagram draws, and the most operations. More could not be told apart.

@@ -20,7 +20,7 @@ use crate::picture::label::{Face, TextAnchor, fit, width};
 use crate::picture::shape::{Form, Shape};
 use crate::quantity::duration;
 use crate::query::moment::Moment;
-use crate::query::values::hue_class;
+use crate::query::story::values::hue_class;
 
 /// Half the width of a copy's lane, in pixels.
 const HALF_LANE: f64 = 3.0;

@@ -13,7 +13,7 @@ use text::tr;
 
 use super::axis::Window;
 use crate::query::moment::Moment;
-use crate::query::values::hue_class;
+use crate::query::story::values::hue_class;
 
 /// What a copy holds from a moment on.
 pub(super) struct Holding {
@@ -421,7 +421,7 @@ mod tests {
     use replication::run;
 
     use super::*;
-    use crate::query::index::SceneIndex;
+    use crate::query::indexes::index::SceneIndex;
 
     #[test]
     fn a_lane_has_the_values_that_the_engine_s_copy_has() {

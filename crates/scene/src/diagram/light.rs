@@ -6,7 +6,7 @@ use replication::trace::{Kind, Record, Seq};
 
 use super::things::DiagramItem;
 use super::why::{Exhibits, cast};
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 
 /// How many causes are followed back.

@@ -6,7 +6,7 @@
 
 use replication::run::Run;
 
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 
 mod axis;

@@ -10,9 +10,9 @@ use super::why::Delivery;
 use crate::phrases::events::{what, words};
 use crate::picture::geometry::Point;
 use crate::quantity::{duration, moment, uncapitalised};
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
-use crate::query::trip::{Trip, TripEnd};
+use crate::query::requests::trip::{Trip, TripEnd};
 
 /// The most things that are listed: those nearest to the cursor.
 pub const THINGS_MAX: usize = 200;

@@ -6,8 +6,8 @@ use text::tr;
 
 use super::contents::{DiagramContents, LINES_MAX, LaneRemark};
 use super::plan::all_places;
-use crate::query::clocks::Clocks;
 use crate::query::moment::Moment;
+use crate::query::requests::clocks::Clocks;
 use crate::records::{Message, is_chatter};
 
 /// The most records that are looked at.

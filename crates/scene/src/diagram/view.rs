@@ -8,9 +8,9 @@ use replication::trace::{Kind, Seq};
 
 use super::axis::{Axis, Window};
 use super::why::Exhibits;
-use crate::query::beats::{is_about, is_told, own_promises};
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
+use crate::query::story::beats::{is_about, is_told, own_promises};
 
 /// The most messages of a run that is drawn whole, because its author has written each of its steps.
 const FIGURE_MESSAGES_MAX: usize = 120;

@@ -18,7 +18,7 @@ use replication::scenario::Scenario;
 use crate::messages::{Flight, flights};
 use crate::picture::geometry::{Curve, Point, tenths};
 use crate::picture::shape::Shape;
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::stage::{Stage, stage};
 use crate::timeline::{self, Pacing};
 

@@ -17,12 +17,12 @@ use super::svg::Drawing;
 use super::wrap::wrap;
 use crate::diagram::{Diagram, DiagramView, space_time};
 use crate::messages::{flights, marks};
-use crate::narration::captions::{Caption, caption};
+use crate::narration::captions::{Caption, figure_caption};
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::label::{Face, Label};
 use crate::picture::shape::{Form, Shape};
 use crate::picture::tone::Tone;
-use crate::query::beats::{told_lines, told_steps};
+use crate::query::story::beats::{told_lines, told_steps};
 use crate::stage::for_exam;
 
 /// The usual width of a picture, in pixels.
@@ -269,8 +269,11 @@ impl Frames {
 
     fn caption(&self) -> Caption {
         match self.look.subject {
-            Subject::Diagram(view) if !self.is_series => self.about(view),
-            _ => caption(self.still.run(), &self.still.index, self.still.violation()),
+            Subject::Diagram(view) if !self.is_series => {
+                figure_caption(self.still.run(), &self.still.index)
+                    .unwrap_or_else(|| self.about(view))
+            }
+            _ => self.still.caption(),
         }
     }
 

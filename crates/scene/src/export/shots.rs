@@ -6,7 +6,7 @@ use super::still::Still;
 use crate::diagram::Window;
 use crate::narration::captions::caption;
 use crate::narration::reading_time::reading_ms;
-use crate::query::beats::beats;
+use crate::query::story::beats::beats;
 use crate::timeline::Pacing;
 
 /// How many steps a series of pictures has at most.

@@ -11,9 +11,10 @@ use super::frames::SLIDE;
 use super::svg::svg;
 use crate::diagram::{DiagramView, Window};
 use crate::messages::{Flight, flights, marks};
+use crate::narration::captions::{Caption, caption};
 use crate::narration::retold::{ChangedBy, retell};
-use crate::query::beats::{first_of, own_promises, own_violation, told_breaks};
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
+use crate::query::story::beats::{first_of, key_moment, own_promises, own_violation, told_breaks};
 use crate::stage::{Stage, stage};
 
 /// A run that has stopped at one moment.
@@ -78,6 +79,11 @@ impl Still {
         Some(self.moment_of(own.or_else(|| told_breaks(run).next())?))
     }
 
+    /// The moment to show, unless an author has chosen one. Ask while the cursor is at the end.
+    pub fn key_moment(&self) -> SimTime {
+        key_moment(self.run(), &self.index).unwrap_or(self.run.now())
+    }
+
     /// Goes to another moment. If a promise breaks there for the first time, it is highlighted, as on the page.
     pub fn seek(&mut self, at: SimTime) {
         self.run.seek(at);
@@ -88,6 +94,11 @@ impl Still {
         let here = told_breaks(run).filter(|violation| is_here(violation));
         let most_telling = here.map(|violation| violation.promise).min();
         self.focus = own.or_else(|| first_of(run, most_telling?));
+    }
+
+    /// The caption of its stage.
+    pub fn caption(&self) -> Caption {
+        caption(self.run(), &self.index, self.violation())
     }
 
     fn moment_of(&self, violation: &AnyViolation) -> SimTime {

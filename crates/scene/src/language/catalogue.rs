@@ -7,8 +7,8 @@ use text::language::{STORY, STORY_TITLE, Translations};
 use text::phrase::cut;
 
 use super::file::{CatalogueEntry, CatalogueFile};
-use super::first_version;
 use super::plural::Plural;
+use super::{first_version, renamed};
 
 /// The length of the longest translation, in bytes.
 const TEXT_MAX: usize = 4000;
@@ -48,11 +48,13 @@ impl Catalogue {
             let added = catalogue.add(entry, forms);
             added.map_err(|why| format!("{} {why}", entry.place()))?;
         }
+        let mut implied = Vec::from_iter(file.entries.iter().filter_map(renamed::entry));
         if file.version == 1 {
-            for entry in first_version::implied(&file.entries) {
-                // A sentence of a translation may have a placeholder of another sentence.
-                let _ = catalogue.add(&entry, forms);
-            }
+            implied.extend(first_version::implied(&file.entries));
+        }
+        for entry in implied {
+            // A sentence of a translation may have a placeholder of another sentence.
+            let _ = catalogue.add(&entry, forms);
         }
         Ok(catalogue)
     }

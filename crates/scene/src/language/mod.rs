@@ -4,6 +4,7 @@ mod catalogue;
 mod file;
 mod first_version;
 mod plural;
+mod renamed;
 #[cfg(test)]
 mod tests;
 

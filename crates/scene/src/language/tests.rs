@@ -27,6 +27,16 @@ fn lost(n: u64) -> String {
 }
 
 #[test]
+fn a_story_s_sentence_with_the_earlier_names_is_still_translated() {
+    let story = json!({ "L crashes. L’s link to F2 (Lima) is cut.": "L cae." });
+    let contexts = json!({ "story title": { "T": "T" }, "story": story });
+    speak_json(&json!({ "version": 2, "texts": {}, "contexts": contexts }));
+    text::language::open_story("T", &mut std::iter::empty());
+    let today = "The leader crashes. The leader’s link to Follower 2 (Lima) is cut.";
+    assert_eq!(text::language::story_text(today), "L cae.");
+}
+
+#[test]
 fn a_language_has_its_own_plural_forms() {
     let forms = [
         "{who} utracił zapis",

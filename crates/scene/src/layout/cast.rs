@@ -69,7 +69,7 @@ impl Cast {
             replica_name_chars: longest(&names.nodes[..usize::from(structure.nodes)]),
             role_name_widths: has_usual_names(scenario).then(|| {
                 [0, structure.nodes - 1]
-                    .map(|node| width(&role_name(NodeId(node)), Face::Title, 1.0))
+                    .map(|node| width(&role_name(scenario, NodeId(node)), Face::Title, 1.0))
             }),
             is_round: PlaygroundScene::of(scenario).is_some(),
             is_leaderless: structure.kind == ProtocolKind::Leaderless,
@@ -79,7 +79,9 @@ impl Cast {
             cell_rows: match structure.kind {
                 _ if PlaygroundScene::of(scenario) == Some(PlaygroundScene::Live) => 0,
                 ProtocolKind::SingleLeader => usize::from(structure.partitions),
-                ProtocolKind::MultiLeader => usize::from(structure.keys > 1),
+                ProtocolKind::MultiLeader => {
+                    usize::from(structure.keys > 1 || scenario.document["show_logs"] == true)
+                }
                 ProtocolKind::Leaderless => 0,
             },
             is_wordy: has_siblings
@@ -122,20 +124,21 @@ pub(crate) fn has_usual_names(scenario: &Scenario) -> bool {
         }
     };
     let structure = &scenario.structure;
-    structure.kind == ProtocolKind::SingleLeader
-        && !scenario.is_chain()
-        && structure.replicas().all(is_usual)
+    structure.kind == ProtocolKind::SingleLeader && structure.replicas().all(is_usual)
 }
 
 /// The role with which a copy begins.
-pub(crate) fn role_name(NodeId(number): NodeId) -> String {
+pub(crate) fn role_name(scenario: &Scenario, NodeId(number): NodeId) -> String {
     match number {
+        _ if scenario.is_chain() => {
+            tr!(context: "the name of a copy", "Copy {number}", number = number + 1)
+        }
         0 => tr!(context: "the name of a copy", "Leader").to_owned(),
         _ => tr!(context: "the name of a copy", "Follower {number}"),
     }
 }
 
-/// What the playground calls the first leader and its successor after a failover.
+/// The names of the first leader and its successor after a failover.
 pub(crate) fn failover_names() -> [&'static str; 2] {
     [
         tr!(context: "the name of a copy", "Old leader"),

@@ -8,7 +8,7 @@ use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::picture::shape::{Form, Shape};
 use crate::picture::tone::{Hue, Tone};
-use crate::query::trip::Trip;
+use crate::query::requests::trip::Trip;
 
 /// How far a trail reaches beyond its chip, as a multiple of half the chip's height.
 const TRAIL: f64 = 5.0;

@@ -8,7 +8,7 @@ use text::msg;
 use super::chips::{ChipShape, Flight, half_size, tone};
 use crate::picture::geometry::{Curve, Point};
 use crate::picture::tone::Hue;
-use crate::query::trip::{Trip, TripEnd};
+use crate::query::requests::trip::{Trip, TripEnd};
 
 /// The radius of a legend's chips, in pixels.
 pub const CHIP_RADIUS: f64 = 10.0;

@@ -22,10 +22,10 @@ use crate::layout::{Layout, is_phone};
 use crate::picture::geometry::Point;
 use crate::picture::label::{Face, fit, width};
 use crate::picture::tone::Hue;
-use crate::query::focus::Focus;
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
-use crate::query::trip::Trip;
+use crate::query::requests::trip::Trip;
+use crate::query::story::focus::Focus;
 use crate::records::{Message, is_chatter};
 use crate::stage::Stage;
 use chips::{half_size, tone};
@@ -166,7 +166,13 @@ pub fn marks(run: &dyn Run, index: &SceneIndex, stage: &Stage) -> Vec<LossMark> 
     });
     let mark = |record: &Record| {
         let (sent, message) = moment.message(record.cause?)?;
-        if is_chatter(message.kind, moment.asks_for_lag()) {
+        // Once a copy is back, its cross would seem to be about a newer message.
+        let is_back = record.kind == Kind::Undelivered
+            && moment
+                .nodes()
+                .iter()
+                .any(|it| it.up && message.to == Place::Node(it.id));
+        if is_back || is_chatter(message.kind, moment.asks_for_lag()) {
             return None;
         }
         let (share, cut) = match record.kind {

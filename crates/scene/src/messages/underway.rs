@@ -7,9 +7,9 @@ use text::tr;
 
 use crate::phrases::events::what;
 use crate::quantity::duration;
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
-use crate::query::trip::{Trip, TripEnd};
+use crate::query::requests::trip::{Trip, TripEnd};
 use crate::records::is_chatter;
 
 /// A message on the wire.

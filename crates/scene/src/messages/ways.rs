@@ -6,7 +6,7 @@ use replication::trace::Record;
 use crate::layout::Layout;
 use crate::picture::geometry::{Curve, Point, Rect};
 use crate::query::moment::Moment;
-use crate::query::trip::Trip;
+use crate::query::requests::trip::Trip;
 use crate::records::Message;
 
 /// The largest part of a wire that a chip leaves out at each end, and where wires fan out, in hundredths.

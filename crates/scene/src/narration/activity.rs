@@ -6,11 +6,11 @@ use replication::trace::{Action, Kind, MessageKind, Outcome};
 use text::{tr, trn};
 
 use crate::quantity::listed;
-use crate::query::exchange::Exchange;
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
-use crate::query::role_names::stage_names;
-use crate::query::waits::Acks;
+use crate::query::requests::exchange::Exchange;
+use crate::query::requests::waits::Acks;
+use crate::query::story::role_names::stage_names;
 use crate::records::Message;
 
 /// The most copies that a sentence names.

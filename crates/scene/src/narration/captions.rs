@@ -16,15 +16,15 @@ use crate::phrases::promises::{tally, unsure_promises, unsure_words};
 use crate::picture::label::{Face, width};
 use crate::picture::tone::Tone;
 use crate::quantity::listed;
-use crate::query::beats::{
-    NarrationLine, SAID_WITHIN_US, figure_lines, is_about, lines, told_breaks,
-};
-use crate::query::harm::fresh_harm;
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
+use crate::query::indexes::trace_index::Acked;
 use crate::query::moment::Moment;
-use crate::query::role_names::stage_names;
-use crate::query::round::PICTURED;
-use crate::query::trace_index::Acked;
+use crate::query::story::beats::{
+    NarrationLine, SAID_WITHIN_US, authors_lines, figure_lines, is_about, lines, told_breaks,
+};
+use crate::query::story::harm::fresh_harm;
+use crate::query::story::role_names::stage_names;
+use crate::query::story::round::PICTURED;
 
 /// What the page says first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -87,30 +87,15 @@ enum Subject<'a> {
     State,
 }
 
-/// What to say at the cursor: who is harmed, else the line of the story while the stage shows it, else what is going on.
+/// What to say at the cursor: the author's last line. Without one, it says who is harmed, or what is going on.
 pub fn caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> Caption {
     let names = stage_names(run, index);
     let now = Moment::of(run, index).with_names(&names);
     match subject(&now, index, focus) {
-        Subject::Line(line) => of_line(&now, line.say),
+        Subject::Line(line) => of_line(line.say),
         Subject::Harm(violation) => of_harm(&now, violation),
         Subject::State => untold(&now),
-        Subject::Story => {
-            let story = text::language::story_text(&run.scenario().story);
-            let has_begun = now
-                .clients()
-                .iter()
-                .any(|client| now.last_op(client.id).is_some());
-            let is_short = has_begun && run.scenario().goal.is_none();
-            of_line(
-                &now,
-                if is_short {
-                    first_sentence(story).0
-                } else {
-                    story
-                },
-            )
-        }
+        Subject::Story => of_line(text::language::story_text(&run.scenario().story)),
     }
 }
 
@@ -130,11 +115,7 @@ pub fn diagram_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViol
         }
         _ => return caption(run, index, focus),
     };
-    let (headline, rest) = first_sentence(words);
-    Caption {
-        headline: stopped(headline),
-        text: rest.to_owned(),
-    }
+    of_line(words)
 }
 
 /// Whether the [`caption`] introduces the whole story, although the stage has changed since its start.
@@ -148,15 +129,11 @@ pub fn is_introduction(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViol
     is_first && now.has_changed_since(SimTime::ZERO)
 }
 
-fn of_line(now: &Moment<'_>, say: &str) -> Caption {
+fn of_line(say: &str) -> Caption {
     let (headline, rest) = first_sentence(say);
     Caption {
         headline: stopped(headline),
-        text: if rest.is_empty() {
-            state_words(now)
-        } else {
-            rest.to_owned()
-        },
+        text: rest.to_owned(),
     }
 }
 
@@ -212,28 +189,17 @@ fn stopped(sentence: &str) -> String {
     }
 }
 
-/// The same for one of two runs side by side, which have no narrator. A story only has its first sentence at the start, its
-/// words for a broken promise, and its result at the end.
+/// The same for one of two runs side by side. Each has little room, so the first and the last line keep only their headline.
 pub fn state_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> Caption {
-    if let Some(own) = figure_caption(run, index) {
-        return own;
-    }
     let names = stage_names(run, index);
     let now = Moment::of(run, index).with_names(&names);
     match subject(&now, index, focus) {
         Subject::Harm(violation) => of_harm(&now, violation),
-        Subject::Line(line) if now.now_us == 0 || line.after == usize::MAX => {
-            of_line(&now, first_sentence(line.say).0)
+        Subject::Line(line) if matches!(line.after, 0 | usize::MAX) => {
+            of_line(first_sentence(line.say).0)
         }
-        Subject::Line(line)
-            if run
-                .all_violations()
-                .iter()
-                .any(|violation| is_with(&now, &line, violation)) =>
-        {
-            of_line(&now, line.say)
-        }
-        Subject::Line(_) | Subject::Story | Subject::State => untold(&now),
+        Subject::Line(line) => of_line(line.say),
+        Subject::Story | Subject::State => untold(&now),
     }
 }
 
@@ -328,37 +294,44 @@ pub fn promise_rows(run: &dyn Run, index: &SceneIndex) -> Vec<PromiseRow> {
 
 /// What the author of a figure says at the cursor, if anything.
 pub fn figure_caption(run: &dyn Run, index: &SceneIndex) -> Option<Caption> {
-    index.captions.first()?;
-    let (headline, rest) = first_sentence(figure_line(&Moment::of(run, index), index)?.say);
-    Some(Caption {
-        headline: stopped(headline),
-        text: rest.to_owned(),
-    })
+    let now = Moment::of(run, index);
+    let last = figure_lines(run, index)
+        .filter(|line| line.has_come(&now))
+        .max_by_key(|line| line.at)?;
+    Some(of_line(last.say))
 }
 
-fn figure_line<'a>(now: &Moment<'a>, index: &'a SceneIndex) -> Option<NarrationLine<'a>> {
-    let holds = |line: &NarrationLine<'_>| line.has_come(now) && !now.has_changed_since(line.at);
-    figure_lines(now.run, index)
-        .filter(holds)
-        .max_by_key(|line| line.at)
-}
-
-/// A figure's own caption comes first, and then a violation that is red. Otherwise it is the last line or the last broken promise.
-/// Each holds until the stage changes.
+/// An author's line stands until the next one. Without one, a violation that is red comes first, and then the last generated line
+/// or the last broken promise. Each of these holds until the stage changes.
 fn subject<'a>(
     now: &Moment<'a>,
     index: &'a SceneIndex,
     focus: Option<&'a AnyViolation>,
 ) -> Subject<'a> {
-    if let Some(line) = figure_line(now, index) {
+    // The visitor has picked a violation that is no part of the story.
+    if let Some(violation) = focus.filter(|it| !is_about(now.run, it.promise)) {
+        return Subject::Harm(violation);
+    }
+    // If several lines come at once, the last one in the list counts.
+    let moment = |line: &NarrationLine<'_>| match line.after {
+        usize::MAX => (now.happened, now.run.now()),
+        after => (after, line.at),
+    };
+    let harm = focus.or_else(|| fresh_harm(now.run, index));
+    // The line about a violation comes with its red screen, also if it is written for the next millisecond.
+    let is_due = |line: &NarrationLine<'_>| {
+        line.has_come(now)
+            || line.after != usize::MAX
+                && harm.is_some_and(|it| it.at.index() < now.happened && is_with(now, line, it))
+    };
+    if let Some(line) = authors_lines(now, index).filter(is_due).max_by_key(moment) {
         return Subject::Line(line);
     }
-    // If one record sets off several lines, the last one in the list counts.
     let said = lines(now, index).filter(|line| line.has_come(now));
     let last = said.max_by_key(|line| (line.after, line.at));
     let holding =
         last.filter(|line| matches!(line.after, 0 | usize::MAX) || !now.has_changed_since(line.at));
-    if let Some(violation) = focus.or_else(|| fresh_harm(now.run, index)) {
+    if let Some(violation) = harm {
         let own = holding.filter(|line| is_with(now, line, violation));
         return own.map_or(Subject::Harm(violation), Subject::Line);
     }

@@ -10,9 +10,9 @@ use crate::narration::captions::first_sentence;
 use crate::narration::state::disturbed_words;
 use crate::phrases::events::words;
 use crate::quantity::listed;
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
-use crate::query::role_names::stage_names;
+use crate::query::story::role_names::stage_names;
 
 /// The faults that are in force at the cursor. It is empty if all is well.
 pub fn faults(run: &dyn Run, index: &SceneIndex) -> String {

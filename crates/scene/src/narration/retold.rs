@@ -15,11 +15,11 @@ use crate::narration::branches::describe_change;
 use crate::narration::captions::{Caption, first_sentence};
 use crate::phrases::promises::unsure_words;
 use crate::quantity::{duration, listed};
-use crate::query::beats::{
+use crate::query::indexes::index::{Line, SceneIndex};
+use crate::query::moment::Moment;
+use crate::query::story::beats::{
     NarrationLine, first_breaks, first_of, is_about, numbered, set_off, step_lines, told_breaks,
 };
-use crate::query::index::{Line, SceneIndex};
-use crate::query::moment::Moment;
 
 /// How many promises one sentence may name.
 const NAMES_MAX: usize = 2;

@@ -7,7 +7,7 @@ use replication::scenario::Names;
 use replication::trace::{Action, Kind, Record, Seq};
 use text::tr;
 
-use crate::query::focus::stale_answers;
+use crate::query::story::focus::stale_answers;
 
 /// Why a read got an old value, in words that fit what the copies show at the cursor. `None` if no read did.
 pub fn why_old(run: &dyn Run, names: &Names, violation: &AnyViolation) -> Option<String> {

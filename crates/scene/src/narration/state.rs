@@ -12,8 +12,8 @@ use crate::narration::activity;
 use crate::phrases::places::{ahead, cut_off, cuts, places};
 use crate::phrases::{added, full_stop};
 use crate::quantity::{duration, listed, moment};
+use crate::query::indexes::trace_index::Acked;
 use crate::query::moment::Moment;
-use crate::query::trace_index::Acked;
 use crate::stage::notes::health::lease_over;
 use crate::stage::notes::timers::notices_crash;
 

@@ -8,10 +8,10 @@ use text::{tr, trn};
 
 use crate::phrases::places::{cuts, places};
 use crate::quantity::{duration, listed, moment};
-use crate::query::behind::Behind;
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
-use crate::query::truth::truth;
+use crate::query::replicas::behind::Behind;
+use crate::query::replicas::truth::truth;
 use crate::stage::notes::health;
 use crate::stage::people;
 

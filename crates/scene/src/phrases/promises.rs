@@ -10,7 +10,7 @@ use text::language::{sentences, tr_with};
 use text::{tr, trn};
 
 use crate::quantity::listed;
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 
 /// Who was harmed, and how.

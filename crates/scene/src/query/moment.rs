@@ -14,8 +14,8 @@ use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
 use text::tr;
 
 use crate::quantity::listed;
-use crate::query::index::SceneIndex;
-use crate::query::trace_index::{OpFacts, TraceIndex};
+use crate::query::indexes::index::SceneIndex;
+use crate::query::indexes::trace_index::{OpFacts, TraceIndex};
 use crate::records::Message;
 
 /// A run at its cursor.
@@ -48,7 +48,7 @@ impl<'a> Moment<'a> {
             // Records that the index does not know yet don't exist for the scene.
             happened: run.happened().min(index.trace.known()),
             now_us: run.now().0,
-            is_live: super::round::is_live(scenario),
+            is_live: super::story::round::is_live(scenario),
             in_flight: OnceCell::new(),
             options: OnceCell::new(),
         }
@@ -66,7 +66,7 @@ impl<'a> Moment<'a> {
 
     /// Whether it is the playground, which leaves logs, epochs and timers to stories and the diagram.
     pub fn is_round(&self) -> bool {
-        super::round::is_round(self.run.scenario())
+        super::story::round::is_round(self.run.scenario())
     }
 
     /// Whether the playground leaves a message out: the search for a leader, and a new leader's attempts to reach the old one.

@@ -6,7 +6,7 @@ use text::{tr, trn};
 
 use crate::picture::tone::Tone;
 use crate::quantity::{listed, moment};
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 
 /// The backups at the cursor.

@@ -1,17 +1,16 @@
-//! The cells of a copy: the last entries of its log, or the last writes. They are drawn where order matters.
+//! The cells of a copy: the last entries of its log, or the last writes. They are drawn if a story argues from them.
 
 use replication::primitives::ids::{Change, PartitionId, Position, WriteId};
 use replication::run::NodeView;
 use replication::scenario::Conflicts;
-use replication::trace::Kind;
 
 use super::pen::Pen;
 use crate::picture::geometry::Rect;
 use crate::picture::glyphs;
 use crate::picture::label::TextAnchor;
-use crate::query::leaders::entry_at;
 use crate::query::moment::Moment;
-use crate::query::values::hue_class;
+use crate::query::replicas::leaders::entry_at;
+use crate::query::story::values::hue_class;
 
 /// The most cells in a row.
 pub(super) const COLUMNS: usize = 5;
@@ -55,19 +54,23 @@ impl CellState {
     }
 }
 
-/// Whether cells explain anything: with several keys, once a leader has failed or a follower has come back, or if equal logs may
-/// give different data.
-pub(super) fn are_shown(moment: &Moment<'_>) -> bool {
-    let is_restart = |kind: &Kind| matches!(kind, Kind::Restarted { .. });
-    let mut writes = moment
-        .replicas()
-        .flat_map(|node| &node.held)
-        .filter_map(|held| held.write);
-    (moment.structure.keys > 1 && !moment.is_leaderless())
-        || (moment.has_logs()
-            && (has_leader_failed(moment)
-                || moment.last_turn(is_restart).is_some()
-                || writes.any(|write| moment.is_computed(write))))
+/// Whether a scenario asks for cells. Raft's elections compare logs, so they need them, unless they are only the setting of an
+/// exercise. In a puzzle or a film of the playground, they show the order of writes to several keys.
+pub(super) fn are_shown(moment: &Moment<'_>, is_board: bool) -> bool {
+    let scenario = moment.run.scenario();
+    let is_needed = || match is_board || moment.is_round() {
+        true => moment.structure.keys > 1,
+        false => {
+            scenario.goal.is_none()
+                && scenario.first_options().raft_election
+                && has_leader_failed(moment)
+        }
+    };
+    !moment.is_leaderless()
+        && !moment.is_live
+        && scenario.document["show_logs"]
+            .as_bool()
+            .unwrap_or_else(is_needed)
 }
 
 fn has_leader_failed(moment: &Moment<'_>) -> bool {

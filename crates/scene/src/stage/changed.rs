@@ -13,8 +13,8 @@ use super::picture::{Actor, Wire};
 use super::signs::{Signs, Urgency, Wish};
 use super::{Context, screen};
 use crate::picture::geometry::Point;
-use crate::query::exchange::Exchange;
 use crate::query::moment::Moment;
+use crate::query::requests::exchange::Exchange;
 
 /// What a copy has answered for a key.
 type Answer = (NodeId, KeyId, Held);

@@ -13,8 +13,8 @@ use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::query::moment::Moment;
-use crate::query::round::BEAT_US;
-use crate::query::values::hue_class;
+use crate::query::story::round::BEAT_US;
+use crate::query::story::values::hue_class;
 
 /// Among more copies, the undelivered writes would cover each other.
 const UNDELIVERED_MAX: usize = 2;

@@ -33,12 +33,11 @@ use replication::trace::Action;
 use crate::layout::{Cast, Layout};
 use crate::picture::geometry::Rect;
 use crate::picture::label::{Face, TextAnchor};
-use crate::query::exchange::Exchange;
-use crate::query::focus::Focus;
-use crate::query::harm::fresh_harm;
-use crate::query::index::{EarlierWait, SceneIndex};
+use crate::query::indexes::index::{EarlierWait, SceneIndex};
 use crate::query::moment::Moment;
-use crate::query::role_names::has_role_names;
+use crate::query::requests::exchange::Exchange;
+use crate::query::story::focus::Focus;
+use crate::query::story::harm::fresh_harm;
 use changed::Changes;
 use pen::{Pen, Style};
 use quorums::Quorums;
@@ -103,8 +102,6 @@ struct Context<'a> {
     is_exam: bool,
     /// Whether it is the stage of a puzzle.
     is_board: bool,
-    /// Whether the copies are called "Leader" and "Follower 2" where there is room.
-    has_role_names: bool,
     /// The last operation of each client.
     last: Vec<Option<Exchange>>,
     quorums: Quorums,
@@ -185,8 +182,6 @@ fn drawn(
         earlier_wait: index.earlier_wait.as_ref(),
         is_exam,
         is_board,
-        // The buttons of a puzzle have the short names.
-        has_role_names: !is_board && has_role_names(moment),
         last: last.collect(),
         changes: Changes::default(),
     };

@@ -6,7 +6,7 @@ use crate::layout::Sizes;
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::label::{Face, TextAnchor, fit, lines, width};
 use crate::picture::shape::{Form, Shape};
-use crate::query::values::hue_class;
+use crate::query::story::values::hue_class;
 
 /// Shapes that are being drawn, from the bottom up.
 pub(super) struct Pen<'a> {

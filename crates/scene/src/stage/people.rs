@@ -15,6 +15,7 @@ use crate::picture::glyphs;
 use crate::picture::label::Face;
 use crate::quantity::listed;
 use crate::query::moment::{LastOp, Moment};
+use crate::query::story::role_names::stage_name;
 
 /// A client on the stage.
 pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
@@ -85,7 +86,7 @@ pub(crate) fn aside(moment: &Moment<'_>, client: &ClientView) -> Option<(Vec<Str
         let nodes = moment
             .replicas()
             .filter(|node| client.evicted & node.id.bit() != 0);
-        let names: Vec<&str> = nodes.map(|node| moment.names.node(node.id)).collect();
+        let names = Vec::from_iter(nodes.map(|node| stage_name(moment, node.id)));
         let names = listed(&names);
         return Some((
             vec![

@@ -10,7 +10,7 @@ use super::Context;
 use super::pen::{Pen, Style};
 use crate::picture::geometry::{Rect, path};
 use crate::picture::label::{Face, TextAnchor, width};
-use crate::query::exchange::Exchange;
+use crate::query::requests::exchange::Exchange;
 
 /// The sizes of the two quorums, and the number of copies.
 #[derive(Clone, Copy)]

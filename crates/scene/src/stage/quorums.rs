@@ -10,11 +10,11 @@ use super::changed::Changes;
 use super::pen::{Pen, Style, classes};
 use crate::picture::geometry::Rect;
 use crate::picture::label::{Face, TextAnchor, width};
-use crate::query::exchange::Exchange;
-use crate::query::focus::Focus;
+use crate::query::indexes::trace_index::OpFacts;
 use crate::query::moment::Moment;
-use crate::query::trace_index::OpFacts;
-use crate::query::values::hue_class;
+use crate::query::requests::exchange::Exchange;
+use crate::query::story::focus::Focus;
+use crate::query::story::values::hue_class;
 
 /// How many operations of each client are searched for the last write and the last read.
 const OPS_BACK_MAX: usize = 200;

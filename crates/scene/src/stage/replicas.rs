@@ -15,8 +15,8 @@ use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::query::moment::Moment;
-use crate::query::role_names::current_role_name;
-use crate::query::values::hue_class;
+use crate::query::story::role_names::current_role_name;
+use crate::query::story::values::hue_class;
 
 /// A node on the stage.
 pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
@@ -76,9 +76,7 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
         }
         wait.draw(&mut pen, stand.wait, body.centre().x);
     }
-    // In a puzzle or the playground with one key, the values tell what the logs would.
-    let is_plain = (context.is_board || now.is_round()) && now.structure.keys <= 1 || now.is_live;
-    let mut rows = match is_copy && !is_plain && cells::are_shown(now) {
+    let mut rows = match is_copy && cells::are_shown(now, context.is_board) {
         true => cells::rows(now, node),
         false => Vec::new(),
     };
@@ -101,9 +99,10 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     for row in &mut rows {
         row.drain(..row.len() - cells::fitting(m.small, narrowest, row));
     }
+    // The buttons of a puzzle have the short names.
     let role = layout
         .role_name_w(node.id)
-        .filter(|_| context.has_role_names)
+        .filter(|_| !context.is_board)
         .map(|_| current_role_name(now, node.id));
     let name_below = is_copy.then(|| role.as_deref().unwrap_or(name));
     captions(&mut pen, stand, name_below, wait, &rows, context.is_exam);
@@ -177,6 +176,10 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
             }
         }
         let (across, down) = pen.grid_for(disc, parts.iter().map(|(text, ..)| text.as_str()));
+        let label = keys
+            .first()
+            .filter(|_| now.structure.keys == 1)
+            .and_then(|key| now.label(*key));
         let has_rows = keys.len() > 1 || unshown.is_some();
         let shown = (0..)
             .zip(parts)
@@ -193,7 +196,7 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
             let d = path("M# #A# # 0 0 0 # #v#A# # 0 0 1 # #z", &numbers);
             let hue = classes(&hue, &[(is_lost, "doomed")]);
             pen.path(&format!("disc {hue}"), d);
-            let face = Rect {
+            let mut face = Rect {
                 y: at.y + 0.85 * ry,
                 ..at
             }
@@ -210,6 +213,26 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
             }
             // Several rows look calm in one size of type.
             let is_line = has_rows && width(text, Face::Plain, m.small) <= face.w;
+            let label = label.filter(|it| {
+                !has_rows
+                    && across * down == 1
+                    && face.h >= 2.3 * m.small
+                    && width(it, Face::Plain, m.small).max(width(text, Face::Plain, m.small))
+                        <= face.w
+            });
+            if let Some(label) = label {
+                let line = Rect {
+                    h: (0.4 * face.h).max(1.15 * m.small),
+                    ..face
+                };
+                pen.note(
+                    &format!("key on-hue {hue}"),
+                    line,
+                    TextAnchor::Middle,
+                    label,
+                );
+                (face.y, face.h) = (line.bottom(), face.h - line.h);
+            }
             let h = if is_line {
                 face.h.min(1.11 * m.name)
             } else {

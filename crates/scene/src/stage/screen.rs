@@ -14,9 +14,9 @@ use super::{Context, stopwatch};
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
-use crate::query::exchange::Exchange;
 use crate::query::moment::Moment;
-use crate::query::values::hue_class;
+use crate::query::requests::exchange::Exchange;
+use crate::query::story::values::hue_class;
 
 /// The most keys of a read that a screen shows.
 const KEYS_MAX: usize = 6;
@@ -145,6 +145,10 @@ impl PersonScreen<'_> {
         } else {
             now.requested(write)
         };
+        let text = match last.action {
+            Action::Write { key, .. } => now.labelled(key, text, body.w / m.small - 1.0),
+            Action::Read { .. } => text,
+        };
         let is_long = width(&text, Face::Plain, m.small) > 0.7 * body.w;
         let at = if stopwatch::is_wanted(now.run.scenario()) {
             stopwatch::draw(context, pen, body, &last)
@@ -244,6 +248,17 @@ impl PersonScreen<'_> {
             }))
         };
         let keys: Vec<KeyId> = keys.iter().take(KEYS_MAX).collect();
+        let seen = |key: KeyId| match &seen(key)[..] {
+            [(value, write)]
+                if keys.len() == 1 && self.read(now, key)[0].value != Value::Absent =>
+            {
+                vec![(
+                    now.labelled(key, value.clone(), 0.84 * body.w / size - 1.0),
+                    *write,
+                )]
+            }
+            all => all.to_vec(),
+        };
         let rows = keys.len().min(2);
         let values = keys.iter().flat_map(|key| seen(*key));
         let is_short = rows == 1 && values.map(|(text, _)| text.len()).sum::<usize>() < 12;

@@ -6,8 +6,8 @@ use text::language::{self, joined};
 use text::{tr, trn};
 
 use crate::quantity::{duration, listed};
-use crate::query::behind::Behind;
 use crate::query::moment::Moment;
+use crate::query::replicas::behind::Behind;
 
 /// The keys of which a node has a copy.
 pub(super) fn keys_of(moment: &Moment<'_>, node: &NodeView) -> Vec<KeyId> {

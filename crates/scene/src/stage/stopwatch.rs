@@ -9,13 +9,13 @@ use super::pen::{Pen, Style};
 use crate::picture::geometry::{Rect, path};
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::quantity::wait_words;
-use crate::query::exchange::Exchange;
-use crate::query::round::is_round;
-use crate::query::values::hue_class;
+use crate::query::requests::exchange::Exchange;
+use crate::query::story::round::is_round;
+use crate::query::story::values::hue_class;
 
 /// Whether the wait is the point: in the playground, and where the rule for "done" is all that a visitor chooses.
 pub(super) fn is_wanted(scenario: &Scenario) -> bool {
-    is_round(scenario) && !crate::query::round::is_live(scenario)
+    is_round(scenario) && !crate::query::story::round::is_live(scenario)
         || scenario.knobs == ["/protocol/ack/mode"]
 }
 

@@ -9,7 +9,7 @@ use super::picture::Wire;
 use super::signs::{Signs, Urgency, Wish};
 use super::{Context, screen};
 use crate::picture::geometry::Rect;
-use crate::query::exchange::Exchange;
+use crate::query::requests::exchange::Exchange;
 
 /// One of the two reads.
 pub(super) struct ReadWay {

@@ -1,17 +1,18 @@
 //! What a write waits for before it is "done": W slots. Each names its copy, and fills when that has acknowledged.
 
-use replication::primitives::ids::ClientId;
+use replication::primitives::ids::{ClientId, NodeId};
 use replication::run::NodeView;
 use replication::scenario::Ack;
 use text::{tr, trn};
 
 use super::Context;
 use super::pen::{Pen, Style, classes};
+use crate::layout::has_usual_names;
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, lines, width};
 use crate::query::moment::Moment;
-use crate::query::waits::{AckSlot, Acks};
+use crate::query::requests::waits::{AckSlot, Acks};
 
 /// The slots of a write.
 pub(super) struct Wait {
@@ -31,8 +32,8 @@ struct NamedSlot {
 impl Wait {
     /// The copies that a leader waits for. The slots stay filled by the last write until the next one sets off.
     pub fn of_leader(now: &Moment<'_>, node: &NodeView) -> Option<Wait> {
-        // In the playground, a new leader gets them with its first write.
-        let is_new = now.is_round() && node.id.0 > 0 && !now.has_many_leaders();
+        // A new leader gets them with its first write.
+        let is_new = node.id.0 > 0 && !now.has_many_leaders();
         let acks = Acks::at_leader(now, node).filter(|acks| !is_new || acks.write.is_some())?;
         Some(Wait::new(now, &acks))
     }
@@ -60,6 +61,14 @@ impl Wait {
 
     fn new(now: &Moment<'_>, acks: &Acks) -> Wait {
         let named = |AckSlot { copy, is_filled }| {
+            // A promoted follower is no longer called a follower.
+            let copy = copy.map(|it| {
+                if acks.leader == Some(it) && has_usual_names(now.run.scenario()) {
+                    NodeId(0)
+                } else {
+                    it
+                }
+            });
             let names = match copy.map(|copy| now.names.node(copy)) {
                 Some(name) => [name.to_owned(), abbreviated(name)],
                 None => [

@@ -9,7 +9,7 @@ use super::pen::classes;
 use super::picture::Wire;
 use super::{Context, failover, notes, screen, two_reads};
 use crate::picture::shape::Shape;
-use crate::query::values::hue_class;
+use crate::query::story::values::hue_class;
 use crate::records::is_chatter;
 
 /// The most wires that are shown only because they are cut or slow.

@@ -28,7 +28,7 @@ use cells::{after, lasted, percent};
 pub use charts::{CurvePaths, DesignChart, IntervalBar, Plot, Reading, charts};
 pub use designs::{DESIGNS, designs, reads_go_to};
 pub use scale::Tick;
-pub use scoreboard::{ARE_TIMES, SCORES, Score, ScoreRow, Scoreboard, scoreboard};
+pub use scoreboard::{SCORES, Score, ScoreRow, Scoreboard, scoreboard};
 pub use table::{RowGroup, SurveyRow, shows_failures, table};
 pub use unsure::{mark_unsure, unsure_in};
 

@@ -16,9 +16,6 @@ pub const SCORES: [&str; 4] = [
     msg!("No writes for"),
 ];
 
-/// Which of them are times.
-pub const ARE_TIMES: [bool; 4] = [false, true, false, true];
-
 /// With fewer runs than this, "none" gets no tick and there is no verdict. So many runs without harm show that it comes in
 /// fewer than one run in ten, with a confidence of 95 %.
 const RUNS_MIN: u64 = 30;
@@ -185,24 +182,25 @@ fn write(survey: &Survey) -> Score {
     }
 }
 
+/// The share of runs that lose a write, in a fault or in a conflict. A survey does not know how many runs have both.
 fn lost(survey: &Survey) -> Score {
-    match (survey.lost_writes.some.hits, survey.dropped.hits) {
-        // The other bars of this question are shares of runs.
-        (0, 1..) => Score {
-            bar: 0.0,
-            ..share(
-                &survey.dropped,
-                tr!(context: "after a percentage", "of writes, in conflicts"),
-            )
-        },
-        (_, 0) => share(
-            &survey.lost_writes.some,
-            tr!(context: "after a percentage", "of runs"),
-        ),
-        _ => share(
-            &survey.lost_writes.some,
-            tr!(context: "after a percentage", "of runs, plus conflicts"),
-        ),
+    let (runs, in_conflicts) = (&survey.lost_writes.some, survey.dropped.runs_hit);
+    let note = match (runs.hits, in_conflicts) {
+        (_, 0) => tr!(context: "after a percentage", "of runs"),
+        (0, _) => tr!(context: "after a percentage", "of runs, in conflicts"),
+        _ => tr!(context: "after a percentage", "of runs, at least"),
+    };
+    if in_conflicts <= runs.hits {
+        return share(runs, note);
+    }
+    let bar = in_conflicts as f64 / survey.seeds.len() as f64;
+    let mut estimate = survey.dropped.estimate();
+    estimate.iter_mut().for_each(|it| it.value = bar);
+    Score {
+        value: percent(estimate).0,
+        note: note.to_owned(),
+        is_none: false,
+        bar,
     }
 }
 

@@ -13,7 +13,7 @@ use replication::run::Run;
 use replication::scenario::Does;
 use replication::trace::{Action, Kind, Record};
 
-use crate::query::beats::told_breaks;
+use crate::query::story::beats::told_breaks;
 
 /// Two people may act in another order in the second run, but time can't go back. Then the anchors with the greatest
 /// total weight stay. These are the weights.

@@ -19,7 +19,7 @@ use text::tr;
 use crate::phrases::events::words;
 use crate::picture::tone::Tone;
 use crate::quantity::moment;
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 pub use alignment::Alignment;
 pub use operations::label_width;

@@ -13,8 +13,8 @@ use text::tr;
 use super::strip::{BarKind, StripSource};
 use crate::picture::label::{Face, fit, width};
 use crate::picture::tone::Hue;
+use crate::query::indexes::trace_index::OpFacts;
 use crate::query::moment::Moment;
-use crate::query::trace_index::OpFacts;
 
 /// The size of the strip's type, in pixels.
 pub(super) const STRIP_TYPE: f64 = 12.0;
@@ -135,7 +135,10 @@ impl<'a> LaneOp<'a> {
             _ => tr!("no answer").to_owned(),
         };
         let needs = |words: &str| label_width(words) + label_width(sign) + PADDING;
-        let with_keys = (now.names.keys.len() > 1).then(|| words(true));
+        // "Alice writes Alice" says nothing without its key.
+        let writes_a_name = matches!(self.facts.action, Action::Write { write, .. }
+            if now.names.clients.contains(&now.written(write)));
+        let with_keys = (now.names.keys.len() > 1 || writes_a_name).then(|| words(true));
         let words = with_keys
             .filter(|words| needs(words) <= width_max)
             .unwrap_or_else(|| words(false));

@@ -18,7 +18,7 @@ use super::operations::{LaneOp, STRIP_TYPE, near};
 use super::scale::{Scale, ScaleDemands};
 use crate::picture::label::{Face, fit, width};
 use crate::picture::tone::Hue;
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 
 /// How many operations of a run the window shows, if there is room. A run with only one more is shown whole.
 const SHOWN: usize = 5;

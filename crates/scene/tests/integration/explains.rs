@@ -171,7 +171,7 @@ fn a_copy_with_both_marks_is_lit_and_the_read_finds_the_write_exactly_if_there_i
             (r, both.clone())
         );
         assert_eq!(
-            texts(&stage.people[1].shapes, "value") == ["$40"],
+            texts(&stage.people[1].shapes, "value") == ["balance: $40"],
             !both.is_empty(),
             "R {r} at {read_ms} ms"
         );
@@ -347,7 +347,7 @@ fn the_playground_has_its_words_in_few_sizes_that_can_be_read() {
 }
 
 #[test]
-fn a_sentence_goes_when_the_stage_has_changed() {
+fn the_first_line_becomes_an_introduction_and_a_later_one_stands() {
     let story = shipped().into_iter().find(|it| it.0 == "double-transfer");
     let mut watched = Watched::of(story.expect("a story").1);
     let mut about = |ms| {
@@ -365,7 +365,7 @@ fn a_sentence_goes_when_the_stage_has_changed() {
             ("Alice puts $100 into her account.", false),
             ("Alice puts $100 into her account.", true),
             ("Her payment is missing.", false),
-            ("Alice’s own write was missing.", false)
+            ("Her payment is missing.", false)
         ]
         .map(|(headline, is_first)| (headline.to_owned(), is_first))
     );
@@ -388,7 +388,7 @@ fn the_marks_of_a_write_come_one_by_one_and_go_when_one_of_its_copies_crashes() 
 }
 
 #[test]
-fn copies_are_called_by_their_roles_unless_they_have_names_or_their_leader_fails() {
+fn copies_are_called_by_their_roles_unless_they_have_names() {
     let names = |text: &str| {
         let scenario = text_form::read(text).expect("a story").scenario;
         let stage = look(&Watched::of(scenario), DESK);
@@ -402,7 +402,7 @@ fn copies_are_called_by_their_roles_unless_they_have_names_or_their_leader_fails
     };
     let usual = "leader L, followers F1, F2\nAnn writes x = 1";
     assert_eq!(names(usual), "Leader, Follower 1, Follower 2");
-    assert_eq!(names(&format!("{usual}\nL crashes")), "L, F1, F2");
+    assert_eq!(names(&format!("{usual}\nL crashes")), names(usual));
     assert_eq!(names(&usual.replace("F2", "Lima")), "L, F1, Lima");
 }
 

@@ -22,7 +22,7 @@ const OBJECTS: &[(&str, &str)] = &[
     ("the-lost-done", "retry t-warn"), ("the-lost-done", "retry t-ok"), ("persisted-is-not-visible", "inside"),
     ("leader-after-write", "ring"), ("session-token", "token t-ok"), ("position-lost", "token t-warn"),
     ("the-reported-lag", "amount used t-warn"), ("five-budgets", "amount used t-ok"), ("sticky-replica-dies", "session"),
-    ("answer-before-question", "partitions"), ("question-and-answer-together", "partitions"), ("split-brain", "deposed"),
+    ("answer-before-question", "partitions"), ("question-and-answer-together", "partitions"),
     ("fencing-stops-the-old-leader", "lease t-bad"), ("fencing-stops-the-old-leader", "ring left"), ("long-pause", "pause"),
     ("snapshot-after-trim", "snapshot"), ("thirty-seconds", "ring left"), ("statement-diverges", "diverged"),
     ("other-storage-version", "stream t-bad"), ("stopped-applying", "stream t-bad"), ("not-a-backup", "backups"), ("backups-fail-silently", "backups t-bad"),
@@ -35,7 +35,7 @@ const OBJECTS: &[(&str, &str)] = &[
     ("failed-but-there", "unanswered"), ("trap-two-writes", "conflict t-bad"), ("trap-restored-replica", "restore"),
     ("slow-replica", "waiting"), ("one-way-cut", "arrow t-bad"), ("duplicates-and-reordering", "conflict t-muted"),
     ("job-before-its-row", "handover tether"), ("stale-cache", "refill"), ("stuck-pool", "pool t-warn"),
-    ("chain", "chain t-leader"), ("chain", "arrow"), ("the-answer-waits", "held-back"), ("the-answer-waits", "vector"),
+    ("chain", "chain t-leader"), ("chain", "arrow"), ("the-answer-waits", "held-back"),
 ];
 
 fn stills() -> Vec<(String, Still)> {
@@ -155,6 +155,29 @@ fn what_decides_a_story_is_drawn_at_every_size() {
         }
     }
     assert!(missing.is_empty(), "{}", missing.join("\n"));
+}
+
+#[test]
+fn in_a_split_brain_each_leader_has_a_crown_and_its_own_name() {
+    let stills = stills();
+    let (_, still) = stills.iter().find(|it| it.0 == "split-brain").unwrap();
+    for (width, height) in STAGES {
+        let mut nodes = still.stage(width, height).nodes;
+        nodes.retain(|node| !having(&node.shapes, "crown").is_empty());
+        let names = nodes.iter().flat_map(|node| texts(&node.shapes, "name"));
+        assert_eq!(Vec::from_iter(names).join(" "), "Old leader New leader");
+    }
+}
+
+#[test]
+fn a_write_that_waits_for_its_cause_is_drawn_with_a_vector_clock() {
+    let stills = stills();
+    let (_, still) = stills.iter().find(|it| it.0 == "the-answer-waits").unwrap();
+    for (width, height) in STAGES {
+        let shapes = shapes(&still.stage(width, height));
+        let all = texts(&shapes, "");
+        assert!(all.iter().any(|it| it.contains("London 1]")), "{all:?}");
+    }
 }
 
 #[test]

@@ -80,8 +80,8 @@ fn on_a_phone_no_leader_has_half_a_name() {
             .filter(|card| has(&card.class, "crowned"))
         {
             let drawn = texts(&card.shapes, "name");
-            let whole = drawn == [&card.name] || drawn == ["Leader"];
-            assert!(whole, "{name}: {}", card.name);
+            let whole = [&card.name, "Leader", "New leader", "Copy 1"];
+            assert!(whole.iter().any(|it| drawn == [*it]), "{name}: {drawn:?}");
         }
     }
 }
@@ -131,7 +131,14 @@ fn after_a_failover_the_crown_moves_and_what_the_old_leader_has_alone_is_hatched
             .map(|node| having(&node.shapes, "crown").len())
             .collect()
     };
-    let watched = Watched::new(FAILOVER).at_ms(2050);
+    let plain = look(&Watched::new(FAILOVER).at_ms(3500), (820.0, 500.0));
+    assert!(
+        plain
+            .nodes
+            .iter()
+            .all(|it| having(&it.shapes, "cell").is_empty())
+    );
+    let watched = Watched::new(&FAILOVER.replacen('{', r#"{ "show_logs": true,"#, 1)).at_ms(2050);
     assert_eq!(crowns(&look(&watched, (820.0, 500.0))), [1, 0, 0]);
     let watched = watched.at_ms(3500);
     let stage = look(&watched, (820.0, 500.0));

@@ -63,7 +63,7 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
         read(&gallery.join("gallery.css"))?
     );
     // The pages of `docs/` are not in it, so neither are the links to them. Nor is the script of the element.
-    body += "<style>a[href$=\".html\"],a[href$=\".txt\"],.shared:has(#share-element){display:none!important}</style>";
+    body += "<style>a[href$=\".html\"],a[href$=\".txt\"],details:has(#share-element){display:none!important}</style>";
     let picture = read(&dist.join("picture.js"))?;
     let _ = write!(
         body,

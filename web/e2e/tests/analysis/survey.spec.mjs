@@ -66,7 +66,7 @@ test('“Compare” opens with real systems, and one number in each cell', { tag
   await expect(rows(page).nth(2).locator('.scored').last()).toContainText(/none\s*in \d+ runs/);
   await expect(rows(page).nth(3).locator('.scored b')).toHaveText(['none', /^\d+ ms/, 'none', /^1\.\d+ s/]);
   await expect(rows(page).locator('.named small')).toContainText(['checked', 'checked', 'documentation', 'checked']);
-  await expect(rows(page).nth(2).getByText('not checked against a real server')).toHaveCount(2);
+  await expect(page.getByText('not checked against a real server').locator('visible=true')).toHaveCount(1);
   await expect(page.getByRole('heading', { name: 'Only one of these had no stale read and lost no write.' })).toBeInViewport();
   expect(await places()).toEqual(before);
   await stop(page);

@@ -66,7 +66,7 @@ test('async beside semi-sync, under the same crash, in two clicks', { tag: '@fir
 });
 
 test('both are on one cursor: played, stepped and scrubbed', async ({ page }) => {
-  await beside(page, /^Quorum/);
+  await beside(page, /^Majority/);
   await scrub(page, 0.15);
   const words = () => sides(page, '.stage .unseen').allTextContents();
   const settled = async () => {

@@ -110,7 +110,7 @@ test('CSS sets the element’s height, the stage is one Tab stop, and Page Down 
   await expect.poll(() => heard(page, 'ready')).toHaveLength(1);
   expect((await page.locator('iframe').boundingBox()).height).toBe(500);
   const figure = page.frameLocator('iframe');
-  await expect(figure.locator('.printed-still > p')).toContainText('lost');
+  await expect(figure.locator('.printed-still > p').first()).toContainText('lost');
   const [lamp, buttons] = [figure.locator('.caption ~ .lamps .lamp').last(), figure.locator('.stage .hit')];
   await lamp.focus();
   const stops = [buttons.nth(0), buttons.nth(1), lamp, buttons.nth(0), figure.locator('.play')];
@@ -262,6 +262,9 @@ test('a text in Markdown’s paragraph is printed at its last say, and an empty 
   await page.emulateMedia({ media: 'print' });
   await expect(figure.locator('.printed-still').getByText('Lima is late.')).toBeVisible();
   await expect(figure.locator('.stage')).toBeHidden();
+  await ask(page, 'setAttribute', 'captions', '50 /protocol/ack/mode:sync | Oslo waits.');
+  await ask(page, 'setAttribute', 'print', '50 /protocol/ack/mode:sync');
+  await expect(figure.locator('.printed-still').getByText('Oslo waits.')).toBeVisible();
   await page.emulateMedia({ media: 'screen' });
   await ask(page, 'replaceChildren');
   await expect(page.getByRole('alert')).toContainText('This figure has no story.');
@@ -430,6 +433,16 @@ test('what the page around a figure asks for too early is done later', { tag: '@
   const host = await course(baseURL, `<iframe src="${baseURL}#double-transfer?view=figure" onload="contentWindow.postMessage('slide:start', '*')"></iframe>`);
   await page.goto(host.url);
   await expect(page.frameLocator('iframe').locator('.play')).toHaveText('Pause');
+  await host.close();
+});
+
+test('a slide does not start a figure that waits for a click', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const messages = "for (const message of ['slide:start', { replicascope: 1, type: 'theme', theme: 'dark' }]) contentWindow.postMessage(message, '*')";
+  const host = await course(baseURL, `<iframe src="${baseURL}#double-transfer?view=figure&play=click" onload="${messages}"></iframe>`);
+  await page.goto(host.url);
+  await expect(page.frameLocator('iframe').locator('html')).toHaveAttribute('data-theme', 'dark');
+  expect(await page.frameLocator('iframe').locator('.play').textContent()).toBe('Play');
   await host.close();
 });
 

@@ -214,7 +214,7 @@ test('a host’s own story keeps a name that a history has too', { tag: '@rare' 
 test('on a phone the gallery is a list of chapters, and Back leads to the one that was open', { tag: '@phone' }, async ({ page, axe }) => {
   await page.goto('./stories.html');
   await expect(page.locator('summary h2')).toHaveText(INDEX.chapters.map(({ chapter }) => chapter));
-  await expect(links(page)).toHaveCount(0);
+  await expect(links(page)).toHaveCount(INDEX.chapters[0].stories.length);
   await page.locator('summary', { hasText: 'Failover' }).tap();
   await axe();
   await cardOf(page, 'split-brain').tap();

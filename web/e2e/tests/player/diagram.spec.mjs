@@ -51,6 +51,17 @@ test('buttons, keys and the wheel zoom and move what is seen, and the cursor sta
   await axe();
 });
 
+test('in the lecture view, the cursor goes where the pointer is', { tag: '@rare' }, async ({ page }) => {
+  await page.setViewportSize({ width: 1920, height: 1080 });
+  await page.goto('./#double-transfer?show=diagram&at=broken&view=lecture');
+  await expect(page.locator('.lecture .lane').first()).toBeAttached();
+  await expect(async () => {
+    const { x, y, width } = await page.locator('.lanes').boundingBox();
+    await page.mouse.click(x + 0.5 * width, y + 4);
+    expect(Math.abs((await page.locator('.lanes .cursor-line').boundingBox()).x - x - 0.5 * width)).toBeLessThan(10);
+  }).toPass();
+});
+
 test('dragging moves what is seen, and is no click', async ({ page }) => {
   await button(page, 'True time').click();
   await page.locator('.lanes').press('0');

@@ -16,18 +16,18 @@ test('a story stops at each new sentence until its reader goes on, and its last 
   await page.goto('./#leader-crash-async');
   await expect(page.locator('[data-stage-ready]')).toBeVisible();
   const [headline, play] = [page.locator('.caption h2'), page.locator('.transport .play')];
-  await expect(headline).toHaveText('All writes go to L, the leader.');
+  await expect(headline).toHaveText('All writes go to the leader.');
   await setSpeed(page, 9);
   await play.click();
   await expect(play).toHaveText('Next');
-  await expect(headline).toHaveText('L crashes, and only its disk has Alice’s payment.');
+  await expect(headline).toHaveText('The leader crashes, and only its disk has Alice’s payment.');
   // The story waits.
   const stopped_us = await now_us(page);
   await drawFrames(page);
   expect(await now_us(page)).toBe(stopped_us);
   await expect(play).toHaveText('Next');
   await play.click();
-  await expect(headline).toHaveText('F1 and F2 elect a new leader, but it does not have the payment.');
+  await expect(headline).toHaveText('The new leader does not have Alice’s payment.');
   const scrubber = page.getByRole('slider', { name: 'Moment of the run' });
   await scrubber.fill(String(await scrubber.getAttribute('max')));
   await expect(headline).toHaveText('Alice heard “done”, but her payment is lost.');
@@ -70,8 +70,8 @@ test('a story can go on by itself', { tag: '@rare' }, async ({ page }) => {
   await expect(page.locator('.topbar .story')).toBeVisible();
   await withTools(page, () => page.getByRole('checkbox', { name: 'Wait at each sentence' }).uncheck());
   await page.locator('.transport .play').click();
-  await expect(page.locator('.caption h2')).toHaveText('L crashes, and only its disk has Alice’s payment.');
-  await expect(page.locator('.caption h2')).toHaveText('F1 and F2 elect a new leader, but it does not have the payment.');
+  await expect(page.locator('.caption h2')).toHaveText('The leader crashes, and only its disk has Alice’s payment.');
+  await expect(page.locator('.caption h2')).toHaveText('The new leader does not have Alice’s payment.');
 });
 
 test('a story that was played to its end has a mark', { tag: '@rare' }, async ({ page }) => {

@@ -100,8 +100,12 @@ pub fn Designs(props: &AppProps) -> Html {
         let surveys = Vec::from_iter(lab.lines().iter().map(|line| &line.survey));
         let names = Vec::from_iter(lab.lines().iter().map(|line| &*line.label));
         let board = scoreboard(&surveys, &names, &lab.unsure());
-        let mut caveats = Vec::from_iter(lab.lines().iter().map(|line| line.caveat.as_deref()));
-        caveats.dedup();
+        let mut caveats = Vec::new();
+        for caveat in lab.lines().iter().map(|line| line.caveat.as_deref()) {
+            if !caveats.contains(&caveat) {
+                caveats.push(caveat);
+            }
+        }
         let unfolds = |name: &'static str, fold: fn(&mut Unfolded) -> &mut bool| {
             let is_open = *fold(&mut { lab.unfolded });
             let onclick = handle.does(move |lab| *fold(&mut lab.unfolded) = !is_open);

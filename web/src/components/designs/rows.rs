@@ -2,7 +2,7 @@
 
 use controls::survey::{Lab, Line, WorldDial};
 use replication::scenario::presets::Preset;
-use scene::survey::{ARE_TIMES, SCORES, Score, ScoreRow, Scoreboard, UNCHECKED};
+use scene::survey::{SCORES, Score, ScoreRow, Scoreboard};
 use text::tr;
 use yew::prelude::*;
 
@@ -68,7 +68,7 @@ fn row(
                     if !line.has_lag() && lab.dial(WorldDial::Lag).is_some() { <span>{ tr!("Lag does not apply") }</span> }
                 </small>
             </div>
-            for ((name, is_time), answer) in SCORES.into_iter().zip(ARE_TIMES).zip(&scores.scores) { { score(tr(name), answer, is_time, line) } }
+            for (name, answer) in SCORES.into_iter().zip(&scores.scores) { { score(tr(name), answer, line) } }
             <div class="row-buttons" role="cell">
                 <button type="button" class="worst" aria-label={tr!("{watch}: {design}", design = line.label)} onclick={show(app, &line.scenario, seed, promise)}><span>{ watch }</span></button>
                 <button type="button" class="quiet icon" aria-label={tr!(context: "button", "Change: {design}", design = line.label)} aria-expanded={is_open.to_string()} onclick={toggle}>{ "⋯" }</button>
@@ -140,7 +140,7 @@ fn evidence(line: &Line) -> String {
     }
 }
 
-fn score(name: &'static str, score: &Score, is_time: bool, line: &Line) -> Html {
+fn score(name: &'static str, score: &Score, line: &Line) -> Html {
     let value = match score.value.as_str() {
         "" if line.survey.seeds.is_empty() => "…",
         "" => "–",
@@ -154,7 +154,6 @@ fn score(name: &'static str, score: &Score, is_time: bool, line: &Line) -> Html 
                 if score.bar > 0.0 { <rect width={number(score.bar.max(3.0)) + "%"} height="8" rx="4"/> }
             </svg>
             <small>{ &score.note }</small>
-            if is_time && line.caveat.is_some() { <small>{ tr(UNCHECKED) }</small> }
         </div>
     }
 }

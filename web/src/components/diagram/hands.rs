@@ -11,6 +11,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::{Lines, Pointed, Sight};
+use crate::platform;
 use crate::platform::listeners::use_listener;
 
 /// A pointer that moves less than this is a click, in pixels.
@@ -37,10 +38,11 @@ pub struct Pointing {
 
 /// The place of an event in the diagram.
 pub fn point_of(event: &MouseEvent, area: &NodeRef) -> Option<Point> {
-    let within = area.cast::<Element>()?.get_bounding_client_rect();
+    let area = area.cast::<Element>()?;
+    let (at, zoom) = (platform::place_of(&area), platform::zoom(&area));
     Some(Point::new(
-        f64::from(event.client_x()) - within.left(),
-        f64::from(event.client_y()) - within.top(),
+        (f64::from(event.client_x()) - at.left) / zoom,
+        (f64::from(event.client_y()) - at.top) / zoom,
     ))
 }
 

@@ -124,7 +124,10 @@ pub fn Share(props: &AppProps) -> Html {
             { text("share-link", tr!(context: "web address", "Link"), "2", link) }
             { moment(&link_here, tr!("The link opens at this moment")) }
             { text("share-frame", tr!("Figure for your page"), "3", figure.frame) }
-            { text("share-element", tr!("Figure that sets its own height (needs scripts in your page)"), "3", figure.element.clone()) }
+            <details>
+                <summary>{ tr!("Another embed code") }</summary>
+                { text("share-element", tr!("Figure that sets its own height (needs scripts in your page)"), "3", figure.element.clone()) }
+            </details>
             { moment(&figure_here, tr!("The figures start at this moment")) }
             <Saving app={app.clone()} element={figure.element} has_goal={is_exercise || scenario.is_puzzle()}/>
             <a class="quiet" href="embedding.html" target="_blank">{ tr!("How to put a figure into a course page") }</a>

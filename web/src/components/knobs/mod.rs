@@ -73,9 +73,19 @@ pub fn told_knobs(app: &AppContext) -> Html {
             false => in_toolbar(&board),
         }
     });
-    let refusal = stories::chosen_choices()
-        .filter(|_| is_small)
-        .and_then(|choices| narrow(&mut knobs, &choices).err());
+    let refusal = match stories::chosen_choices().filter(|_| is_small) {
+        Some(choices) => narrow(&mut knobs, &choices).err(),
+        // The tab “Settings” leaves the knobs of this bar out, so while it is open, they have all their choices.
+        None if renewing.is_none() => None,
+        None => {
+            // A story need not have the menu of modes.
+            _ = narrow(
+                &mut knobs,
+                &controls::knobs::usual_choices(&app.store().branches.first().scenario),
+            );
+            None
+        }
+    };
     let more = knobs.split_off(knobs.len().min(TOLD_IN_SIGHT));
     // So many may show all their options. With more, the toolbar would need a second row.
     let spread = match knobs.len() {

@@ -1,15 +1,18 @@
-//! What paper shows of a figure that nobody has played: its key moment, with its words.
+//! What paper shows of a figure that nobody has played: its key moment, with its words and its settings. With the parameter
+//! `print`, it always shows the state that its author has chosen.
 
-use controls::links::address::{StorySource, listed_key_moment};
+use std::sync::Arc;
+
+use controls::knobs::{Board, story_knobs};
+use controls::links::address::{StorySource, listed_key_moment, printed};
 use controls::playback::simulation::Simulation;
-use controls::playback::violations::moment_of;
 use controls::playground;
 use controls::writing::still_of;
 use replication::primitives::time::SimTime;
 use scene::export::frames::{Frames, PictureStyle, Subject};
 use scene::export::shots::rest;
 use scene::export::still::Still;
-use scene::own_violation;
+use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, Turning, use_turns};
@@ -27,29 +30,45 @@ pub fn PrintedStill(props: &Turning) -> Html {
     let is_unplayed = app.run().now() == app.start()
         && !store.is_going()
         && store.picture != RunPicture::AllModes;
-    let shown = is_unplayed.then(|| {
+    let print = stories::chosen_print();
+    let shown = (is_unplayed || print.is_some()).then(|| {
         // A changed story gets its words only when it is known to its end.
-        let run = (store.generation, app.run().is_known());
+        let run = match print {
+            Some(_) => (Some(Arc::as_ptr(&store.branches.first().scenario)), None),
+            None => (None, Some((store.generation, app.run().is_known()))),
+        };
         (
             run,
+            print,
             store.picture,
             app.is_exam,
             language::wanted(app).to_string(),
         )
     });
-    let printed = use_memo(shown, |shown| shown.as_ref().map(|_| draw(app)));
-    (*printed).clone().unwrap_or_default()
+    let drawn = use_memo(shown, |shown| shown.as_ref().map(|_| draw(app)));
+    (*drawn).clone().unwrap_or_default()
 }
 
 fn draw(app: &AppContext) -> Html {
     let store = app.store();
-    let mut still = app.with(Still::again);
+    let chosen = stories::chosen_print()
+        .filter(|_| !store.is_playground())
+        .and_then(|state| printed(&store, &state));
+    let chosen_at = chosen.as_ref().map(|still| still.run().now());
+    let mut still = chosen.unwrap_or_else(|| app.with(Still::again));
     let round = store.is_playground().then(|| at_result(app));
     let at = (round.as_ref().map(Simulation::now))
+        .or(chosen_at)
         .or_else(|| chosen_moment(app))
-        .or_else(|| Some(moment_of(still.run(), own_violation(still.run())?)))
-        .unwrap_or(still.run().now());
+        .unwrap_or_else(|| still.key_moment());
     still.seek(at);
+    let knobs = story_knobs(&Board::of(still.run().scenario(), still.run()));
+    let readings = knobs
+        .iter()
+        .filter(|_| round.is_none())
+        .filter_map(|knob| knob.reading());
+    let settings =
+        Vec::from_iter(readings.map(|(_, name, value)| tr!("{name}: {value}"))).join(" · ");
     let words = round
         .filter(|_| !app.is_exam)
         .map(|round| playground::caption(&round, None, None));
@@ -74,6 +93,7 @@ fn draw(app: &AppContext) -> Html {
         <div class="printed-still">
             if let Some(words) = words { <p><b>{ words.headline }</b>{ " " }{ words.text }</p> }
             { Html::from_html_unchecked(svg.into()) }
+            <p class="printed-settings">{ settings }</p>
         </div>
     }
 }

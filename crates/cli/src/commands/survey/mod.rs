@@ -9,6 +9,7 @@ pub mod precision;
 pub mod progress;
 mod records;
 mod report;
+mod reworded;
 mod story;
 
 use std::ffi::OsString;
@@ -129,10 +130,13 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
     let (mut surveys, mut complaints) = (Vec::new(), Vec::new());
     for ((file, scenario), warnings) in scenarios.into_iter().zip(warnings) {
         let seeds = seeds.clone();
-        let survey = match precision {
+        let mut survey = match precision {
             Some(precision) => run_until(precision, &runner, &scenario, asked, seeds, progress),
             None => run(&runner, &scenario, asked, seeds, progress),
         };
+        if let Some(released) = reworded::as_released(&scenario) {
+            survey.scenario = Survey::new(&released, asked.clone()).scenario;
+        }
         let reached = precision.map(|precision| precision.of(&survey));
         let complaint = reached.as_ref().and_then(Reached::complaint);
         complaints.extend(complaint.map(|complaint| format!("{file}: {complaint}")));

@@ -45,7 +45,7 @@ fn a_locked_knob_shows_its_value() {
     locked.sort();
     let expected = [
         "Copies for a write (W): 1",
-        "Where do writes enter?: No leader",
+        "Where do writes enter?: Leaderless",
     ];
     assert!(
         expected

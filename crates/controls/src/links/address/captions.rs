@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use replication::fixes::differs;
+use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use serde_json::Value as Json;
 use text::address::refusal;
@@ -45,17 +46,26 @@ fn read_line(scenario: &Scenario, line: &str) -> Result<FigureCaption, String> {
         return Err("a puzzle has no captions, because its player decides what happens".to_owned());
     }
     let (state, text) = line.split_once('|').ok_or(ALLOWED)?;
-    let mut words = state.split_whitespace();
-    let Some(Ok(LinkedMoment::Time(at))) = words.next().map(moment) else {
-        return Err(ALLOWED.to_owned());
-    };
-    let mut changes = Vec::new();
-    words.try_for_each(|change| add(&mut changes, change))?;
+    let (scenario, at) = read_state(scenario, state).ok_or(ALLOWED)??;
     Ok(FigureCaption {
-        scenario: Arc::new(changed(scenario, &changes)?),
+        scenario,
         at,
         text: text.trim().to_owned(),
     })
+}
+
+/// The run and the moment that `400 /reads/policy:leader` names, or why a change is refused. `None` if it begins with no time.
+pub(super) fn read_state(
+    scenario: &Scenario,
+    state: &str,
+) -> Option<Result<(Arc<Scenario>, SimTime), String>> {
+    let mut words = state.split_whitespace();
+    let Ok(LinkedMoment::Time(at)) = moment(words.next()?) else {
+        return None;
+    };
+    let mut changes = Vec::new();
+    let read = words.try_for_each(|change| add(&mut changes, change));
+    Some(read.and_then(|()| Ok((Arc::new(changed(scenario, &changes)?), at))))
 }
 
 /// Writes captions for the link to a run. The visitor may have changed that since, so each line gets the changes that lead

@@ -9,6 +9,7 @@ mod normalize;
 mod notation;
 mod packed;
 mod playground;
+mod print;
 mod run;
 mod saved;
 mod share;
@@ -27,6 +28,7 @@ pub use changes::Patch;
 pub use normalize::normalize;
 pub(crate) use normalize::repetitions;
 pub(crate) use packed::{pack, unpack};
+pub use print::printed;
 pub(crate) use run::seeded;
 pub use run::{Opened, listed_key_moment, of_run, of_whole_run, open, open_story};
 pub use saved::{SavedStory, in_editor, needs_open_saved, open_saved};
@@ -64,6 +66,8 @@ pub struct Address {
     pub choices: Option<String>,
     /// The author's captions for a figure, one on each line.
     pub captions: Option<String>,
+    /// What paper shows of a figure: a time, and any changes.
+    pub print: Option<String>,
     /// When a figure begins to play.
     pub play: Play,
     /// Light or dark, whatever the visitor's system says.
@@ -240,6 +244,7 @@ impl Address {
             }
             "choices" => self.choices = Some(text()?),
             "captions" => self.captions = Some(text()?),
+            "print" => self.print = Some(text()?),
             "made" => self.made = made(value),
             "often" => self.often = Some(value.to_owned()),
             "moves" => self.moves = Some(value.to_owned()),
@@ -270,9 +275,9 @@ fn unknown_parameter(name: &str, is_playground: bool) -> String {
     }
 }
 
-const PARTS: [&str; 18] = [
+const PARTS: [&str; 19] = [
     "src", "story", "set", "seed", "beside", "at", "view", "show", "panel", "knobs", "play",
-    "theme", "lang", "made", "often", "moves", "choices", "captions",
+    "theme", "lang", "made", "often", "moves", "choices", "captions", "print",
 ];
 const VIEWS: [(&str, ViewMode); 3] = [
     ("page", ViewMode::Page),
@@ -412,6 +417,9 @@ impl fmt::Display for Address {
         }
         if let Some(choices) = &self.choices {
             parts.push(("choices", encoded(choices)));
+        }
+        if let Some(print) = &self.print {
+            parts.push(("print", encoded(print)));
         }
         if let Some(captions) = &self.captions {
             parts.push(("captions", encoded(captions)));

@@ -188,7 +188,7 @@ fn value(name: &str, text: &str) -> Option<String> {
             .parse::<u64>()
             .ok()
             .map(|number| number.to_string()),
-        "lang" | "captions" => Some(text.to_owned()),
+        "lang" | "captions" | "print" => Some(text.to_owned()),
         "set" | "beside" | "with" | "knobs" | "choices" => {
             let is_json = text.contains(['{', '[', '"']);
             let is_prose = matches!(name, "set" | "beside") && !text.ends_with(')');

@@ -134,6 +134,12 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
         (StorySource::Named(file), Some(LinkedMoment::Key)) if is_story => listed_key_moment(file),
         _ => None,
     };
+    problems.extend(
+        address
+            .print
+            .as_ref()
+            .and_then(|print| super::print::problem(&scenario, print)),
+    );
     Ok(Opened {
         captions: captions::read(
             &scenario,

@@ -134,6 +134,13 @@ fn contradictions(section: &Passage, figure: &Figure) -> Vec<String> {
                 .map(|said| format!("no claim is about {said} in “{outcome}”")),
         );
     }
+    if !reader.is_at_printed_state() {
+        wrong.push(format!(
+            "its line `print` does not name the state at {} ms, which says: {}",
+            reader.now().0 as f64 / 1000.0,
+            reader.caption()
+        ));
+    }
     wrong
 }
 

@@ -21,6 +21,8 @@ const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/learn");
 
 /// How a caption begins in the comment after a figure.
 const CAPTION: &str = "caption ";
+/// The same for the state that paper shows.
+const PRINT: &str = "print ";
 
 /// A lesson.
 struct Chapter {
@@ -83,9 +85,12 @@ fn passage(text: &str) -> Passage {
     }
     if let Some(figure) = &mut figure {
         let captions = claims.iter().filter_map(|line| line.strip_prefix(CAPTION));
+        figure.address.print = claims
+            .iter()
+            .find_map(|line| Some(line.strip_prefix(PRINT)?.to_owned()));
         figure.address.captions = Some(Vec::from_iter(captions).join("\n"));
     }
-    claims.retain(|line| !line.starts_with(CAPTION));
+    claims.retain(|line| !line.starts_with(CAPTION) && !line.starts_with(PRINT));
     Passage {
         text: words,
         figure,

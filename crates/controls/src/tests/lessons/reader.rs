@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use replication::fixes::differs;
 use replication::primitives::ids::{Held, Value};
 use replication::primitives::time::SimTime;
 use replication::promise::State;
@@ -116,6 +117,18 @@ impl<'a> Reader<'a> {
         })
     }
 
+    /// Whether paper shows this run at this moment, with the same caption.
+    pub fn is_at_printed_state(&self) -> bool {
+        let print = self.figure.address.print.as_ref();
+        let still = print.and_then(|it| address::printed(&self.store, it));
+        still.is_some_and(|still| {
+            let caption = still.caption();
+            still.run().now() == self.now()
+                && !differs(still.run().scenario(), &self.store.scenario)
+                && format!("{} {}", caption.headline, caption.text) == self.caption()
+        })
+    }
+
     pub fn now(&self) -> SimTime {
         self.store.run.now()
     }
@@ -226,7 +239,7 @@ pub(super) fn shown(scenario: &Scenario, held: Held) -> String {
 }
 
 #[test]
-fn an_authors_caption_goes_at_another_moment_and_with_other_settings() {
+fn an_authors_caption_stands_from_its_moment_on_but_not_with_other_settings() {
     let lesson = super::read("lag.md");
     let race = lesson.split("\n## ").find(|it| it.starts_with("A race"));
     let figure = super::passage(race.unwrap()).figure.unwrap();
@@ -235,7 +248,7 @@ fn an_authors_caption_goes_at_another_moment_and_with_other_settings() {
         reader.does(&Action::Turn("Replication lag", lag)).unwrap();
         assert_eq!(reader.has_authors_caption(), has_one, "{lag}");
     }
-    for (at_ms, has_one) in [(340, false), (341, true), (400, false)] {
+    for (at_ms, has_one) in [(340, false), (341, true), (400, true)] {
         reader.store.run.seek(SimTime(at_ms * 1000));
         assert_eq!(reader.has_authors_caption(), has_one, "{at_ms} ms");
     }

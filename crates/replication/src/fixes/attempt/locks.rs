@@ -14,8 +14,8 @@ const SETTINGS: [&str; 5] = ["/protocol", "/network", "/reads", "/writes", "/bac
 
 /// The fields of a document that change none of an attempt's runs.
 #[rustfmt::skip]
-const TOLD: [&str; 12] = [
-    "title", "story", "chapter", "playground", "language", "narration", "expect", "seed", "knobs", "shown_as", "show_clocks", "$schema",
+const TOLD: [&str; 13] = [
+    "title", "story", "chapter", "playground", "language", "narration", "expect", "seed", "knobs", "shown_as", "show_clocks", "show_logs", "$schema",
 ];
 
 /// If the first setting is open and changes, its knob may have to change the second one too.

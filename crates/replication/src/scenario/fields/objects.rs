@@ -75,6 +75,8 @@ objects! {
         "start": form(Map(&VALUE)), default: "nothing";
         /// Show [vector clocks](#vector-clocks) in the diagram. Display only.
         "show_clocks": flag(false);
+        /// Draw each replica's log, with epochs after a failover. Display only.
+        "show_logs": flag(false), default: "after a Raft election";
         /// Open as this [playground](../playground.md) scene, with modes and sliders. Display only.
         "playground": form(Named(|| names(&read::playground::PlaygroundScene::NAMED))), default: "a story";
         /// [Client workloads](#clients).

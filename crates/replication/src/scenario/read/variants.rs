@@ -35,8 +35,10 @@ impl Scenario {
 /// Checks these fields in a scenario whose other fields are valid.
 pub(super) fn check(scenario: &Scenario) -> Read<()> {
     let document = &scenario.document;
-    if let Some(shows) = document.get("show_clocks") {
-        At::new("/show_clocks", Some(shows)).boolean()?;
+    for pointer in ["/show_clocks", "/show_logs"] {
+        if let Some(shows) = document.pointer(pointer) {
+            At::new(pointer, Some(shows)).boolean()?;
+        }
     }
     if fields::LAST_TO_ARRIVE.get(document) && scenario.structure.versions == Versions::Dotted {
         let allowed = "version vectors keep both writes; false, or \"versions\": \"timestamps\"";

@@ -6,9 +6,9 @@ use replication::scenario::ShownAs;
 use replication::trace::{Action, Kind, Record, Seq};
 use text::tr;
 
-use crate::query::focus::Focus;
 use crate::query::moment::Moment;
-use crate::query::trip::{Trip, TripEnd};
+use crate::query::requests::trip::{Trip, TripEnd};
+use crate::query::story::focus::Focus;
 use crate::records::Message;
 
 /// How many records are searched for the message that brings a write to a replica.

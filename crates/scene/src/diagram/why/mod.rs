@@ -10,7 +10,7 @@ use replication::promise::AnyViolation;
 use replication::run::Run;
 
 use super::Diagram;
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 pub(super) use evidence::{Delivery, Exhibits};
 pub(super) use sketch::cast;

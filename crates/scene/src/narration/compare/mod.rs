@@ -18,7 +18,7 @@ use crate::narration::fixes::measured;
 use crate::phrases::events::words;
 use crate::phrases::promises::unsure_promises;
 use crate::quantity::{duration, moment, uncapitalised};
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 pub use verdict::verdicts;
 

@@ -138,7 +138,7 @@ fn another_set_up_is_not_lined_up() {
 #[test]
 fn what_came_of_two_runs_is_what_each_of_them_gave() {
     let scenario = crash();
-    let quorum = with(&scenario, "Quorum");
+    let quorum = with(&scenario, "Majority");
     let outcome = |scenario: &Scenario| RunSummary::of_run(to_its_end(scenario, 1).run.as_ref());
     let (left, right) = (outcome(&scenario), outcome(&quorum));
     let rows = outcome_rows(&left, &right);

@@ -4,7 +4,7 @@ use replication::primitives::ordered::sort_by_key;
 use replication::promise::{PromiseId, State};
 use replication::run::Run;
 
-use crate::query::beats::{own_promises, told_breaks};
+use crate::query::story::beats::{own_promises, told_breaks};
 
 /// For each run, the promise that tells it best from the other one, and how that stands at the run's cursor.
 ///

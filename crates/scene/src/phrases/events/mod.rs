@@ -7,7 +7,7 @@ use text::tr;
 
 use crate::phrases::settings::changed;
 use crate::quantity::duration;
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 use crate::records::is_quiet;
 

@@ -10,8 +10,9 @@ use super::icons::Icon;
 use super::{Fate, Note, Piece};
 use crate::picture::geometry::{Curve, Point, Rect};
 use crate::picture::tone::Tone;
-use crate::query::handovers::Handed;
 use crate::query::moment::Moment;
+use crate::query::requests::handovers::Handed;
+use crate::query::story::role_names::stage_name;
 use crate::stage::Context;
 use crate::stage::arrows::arrow;
 use crate::stage::pen::Pen;
@@ -164,7 +165,7 @@ fn pool(now: &Moment<'_>, client: ClientId) -> Option<Note> {
         _ => None,
     })?;
     let leader = now.leader(partition.unwrap_or(PartitionId(0)));
-    let replica = now.names.node(node);
+    let replica = &stage_name(now, node);
     let (tone, short) = match leader.is_some_and(|(leader, _)| leader != node) {
         true => (
             Tone::Warn,

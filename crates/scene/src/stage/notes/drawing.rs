@@ -5,7 +5,7 @@ use super::{Fate, Note, Piece};
 use crate::picture::geometry::{Rect, path};
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::picture::shape::Shape;
-use crate::query::values::hue_class;
+use crate::query::story::values::hue_class;
 use crate::stage::pen::{Pen, Style, classes, slack};
 use crate::stage::signs::{Signs, Wish};
 

@@ -13,6 +13,7 @@ use crate::picture::shape::Shape;
 use crate::picture::tone::Tone;
 use crate::quantity::listed;
 use crate::query::moment::Moment;
+use crate::query::story::role_names::stage_name;
 use crate::stage::pen::Pen;
 use crate::stage::picture::Actor;
 use crate::stage::signs::{Price, Signs};
@@ -93,7 +94,7 @@ fn refusal(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
             Kind::Promoted { .. } | Kind::Suspected { .. } | Kind::Healed { .. }
         )
     });
-    let name = now.names.node(candidate);
+    let name = stage_name(now, candidate);
     let wordings = [
         &*tr!("no vote: {name}’s log is older"),
         tr!("gives no vote"),

@@ -33,8 +33,8 @@ use super::spoken::with_comma;
 use crate::picture::geometry::Rect;
 use crate::picture::shape::Shape;
 use crate::picture::tone::Tone;
-use crate::query::handovers::Handed;
 use crate::query::moment::Moment;
+use crate::query::requests::handovers::Handed;
 use icons::Icon;
 
 pub(super) use applications::{draw_handovers, handovers};
@@ -240,6 +240,13 @@ pub(super) fn draw(
         notes.extend(groups::notes(now, node));
         notes.extend(sessions::of_node(context, node));
         notes.extend(vector);
+        // Its name says that already.
+        notes.retain(|note| {
+            note.subject != "deposed"
+                || node.id.0 > 0
+                || context.is_board
+                || context.layout.role_name_w(node.id).is_none()
+        });
         if now.is_round() {
             notes
                 .retain(|note| node.up && !now.is_live && !LEFT_TO_STORIES.contains(&note.subject));

@@ -11,9 +11,10 @@ use super::timers::ring;
 use super::{Fate, Note, Piece};
 use crate::picture::tone::Tone;
 use crate::quantity::{duration, listed};
-use crate::query::leaders::entry_at;
+use crate::query::indexes::trace_index::OpFacts;
 use crate::query::moment::Moment;
-use crate::query::trace_index::OpFacts;
+use crate::query::replicas::leaders::entry_at;
+use crate::query::story::role_names::stage_name;
 use crate::stage::Context;
 use crate::stage::people::aside;
 
@@ -293,13 +294,13 @@ fn routing(now: &Moment<'_>, client: ClientId) -> Option<Note> {
                 .filter_map(|it| Some((answered_by(&it.kind, client)?, it)));
             let mut answers = answers.peekable();
             let (copy, _) = *answers.peek()?;
-            let name = now.names.node(copy);
+            let name = &stage_name(now, copy);
             let first = std::iter::from_fn(|| answers.next_if(|(of, _)| *of == copy)).last();
             let (long, moved) = match answers.next() {
                 Some((before, _)) => (
                     tr!(
                         "had to move from {before} to {name}",
-                        before = now.names.node(before)
+                        before = stage_name(now, before)
                     ),
                     first,
                 ),

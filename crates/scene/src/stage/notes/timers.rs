@@ -14,6 +14,7 @@ use crate::phrases::events::has_stepped_down;
 use crate::picture::tone::Tone;
 use crate::quantity::{clock, duration};
 use crate::query::moment::Moment;
+use crate::query::story::role_names::stage_name;
 use crate::stage::Context;
 
 /// A shorter wait of a client is not worth a note, in microseconds.
@@ -157,7 +158,7 @@ fn silence(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         return Some(note);
     }
     let silent_us = now.since_us(now.last_heard(leader, Place::Node(node.id), |_| true)?.at.0);
-    let (name, silent) = (now.names.node(leader), duration(silent_us));
+    let (name, silent) = (stage_name(now, leader), duration(silent_us));
     let wordings = [
         &*tr!("no word from {name} for {silent}"),
         &tr!("silence: {silent}"),
@@ -173,7 +174,7 @@ fn crash(now: &Moment<'_>, leader: NodeId, watcher: NodeId, left_us: u64) -> Opt
     if !notices_crash(now, leader, watcher) {
         return None;
     }
-    let (name, left) = (now.names.node(leader), duration(left_us));
+    let (name, left) = (stage_name(now, leader), duration(left_us));
     let wordings = [
         &*tr!("{name} crashed: failover in {left}"),
         &tr!("failover in {left}"),

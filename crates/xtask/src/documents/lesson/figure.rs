@@ -33,6 +33,8 @@ pub struct LiveFigure<'a> {
     title: String,
     /// The captions in the comment after a story, as [`caption_in`] returns them.
     captions: Vec<(&'a str, &'a str)>,
+    /// The line `print` of that comment: the state after the last instruction.
+    print: Option<&'a str>,
 }
 
 /// Where the run of a figure comes from.
@@ -73,6 +75,7 @@ impl<'a> LiveFigure<'a> {
             settings,
             title: text_of(title),
             captions: Vec::new(),
+            print: None,
         })
     }
 
@@ -96,6 +99,7 @@ impl<'a> LiveFigure<'a> {
                 settings: "",
                 title: String::new(),
                 captions: Vec::new(),
+                print: None,
             });
         }
         let mut parts = fence.strip_prefix(FENCE)?.split('"').map(str::trim);
@@ -108,16 +112,17 @@ impl<'a> LiveFigure<'a> {
                 .to_owned(),
         };
         let comment = rest.split(|event| matches!(event, Event::End(_))).nth(1);
-        let captions = comment
+        let lines = comment
             .into_iter()
             .flatten()
             .filter_map(|event| match event {
-                Event::Html(line) => caption_in(line),
+                Event::Html(line) => Some(line.trim_end()),
                 _ => None,
             });
         Some(Self {
             title,
-            captions: captions.collect(),
+            print: lines.clone().find_map(|line| line.strip_prefix("print ")),
+            captions: lines.filter_map(caption_in).collect(),
             values: values.split_terminator(", ").collect(),
             settings,
             source: FigureSource::Written(text, name),
@@ -148,6 +153,7 @@ impl<'a> LiveFigure<'a> {
                 .map(|(state, text)| format!("{state} | {}", language.tr_in(LESSON, text)));
             element += &attribute("captions", &Vec::from_iter(lines).join("\n"));
         }
+        element.extend(self.print.map(|state| attribute("print", state)));
         let mut marks = String::new();
         for (name, value) in others {
             element += &attribute(name, value);
@@ -267,10 +273,10 @@ mod tests {
     #[test]
     fn the_comment_after_a_story_has_its_captions() {
         let html = html(
-            "```replicascope #\ntitle T\n```\n\n<!--\ncaption 1 | One.\ncopies x\ncaption 2 /a:b | Two.\n-->",
+            "```replicascope #\ntitle T\n```\n\n<!--\ncaption 1 | One.\ncopies x\nprint 2 /a:b\ncaption 2 /a:b | Two.\n-->",
         );
         assert!(
-            html.contains(" captions=\"1 | One.\n2 /a:b | Two.\""),
+            html.contains(" captions=\"1 | One.\n2 /a:b | Two.\" print=\"2 /a:b\""),
             "{html}"
         );
     }

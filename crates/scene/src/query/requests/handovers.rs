@@ -4,7 +4,7 @@ use replication::primitives::ids::OpId;
 use replication::scenario::{Does, Handover};
 use replication::trace::{Outcome, Seq};
 
-use super::moment::Moment;
+use crate::query::moment::Moment;
 
 /// A hand-over that has left its sender, before or after the cursor.
 #[derive(Clone, Copy)]

@@ -8,9 +8,9 @@ use replication::scenario::{Expect, Narration, NarrationEvent, Scenario, StepTri
 use replication::trace::{Kind, Seq};
 use text::language;
 
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
-use crate::query::round;
+use crate::query::story::round;
 
 /// Something this close to another moment is seen with it, so it gets no stop of its own. In microseconds.
 const NEAR_US: u64 = 200_000;
@@ -62,6 +62,16 @@ pub fn told_steps<'a>(run: &'a dyn Run, index: &'a SceneIndex) -> Vec<(SimTime, 
 /// Whether the author of a run's scenario tells it.
 pub(crate) fn has_own_lines(run: &dyn Run, index: &SceneIndex) -> bool {
     !run.scenario().narration.is_empty() || !index.step_lines().is_empty()
+}
+
+/// The moment that one picture of a run shows, unless its author names one: its own violation, or else its last line. `None` is the end.
+pub fn key_moment(run: &dyn Run, index: &SceneIndex) -> Option<SimTime> {
+    let broken = own_violation(run).map(|it| run.records()[run.all_violations()[it].at.index()].at);
+    let last =
+        authors_lines(&Moment::of(run, index), index).max_by_key(|line| (line.after, line.at));
+    broken.or(last
+        .filter(|line| !matches!(line.after, 0 | usize::MAX))
+        .map(|line| line.at))
 }
 
 /// Whether a run has any narration.
@@ -152,6 +162,18 @@ pub(crate) fn lines<'a>(
     now: &Moment<'a>,
     index: &'a SceneIndex,
 ) -> impl Iterator<Item = NarrationLine<'a>> {
+    let retold = index
+        .retold()
+        .iter()
+        .map(|(after, say)| NarrationLine::after(now, *after, say));
+    retold.chain(authors_lines(now, index))
+}
+
+/// Those that somebody has written for exactly this run.
+pub(crate) fn authors_lines<'a>(
+    now: &Moment<'a>,
+    index: &'a SceneIndex,
+) -> impl Iterator<Item = NarrationLine<'a>> {
     let narration = &now.run.scenario().narration;
     let own = numbered(narration).filter_map(|(line, number)| {
         let after = match line.on {
@@ -164,10 +186,7 @@ pub(crate) fn lines<'a>(
             language::story_text(&line.say),
         ))
     });
-    let retold = index.retold().iter();
-    let retold = retold.map(|(after, say)| NarrationLine::after(now, *after, say));
     own.chain(step_lines(now, index))
-        .chain(retold)
         .chain(figure_lines(now.run, index))
 }
 
@@ -330,7 +349,7 @@ mod tests {
 
     #[test]
     fn where_nobody_narrates_one_stops_at_faults_and_new_leaders() {
-        let document = include_bytes!("../../../../scenarios/leader-crash-async.json");
+        let document = include_bytes!("../../../../../scenarios/leader-crash-async.json");
         let mut scenario = Scenario::from_bytes(document).unwrap();
         let crash_us = 3_040_000;
         let narrated = beats_of(scenario.clone());

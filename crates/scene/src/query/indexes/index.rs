@@ -10,7 +10,7 @@ use replication::run::Run;
 use replication::scenario::{Scenario, StepTrigger};
 
 use crate::layout::{Cast, Layout};
-use crate::query::trace_index::TraceIndex;
+use crate::query::indexes::trace_index::TraceIndex;
 
 /// A line of narration, with the number of records after which it is said. `usize::MAX` is the end.
 pub(crate) type Line = (usize, String);

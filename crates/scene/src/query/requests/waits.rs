@@ -5,8 +5,8 @@ use replication::protocol::write_wait::{LeaderState, awaited_followers};
 use replication::run::NodeView;
 use replication::trace::{Action, Kind, MessageKind};
 
-use crate::query::exchange::{Exchange, RECORDS_MAX};
 use crate::query::moment::Moment;
+use crate::query::requests::exchange::{Exchange, RECORDS_MAX};
 
 /// How many operations of each client are searched for its last write.
 const OPS_BACK_MAX: usize = 200;
@@ -194,6 +194,16 @@ fn heard_by(now: &Moment<'_>, leader: NodeId, awaited: WriteId) -> Vec<NodeId> {
             } if is_own(node, write) => {
                 entry = Some((partition, position.index));
                 continue;
+            }
+            // A leader commits an entry of an earlier epoch only with the first one of its own.
+            Kind::Promoted {
+                node,
+                partition,
+                last,
+                ..
+            } if node == leader && entry.is_some() => {
+                (heard, entry) = (Vec::new(), Some((partition, last.index + 1)));
+                node
             }
             Kind::Persisted { node, write, .. } if is_own(node, write) => node,
             Kind::Stored { node, write, .. } if is_own(node, Some(write)) => node,

@@ -4,8 +4,8 @@ use replication::primitives::ids::{KeyId, NodeId, OpId, Place, Places, WriteId};
 use replication::scenario::NodeList;
 use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
 
-use crate::query::beats::SAID_WITHIN_US;
 use crate::query::moment::Moment;
+use crate::query::story::beats::SAID_WITHIN_US;
 
 /// How many records after its beginning an operation is followed.
 pub(super) const RECORDS_MAX: usize = 20_000;

@@ -5,8 +5,8 @@ use replication::trace::Outcome;
 use text::{tr, trn};
 
 use crate::quantity::listed;
+use crate::query::indexes::trace_index::Acked;
 use crate::query::moment::Moment;
-use crate::query::trace_index::Acked;
 
 /// The true value of a key.
 pub(crate) struct Truth {

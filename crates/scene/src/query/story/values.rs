@@ -4,6 +4,7 @@ use replication::primitives::ids::{Change, Function, KeyId, Value, WriteId};
 use replication::scenario::ShownAs;
 use text::{tr, trn};
 
+use crate::picture::label::{Face, width};
 use crate::picture::tone::Hue;
 use crate::query::moment::Moment;
 
@@ -46,6 +47,19 @@ impl Moment<'_> {
         }
     }
 
+    /// What the values of a key are, such as "room". The playground has only one story, and needs no such label.
+    pub fn label(&self, key: KeyId) -> Option<&str> {
+        (!self.is_round()).then(|| self.names.key(key))
+    }
+
+    /// "room: Alice", or only the value if that would be wider than `room`, in type of size 1.
+    pub fn labelled(&self, key: KeyId, value: String, room: f64) -> String {
+        let whole = self.label(key).map(|name| tr!("{name}: {value}"));
+        whole
+            .filter(|it| width(it, Face::Title, 1.0) <= room)
+            .unwrap_or(value)
+    }
+
     /// A question or an answer of live traffic in full, where there is room for that.
     pub fn post(&self, key: KeyId, value: Value) -> Option<String> {
         match value {
@@ -76,8 +90,8 @@ impl Moment<'_> {
         };
         match facts.change {
             Change::Set(value) if let Some(post) = self.post(facts.key, value) => post,
-            // A bare number would not say which of several keys it is.
-            Change::Set(Value::Number(_)) | Change::Add(_) if self.structure.keys > 1 => {
+            // A bare value would not say what it is.
+            Change::Set(Value::Number(_) | Value::Text(_)) | Change::Add(_) if !self.is_round() => {
                 let value = tr!("{name}: {value}", name = self.names.key(facts.key));
                 tr!("“{value}”")
             }

@@ -4,8 +4,8 @@ use replication::primitives::ids::{KeyId, NodeId, WriteId};
 use replication::primitives::ordered::sort_by_key;
 use replication::run::{LogView, NodeView};
 
-use crate::query::leaders::entry_at;
 use crate::query::moment::Moment;
+use crate::query::replicas::leaders::entry_at;
 
 /// How far a follower is behind its leader.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -5,9 +5,9 @@ use replication::primitives::ids::{Change, Held, KeyId, NodeId, Value, Version, 
 use replication::run::{ClientView, NodeView};
 use replication::trace::{Kind, Outcome};
 
-use crate::query::leaders::entry_at;
+use crate::query::indexes::trace_index::{Acked, Front};
 use crate::query::moment::Moment;
-use crate::query::trace_index::{Acked, Front};
+use crate::query::replicas::leaders::entry_at;
 
 /// How many of the last writes count as recent.
 const RECENT: usize = 7;

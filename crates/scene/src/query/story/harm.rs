@@ -5,10 +5,10 @@ use replication::promise::AnyViolation;
 use replication::run::Run;
 use replication::trace::{Action, Kind, Seq};
 
-use crate::query::beats::{SAID_WITHIN_US, is_about, is_turn, lines, told_breaks};
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
-use crate::query::round::PICTURED;
+use crate::query::story::beats::{SAID_WITHIN_US, is_about, is_turn, lines, told_breaks};
+use crate::query::story::round::PICTURED;
 
 /// The newest wrong read that somebody's screen shows, by its place among the run's violations. It stays there until that
 /// person does something else.

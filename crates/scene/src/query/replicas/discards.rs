@@ -4,7 +4,7 @@ use replication::run::Run;
 use replication::trace::{Kind, Outcome};
 use text::tr;
 
-use crate::query::index::SceneIndex;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 
 /// The most writes that are listed: the last ones.

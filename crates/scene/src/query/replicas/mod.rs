@@ -1,0 +1,9 @@
+//! What the replicas have at the cursor, and who leads.
+
+pub(crate) mod behind;
+pub(crate) mod copies;
+pub(crate) mod discards;
+pub(crate) mod leaders;
+pub(crate) mod truth;
+pub(crate) mod unshown;
+pub(crate) mod vectors;

@@ -1,0 +1,7 @@
+//! How far operations and their messages have come.
+
+pub mod clocks;
+pub(crate) mod exchange;
+pub(crate) mod handovers;
+pub mod trip;
+pub(crate) mod waits;

@@ -1,0 +1,8 @@
+//! What a story tells: its key moments, who is harmed, and what things are called.
+
+pub(crate) mod beats;
+pub(crate) mod focus;
+pub(crate) mod harm;
+pub(crate) mod role_names;
+pub(crate) mod round;
+pub(crate) mod values;
