@@ -31,6 +31,12 @@ jobs:
       - uses: ./.github/actions/setup
         with:
           job: ${{ matrix.job }}
+      - name: Choose the sample of the sweeps from the commit
+        if: matrix.job == 'native'
+        run: |
+          sample=$((16#${GITHUB_SHA:0:8}))
+          echo "SAMPLE=$sample" >> "$GITHUB_ENV"
+          echo "::notice title=Sample $sample::To repeat it: SAMPLE=$sample cargo test"
       - run: cargo xtask test --job ${{ matrix.job }}
       - name: Keep the reports and the screenshots of what failed
         if: failure()
@@ -38,6 +44,7 @@ jobs:
         with:
           name: failures-${{ matrix.job }}
           path: |
+            crates/trials/found.txt
             target/xtask/*.json
             web/e2e/test-results
           if-no-files-found: ignore

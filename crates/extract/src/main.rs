@@ -79,12 +79,16 @@ fn read(file: &Path) -> Result<String, String> {
     fs::read_to_string(file).map_err(|why| format!("{}: {why}", file.display()))
 }
 
-/// The files in a folder and below it, by their names.
+/// The files in a folder and below it, sorted, without hidden ones.
 fn files_in(folder: &Path) -> Result<Vec<PathBuf>, String> {
     let failed = |why| format!("{}: {why}", folder.display());
     let mut files = Vec::new();
     for found in fs::read_dir(folder).map_err(failed)? {
-        let path = found.map_err(failed)?.path();
+        let found = found.map_err(failed)?;
+        if found.file_name().as_encoded_bytes().starts_with(b".") {
+            continue;
+        }
+        let path = found.path();
         match path.is_dir() {
             true => files.extend(files_in(&path)?),
             false => files.push(path),

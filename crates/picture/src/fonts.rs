@@ -125,12 +125,11 @@ mod tests {
     use super::*;
 
     /// The characters of all files in a folder, without those of tests and comments.
-    fn characters(path: &Path, all: &mut BTreeSet<char>) {
-        if path.is_dir() {
-            for entry in fs::read_dir(path).unwrap() {
-                characters(&entry.unwrap().path(), all);
-            }
-        } else if !path.ends_with("tests.rs") {
+    fn characters(folder: &Path, all: &mut BTreeSet<char>) {
+        for path in trials::files(folder)
+            .iter()
+            .filter(|it| !it.ends_with("tests.rs"))
+        {
             let text = fs::read_to_string(path).unwrap();
             let lines = text.lines().take_while(|line| *line != "mod tests {");
             let lines =

@@ -8,8 +8,7 @@ use replication::scenario::Scenario;
 fn scenarios_that_once_failed_pass() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/regressions");
     let mut wrong = Vec::new();
-    for entry in std::fs::read_dir(folder).expect("the folder is there") {
-        let path = entry.expect("an entry").path();
+    for path in trials::files(folder) {
         let scenario = Scenario::from_bytes(&std::fs::read(&path).expect("a file"));
         let scenario = Arc::new(scenario.unwrap_or_else(|error| panic!("{path:?}: {error}")));
         let outcomes = crate::judge::judge(&scenario, scenario.seed);

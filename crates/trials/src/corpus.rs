@@ -1,7 +1,6 @@
 //! What builds of the releases have made: see `corpus/README.md`.
 
 use std::fs;
-use std::path::Path;
 
 use serde_json::Value as Json;
 
@@ -20,12 +19,8 @@ impl Published {
     /// # Panics
     /// If there are none, or a file can't be read.
     pub fn all(kind: &str) -> Vec<Published> {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../corpus");
-        let files = fs::read_dir(folder)
-            .expect("the corpus")
-            .map(|file| file.expect("a file").path());
         let mut all = Vec::new();
-        for file in files.filter(|file| file.extension().is_some_and(|it| it == "jsonl")) {
+        for file in crate::files(concat!(env!("CARGO_MANIFEST_DIR"), "/corpus")) {
             let text = fs::read_to_string(file).expect("a text");
             let mut lines = text.lines().map(|line| line.parse::<Json>().expect("JSON"));
             let release = lines.next().expect("a first line");

@@ -6,6 +6,7 @@
 //! numbers have to give a simpler case. If the list is empty, all numbers are 0, which has to give the simplest case.
 
 mod corpus;
+mod files;
 mod found;
 mod sweep;
 
@@ -19,6 +20,7 @@ use proptest::strategy::Strategy;
 use proptest::test_runner::{Config, RngAlgorithm, TestError, TestRng, TestRunner};
 
 pub use corpus::Published;
+pub use files::files;
 pub use sweep::{exceeds, is_rare, sweep};
 
 /// The most numbers that are drawn for one case. If it needs more, it gets some that are always the same.

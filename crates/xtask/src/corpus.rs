@@ -1,4 +1,5 @@
-//! `cargo xtask corpus COMMIT`: builds a release, and records what people can make with it. `corpus/README.md` has the format.
+//! `cargo xtask corpus COMMIT`: builds a release, and records what people can make with it.
+//! `crates/trials/corpus/README.md` has the format.
 
 use std::env::consts::EXE_SUFFIX;
 use std::process::{Command, ExitCode};
@@ -7,7 +8,7 @@ use crate::project::Project;
 use crate::tools::{self, CHROMIUM, NODE, NPM};
 use crate::{install, shell};
 
-/// Writes `corpus/COMMIT.jsonl`. The builds of the release stay in `target/releases`, for the next time.
+/// Writes `crates/trials/corpus/COMMIT.jsonl`. The builds of the release stay in `target/releases`, for the next time.
 ///
 /// # Errors
 /// If there is no such commit, or it can't be built or driven.
@@ -54,7 +55,7 @@ pub fn record(project: &Project, commit: &str) -> Result<ExitCode, String> {
     node.arg("web/tools/corpus/record.mjs")
         .arg(&tree)
         .arg(cli)
-        .arg(format!("corpus/{commit}.jsonl"));
+        .arg(format!("crates/trials/corpus/{commit}.jsonl"));
     run(node.envs(tools::browser(project).map(|browser| ("CHROMIUM", browser))))?;
     Ok(ExitCode::SUCCESS)
 }

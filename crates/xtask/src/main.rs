@@ -64,7 +64,7 @@ cargo xtask COMMAND
                         --compare only writes the page again; SERVERS names the folder of conda-forge's servers
   semver              compare the public Rust API with the releases; needs git's history
   corpus COMMIT       build a release, and record the links, embed codes, stored stories and command lines
-                      that it makes in corpus/COMMIT.jsonl; needs git's history
+                      that it makes in crates/trials/corpus/COMMIT.jsonl; needs git's history
 
 Each command first installs what it needs and does not find, and says what it does.";
 

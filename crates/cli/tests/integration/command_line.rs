@@ -321,11 +321,10 @@ fn a_survey_counts_every_seed_once() {
 #[test]
 fn every_shipped_scenario_gives_the_verdict_that_it_states() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
-    let names = std::fs::read_dir(folder).expect("the folder is there");
-    let mut files: Vec<String> = names
-        .map(|entry| format!("scenarios/{}", entry.expect("a file").file_name().display()))
+    let files: Vec<String> = trials::files(folder)
+        .iter()
+        .map(|path| format!("scenarios/{}", path.file_name().expect("a name").display()))
         .collect();
-    files.sort();
     // To check an exercise, the command has to solve it.
     let (exercises, mut files): (Vec<_>, Vec<_>) = files
         .into_iter()

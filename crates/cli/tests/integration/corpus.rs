@@ -1,4 +1,4 @@
-//! The command lines of the releases still work: see `corpus/README.md`.
+//! The command lines of the releases still work: see `crates/trials/corpus/README.md`.
 
 use std::fs;
 use std::path::Path;

@@ -9,12 +9,8 @@ const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 
 #[test]
 fn the_history_of_every_shipped_scenario_is_judged_as_its_run() {
-    let mut files: Vec<String> = fs::read_dir(format!("{ROOT}/scenarios"))
-        .expect("the scenarios are there")
-        .map(|entry| entry.expect("an entry").path().display().to_string())
-        .filter(|path| path.ends_with(".json"))
-        .collect();
-    files.sort();
+    let files = trials::files(format!("{ROOT}/scenarios"));
+    let files = Vec::from_iter(files.iter().map(|path| path.display().to_string()));
     let mut told = [0; 2];
     for file in &files {
         let run = replicascope(&["run", file, "--json"], b"").stdout;

@@ -368,7 +368,7 @@ mod tests {
     #[test]
     fn each_point_of_an_order_is_on_its_bar_and_after_the_one_before() {
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../histories");
-        assert_eq!(std::fs::read_dir(folder).unwrap().count(), EXAMPLES.len());
+        assert_eq!(trials::files(folder).len(), EXAMPLES.len());
         for Example { name, text, .. } in EXAMPLES {
             let rows = judge(text, false).unwrap().rows;
             let orders = Vec::from_iter(rows.iter().flat_map(|row| &row.order));

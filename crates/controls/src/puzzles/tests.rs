@@ -82,7 +82,7 @@ fn covered(board: &PuzzleBoard) -> Vec<&Shape> {
 
 #[test]
 fn each_file_is_a_level() {
-    assert_eq!(std::fs::read_dir(FOLDER).unwrap().count(), LEVELS.len());
+    assert_eq!(trials::files(FOLDER).len(), LEVELS.len());
 }
 
 #[test]

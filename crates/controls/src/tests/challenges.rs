@@ -134,11 +134,8 @@ fn a_time_limit_that_happens_to_suffice_and_a_system_that_answers_nobody_solve_n
 
 #[test]
 fn each_exercise_is_a_challenge() {
-    let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios"));
-    let names = files
-        .expect("the stories")
-        .flatten()
-        .map(|file| file.file_name());
+    let files = trials::files(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios"));
+    let names = files.iter().filter_map(|path| path.file_name());
     let exercises = names.filter(|name| name.to_string_lossy().starts_with("exercise-"));
     assert_eq!(challenges().len(), exercises.count());
 }

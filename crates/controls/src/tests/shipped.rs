@@ -16,10 +16,8 @@ pub fn one(name: &str) -> Arc<Scenario> {
 
 /// All scenarios, with the names of their files.
 pub fn all() -> Vec<(String, Arc<Scenario>)> {
-    let files = fs::read_dir(folder()).expect("the folder of scenarios can be read");
-    let names = files.map(|file| file.expect("an entry").path());
-    let mut names: Vec<String> = names
-        .filter(|path| path.extension().is_some_and(|ending| ending == "json"))
+    let mut names: Vec<String> = trials::files(folder())
+        .iter()
         .filter_map(|path| Some(path.file_stem()?.to_str()?.to_owned()))
         .collect();
     names.sort();

@@ -54,9 +54,8 @@ fn every_shipped_scenario_is_in_the_menu_under_its_chapter_and_title() {
 #[test]
 fn every_known_figure_and_puzzle_is_in_the_menu_under_its_title() {
     for folder in ["figures", "puzzles"] {
-        let files = fs::read_dir(format!("{}/../../{folder}", env!("CARGO_MANIFEST_DIR")));
-        let shipped = files.unwrap().map(|file| {
-            let path = file.unwrap().path();
+        let files = trials::files(format!("{}/../../{folder}", env!("CARGO_MANIFEST_DIR")));
+        let shipped = files.into_iter().map(|path| {
             let scenario = writing::read(&fs::read_to_string(&path).unwrap()).unwrap();
             let name = path.file_stem().unwrap().to_str().unwrap();
             (name.to_owned(), scenario.title)

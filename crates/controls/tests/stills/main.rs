@@ -43,9 +43,7 @@ struct Sight<'a> {
 fn scenarios() -> Vec<(String, Scenario)> {
     let mut all = Vec::new();
     for folder in ["../../scenarios", "../../figures"] {
-        let files = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder));
-        for file in files.expect("a folder") {
-            let path = file.expect("a file").path();
+        for path in trials::files(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)) {
             let text = || std::fs::read_to_string(&path).expect("a text");
             let scenario = match path.extension().and_then(|ending| ending.to_str()) {
                 Some("json") => Scenario::from_bytes(text().as_bytes()).expect("valid"),

@@ -33,10 +33,7 @@ fn report(text: &str) -> Report {
 
 #[test]
 fn each_has_the_published_verdict_in_at_most_twelve_lines() {
-    assert_eq!(
-        std::fs::read_dir(FOLDER).expect("a folder").count(),
-        PUBLISHED.len()
-    );
+    assert_eq!(trials::files(FOLDER).len(), PUBLISHED.len());
     for (name, published) in PUBLISHED {
         let (text, report) = (text(name), report(&text(name)));
         let words = [&report.linearizable, &report.sequential, &report.causal].map(|it| it.word());

@@ -115,11 +115,7 @@ mod tests {
     #[test]
     fn every_shipped_story_has_some_and_each_runs() {
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
-        for file in std::fs::read_dir(folder).unwrap() {
-            let path = file.unwrap().path();
-            if path.extension().is_none_or(|extension| extension != "json") {
-                continue;
-            }
+        for path in trials::files(folder) {
             let scenario = read(&std::fs::read(&path).unwrap());
             let groups = variants(&scenario);
             assert!(!groups.is_empty(), "{}", path.display());

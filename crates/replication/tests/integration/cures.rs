@@ -144,12 +144,7 @@ fn folder() -> PathBuf {
 #[test]
 #[ignore = "it takes minutes"]
 fn what_holds_in_a_shipped_story_holds_under_other_seeds_and_timings() {
-    let files = std::fs::read_dir(folder()).expect("the scenarios");
-    let mut paths: Vec<PathBuf> = files.map(|file| file.expect("readable").path()).collect();
-    paths.retain(|path| {
-        path.extension()
-            .is_some_and(|extension| extension == "json")
-    });
+    let paths = trials::files(folder());
     let [next, held, wrong] = [0; 3].map(AtomicUsize::new);
     let work = || {
         while let Some(path) = paths.get(next.fetch_add(1, Relaxed)) {

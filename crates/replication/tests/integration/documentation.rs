@@ -129,16 +129,10 @@ fn blocks_of(path: &str) -> Vec<Block> {
 /// The shipped scenarios, and those in the documentation, each with its source.
 pub fn documents() -> Vec<(String, Json)> {
     let mut documents = Vec::new();
-    for entry in std::fs::read_dir(root().join("scenarios")).expect("the scenarios") {
-        let path = entry.expect("readable").path();
-        if path
-            .extension()
-            .is_some_and(|extension| extension == "json")
-        {
-            let bytes = std::fs::read(&path).expect("readable");
-            let json = serde_json::from_slice(&bytes).expect("JSON");
-            documents.push((path.display().to_string(), json));
-        }
+    for path in trials::files(root().join("scenarios")) {
+        let bytes = std::fs::read(&path).expect("readable");
+        let json = serde_json::from_slice(&bytes).expect("JSON");
+        documents.push((path.display().to_string(), json));
     }
     documents.sort_by(|(one, _), (other, _)| one.cmp(other));
     assert!(!documents.is_empty(), "no shipped scenarios");

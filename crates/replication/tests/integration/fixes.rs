@@ -24,12 +24,9 @@ fn shipped(name: &str) -> Scenario {
 }
 
 fn all_shipped() -> Vec<(String, Scenario)> {
-    let files = std::fs::read_dir(folder()).expect("the scenarios");
-    let mut names: Vec<String> = files
-        .filter_map(|file| {
-            let name = file.expect("readable").file_name().into_string().ok()?;
-            Some(name.strip_suffix(".json")?.to_owned())
-        })
+    let mut names: Vec<String> = trials::files(folder())
+        .iter()
+        .filter_map(|path| Some(path.file_stem()?.to_str()?.to_owned()))
         .collect();
     names.sort();
     let all = names.into_iter().map(|name| {

@@ -22,14 +22,7 @@ use replication::trace::{Action, Kept, Kind, MessageKind, Outcome, Record};
 #[test]
 fn every_script_prints_what_it_says() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/interactions");
-    let mut files: Vec<_> = std::fs::read_dir(folder)
-        .expect("the scripts")
-        .flat_map(|entry| {
-            std::fs::read_dir(entry.expect("readable").path()).expect("a folder for each subject")
-        })
-        .map(|entry| entry.expect("readable").path())
-        .collect();
-    files.sort();
+    let files = trials::files(folder);
     assert!(files.len() >= 5, "scripts are missing");
     let update = std::env::var_os("UPDATE").is_some();
     let mut wrong = Vec::new();

@@ -16,8 +16,7 @@ use replication::scenario::Scenario;
 fn every_seed_that_was_kept_gives_its_verdicts() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/regressions");
     let mut files = 0;
-    for entry in std::fs::read_dir(folder).expect("the kept seeds") {
-        let path = entry.expect("readable").path();
+    for path in trials::files(folder) {
         let name = path.display();
         let scenario = Scenario::from_bytes(&std::fs::read(&path).expect("readable"))
             .unwrap_or_else(|error| panic!("{name}: {error}"));

@@ -19,11 +19,7 @@ use serde_json::json;
 /// All shipped scenarios.
 fn shipped() -> Vec<(String, Arc<Scenario>)> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
-    let mut files: Vec<_> = std::fs::read_dir(folder)
-        .expect("the shipped scenarios")
-        .map(|entry| entry.expect("readable").path())
-        .collect();
-    files.sort();
+    let files = trials::files(folder);
     assert!(files.len() >= 5, "scenarios are missing");
     let read = |path: std::path::PathBuf| {
         let scenario =

@@ -35,9 +35,7 @@ fn whole(file: impl AsRef<Path>, changes: &[(&str, &str)]) -> Box<dyn Run> {
 }
 
 fn shipped() -> impl Iterator<Item = Box<dyn Run>> {
-    let files = std::fs::read_dir(root().join("scenarios")).expect("the folder");
-    let files = files.map(|file| file.expect("a file").path());
-    let files = files.filter(|file| file.extension().is_some_and(|end| end == "json"));
+    let files = trials::files(root().join("scenarios")).into_iter();
     files.map(|file| whole(file, &[]))
 }
 

@@ -20,16 +20,18 @@ const CASES_MAX: usize = 12;
 /// The known figures, with their files' names.
 pub fn figures() -> Vec<(String, Scenario)> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../figures");
-    let read = |file: fs::DirEntry| {
-        let text = fs::read_to_string(file.path()).expect("a text");
+    let read = |path: std::path::PathBuf| {
+        let text = fs::read_to_string(&path).expect("a text");
         let scenario = match text_form::is_text_form(&text) {
             true => text_form::read(&text).expect("a figure").scenario,
             false => Scenario::from_bytes(text.as_bytes()).expect("a scenario"),
         };
-        (file.file_name().into_string().expect("a name"), scenario)
+        (
+            path.file_name().expect("a name").display().to_string(),
+            scenario,
+        )
     };
-    let files = fs::read_dir(folder).expect("the folder of figures");
-    files.map(|file| file.expect("a file")).map(read).collect()
+    trials::files(folder).into_iter().map(read).collect()
 }
 
 /// A run that is known to its end.

@@ -47,10 +47,7 @@ impl Counts {
 #[test]
 fn both_judges_agree_on_every_shipped_scenario() {
     let folder = format!("{}/../../scenarios", env!("CARGO_MANIFEST_DIR"));
-    let files = std::fs::read_dir(folder).expect("the scenarios are there");
-    let mut files: Vec<_> = files.map(|entry| entry.expect("an entry").path()).collect();
-    files.retain(|path| path.extension().is_some_and(|ending| ending == "json"));
-    files.sort();
+    let files = trials::files(folder);
     let mut counts = Counts::default();
     for path in &files {
         let scenario = Scenario::from_bytes(&std::fs::read(path).expect("a file"));

@@ -28,7 +28,7 @@ fn root() -> PathBuf {
 
 /// The name and the text of each known figure in the text form.
 fn known() -> Vec<(String, String)> {
-    let files = fs::read_dir(root().join("figures")).expect("the folder of figures");
+    let files = trials::files(root().join("figures"));
     let one = |path: PathBuf| {
         let name = path.file_stem().expect("a name").to_string_lossy();
         (
@@ -37,7 +37,7 @@ fn known() -> Vec<(String, String)> {
         )
     };
     let mut all: Vec<_> = files
-        .map(|file| file.expect("a file").path())
+        .into_iter()
         .filter(|path| {
             path.extension()
                 .is_some_and(|it| it == text_form::EXTENSION)

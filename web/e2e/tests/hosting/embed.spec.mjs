@@ -201,7 +201,7 @@ test('words in an element are for pages without the script, and a scenario is sh
     '<p>Story of a stale read.</p>\n<p>Version 2 of the notes has a picture.</p>',
   ];
   const folder = new URL('../../../../figures/', import.meta.url);
-  const figures = await Promise.all((await readdir(folder)).map((name) => readFile(new URL(name, folder), 'utf8')));
+  const figures = await Promise.all((await readdir(folder)).filter((name) => /^\w.*\.(replicascope|json)$/.test(name)).map((name) => readFile(new URL(name, folder), 'utf8')));
   const scenarios = [
     ...figures.map((text) => text.replace(/^version.*\n/, '')),
     '# Week 3\nchain Oslo, Lima\nAlice reads x',

@@ -22,12 +22,7 @@ pub(super) mod warnings;
 /// Every shipped scenario.
 fn shipped() -> Vec<Arc<Scenario>> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios");
-    let mut files: Vec<_> = fs::read_dir(folder)
-        .unwrap()
-        .map(|file| file.unwrap().path())
-        .filter(|path| path.extension().is_some_and(|kind| kind == "json"))
-        .collect();
-    files.sort();
+    let files = trials::files(folder);
     let read = |path| Arc::new(Scenario::from_bytes(&fs::read(path).unwrap()).unwrap());
     files.iter().map(read).collect()
 }

@@ -28,8 +28,7 @@ fn shipped() -> Vec<(String, Arc<Scenario>)> {
         "figures",
         "crates/text_form/tests/golden",
     ] {
-        for file in fs::read_dir(format!("{ROOT}/{folder}")).expect("a folder") {
-            let path = file.expect("an entry").path();
+        for path in trials::files(format!("{ROOT}/{folder}")) {
             let text = fs::read_to_string(&path).expect("a text");
             let json = match path.extension().and_then(|it| it.to_str()) {
                 Some("json") => &text,

@@ -50,15 +50,7 @@ impl Watched {
 /// Every shipped scenario, with its file's name.
 pub fn shipped() -> Vec<(String, Scenario)> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scenarios");
-    let mut files: Vec<_> = std::fs::read_dir(folder)
-        .expect("the folder of scenarios")
-        .map(|entry| entry.expect("a file").path())
-        .filter(|path| {
-            path.extension()
-                .is_some_and(|extension| extension == "json")
-        })
-        .collect();
-    files.sort();
+    let files = trials::files(folder);
     let read = |path: &std::path::PathBuf| {
         let bytes = std::fs::read(path).expect("a file that can be read");
         let name = path
@@ -78,13 +70,7 @@ pub fn shipped() -> Vec<(String, Scenario)> {
 /// Every scenario of the core's interaction scripts, with its file's name. Each is about one thing.
 pub fn interactions() -> Vec<(String, Scenario)> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../replication/tests/interactions");
-    let mut files: Vec<_> = std::fs::read_dir(folder)
-        .expect("the folder of interaction scripts")
-        .flat_map(|entry| std::fs::read_dir(entry.expect("a folder").path()).expect("a subject"))
-        .map(|entry| entry.expect("a file").path())
-        .filter(|path| path.extension().is_some_and(|extension| extension == "txt"))
-        .collect();
-    files.sort();
+    let files = trials::files(folder);
     let mut found = Vec::new();
     for path in files {
         let name = path

@@ -34,9 +34,9 @@ fn the_cards_show_what_the_stories_do() {
         }
     }
     let mut kept = BTreeMap::new();
-    for file in fs::read_dir(&folder).unwrap().map(Result::unwrap) {
-        let name = file.file_name().into_string().unwrap();
-        kept.insert(name, fs::read_to_string(file.path()).unwrap());
+    for path in trials::files(&folder) {
+        let name = path.file_name().unwrap().display().to_string();
+        kept.insert(name, fs::read_to_string(path).unwrap());
     }
     let mut names: BTreeSet<&String> = made.keys().chain(kept.keys()).collect();
     names.retain(|name| made.get(*name) != kept.get(*name));
