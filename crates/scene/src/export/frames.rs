@@ -17,7 +17,7 @@ use super::svg::Drawing;
 use super::wrap::wrap;
 use crate::diagram::{Diagram, DiagramView, space_time};
 use crate::messages::{flights, marks};
-use crate::narration::captions::{Caption, figure_caption};
+use crate::narration::captions::Caption;
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::label::{Face, Label};
 use crate::picture::shape::{Form, Shape};
@@ -269,10 +269,7 @@ impl Frames {
 
     fn caption(&self) -> Caption {
         match self.look.subject {
-            Subject::Diagram(view) if !self.is_series => {
-                figure_caption(self.still.run(), &self.still.index)
-                    .unwrap_or_else(|| self.about(view))
-            }
+            Subject::Diagram(view) if !self.is_series => self.about(view),
             _ => self.still.caption(),
         }
     }

@@ -69,9 +69,12 @@ fn draw(app: &AppContext) -> Html {
         .filter_map(|knob| knob.reading());
     let settings =
         Vec::from_iter(readings.map(|(_, name, value)| tr!("{name}: {value}"))).join(" · ");
+    // A diagram's own words sum up the whole run, and not the chosen state.
+    let is_chosen_diagram = chosen_at.is_some() && store.picture == RunPicture::Diagram;
     let words = round
-        .filter(|_| !app.is_exam)
-        .map(|round| playground::caption(&round, None, None));
+        .map(|round| playground::caption(&round, None, None))
+        .or_else(|| is_chosen_diagram.then(|| still.caption()))
+        .filter(|_| !app.is_exam);
     let look = PictureStyle {
         subject: match store.picture {
             RunPicture::Stage | RunPicture::AllModes => Subject::Stage,
