@@ -1,7 +1,12 @@
 //! At most once: a write that a client has sent again stands in a log only once.
 //!
 //! A request is a write and its retries. The promise is broken when a leader appends one of them to a log that already has
-//! another. The monitor keeps no logs: a leader's log is what it has appended, after the log that it was promoted with.
+//! another. A leader's log is what it has appended, after the log that it was promoted with.
+//!
+//! The monitor groups writes into requests on `Invoked`: a write is a retry if it repeats the client's last request, which
+//! has had an unknown outcome and no acknowledgement. For each partition and epoch it keeps the position that the leader was
+//! `Promoted` with, and the writes that it has `Appended`. When a write is first appended, the monitor follows the promotions
+//! back to the epoch of each other try of the request. It reports a violation if that try is still in the log.
 
 use text::{msg, tr};
 
@@ -14,37 +19,7 @@ use crate::promise::{AnyViolation, Case, Monitor, PromiseId, RecordFilter};
 use crate::scenario::{ProtocolKind, Scenario};
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
-#[rustfmt::skip]
-impl Declared for AtMostOnce {
-    type Violation = AnyViolation;
-
-    const PROMISE: Declaration = Declaration {
-        title: msg!("At most once"),
-        meaning: msg!("A write that is sent again is done only once."),
-        term: GlossaryEntry {
-            id: "at-most-once", name: msg!(context: "term", "at most once"), also: &["at-most-once"],
-            means: msg!("If a client gets no answer to a write and sends it again, the store does not do it twice."),
-        },
-        tested_by: "A client sends a write again, in a system with a single leader.",
-        details: &[
-            "A write counts as sent again if the client got no answer, and its next write is the same change to the same key. The monitor can’t know whether the client meant to do it twice.",
-            "It is broken as soon as a leader has both writes in its log, even if that leader is replaced later.",
-            "If a failover has lost the first write, the second one is the only one, and the promise is kept.",
-        ],
-        source: None,
-        story: "the-lost-done",
-        harm: msg!("Somebody got no answer, and sent a change again. Now it is done twice."),
-        harm_to_reader: None,
-        counted: ["retry", "retries"],
-        tally: "{share} done twice",
-        fixes: &[
-            ("idempotency_key", msg!("The leader finds the key in its log, and does not do the write again.")),
-        ],
-        search: None,
-    };
-}
-
-/// The monitor.
+/// The requests with their retries, and what the leader of each epoch has in its log.
 #[derive(Clone, Debug)]
 pub(crate) struct AtMostOnce {
     one_leads: bool,
@@ -264,6 +239,36 @@ impl Monitor<AnyViolation> for AtMostOnce {
             ),
         }
     }
+}
+
+#[rustfmt::skip]
+impl Declared for AtMostOnce {
+    type Violation = AnyViolation;
+
+    const PROMISE: Declaration = Declaration {
+        title: msg!("At most once"),
+        meaning: msg!("A write that is sent again is done only once."),
+        term: GlossaryEntry {
+            id: "at-most-once", name: msg!(context: "term", "at most once"), also: &["at-most-once"],
+            means: msg!("If a client gets no answer to a write and sends it again, the store does not do it twice."),
+        },
+        tested_by: "A client sends a write again, in a system with a single leader.",
+        details: &[
+            "A write counts as sent again if the client got no answer, and its next write is the same change to the same key. The monitor can’t know whether the client meant to do it twice.",
+            "It is broken as soon as a leader has both writes in its log, even if that leader is replaced later.",
+            "If a failover has lost the first write, the second one is the only one, and the promise is kept.",
+        ],
+        source: None,
+        story: "the-lost-done",
+        harm: msg!("Somebody got no answer, and sent a change again. Now it is done twice."),
+        harm_to_reader: None,
+        counted: ["retry", "retries"],
+        tally: "{share} done twice",
+        fixes: &[
+            ("idempotency_key", msg!("The leader finds the key in its log, and does not do the write again.")),
+        ],
+        search: None,
+    };
 }
 
 #[cfg(test)]

@@ -16,8 +16,13 @@
 //! none of the siblings that it shows covers it. For a merged value, only the write that names it counts as
 //! shown. So every reported violation is real, but some go unseen.
 //!
-//! The monitor judges a view as its answers arrive, by what it has shown so far. The view counts as tested
-//! when it shows a write together with a key that the write depends on. It breaks the promise at most once.
+//! The monitor keeps the dependencies of each write in `Past`: for each key, the newest writes that its session knew of. It
+//! also keeps what each open view has shown. On `Saw` it compares the new key with each key shown before, in both directions.
+//! It reports a violation if a write shown for one key has a dependency on the other key that the view misses, or if the view
+//! shows only a value that the writer knew to be overwritten.
+//!
+//! The view counts as tested when it shows a write together with a key that the write depends on. It breaks the
+//! promise at most once.
 
 use text::{msg, tr};
 
@@ -39,57 +44,7 @@ use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
-#[rustfmt::skip]
-impl Declared for ConsistentPrefix {
-    type Violation = Violation;
-
-    const PROMISE: Declaration = Declaration {
-        title: msg!("Consistent prefix"),
-        meaning: msg!("No read shows a change without the changes before it."),
-        term: GlossaryEntry {
-            id: "consistent-prefix", name: msg!(context: "term", "consistent prefix"), also: &[],
-            means: msg!("If a read shows a write, it also shows the writes that came before that one. So nobody sees a reply without its comment, even if the two are in different partitions with their own logs."),
-        },
-        tested_by: "One read of several keys shows a write together with a key that this write depends on.",
-        details: &[
-            "“Before” is as for `causal`: what the writer had written or seen. It is never real time.",
-            "If a read shows a write and, beside it, a value that an earlier write had corrected, the promise is broken, even if the store counts that value as the newer one.",
-        ],
-        source: None,
-        story: "answer-before-question",
-        harm: WRONG_ANSWER,
-        harm_to_reader: Some(EFFECT_BEFORE_CAUSE),
-        counted: ["read", "reads"],
-        tally: "{share} broke it",
-        fixes: &[
-            ("one_partition", msg!("One log has one order, and each copy shows the log from its start up to some point.")),
-            ("together", msg!("One partition has one log, and each copy shows this log from its start up to some point.")),
-            ("leader_reads", msg!("A leader shows each write as soon as it may be “done”. So the cause can be read before the effect begins.")),
-            ("one_read", msg!("The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work.")),
-            ("session_token", msg!("A token knows only what the session itself has seen. It may still see an effect without its cause.")),
-            ("sticky", msg!("A copy has a log for each partition, and each log lags separately.")),
-            ("lag_budget", msg!("The less the copies lag, the less often an effect arrives long before its cause.")),
-            ("sync_applied", msg!("Every copy shows a cause before its client hears “done”.")),
-            ("remote_apply", msg!("A write waits until the copies show it. It is not enough that they have it on disk.")),
-            ("quorum", msg!("A majority has the cause before its client hears “done”. But another copy may answer the read.")),
-            ("linearizable_leader", msg!("A confirmed leader shows everything that was “done” before.")),
-            ("home_region", msg!("The same leader takes all writes of a key. But two keys can have two leaders.")),
-            ("home_reads", msg!("Each key is read where it is written.")),
-            ("causal_delivery", msg!("A copy shows an effect only after its cause.")),
-            ("all_to_all", msg!("Each leader sends its writes itself. But they still arrive at different times.")),
-            ("higher_r", msg!("With W + R > N, a read finds every cause that was “done”.")),
-            ("higher_w", msg!("With W + R > N, a read finds every cause that was “done”.")),
-            ("each_region", msg!("A read in any region finds every cause that was “done”.")),
-            ("majorities", msg!("With W + R > N, a read finds every cause that was “done”.")),
-            ("majorities_and_write_back", msg!("A majority has what was read before anybody can answer to it.")),
-            ("strict_quorum", msg!("W + R > N helps only if writes and reads go to the key’s own copies.")),
-            ("anti_entropy", msg!("Copies compare their data and get what is missing, even if nobody reads it. But this takes time.")),
-        ],
-        search: Some(SearchNeeds { system: SystemClass::Any, clients: [&[Write(1), WriteOther(2)], &[ReadBoth]] }),
-    };
-}
-
-/// The monitor.
+/// The happens-before relation, and what each open read has shown so far.
 #[derive(Debug)]
 pub(crate) struct ConsistentPrefix {
     sessions: Sessions,
@@ -431,6 +386,56 @@ fn told_known(case: &Case<'_>, chain: &[Seq], later: WriteId, earlier: WriteId) 
         }
     };
     words::continued(case.names().client(op.client), &did)
+}
+
+#[rustfmt::skip]
+impl Declared for ConsistentPrefix {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: msg!("Consistent prefix"),
+        meaning: msg!("No read shows a change without the changes before it."),
+        term: GlossaryEntry {
+            id: "consistent-prefix", name: msg!(context: "term", "consistent prefix"), also: &[],
+            means: msg!("If a read shows a write, it also shows the writes that came before that one. So nobody sees a reply without its comment, even if the two are in different partitions with their own logs."),
+        },
+        tested_by: "One read of several keys shows a write together with a key that this write depends on.",
+        details: &[
+            "“Before” is as for `causal`: what the writer had written or seen. It is never real time.",
+            "If a read shows a write and, beside it, a value that an earlier write had corrected, the promise is broken, even if the store counts that value as the newer one.",
+        ],
+        source: None,
+        story: "answer-before-question",
+        harm: WRONG_ANSWER,
+        harm_to_reader: Some(EFFECT_BEFORE_CAUSE),
+        counted: ["read", "reads"],
+        tally: "{share} broke it",
+        fixes: &[
+            ("one_partition", msg!("One log has one order, and each copy shows the log from its start up to some point.")),
+            ("together", msg!("One partition has one log, and each copy shows this log from its start up to some point.")),
+            ("leader_reads", msg!("A leader shows each write as soon as it may be “done”. So the cause can be read before the effect begins.")),
+            ("one_read", msg!("The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work.")),
+            ("session_token", msg!("A token knows only what the session itself has seen. It may still see an effect without its cause.")),
+            ("sticky", msg!("A copy has a log for each partition, and each log lags separately.")),
+            ("lag_budget", msg!("The less the copies lag, the less often an effect arrives long before its cause.")),
+            ("sync_applied", msg!("Every copy shows a cause before its client hears “done”.")),
+            ("remote_apply", msg!("A write waits until the copies show it. It is not enough that they have it on disk.")),
+            ("quorum", msg!("A majority has the cause before its client hears “done”. But another copy may answer the read.")),
+            ("linearizable_leader", msg!("A confirmed leader shows everything that was “done” before.")),
+            ("home_region", msg!("The same leader takes all writes of a key. But two keys can have two leaders.")),
+            ("home_reads", msg!("Each key is read where it is written.")),
+            ("causal_delivery", msg!("A copy shows an effect only after its cause.")),
+            ("all_to_all", msg!("Each leader sends its writes itself. But they still arrive at different times.")),
+            ("higher_r", msg!("With W + R > N, a read finds every cause that was “done”.")),
+            ("higher_w", msg!("With W + R > N, a read finds every cause that was “done”.")),
+            ("each_region", msg!("A read in any region finds every cause that was “done”.")),
+            ("majorities", msg!("With W + R > N, a read finds every cause that was “done”.")),
+            ("majorities_and_write_back", msg!("A majority has what was read before anybody can answer to it.")),
+            ("strict_quorum", msg!("W + R > N helps only if writes and reads go to the key’s own copies.")),
+            ("anti_entropy", msg!("Copies compare their data and get what is missing, even if nobody reads it. But this takes time.")),
+        ],
+        search: Some(SearchNeeds { system: SystemClass::Any, clients: [&[Write(1), WriteOther(2)], &[ReadBoth]] }),
+    };
 }
 
 #[cfg(test)]

@@ -5,6 +5,10 @@
 //!
 //! A session may have seen several siblings. Each of them must still be there later, or something that
 //! supersedes it. A merged value must later still contain everything that was merged.
+//!
+//! For each session and key, the monitor keeps the frontier of the versions seen: those that no other seen version includes.
+//! On `Saw` it reports a violation if some version of the frontier is included in none that the read returned. Then it adds
+//! the returned versions that are new, and removes those that they include.
 
 use smallvec::SmallVec;
 use text::{msg, tr};
@@ -25,70 +29,7 @@ use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Kind, Record, Seq};
 
-#[rustfmt::skip]
-impl Declared for MonotonicReads {
-    type Violation = Violation;
-
-    const PROMISE: Declaration = Declaration {
-        title: msg!("Monotonic reads"),
-        meaning: msg!("You never see an older value than before."),
-        term: GlossaryEntry {
-            id: "monotonic-reads", name: msg!(context: "term", "monotonic reads"), also: &[],
-            means: msg!("After a reader has seen a value, the same reader never sees an older one."),
-        },
-        tested_by: "A read of a key that the client has read before, unless all these reads return nothing.",
-        details: &[
-            "What the client wrote itself does not count here.",
-            "If the client has seen siblings, each of them must still be there later, or something newer. A merged value must still contain everything that was merged.",
-        ],
-        source: Some("Terry et al., “Session guarantees for weakly consistent replicated data” (1994)"),
-        story: "vanishing-comment",
-        harm: WRONG_ANSWER,
-        harm_to_reader: Some(msg!("{who} had already seen {newer} in “{key}”. Then {copy} answered with the old value: {value}.")),
-        counted: ["read", "reads"],
-        tally: "{share} broke it",
-        fixes: &[
-            ("leader_reads", msg!("A leader’s data only goes forward in time, until another leader takes its place.")),
-            ("one_read", msg!("The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work.")),
-            ("confirmed_reads", msg!("A replaced leader can’t answer with old data: no majority confirms it.")),
-            ("session_token", msg!("The session remembers what it has seen. Only a copy that has this may answer.")),
-            ("sticky", msg!("A copy applies its log in order. A client that always reads from the same copy never goes back in time, as long as this copy works.")),
-            ("leader_after_write", msg!("This helps only after a client’s own write. A client that only reads still goes from copy to copy.")),
-            ("lag_budget", msg!("The copies that are left differ by less than the budget. But they may still differ.")),
-            ("smaller_budget", msg!("The copies that are left differ by less.")),
-            ("backlog_first", msg!("A new leader answers only once it shows all that it has.")),
-            ("followers_confirm", msg!("A follower answers only once it shows all that the leader has committed.")),
-            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
-            ("majority_promotion", msg!("The next leader has everything that a majority had.")),
-            ("quorum", msg!("A majority has the write before “done”. But two copies may still show different data.")),
-            ("sync_applied", msg!("Every copy shows a write before “done”. But before that, one copy may show it and another may not.")),
-            ("visible_on_ack", msg!("The leader does not show a write before its client hears “done”. But a follower may show it sooner, and a failover can still lose it.")),
-            ("visible_on_commit", msg!("A majority has everything that is shown, so the next leader has it too.")),
-            ("fencing", msg!("The old leader stops by itself, so it does not answer beside the new one.")),
-            ("quorum_and_fencing", msg!("A majority has everything that is shown, and only one leader answers.")),
-            ("linearizable_leader", msg!("A majority has everything that is shown, and a leader may answer only if a majority confirms it.")),
-            ("logical_rows", msg!("A follower with a newer version can apply rows too, so it does not fall behind.")),
-            ("point_in_time", msg!("With the log, you can restore any moment, and not only the moments of the backups.")),
-            ("home_reads", msg!("The same leader takes all writes and answers all reads of a key.")),
-            ("siblings", msg!("A value that somebody has seen is never dropped for another one.")),
-            ("higher_r", msg!("With W + R > N, a read finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not.")),
-            ("higher_w", msg!("With W + R > N, a read finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not.")),
-            ("each_region", msg!("A read in any region finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not.")),
-            ("majorities", msg!("With W + R > N, a read finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not.")),
-            ("repair_contacted", msg!("A read first gives what it found to the copies that answered. But the next read may ask others.")),
-            ("write_back", msg!("Before a read answers, W copies have what it returns. With W + R > N, the next read finds it too.")),
-            ("majorities_and_write_back", msg!("Before a read answers, a majority has what it returns. The next read asks at least one of these copies.")),
-            ("strict_quorum", msg!("W + R > N helps only if writes and reads go to the key’s own copies.")),
-            ("anti_entropy", msg!("Copies compare their data and get what is missing, even if nobody reads it. But this takes time.")),
-            ("longer_hints", msg!("A copy that was away gets the writes that it missed, if it is back in time and the node with the hints still works.")),
-            ("tombstones_stay", msg!("The replicas remember that a value was deleted. So an old copy of it can’t come back.")),
-            ("certified_reads", msg!("A node answers only once it shows every write that was “done” before the read. So the next read can’t show less.")),
-        ],
-        search: Some(SearchNeeds { system: SystemClass::Any, clients: [&[Write(1)], &[Read, Read]] }),
-    };
-}
-
-/// The monitor.
+/// The newest versions that each session has seen of each key.
 #[derive(Debug)]
 pub(crate) struct MonotonicReads {
     keys: usize,
@@ -247,6 +188,69 @@ impl Monitor for MonotonicReads {
             sentence,
         }
     }
+}
+
+#[rustfmt::skip]
+impl Declared for MonotonicReads {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: msg!("Monotonic reads"),
+        meaning: msg!("You never see an older value than before."),
+        term: GlossaryEntry {
+            id: "monotonic-reads", name: msg!(context: "term", "monotonic reads"), also: &[],
+            means: msg!("After a reader has seen a value, the same reader never sees an older one."),
+        },
+        tested_by: "A read of a key that the client has read before, unless all these reads return nothing.",
+        details: &[
+            "What the client wrote itself does not count here.",
+            "If the client has seen siblings, each of them must still be there later, or something newer. A merged value must still contain everything that was merged.",
+        ],
+        source: Some("Terry et al., “Session guarantees for weakly consistent replicated data” (1994)"),
+        story: "vanishing-comment",
+        harm: WRONG_ANSWER,
+        harm_to_reader: Some(msg!("{who} had already seen {newer} in “{key}”. Then {copy} answered with the old value: {value}.")),
+        counted: ["read", "reads"],
+        tally: "{share} broke it",
+        fixes: &[
+            ("leader_reads", msg!("A leader’s data only goes forward in time, until another leader takes its place.")),
+            ("one_read", msg!("The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work.")),
+            ("confirmed_reads", msg!("A replaced leader can’t answer with old data: no majority confirms it.")),
+            ("session_token", msg!("The session remembers what it has seen. Only a copy that has this may answer.")),
+            ("sticky", msg!("A copy applies its log in order. A client that always reads from the same copy never goes back in time, as long as this copy works.")),
+            ("leader_after_write", msg!("This helps only after a client’s own write. A client that only reads still goes from copy to copy.")),
+            ("lag_budget", msg!("The copies that are left differ by less than the budget. But they may still differ.")),
+            ("smaller_budget", msg!("The copies that are left differ by less.")),
+            ("backlog_first", msg!("A new leader answers only once it shows all that it has.")),
+            ("followers_confirm", msg!("A follower answers only once it shows all that the leader has committed.")),
+            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
+            ("majority_promotion", msg!("The next leader has everything that a majority had.")),
+            ("quorum", msg!("A majority has the write before “done”. But two copies may still show different data.")),
+            ("sync_applied", msg!("Every copy shows a write before “done”. But before that, one copy may show it and another may not.")),
+            ("visible_on_ack", msg!("The leader does not show a write before its client hears “done”. But a follower may show it sooner, and a failover can still lose it.")),
+            ("visible_on_commit", msg!("A majority has everything that is shown, so the next leader has it too.")),
+            ("fencing", msg!("The old leader stops by itself, so it does not answer beside the new one.")),
+            ("quorum_and_fencing", msg!("A majority has everything that is shown, and only one leader answers.")),
+            ("linearizable_leader", msg!("A majority has everything that is shown, and a leader may answer only if a majority confirms it.")),
+            ("logical_rows", msg!("A follower with a newer version can apply rows too, so it does not fall behind.")),
+            ("point_in_time", msg!("With the log, you can restore any moment, and not only the moments of the backups.")),
+            ("home_reads", msg!("The same leader takes all writes and answers all reads of a key.")),
+            ("siblings", msg!("A value that somebody has seen is never dropped for another one.")),
+            ("higher_r", msg!("With W + R > N, a read finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not.")),
+            ("higher_w", msg!("With W + R > N, a read finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not.")),
+            ("each_region", msg!("A read in any region finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not.")),
+            ("majorities", msg!("With W + R > N, a read finds every write that was “done”. But it may see a write that is not “done” yet, and the next read may not.")),
+            ("repair_contacted", msg!("A read first gives what it found to the copies that answered. But the next read may ask others.")),
+            ("write_back", msg!("Before a read answers, W copies have what it returns. With W + R > N, the next read finds it too.")),
+            ("majorities_and_write_back", msg!("Before a read answers, a majority has what it returns. The next read asks at least one of these copies.")),
+            ("strict_quorum", msg!("W + R > N helps only if writes and reads go to the key’s own copies.")),
+            ("anti_entropy", msg!("Copies compare their data and get what is missing, even if nobody reads it. But this takes time.")),
+            ("longer_hints", msg!("A copy that was away gets the writes that it missed, if it is back in time and the node with the hints still works.")),
+            ("tombstones_stay", msg!("The replicas remember that a value was deleted. So an old copy of it can’t come back.")),
+            ("certified_reads", msg!("A node answers only once it shows every write that was “done” before the read. So the next read can’t show less.")),
+        ],
+        search: Some(SearchNeeds { system: SystemClass::Any, clients: [&[Write(1)], &[Read, Read]] }),
+    };
 }
 
 #[cfg(test)]

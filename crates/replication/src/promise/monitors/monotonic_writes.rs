@@ -11,6 +11,11 @@
 //! later one. A write of unknown outcome that nobody saw does not count. Nobody needs to know of the later
 //! write: it is enough that a disk holds it.
 //!
+//! The monitor adds a session's own write to its dependency list in `WriteOrder` when the write is acknowledged (`Ended`), or
+//! when the session `Saw` it while its outcome was in doubt. A write depends on the list as it is when the write is
+//! `Invoked`. `WriteOrder` follows the disks, and reports at the end of a moment if a replica holds a write without one of
+//! its dependencies, or if a dependency on the same key supersedes the write.
+//!
 //! The promise is tested when a write reaches a replica, if its session had made an earlier one to a key that the
 //! replica stores. Each pair of a write and a replica counts once. It breaks the promise at most once: when the
 //! write arrives, or later, when the replica loses the earlier one. A write in the wrong place of the store's order
@@ -30,53 +35,7 @@ use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation, read_value
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record};
 
-#[rustfmt::skip]
-impl Declared for MonotonicWrites {
-    type Violation = Violation;
-
-    const PROMISE: Declaration = Declaration {
-        title: msg!("Monotonic writes"),
-        meaning: msg!("No replica has your second write without your first."),
-        term: GlossaryEntry {
-            id: "monotonic-writes", name: msg!(context: "term", "monotonic writes"), also: &[],
-            means: msg!("The writes of one client take effect on every replica in the order in which the client made them."),
-        },
-        tested_by: "A write reaches a replica, and its client had made an earlier write to a key that this replica stores.",
-        details: &[
-            "It can break in two ways. Either a replica holds a write without an earlier one, or the store’s own order has the two the wrong way round, for example because of a slow clock.",
-            "A hint that a replica keeps for another does not count as its own.",
-            "A write counts as earlier if its client had heard “done” for it, or had seen it.",
-        ],
-        source: Some("Terry et al., “Session guarantees for weakly consistent replicated data” (1994)"),
-        story: "still-on-the-list",
-        harm: msg!("A copy has somebody’s later change, but not the earlier one."),
-        harm_to_reader: Some(EFFECT_BEFORE_CAUSE),
-        counted: ["arrival", "arrivals"],
-        tally: "{share} out of order",
-        fixes: &[
-            ("one_partition", msg!("One log has one order, and each copy follows it.")),
-            ("together", msg!("One partition has one log, and a log has one order.")),
-            ("logical_rows", msg!("Each copy gets the finished rows from the leader.")),
-            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
-            ("majority_promotion", msg!("The next leader has everything that a majority had.")),
-            ("quorum", msg!("A majority has the earlier write before the later one begins. No failover loses it if the next leader comes from that majority.")),
-            ("quorum_and_fencing", msg!("A majority has every write that was “done”, and only one leader says “done”.")),
-            ("point_in_time", msg!("With the log, a restore gives the data exactly as it was at one moment.")),
-            ("home_region", msg!("The same leader takes all writes of a key, in their order.")),
-            ("causal_delivery", msg!("On every copy, a write waits for the earlier writes of its client.")),
-            ("all_to_all", msg!("Each leader sends its writes itself, in its own order.")),
-            ("higher_w", msg!("More copies have the earlier write before the later one begins.")),
-            ("majorities", msg!("A majority has the earlier write before the later one begins. But the other copies may still miss it.")),
-            ("strict_quorum", msg!("The key’s own copies have a write before the next one begins, and not only a node that stands in for them.")),
-            ("anti_entropy", msg!("Copies compare their data and get what is missing. Until then, it is missing.")),
-            ("write_back", msg!("This repairs the data that somebody reads. Other data stays as it is.")),
-            ("dotted", msg!("A later write says which versions it had seen, and replaces only those.")),
-        ],
-        search: None,
-    };
-}
-
-/// The monitor.
+/// Each session's own writes, as the dependencies of its later ones, and what each replica holds.
 #[derive(Debug)]
 pub(crate) struct MonotonicWrites {
     write_order: WriteOrder,
@@ -204,6 +163,52 @@ impl Monitor for MonotonicWrites {
             sentence,
         }
     }
+}
+
+#[rustfmt::skip]
+impl Declared for MonotonicWrites {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: msg!("Monotonic writes"),
+        meaning: msg!("No replica has your second write without your first."),
+        term: GlossaryEntry {
+            id: "monotonic-writes", name: msg!(context: "term", "monotonic writes"), also: &[],
+            means: msg!("The writes of one client take effect on every replica in the order in which the client made them."),
+        },
+        tested_by: "A write reaches a replica, and its client had made an earlier write to a key that this replica stores.",
+        details: &[
+            "It can break in two ways. Either a replica holds a write without an earlier one, or the store’s own order has the two the wrong way round, for example because of a slow clock.",
+            "A hint that a replica keeps for another does not count as its own.",
+            "A write counts as earlier if its client had heard “done” for it, or had seen it.",
+        ],
+        source: Some("Terry et al., “Session guarantees for weakly consistent replicated data” (1994)"),
+        story: "still-on-the-list",
+        harm: msg!("A copy has somebody’s later change, but not the earlier one."),
+        harm_to_reader: Some(EFFECT_BEFORE_CAUSE),
+        counted: ["arrival", "arrivals"],
+        tally: "{share} out of order",
+        fixes: &[
+            ("one_partition", msg!("One log has one order, and each copy follows it.")),
+            ("together", msg!("One partition has one log, and a log has one order.")),
+            ("logical_rows", msg!("Each copy gets the finished rows from the leader.")),
+            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
+            ("majority_promotion", msg!("The next leader has everything that a majority had.")),
+            ("quorum", msg!("A majority has the earlier write before the later one begins. No failover loses it if the next leader comes from that majority.")),
+            ("quorum_and_fencing", msg!("A majority has every write that was “done”, and only one leader says “done”.")),
+            ("point_in_time", msg!("With the log, a restore gives the data exactly as it was at one moment.")),
+            ("home_region", msg!("The same leader takes all writes of a key, in their order.")),
+            ("causal_delivery", msg!("On every copy, a write waits for the earlier writes of its client.")),
+            ("all_to_all", msg!("Each leader sends its writes itself, in its own order.")),
+            ("higher_w", msg!("More copies have the earlier write before the later one begins.")),
+            ("majorities", msg!("A majority has the earlier write before the later one begins. But the other copies may still miss it.")),
+            ("strict_quorum", msg!("The key’s own copies have a write before the next one begins, and not only a node that stands in for them.")),
+            ("anti_entropy", msg!("Copies compare their data and get what is missing. Until then, it is missing.")),
+            ("write_back", msg!("This repairs the data that somebody reads. Other data stays as it is.")),
+            ("dotted", msg!("A later write says which versions it had seen, and replaces only those.")),
+        ],
+        search: None,
+    };
 }
 
 #[cfg(test)]

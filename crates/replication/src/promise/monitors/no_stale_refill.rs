@@ -2,6 +2,10 @@
 //!
 //! It is broken when such a write is acknowledged, if another write to the key that was read had been acknowledged
 //! before the refill began, and the value that was read neither equals nor supersedes it.
+//!
+//! The monitor keeps the newest acknowledged write of each key, and what each client last `Saw` of each key. The scenario
+//! says which steps are refills, and from which key. When a refill is `Invoked`, the monitor notes whether the value that was
+//! read misses that key's newest write. If it does, and the refill has `Ended` with an acknowledgement, that is a violation.
 
 use text::{msg, tr};
 
@@ -15,39 +19,7 @@ use crate::promise::{AnyViolation, Case, Monitor, PromiseId, RecordFilter};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
-#[rustfmt::skip]
-impl Declared for NoStaleRefill {
-    type Violation = AnyViolation;
-
-    const PROMISE: Declaration = Declaration {
-        title: msg!("No stale refill"),
-        meaning: msg!("A cache is not filled with a value that was already replaced."),
-        term: GlossaryEntry {
-            id: "no-stale-refill", name: msg!(context: "term", "no stale refill"), also: &["stale refill"],
-            means: msg!("If a client stores what it has read, as in a cache, that value is still the newest. Otherwise it stays there after all copies have caught up."),
-        },
-        tested_by: "A write of what the client saw, once it is “done”.",
-        details: &[
-            "The value is stale if a newer write to its key was “done” before the client began to store it.",
-            "A scenario with such a write watches this promise, unless it has its own `watch`.",
-        ],
-        source: Some("Nishtala et al., “Scaling Memcache at Facebook” (2013), which calls it a stale set"),
-        story: "stale-cache",
-        harm: msg!("An old value was stored again. It stays there, even after all copies have caught up."),
-        harm_to_reader: None,
-        counted: ["refill", "refills"],
-        tally: "{share} stored an old value",
-        fixes: &[
-            ("refill_from_leader", msg!("The leader has every write that it said “done” to. Other reads may go to any copy.")),
-            ("leader_reads", msg!("The leader has every write that it said “done” to.")),
-            ("sync_applied", msg!("Every follower shows a write before “done”, so any copy can fill the cache.")),
-            ("remote_apply", msg!("A write waits until the copies show it. It is not enough that they have it on disk.")),
-        ],
-        search: None,
-    };
-}
-
-/// The monitor.
+/// The newest acknowledged write of each key, each client's last reads, and the open refills.
 #[derive(Clone, Debug)]
 pub(crate) struct NoStaleRefill {
     keys: usize,
@@ -193,4 +165,36 @@ impl Monitor<AnyViolation> for NoStaleRefill {
             sentence,
         }
     }
+}
+
+#[rustfmt::skip]
+impl Declared for NoStaleRefill {
+    type Violation = AnyViolation;
+
+    const PROMISE: Declaration = Declaration {
+        title: msg!("No stale refill"),
+        meaning: msg!("A cache is not filled with a value that was already replaced."),
+        term: GlossaryEntry {
+            id: "no-stale-refill", name: msg!(context: "term", "no stale refill"), also: &["stale refill"],
+            means: msg!("If a client stores what it has read, as in a cache, that value is still the newest. Otherwise it stays there after all copies have caught up."),
+        },
+        tested_by: "A write of what the client saw, once it is “done”.",
+        details: &[
+            "The value is stale if a newer write to its key was “done” before the client began to store it.",
+            "A scenario with such a write watches this promise, unless it has its own `watch`.",
+        ],
+        source: Some("Nishtala et al., “Scaling Memcache at Facebook” (2013), which calls it a stale set"),
+        story: "stale-cache",
+        harm: msg!("An old value was stored again. It stays there, even after all copies have caught up."),
+        harm_to_reader: None,
+        counted: ["refill", "refills"],
+        tally: "{share} stored an old value",
+        fixes: &[
+            ("refill_from_leader", msg!("The leader has every write that it said “done” to. Other reads may go to any copy.")),
+            ("leader_reads", msg!("The leader has every write that it said “done” to.")),
+            ("sync_applied", msg!("Every follower shows a write before “done”, so any copy can fill the cache.")),
+            ("remote_apply", msg!("A write waits until the copies show it. It is not enough that they have it on disk.")),
+        ],
+        search: None,
+    };
 }

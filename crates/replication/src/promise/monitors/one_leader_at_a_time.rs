@@ -3,6 +3,10 @@
 //! The promise is per partition. The moment when the leader acknowledges counts, not when the client hears
 //! it: other promises cover what clients see. Two replicas may *think* that they lead, as long as one of them
 //! stays silent. If a system has several leaders or none, the promise stays unknown.
+//!
+//! The monitor keeps a high-water mark for each partition: the last `Acknowledged` record of the highest epoch so far. An
+//! `Acknowledged` record of a lower epoch is a violation, as in the check of a fencing token. Any other becomes the new mark.
+//! Records with epoch 0 are ignored.
 
 use text::language::sentences;
 use text::{msg, tr};
@@ -16,44 +20,7 @@ use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::{ProtocolKind, Scenario};
 use crate::trace::{Kind, Record, Seq};
 
-#[rustfmt::skip]
-impl Declared for OneLeaderAtATime {
-    type Violation = Violation;
-
-    const PROMISE: Declaration = Declaration {
-        title: msg!("One leader at a time"),
-        meaning: msg!("Only one leader says “done”."),
-        term: GlossaryEntry {
-            id: "one-leader-at-a-time", name: msg!(context: "term", "one leader at a time"), also: &[],
-            means: msg!("After a leader of a later epoch has said “done”, no leader of an earlier epoch says it any more. Two replicas may both believe that they lead: that alone does not break the promise."),
-        },
-        tested_by: "A leader says “done”, in a system with a single leader.",
-        details: &[
-            "It is judged for each partition.",
-            "If only the old leader takes writes, it is kept, although these writes will be lost.",
-        ],
-        source: None,
-        story: "split-brain",
-        harm: msg!("An old leader still said “done”, although a new one had taken its place."),
-        harm_to_reader: None,
-        counted: ["“done”", "“done”s"],
-        tally: "{share} by a replaced leader",
-        fixes: &[
-            ("fencing", msg!("A leader stops by itself if no majority answers it. The new leader waits until then.")),
-            ("steps_down", msg!("A leader that is cut off stops at about the time of the failover. But a paused one notices nothing.")),
-            ("majority_promotion", msg!("A majority can’t choose two leaders for one epoch. But the old leader still does not know that it was replaced.")),
-            ("quorum", msg!("A leader that reaches no majority can’t say “done”.")),
-            ("quorum_and_fencing", msg!("A leader that reaches no majority can’t say “done”, and stops by itself.")),
-            ("sync", msg!("A leader that can’t reach every follower can’t say “done”.")),
-            ("semi_sync", msg!("A leader that reaches no follower waits. But after a while it stops waiting.")),
-            ("more_managers", msg!("A leader keeps its place if only one manager can’t reach it. But if most can’t, there may still be two leaders.")),
-            ("patience", msg!("A leader that is only slow keeps its place.")),
-        ],
-        search: Some(SearchNeeds { system: SystemClass::SingleLeader, clients: [&[Write(1)], &[Write(2)]] }),
-    };
-}
-
-/// The monitor.
+/// The highest epoch in which each partition has acknowledged a write.
 #[derive(Clone, Debug)]
 pub(crate) struct OneLeaderAtATime {
     /// By partition: the last acknowledgement in the highest epoch so far.
@@ -186,6 +153,43 @@ impl Monitor for OneLeaderAtATime {
             sentence,
         }
     }
+}
+
+#[rustfmt::skip]
+impl Declared for OneLeaderAtATime {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: msg!("One leader at a time"),
+        meaning: msg!("Only one leader says “done”."),
+        term: GlossaryEntry {
+            id: "one-leader-at-a-time", name: msg!(context: "term", "one leader at a time"), also: &[],
+            means: msg!("After a leader of a later epoch has said “done”, no leader of an earlier epoch says it any more. Two replicas may both believe that they lead: that alone does not break the promise."),
+        },
+        tested_by: "A leader says “done”, in a system with a single leader.",
+        details: &[
+            "It is judged for each partition.",
+            "If only the old leader takes writes, it is kept, although these writes will be lost.",
+        ],
+        source: None,
+        story: "split-brain",
+        harm: msg!("An old leader still said “done”, although a new one had taken its place."),
+        harm_to_reader: None,
+        counted: ["“done”", "“done”s"],
+        tally: "{share} by a replaced leader",
+        fixes: &[
+            ("fencing", msg!("A leader stops by itself if no majority answers it. The new leader waits until then.")),
+            ("steps_down", msg!("A leader that is cut off stops at about the time of the failover. But a paused one notices nothing.")),
+            ("majority_promotion", msg!("A majority can’t choose two leaders for one epoch. But the old leader still does not know that it was replaced.")),
+            ("quorum", msg!("A leader that reaches no majority can’t say “done”.")),
+            ("quorum_and_fencing", msg!("A leader that reaches no majority can’t say “done”, and stops by itself.")),
+            ("sync", msg!("A leader that can’t reach every follower can’t say “done”.")),
+            ("semi_sync", msg!("A leader that reaches no follower waits. But after a while it stops waiting.")),
+            ("more_managers", msg!("A leader keeps its place if only one manager can’t reach it. But if most can’t, there may still be two leaders.")),
+            ("patience", msg!("A leader that is only slow keeps its place.")),
+        ],
+        search: Some(SearchNeeds { system: SystemClass::SingleLeader, clients: [&[Write(1)], &[Write(2)]] }),
+    };
 }
 
 #[cfg(test)]

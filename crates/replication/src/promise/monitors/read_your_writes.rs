@@ -5,6 +5,10 @@
 //! nothing. Another client's value is fine if the protocol orders it after the session's own. Of siblings,
 //! one is enough. A value that the session has itself overwritten is never fine, whatever the protocol's order. That is
 //! any value that it had written or read before its latest write.
+//!
+//! The monitor keeps each session's latest acknowledged write to each key, which it updates on `Ended`, and the record at
+//! which the session first wrote or read each value. On `Saw` it reports a violation if no returned version equals or
+//! supersedes that write, or if the session knew the returned value before it began that write.
 
 use text::{msg, tr};
 
@@ -25,75 +29,7 @@ use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
-#[rustfmt::skip]
-impl Declared for ReadYourWrites {
-    type Violation = Violation;
-
-    const PROMISE: Declaration = Declaration {
-        title: msg!("Read your writes"),
-        meaning: msg!("You see your own writes, or newer ones."),
-        term: GlossaryEntry {
-            id: "read-your-writes", name: msg!(context: "term", "read your writes"), also: &["read-your-writes"],
-            means: msg!("After a client has heard “done” for a write, its own reads return that write or something newer. Other clients may still see the old value."),
-        },
-        tested_by: "A read of a key that the client has written, after it heard “done”.",
-        details: &[
-            "A write whose outcome is unknown promises nothing.",
-            "Another client’s value is fine if the store orders it after the client’s own. Of siblings, one is enough.",
-            "A value that the client has itself overwritten, after it wrote or read it, breaks it, even if a wrong clock makes the store order that value last. Terry’s formal definition files this case under monotonic writes or writes follow reads.",
-        ],
-        source: Some("Terry et al., “Session guarantees for weakly consistent replicated data” (1994)"),
-        story: "double-transfer",
-        harm: WRONG_ANSWER,
-        harm_to_reader: Some(msg!("{who} had changed “{key}”, and had heard “done”. Then {copy} answered with the old value: {value}.")),
-        counted: ["read", "reads"],
-        tally: "{share} broke it",
-        fixes: &[
-            ("leader_reads", msg!("The leader has every write that it said “done” to, so a client finds its own write there.")),
-            ("one_read", msg!("The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work.")),
-            ("confirmed_reads", msg!("A replaced leader can’t answer, even if it still thinks that it leads: no majority confirms it.")),
-            ("session_token", msg!("The session remembers its last write. Only a copy that has this write may answer.")),
-            ("leader_after_write", msg!("After a write, the client reads from the leader for a while. This is enough if the copies lag less than that.")),
-            ("longer_window", msg!("The client has to stay with the leader for longer than any copy lags.")),
-            ("sticky", msg!("One copy never goes back in time. But the write may not have reached it yet.")),
-            ("lag_budget", msg!("Nobody reads from copies that say they are far behind. But the newest writes may still be missing.")),
-            ("smaller_budget", msg!("With a smaller budget, only very new writes can be missing.")),
-            ("backlog_first", msg!("A new leader answers only once it shows all that it has.")),
-            ("followers_confirm", msg!("A follower answers only once it shows all that the leader has committed.")),
-            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
-            ("majority_promotion", msg!("The next leader has everything that a majority had, so a failover loses less.")),
-            ("quorum", msg!("A majority has the write before “done”. But a read may go to another copy, or to one that has the write on its disk and does not show it yet.")),
-            ("semi_sync", msg!("One follower has the write before “done”. But a read may go to another one.")),
-            ("sync", msg!("Every follower has the write on its disk before “done”. But it may not show it yet.")),
-            ("sync_applied", msg!("Every follower shows the write before “done”, so any copy can answer.")),
-            ("remote_apply", msg!("A write waits until the copies show it. It is not enough that they have it on disk.")),
-            ("fencing", msg!("The old leader stops by itself. So it takes no writes that the new leader would throw away.")),
-            ("quorum_and_fencing", msg!("A majority has every write that was “done”, and the old leader stops by itself.")),
-            ("logical_rows", msg!("A follower with a newer version can apply rows too, so it does not stop.")),
-            ("working_backups", msg!("A restore brings back what the last backup had.")),
-            ("more_backups", msg!("The newer the last backup is, the less is missing after a restore.")),
-            ("point_in_time", msg!("With the log, you can restore any moment, and not only the moments of the backups.")),
-            ("home_reads", msg!("The same leader takes all writes and answers all reads of a key.")),
-            ("higher_r", msg!("With W + R > N, every read asks at least one copy that has the write.")),
-            ("higher_w", msg!("With W + R > N, every read asks at least one copy that has the write.")),
-            ("each_region", msg!("A majority in each region has the write before “done”. So a later read finds it in any region.")),
-            ("majorities", msg!("Two majorities of the same copies always share at least one copy.")),
-            ("strict_quorum", msg!("Reads don’t ask a node that only stands in for a copy. W + R > N helps only if writes go to the key’s own copies.")),
-            ("write_back", msg!("A read makes sure that W copies have what it found. This helps later reads.")),
-            ("repair_contacted", msg!("A read gives what it found to the copies that answered. This helps later reads.")),
-            ("anti_entropy", msg!("Copies compare their data and get what is missing, even if nobody reads it. But this takes time.")),
-            ("longer_hints", msg!("A copy that was away gets the writes that it missed, if it is back in time and the node with the hints still works.")),
-            ("idempotency_key", msg!("Reads don’t get fresher. But a write that is sent twice is done only once, and perhaps that is all you need.")),
-            ("flush_at_once", msg!("A write is on disk before “done”. So a crash does not lose it.")),
-            ("tombstones_stay", msg!("The replicas remember that a value was deleted. So an old copy of it can’t come back.")),
-            ("certified_reads", msg!("All leaders agree on one order of writes. A node answers only once it shows every write that was “done” before the read.")),
-        ],
-        // After a failover, the first read may only say that the write is lost. The next one returns old data.
-        search: Some(SearchNeeds { system: SystemClass::Any, clients: [&[Write(1), Read, Read], &[]] }),
-    };
-}
-
-/// The monitor.
+/// Each session's latest acknowledged write to each key, and since when it knows each write.
 #[derive(Debug)]
 pub(crate) struct ReadYourWrites {
     keys: usize,
@@ -298,6 +234,74 @@ impl Monitor for ReadYourWrites {
             sentence,
         }
     }
+}
+
+#[rustfmt::skip]
+impl Declared for ReadYourWrites {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: msg!("Read your writes"),
+        meaning: msg!("You see your own writes, or newer ones."),
+        term: GlossaryEntry {
+            id: "read-your-writes", name: msg!(context: "term", "read your writes"), also: &["read-your-writes"],
+            means: msg!("After a client has heard “done” for a write, its own reads return that write or something newer. Other clients may still see the old value."),
+        },
+        tested_by: "A read of a key that the client has written, after it heard “done”.",
+        details: &[
+            "A write whose outcome is unknown promises nothing.",
+            "Another client’s value is fine if the store orders it after the client’s own. Of siblings, one is enough.",
+            "A value that the client has itself overwritten, after it wrote or read it, breaks it, even if a wrong clock makes the store order that value last. Terry’s formal definition files this case under monotonic writes or writes follow reads.",
+        ],
+        source: Some("Terry et al., “Session guarantees for weakly consistent replicated data” (1994)"),
+        story: "double-transfer",
+        harm: WRONG_ANSWER,
+        harm_to_reader: Some(msg!("{who} had changed “{key}”, and had heard “done”. Then {copy} answered with the old value: {value}.")),
+        counted: ["read", "reads"],
+        tally: "{share} broke it",
+        fixes: &[
+            ("leader_reads", msg!("The leader has every write that it said “done” to, so a client finds its own write there.")),
+            ("one_read", msg!("The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work.")),
+            ("confirmed_reads", msg!("A replaced leader can’t answer, even if it still thinks that it leads: no majority confirms it.")),
+            ("session_token", msg!("The session remembers its last write. Only a copy that has this write may answer.")),
+            ("leader_after_write", msg!("After a write, the client reads from the leader for a while. This is enough if the copies lag less than that.")),
+            ("longer_window", msg!("The client has to stay with the leader for longer than any copy lags.")),
+            ("sticky", msg!("One copy never goes back in time. But the write may not have reached it yet.")),
+            ("lag_budget", msg!("Nobody reads from copies that say they are far behind. But the newest writes may still be missing.")),
+            ("smaller_budget", msg!("With a smaller budget, only very new writes can be missing.")),
+            ("backlog_first", msg!("A new leader answers only once it shows all that it has.")),
+            ("followers_confirm", msg!("A follower answers only once it shows all that the leader has committed.")),
+            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
+            ("majority_promotion", msg!("The next leader has everything that a majority had, so a failover loses less.")),
+            ("quorum", msg!("A majority has the write before “done”. But a read may go to another copy, or to one that has the write on its disk and does not show it yet.")),
+            ("semi_sync", msg!("One follower has the write before “done”. But a read may go to another one.")),
+            ("sync", msg!("Every follower has the write on its disk before “done”. But it may not show it yet.")),
+            ("sync_applied", msg!("Every follower shows the write before “done”, so any copy can answer.")),
+            ("remote_apply", msg!("A write waits until the copies show it. It is not enough that they have it on disk.")),
+            ("fencing", msg!("The old leader stops by itself. So it takes no writes that the new leader would throw away.")),
+            ("quorum_and_fencing", msg!("A majority has every write that was “done”, and the old leader stops by itself.")),
+            ("logical_rows", msg!("A follower with a newer version can apply rows too, so it does not stop.")),
+            ("working_backups", msg!("A restore brings back what the last backup had.")),
+            ("more_backups", msg!("The newer the last backup is, the less is missing after a restore.")),
+            ("point_in_time", msg!("With the log, you can restore any moment, and not only the moments of the backups.")),
+            ("home_reads", msg!("The same leader takes all writes and answers all reads of a key.")),
+            ("higher_r", msg!("With W + R > N, every read asks at least one copy that has the write.")),
+            ("higher_w", msg!("With W + R > N, every read asks at least one copy that has the write.")),
+            ("each_region", msg!("A majority in each region has the write before “done”. So a later read finds it in any region.")),
+            ("majorities", msg!("Two majorities of the same copies always share at least one copy.")),
+            ("strict_quorum", msg!("Reads don’t ask a node that only stands in for a copy. W + R > N helps only if writes go to the key’s own copies.")),
+            ("write_back", msg!("A read makes sure that W copies have what it found. This helps later reads.")),
+            ("repair_contacted", msg!("A read gives what it found to the copies that answered. This helps later reads.")),
+            ("anti_entropy", msg!("Copies compare their data and get what is missing, even if nobody reads it. But this takes time.")),
+            ("longer_hints", msg!("A copy that was away gets the writes that it missed, if it is back in time and the node with the hints still works.")),
+            ("idempotency_key", msg!("Reads don’t get fresher. But a write that is sent twice is done only once, and perhaps that is all you need.")),
+            ("flush_at_once", msg!("A write is on disk before “done”. So a crash does not lose it.")),
+            ("tombstones_stay", msg!("The replicas remember that a value was deleted. So an old copy of it can’t come back.")),
+            ("certified_reads", msg!("All leaders agree on one order of writes. A node answers only once it shows every write that was “done” before the read.")),
+        ],
+        // After a failover, the first read may only say that the write is lost. The next one returns old data.
+        search: Some(SearchNeeds { system: SystemClass::Any, clients: [&[Write(1), Read, Read], &[]] }),
+    };
 }
 
 #[cfg(test)]

@@ -1,7 +1,11 @@
 //! Sequential: one order of all operations explains every answer, and keeps the order of each client.
 //!
-//! To decide that is NP-hard, so the monitor searches only in small runs. Beyond its limits, the promise is unknown. Only an
-//! answer can break it. The monitor then leaves that answer out, and goes on.
+//! To decide that is NP-hard, so the monitor searches only in small runs. Beyond its limits, the promise is unknown.
+//!
+//! The monitor keeps the history of the clients' records. On each `Saw` it searches for such an order, depth first with
+//! backtracking, and memoizes the sets of operations that lead to a dead end. Reads, and writes that nobody saw, are placed
+//! greedily, so it branches only on writes that were read. If there is no order, the answer is a violation: the monitor
+//! leaves it out, and goes on. Only an answer can break the promise.
 
 use text::language::{joined, name, sentences};
 use text::{msg, tr};
@@ -23,40 +27,7 @@ type Set = u128;
 /// How many states the searches of a run may visit together. Each explanation has as many again.
 const STATES_MAX: u32 = 30_000;
 
-#[rustfmt::skip]
-impl Declared for Sequential {
-    type Violation = AnyViolation;
-
-    const PROMISE: Declaration = Declaration {
-        title: msg!("Sequential"),
-        meaning: msg!("One order of all operations explains every answer."),
-        term: GlossaryEntry {
-            id: "sequential", name: msg!(context: "term", "sequential consistency"), also: &[],
-            means: msg!("All clients see all operations in one order, which keeps the order of each client. Unlike with linearizability, this order may differ from real time."),
-        },
-        tested_by: "A read, after any write has begun.",
-        details: &[
-            "It is about all keys together. A read of several keys counts as one read after the other.",
-            "A write whose outcome is unknown may take effect at any later time, or never. A hand-over comes before the step that takes it.",
-            "It is unknown if a run has more than 128 operations, if the search for an order takes too long, or if a key can have siblings. What was broken before that stays broken. The command `history` judges longer runs.",
-        ],
-        source: Some("Lamport, “How to make a multiprocessor computer that correctly executes multiprocess programs” (1979)"),
-        story: "vanishing-comment",
-        harm: WRONG_ANSWER,
-        harm_to_reader: None,
-        counted: ["answer", "answers"],
-        tally: "{share} broke it",
-        fixes: &[
-            ("leader_reads", msg!("The leader puts all reads and writes in one order, until another one takes its place.")),
-            ("session_token", msg!("With one log, each client only moves forward in it. So the log is the order that explains everything.")),
-            ("linearizable_leader", msg!("Whatever is linearizable is sequential too.")),
-            ("majorities_and_write_back", msg!("Whatever is linearizable is sequential too.")),
-        ],
-        search: Some(SearchNeeds { system: SystemClass::OneValue, clients: [&[Write(1), Read], &[Read, Read]] }),
-    };
-}
-
-/// The monitor.
+/// The clients' history so far, and what is left of the search budget.
 #[derive(Clone, Debug)]
 pub(crate) struct Sequential {
     handovers: Handovers,
@@ -353,6 +324,39 @@ fn can_finish(
     }
     failed.insert(failed.partition_point(|other| *other < done), done);
     Some(false)
+}
+
+#[rustfmt::skip]
+impl Declared for Sequential {
+    type Violation = AnyViolation;
+
+    const PROMISE: Declaration = Declaration {
+        title: msg!("Sequential"),
+        meaning: msg!("One order of all operations explains every answer."),
+        term: GlossaryEntry {
+            id: "sequential", name: msg!(context: "term", "sequential consistency"), also: &[],
+            means: msg!("All clients see all operations in one order, which keeps the order of each client. Unlike with linearizability, this order may differ from real time."),
+        },
+        tested_by: "A read, after any write has begun.",
+        details: &[
+            "It is about all keys together. A read of several keys counts as one read after the other.",
+            "A write whose outcome is unknown may take effect at any later time, or never. A hand-over comes before the step that takes it.",
+            "It is unknown if a run has more than 128 operations, if the search for an order takes too long, or if a key can have siblings. What was broken before that stays broken. The command `history` judges longer runs.",
+        ],
+        source: Some("Lamport, “How to make a multiprocessor computer that correctly executes multiprocess programs” (1979)"),
+        story: "vanishing-comment",
+        harm: WRONG_ANSWER,
+        harm_to_reader: None,
+        counted: ["answer", "answers"],
+        tally: "{share} broke it",
+        fixes: &[
+            ("leader_reads", msg!("The leader puts all reads and writes in one order, until another one takes its place.")),
+            ("session_token", msg!("With one log, each client only moves forward in it. So the log is the order that explains everything.")),
+            ("linearizable_leader", msg!("Whatever is linearizable is sequential too.")),
+            ("majorities_and_write_back", msg!("Whatever is linearizable is sequential too.")),
+        ],
+        search: Some(SearchNeeds { system: SystemClass::OneValue, clients: [&[Write(1), Read], &[Read, Read]] }),
+    };
 }
 
 #[cfg(test)]

@@ -10,6 +10,11 @@
 //! Only what the session itself had read counts, not what happened before that. Its own writes count too, once
 //! it had read them. Nobody needs to be told "done" for any of these writes.
 //!
+//! On `Saw`, the monitor adds the writes that the read returned to the session's dependency list in `WriteOrder`. A write
+//! depends on the list as it is when the write is `Invoked`. `WriteOrder` follows the disks, and reports at the end of a
+//! moment if a replica holds a write without one of its dependencies, or if a dependency on the same key supersedes the
+//! write.
+//!
 //! The promise is tested when a write reaches a replica, if its session had read a write to a key that the replica
 //! stores. Each pair of a write and a replica counts once. It breaks the promise at most once: when the write arrives,
 //! or later, when the replica loses what the session had read. A write in the wrong place of the store's order breaks
@@ -27,50 +32,7 @@ use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation, read_value
 use crate::scenario::Scenario;
 use crate::trace::{Kind, Record};
 
-#[rustfmt::skip]
-impl Declared for WritesFollowReads {
-    type Violation = Violation;
-
-    const PROMISE: Declaration = Declaration {
-        title: msg!("Writes follow reads"),
-        meaning: msg!("A change always comes after what its writer had read."),
-        term: GlossaryEntry {
-            id: "writes-follow-reads", name: msg!(context: "term", "writes follow reads"), also: &[],
-            means: msg!("No replica has a write without what its writer had read before it."),
-        },
-        tested_by: "A write reaches a replica, and its client had read a write to a key that this replica stores.",
-        details: &[
-            "It can break in two ways. Either a replica holds a write without an earlier one, or the store’s own order has the two the wrong way round, for example because of a slow clock.",
-            "A hint that a replica keeps for another does not count as its own.",
-            "Only what the client itself had read counts, not what happened before that.",
-        ],
-        source: Some("Terry et al., “Session guarantees for weakly consistent replicated data” (1994)"),
-        story: "the-answer-overtakes",
-        harm: msg!("A copy has a change, but not what its writer had seen before."),
-        harm_to_reader: Some(EFFECT_BEFORE_CAUSE),
-        counted: ["arrival", "arrivals"],
-        tally: "{share} out of order",
-        fixes: &[
-            ("one_partition", msg!("One log has one order, so on every copy an answer comes after its question.")),
-            ("together", msg!("One partition has one log. In it, an answer comes after its question.")),
-            ("quorum", msg!("A majority has every write that was “done”. No failover loses the question if the next leader comes from that majority.")),
-            ("quorum_and_fencing", msg!("A majority has everything that was read, and only one leader answers.")),
-            ("visible_on_commit", msg!("Nobody can read a write, or answer it, while a failover could still lose it.")),
-            ("visible_on_ack", msg!("At the leader, nobody can read a write, or answer it, before its client hears “done”. But a follower may show it sooner.")),
-            ("session_token", msg!("A token changes what a session reads. But this promise is about the order on each copy, and that comes from the log.")),
-            ("causal_delivery", msg!("On every copy, a write waits for all that its writer had seen.")),
-            ("all_to_all", msg!("Each leader sends its writes itself. But an answer can still be faster than a question that another leader took.")),
-            ("home_region", msg!("All writes of a key go through the same leader. But another key may have another leader.")),
-            ("higher_w", msg!("More copies have a write before its client hears “done”.")),
-            ("write_back", msg!("W copies have what a read returns before anybody can answer to it. But the other copies may still miss it.")),
-            ("majorities_and_write_back", msg!("A majority has what a read returns before anybody can answer to it.")),
-            ("anti_entropy", msg!("Copies compare their data and get what is missing. Until then, it is missing.")),
-        ],
-        search: None,
-    };
-}
-
-/// The monitor.
+/// What each session has read, as the dependencies of its later writes, and what each replica holds.
 #[derive(Debug)]
 pub(crate) struct WritesFollowReads {
     write_order: WriteOrder,
@@ -165,6 +127,49 @@ impl Monitor for WritesFollowReads {
             sentence,
         }
     }
+}
+
+#[rustfmt::skip]
+impl Declared for WritesFollowReads {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: msg!("Writes follow reads"),
+        meaning: msg!("A change always comes after what its writer had read."),
+        term: GlossaryEntry {
+            id: "writes-follow-reads", name: msg!(context: "term", "writes follow reads"), also: &[],
+            means: msg!("No replica has a write without what its writer had read before it."),
+        },
+        tested_by: "A write reaches a replica, and its client had read a write to a key that this replica stores.",
+        details: &[
+            "It can break in two ways. Either a replica holds a write without an earlier one, or the store’s own order has the two the wrong way round, for example because of a slow clock.",
+            "A hint that a replica keeps for another does not count as its own.",
+            "Only what the client itself had read counts, not what happened before that.",
+        ],
+        source: Some("Terry et al., “Session guarantees for weakly consistent replicated data” (1994)"),
+        story: "the-answer-overtakes",
+        harm: msg!("A copy has a change, but not what its writer had seen before."),
+        harm_to_reader: Some(EFFECT_BEFORE_CAUSE),
+        counted: ["arrival", "arrivals"],
+        tally: "{share} out of order",
+        fixes: &[
+            ("one_partition", msg!("One log has one order, so on every copy an answer comes after its question.")),
+            ("together", msg!("One partition has one log. In it, an answer comes after its question.")),
+            ("quorum", msg!("A majority has every write that was “done”. No failover loses the question if the next leader comes from that majority.")),
+            ("quorum_and_fencing", msg!("A majority has everything that was read, and only one leader answers.")),
+            ("visible_on_commit", msg!("Nobody can read a write, or answer it, while a failover could still lose it.")),
+            ("visible_on_ack", msg!("At the leader, nobody can read a write, or answer it, before its client hears “done”. But a follower may show it sooner.")),
+            ("session_token", msg!("A token changes what a session reads. But this promise is about the order on each copy, and that comes from the log.")),
+            ("causal_delivery", msg!("On every copy, a write waits for all that its writer had seen.")),
+            ("all_to_all", msg!("Each leader sends its writes itself. But an answer can still be faster than a question that another leader took.")),
+            ("home_region", msg!("All writes of a key go through the same leader. But another key may have another leader.")),
+            ("higher_w", msg!("More copies have a write before its client hears “done”.")),
+            ("write_back", msg!("W copies have what a read returns before anybody can answer to it. But the other copies may still miss it.")),
+            ("majorities_and_write_back", msg!("A majority has what a read returns before anybody can answer to it.")),
+            ("anti_entropy", msg!("Copies compare their data and get what is missing. Until then, it is missing.")),
+        ],
+        search: None,
+    };
 }
 
 #[cfg(test)]

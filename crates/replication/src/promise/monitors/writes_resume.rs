@@ -2,6 +2,11 @@
 //!
 //! It is broken by a refused write that began a second or more after the client's first refusal under this leader, if
 //! the client has heard no "done" between the two. A write that gets no answer proves nothing.
+//!
+//! The monitor keeps each partition's new leader, from its `Promoted` record (epoch 2 or later) until it crashes, and the
+//! first refusal for each client and partition. It checks a write on `Ended`, if the write began after that promotion. An
+//! acknowledgement clears the first refusal. A refusal is stored if it is the first, and is a violation if its write began at
+//! least `GRACE_US` after the stored one.
 
 use text::language::sentences;
 use text::{msg, tr};
@@ -19,37 +24,7 @@ use crate::trace::{Action, Kind, Outcome, Record, Seq};
 /// How long a client may need to find the new leader.
 const GRACE_US: u64 = 1_000_000;
 
-#[rustfmt::skip]
-impl Declared for WritesResume {
-    type Violation = AnyViolation;
-
-    const PROMISE: Declaration = Declaration {
-        title: msg!("Writes resume"),
-        meaning: msg!("After a failover, your writes soon work again."),
-        term: GlossaryEntry {
-            id: "writes-resume", name: msg!(context: "term", "writes resume"), also: &["stuck connection pool"],
-            means: msg!("Once there is a new leader, a client’s writes are refused for less than a second. A connection pool that stays on the old leader breaks this."),
-        },
-        tested_by: "A write that begins under a new leader, and is done or refused.",
-        details: &[
-            "The second counts from the client’s first refusal under that leader. A write that gets no answer proves nothing.",
-            "A scenario with a `pool` watches this promise, unless it has its own `watch`.",
-        ],
-        source: None,
-        story: "stuck-pool",
-        harm: msg!("There is a new leader, but somebody’s writes keep failing."),
-        harm_to_reader: None,
-        counted: ["write", "writes"],
-        tally: "{share} still refused",
-        fixes: &[
-            ("reconnect", msg!("A refusal tells the pool that this replica no longer leads. Only that one write fails.")),
-            ("pool_lifetime", msg!("A new connection goes to the new leader. Until then, writes fail.")),
-        ],
-        search: None,
-    };
-}
-
-/// The monitor.
+/// Each partition's new leader, and each client's first refusal under it.
 #[derive(Clone, Debug)]
 pub(crate) struct WritesResume {
     partition_by_key: Vec<PartitionId>,
@@ -213,4 +188,34 @@ fn refuser(case: &Case<'_>, ended: Seq) -> Option<(NodeId, [Seq; 2])> {
         } => Some((node, [sent.seq, delivered.seq])),
         _ => None,
     }
+}
+
+#[rustfmt::skip]
+impl Declared for WritesResume {
+    type Violation = AnyViolation;
+
+    const PROMISE: Declaration = Declaration {
+        title: msg!("Writes resume"),
+        meaning: msg!("After a failover, your writes soon work again."),
+        term: GlossaryEntry {
+            id: "writes-resume", name: msg!(context: "term", "writes resume"), also: &["stuck connection pool"],
+            means: msg!("Once there is a new leader, a client’s writes are refused for less than a second. A connection pool that stays on the old leader breaks this."),
+        },
+        tested_by: "A write that begins under a new leader, and is done or refused.",
+        details: &[
+            "The second counts from the client’s first refusal under that leader. A write that gets no answer proves nothing.",
+            "A scenario with a `pool` watches this promise, unless it has its own `watch`.",
+        ],
+        source: None,
+        story: "stuck-pool",
+        harm: msg!("There is a new leader, but somebody’s writes keep failing."),
+        harm_to_reader: None,
+        counted: ["write", "writes"],
+        tally: "{share} still refused",
+        fixes: &[
+            ("reconnect", msg!("A refusal tells the pool that this replica no longer leads. Only that one write fails.")),
+            ("pool_lifetime", msg!("A new connection goes to the new leader. Until then, writes fail.")),
+        ],
+        search: None,
+    };
 }

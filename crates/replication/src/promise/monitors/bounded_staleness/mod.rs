@@ -16,6 +16,11 @@
 //! budget, with the lag that replicas last reported. If the scenario defines no paths, that policy has a path
 //! of its own. Other policies promise nothing, so the promise stays unknown.
 //!
+//! The monitor keeps each key's writes in the order of their `Acknowledged` records, and the budget and lookups (`Served`) of
+//! each open read. On `Saw`, binary searches find the writes that were acknowledged before the lookup, and those of them that
+//! were already older than the budget. It reports a violation if the answer misses one of the old writes, or more writes in
+//! all than the budget allows.
+//!
 //! An answer counts as tested if it could have broken the promise: there was an acknowledged write older than
 //! the path allows, or more of them than it allows.
 
@@ -40,61 +45,10 @@ mod budgets;
 #[cfg(test)]
 mod tests;
 
-#[rustfmt::skip]
-impl Declared for BoundedStaleness {
-    type Violation = Violation;
-
-    const PROMISE: Declaration = Declaration {
-        title: msg!("Bounded staleness"),
-        meaning: msg!("No read is older than allowed."),
-        term: GlossaryEntry {
-            id: "bounded-staleness", name: msg!(context: "term", "bounded staleness"), also: &["lag budget", "lag budgets"],
-            means: msg!("Reads may return old data, but only up to a fixed age or number of writes. Nobody reads from a replica that lags further, until it lags less."),
-        },
-        tested_by: "A read of a key that has an acknowledged write older than the budget, or more such writes than the budget allows.",
-        details: &[
-            "It is promised if a scenario has read paths, or if its policy is `lag_budget`. Otherwise it is unknown.",
-            "A write counts from the moment when its leader or coordinator says “done”, even if a failover loses it later.",
-        ],
-        source: Some("Terry, “Replicated data consistency explained through baseball” (2013)"),
-        story: "the-reported-lag",
-        harm: WRONG_ANSWER,
-        harm_to_reader: Some(msg!("{copy} answered with the old value: {value}. That is older than this read may be.")),
-        counted: ["read", "reads"],
-        tally: "{share} broke it",
-        fixes: &[
-            ("leader_reads", msg!("The leader has every write that it said “done” to.")),
-            ("one_read", msg!("The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work.")),
-            ("confirmed_reads", msg!("A replaced leader can’t answer with old data: no majority confirms it.")),
-            ("lag_budget", msg!("Nobody reads from copies that say they lag too much. But they say so a little late.")),
-            ("faster_reports", msg!("The router knows only the last reported lag. With newer reports, it misses less.")),
-            ("session_token", msg!("A token knows only what the session has seen. The writes of others may still be missing.")),
-            ("sync_applied", msg!("Every copy shows a write before “done”, so no copy misses it.")),
-            ("remote_apply", msg!("A write waits until the copies show it. It is not enough that they have it on disk.")),
-            ("backlog_first", msg!("A new leader answers only once it shows all that it has.")),
-            ("followers_confirm", msg!("A follower answers only once it shows all that the leader has committed.")),
-            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
-            ("majority_promotion", msg!("The next leader has everything that a majority had.")),
-            ("quorum", msg!("A majority has the write before “done”. But another copy may answer the read.")),
-            ("fencing", msg!("The old leader stops by itself. Otherwise its answers would get older and older.")),
-            ("logical_rows", msg!("A follower with a newer version can apply rows too, so it does not fall behind.")),
-            ("home_reads", msg!("Each key is read where it is written.")),
-            ("all_to_all", msg!("If one leader is down, the others still get each other’s writes.")),
-            ("higher_r", msg!("With W + R > N, a read finds every write that was “done”.")),
-            ("higher_w", msg!("With W + R > N, a read finds every write that was “done”.")),
-            ("each_region", msg!("A read in any region finds every write that was “done”.")),
-            ("majorities", msg!("With W + R > N, a read finds every write that was “done”.")),
-            ("strict_quorum", msg!("W + R > N helps only if writes and reads go to the key’s own copies.")),
-            ("anti_entropy", msg!("No copy misses a write for much longer than the interval, as long as it can be reached.")),
-        ],
-        search: None,
-    };
-}
-
 /// How many missing writes a sentence names at most.
 const NAMED_MAX: usize = 3;
 
-/// The monitor.
+/// The acknowledged writes of each key, and each open read with its budget and lookups.
 #[derive(Clone, Debug)]
 pub(crate) struct BoundedStaleness {
     budgets: Budgets,
@@ -474,4 +428,55 @@ impl Monitor for BoundedStaleness {
 fn names_path(scenario: &Scenario, path: u8) -> &str {
     let path = scenario.settings.paths.get(usize::from(path));
     path.map_or("", |path| name(&path.name))
+}
+
+#[rustfmt::skip]
+impl Declared for BoundedStaleness {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: msg!("Bounded staleness"),
+        meaning: msg!("No read is older than allowed."),
+        term: GlossaryEntry {
+            id: "bounded-staleness", name: msg!(context: "term", "bounded staleness"), also: &["lag budget", "lag budgets"],
+            means: msg!("Reads may return old data, but only up to a fixed age or number of writes. Nobody reads from a replica that lags further, until it lags less."),
+        },
+        tested_by: "A read of a key that has an acknowledged write older than the budget, or more such writes than the budget allows.",
+        details: &[
+            "It is promised if a scenario has read paths, or if its policy is `lag_budget`. Otherwise it is unknown.",
+            "A write counts from the moment when its leader or coordinator says “done”, even if a failover loses it later.",
+        ],
+        source: Some("Terry, “Replicated data consistency explained through baseball” (2013)"),
+        story: "the-reported-lag",
+        harm: WRONG_ANSWER,
+        harm_to_reader: Some(msg!("{copy} answered with the old value: {value}. That is older than this read may be.")),
+        counted: ["read", "reads"],
+        tally: "{share} broke it",
+        fixes: &[
+            ("leader_reads", msg!("The leader has every write that it said “done” to.")),
+            ("one_read", msg!("The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work.")),
+            ("confirmed_reads", msg!("A replaced leader can’t answer with old data: no majority confirms it.")),
+            ("lag_budget", msg!("Nobody reads from copies that say they lag too much. But they say so a little late.")),
+            ("faster_reports", msg!("The router knows only the last reported lag. With newer reports, it misses less.")),
+            ("session_token", msg!("A token knows only what the session has seen. The writes of others may still be missing.")),
+            ("sync_applied", msg!("Every copy shows a write before “done”, so no copy misses it.")),
+            ("remote_apply", msg!("A write waits until the copies show it. It is not enough that they have it on disk.")),
+            ("backlog_first", msg!("A new leader answers only once it shows all that it has.")),
+            ("followers_confirm", msg!("A follower answers only once it shows all that the leader has committed.")),
+            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
+            ("majority_promotion", msg!("The next leader has everything that a majority had.")),
+            ("quorum", msg!("A majority has the write before “done”. But another copy may answer the read.")),
+            ("fencing", msg!("The old leader stops by itself. Otherwise its answers would get older and older.")),
+            ("logical_rows", msg!("A follower with a newer version can apply rows too, so it does not fall behind.")),
+            ("home_reads", msg!("Each key is read where it is written.")),
+            ("all_to_all", msg!("If one leader is down, the others still get each other’s writes.")),
+            ("higher_r", msg!("With W + R > N, a read finds every write that was “done”.")),
+            ("higher_w", msg!("With W + R > N, a read finds every write that was “done”.")),
+            ("each_region", msg!("A read in any region finds every write that was “done”.")),
+            ("majorities", msg!("With W + R > N, a read finds every write that was “done”.")),
+            ("strict_quorum", msg!("W + R > N helps only if writes and reads go to the key’s own copies.")),
+            ("anti_entropy", msg!("No copy misses a write for much longer than the interval, as long as it can be reached.")),
+        ],
+        search: None,
+    };
 }

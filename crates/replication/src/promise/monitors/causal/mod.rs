@@ -13,6 +13,11 @@
 //! older than what it corrects. If a session knows of the correction and reads the corrected value, it was
 //! led back, too. No order that respects causes allows this (the pattern WriteCORead of Bouajjani et al.).
 //!
+//! The monitor keeps each session's causal past in `Past`, much like a vector clock with an entry for each key: the newest
+//! writes that the session knows of. A write takes a copy when it is `Invoked`, and a session that learns of the write merges
+//! that copy into its own. On `Saw` the monitor reports a violation if the answer misses a known write to its key or part of
+//! a merged value seen before, or shows only a value that the session knows to be overwritten.
+//!
 //! An answer counts as tested if its session knew of a write to that key. If a single view shows one key
 //! without what happened before it on another, that breaks consistent prefix, not this promise: nothing was
 //! read later.
@@ -43,71 +48,8 @@ use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
 #[cfg(test)]
 mod tests;
-#[rustfmt::skip]
-impl Declared for Causal {
-    type Violation = Violation;
 
-    const PROMISE: Declaration = Declaration {
-        title: msg!("Causal convergent"),
-        meaning: msg!("If you see a change, you also see all that came before it."),
-        term: GlossaryEntry {
-            id: "causal-convergent", name: msg!(context: "term", "causal convergent"), also: &["causal convergence"],
-            means: msg!("Causes come before their effects, and all clients agree which of two concurrent writes wins (causal+). A run is judged by this."),
-        },
-        tested_by: "A read of a key, if the client knew of a write to that key.",
-        details: &[
-            "It includes a client’s own writes and what it saw. So whatever breaks `read_your_writes` or `monotonic_reads` breaks this promise too.",
-            "The store’s own order can contradict what happened before. Then a client may know of a correction and read the value that it corrects. This breaks `causal`, but not the other two, which only ask for a write or a newer one.",
-            "A client that takes over from another one (`after`) knows of every write that the other knew of.",
-            "The command `history` calls this promise `causal_convergent`.",
-        ],
-        source: Some("Ahamad et al., “Causal memory” (1995); for convergence, Bouajjani et al., “On verifying causal consistency” (2017)"),
-        story: "the-answer-overtakes",
-        harm: WRONG_ANSWER,
-        harm_to_reader: Some(EFFECT_BEFORE_CAUSE),
-        counted: ["read", "reads"],
-        tally: "{share} broke it",
-        fixes: &[
-            ("pass_token", msg!("The token says which writes came before the hand-over. Only a copy that has them may answer.")),
-            ("session_token", msg!("The session remembers what it has seen. Everything that happened before is earlier in the log.")),
-            ("leader_reads", msg!("The leader has every write that it said “done” to, and everything that happened before.")),
-            ("one_read", msg!("The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work.")),
-            ("confirmed_reads", msg!("A replaced leader can’t answer with old data: no majority confirms it.")),
-            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
-            ("backlog_first", msg!("A new leader answers only once it shows all that it has.")),
-            ("followers_confirm", msg!("A follower answers only once it shows all that the leader has committed.")),
-            ("sticky", msg!("One copy never goes back in time. But it can have two partitions, and each of them lags separately.")),
-            ("one_partition", msg!("One log has one order, so a copy that has an effect also has its cause.")),
-            ("together", msg!("One partition has one log, so a copy that has an effect also has its cause.")),
-            ("lag_budget", msg!("The less a copy lags, the less can be missing there.")),
-            ("quorum", msg!("A majority has the write before “done”. But another copy may answer the read.")),
-            ("sync_applied", msg!("Every copy shows a write before “done”, so every later read finds it.")),
-            ("remote_apply", msg!("A write waits until the copies show it. It is not enough that they have it on disk.")),
-            ("visible_on_commit", msg!("Nobody sees a write that a failover could still lose.")),
-            ("quorum_and_fencing", msg!("A majority has every write that was “done”, and only one leader answers.")),
-            ("linearizable_leader", msg!("A confirmed leader shows everything that was “done” before.")),
-            ("home_reads", msg!("Each key is read where it is written.")),
-            ("causal_delivery", msg!("A copy shows an effect only after its cause. But a client that changes copies can still go back in time.")),
-            ("all_to_all", msg!("Each leader sends its writes itself. But an effect can still be faster than a cause that another leader took.")),
-            ("siblings", msg!("No write is dropped for another one whose writer had not seen it.")),
-            ("merge", msg!("No change is dropped for another one whose writer had not seen it.")),
-            ("higher_r", msg!("With W + R > N, a read finds every write that was “done”.")),
-            ("higher_w", msg!("With W + R > N, a read finds every write that was “done”.")),
-            ("each_region", msg!("A read in any region finds every write that was “done”.")),
-            ("majorities", msg!("With W + R > N, a read finds every write that was “done”.")),
-            ("write_back", msg!("Before a read answers, W copies have what it returns. With W + R > N, the next read finds it too.")),
-            ("majorities_and_write_back", msg!("Before a read answers, a majority has what it returns. The next read asks at least one of these copies.")),
-            ("strict_quorum", msg!("W + R > N helps only if writes and reads go to the key’s own copies.")),
-            ("anti_entropy", msg!("Copies compare their data and get what is missing, even if nobody reads it. But this takes time.")),
-            ("dotted", msg!("A write replaces only the versions that its writer had seen.")),
-            ("flush_at_once", msg!("A write is on disk before “done”. So a crash does not lose it.")),
-            ("tombstones_stay", msg!("The replicas remember that a value was deleted. So an old copy of it can’t come back.")),
-        ],
-        search: None,
-    };
-}
-
-/// The monitor.
+/// Each session's causal past, and the merged values that it has seen.
 #[derive(Debug)]
 pub(crate) struct Causal {
     sessions: Sessions,
@@ -393,4 +335,68 @@ fn describe_causal_chain(steps: &[Step], case: &Case<'_>) -> String {
         });
     }
     joined(&clauses, &words::semicolon)
+}
+
+#[rustfmt::skip]
+impl Declared for Causal {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: msg!("Causal convergent"),
+        meaning: msg!("If you see a change, you also see all that came before it."),
+        term: GlossaryEntry {
+            id: "causal-convergent", name: msg!(context: "term", "causal convergent"), also: &["causal convergence"],
+            means: msg!("Causes come before their effects, and all clients agree which of two concurrent writes wins (causal+). A run is judged by this."),
+        },
+        tested_by: "A read of a key, if the client knew of a write to that key.",
+        details: &[
+            "It includes a client’s own writes and what it saw. So whatever breaks `read_your_writes` or `monotonic_reads` breaks this promise too.",
+            "The store’s own order can contradict what happened before. Then a client may know of a correction and read the value that it corrects. This breaks `causal`, but not the other two, which only ask for a write or a newer one.",
+            "A client that takes over from another one (`after`) knows of every write that the other knew of.",
+            "The command `history` calls this promise `causal_convergent`.",
+        ],
+        source: Some("Ahamad et al., “Causal memory” (1995); for convergence, Bouajjani et al., “On verifying causal consistency” (2017)"),
+        story: "the-answer-overtakes",
+        harm: WRONG_ANSWER,
+        harm_to_reader: Some(EFFECT_BEFORE_CAUSE),
+        counted: ["read", "reads"],
+        tally: "{share} broke it",
+        fixes: &[
+            ("pass_token", msg!("The token says which writes came before the hand-over. Only a copy that has them may answer.")),
+            ("session_token", msg!("The session remembers what it has seen. Everything that happened before is earlier in the log.")),
+            ("leader_reads", msg!("The leader has every write that it said “done” to, and everything that happened before.")),
+            ("one_read", msg!("The leader has every write that it said “done” to. Other reads may go to any copy, so the leader gets little more work.")),
+            ("confirmed_reads", msg!("A replaced leader can’t answer with old data: no majority confirms it.")),
+            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
+            ("backlog_first", msg!("A new leader answers only once it shows all that it has.")),
+            ("followers_confirm", msg!("A follower answers only once it shows all that the leader has committed.")),
+            ("sticky", msg!("One copy never goes back in time. But it can have two partitions, and each of them lags separately.")),
+            ("one_partition", msg!("One log has one order, so a copy that has an effect also has its cause.")),
+            ("together", msg!("One partition has one log, so a copy that has an effect also has its cause.")),
+            ("lag_budget", msg!("The less a copy lags, the less can be missing there.")),
+            ("quorum", msg!("A majority has the write before “done”. But another copy may answer the read.")),
+            ("sync_applied", msg!("Every copy shows a write before “done”, so every later read finds it.")),
+            ("remote_apply", msg!("A write waits until the copies show it. It is not enough that they have it on disk.")),
+            ("visible_on_commit", msg!("Nobody sees a write that a failover could still lose.")),
+            ("quorum_and_fencing", msg!("A majority has every write that was “done”, and only one leader answers.")),
+            ("linearizable_leader", msg!("A confirmed leader shows everything that was “done” before.")),
+            ("home_reads", msg!("Each key is read where it is written.")),
+            ("causal_delivery", msg!("A copy shows an effect only after its cause. But a client that changes copies can still go back in time.")),
+            ("all_to_all", msg!("Each leader sends its writes itself. But an effect can still be faster than a cause that another leader took.")),
+            ("siblings", msg!("No write is dropped for another one whose writer had not seen it.")),
+            ("merge", msg!("No change is dropped for another one whose writer had not seen it.")),
+            ("higher_r", msg!("With W + R > N, a read finds every write that was “done”.")),
+            ("higher_w", msg!("With W + R > N, a read finds every write that was “done”.")),
+            ("each_region", msg!("A read in any region finds every write that was “done”.")),
+            ("majorities", msg!("With W + R > N, a read finds every write that was “done”.")),
+            ("write_back", msg!("Before a read answers, W copies have what it returns. With W + R > N, the next read finds it too.")),
+            ("majorities_and_write_back", msg!("Before a read answers, a majority has what it returns. The next read asks at least one of these copies.")),
+            ("strict_quorum", msg!("W + R > N helps only if writes and reads go to the key’s own copies.")),
+            ("anti_entropy", msg!("Copies compare their data and get what is missing, even if nobody reads it. But this takes time.")),
+            ("dotted", msg!("A write replaces only the versions that its writer had seen.")),
+            ("flush_at_once", msg!("A write is on disk before “done”. So a crash does not lose it.")),
+            ("tombstones_stay", msg!("The replicas remember that a value was deleted. So an old copy of it can’t come back.")),
+        ],
+        search: None,
+    };
 }

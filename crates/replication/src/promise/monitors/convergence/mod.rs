@@ -16,6 +16,10 @@
 //! nobody reads, hints get lost or expire, and nobody notices a restored disk. If replicas then differ, they
 //! break the promise, because nothing is left that would make them equal. Anti-entropy fixes this.
 //!
+//! The monitor rebuilds each replica's disk from the records, and tracks what can prevent convergence: crashes, pauses, cut
+//! links, stopped replicas, evaluated functions, and whether repair is on. On `Rested`, if nothing prevents it, the monitor
+//! compares the disks. It reports the first write that a replica certainly misses, and did not miss at the last comparison.
+//!
 //! Each rest after a write tests the promise once. It is at most one violation, for a difference that was not
 //! there at the rest before. The promise is not tested, and stays unknown:
 //!
@@ -51,50 +55,7 @@ mod disks;
 #[cfg(test)]
 mod tests;
 
-#[rustfmt::skip]
-impl Declared for Convergence {
-    type Violation = Violation;
-
-    const PROMISE: Declaration = Declaration {
-        title: msg!("Convergence"),
-        meaning: msg!("When nothing new happens, all copies become equal."),
-        term: GlossaryEntry {
-            id: "convergence", name: msg!(context: "term", "convergence"), also: &["converge", "converges"],
-            means: msg!("If nobody writes any more and nothing is broken, all replicas end up with the same data. The promise says neither when, nor which data."),
-        },
-        tested_by: "The cluster comes to rest after a write, while all replicas are up and can reach each other.",
-        details: &[
-            "The cluster rests when no data is on its way, and no disk has changed for as long as a resend, an election, a hint or a round of anti-entropy may take.",
-            "If replicas evaluate functions in statements by themselves, or if there is no repair at all, nothing is promised.",
-            "With read repair alone it is promised, and broken for keys that nobody reads.",
-        ],
-        source: Some("Vogels, “Eventually consistent” (2009)"),
-        story: "repaired-only-where-read",
-        harm: msg!("Nothing happens any more, but the copies are still different."),
-        harm_to_reader: None,
-        counted: ["time", "times"],
-        tally: "still different {share} when all was quiet",
-        fixes: &[
-            ("logical_rows", msg!("Each copy gets the finished rows from the leader, and calculates nothing itself.")),
-            ("anti_entropy", msg!("Copies compare their data until they all have the same.")),
-            ("write_back", msg!("A read repairs all copies of what it returns. Data that nobody reads stays as it is.")),
-            ("repair_contacted", msg!("A read repairs only the copies that answered. Data that nobody reads stays as it is.")),
-            ("higher_w", msg!("W copies have a write that is “done”. The others may miss it for ever.")),
-            ("strict_quorum", msg!("No copy depends on a hint, which may be deleted too early.")),
-            ("longer_hints", msg!("A copy that was away gets the writes that it missed, if it is back in time and the node with the hints still works.")),
-            ("all_to_all", msg!("Each leader sends its writes directly to every other leader.")),
-            ("merge", msg!("The same writes give the same value, in any order.")),
-            ("highest_version", msg!("The versions decide, and not the order in which the writes arrive.")),
-            ("last_write_wins", msg!("The timestamps decide, and not the order in which the writes arrive.")),
-            ("edit_wins", msg!("The revisions decide, and not the order in which the writes arrive.")),
-            ("home_region", msg!("The same leader takes all writes of a key, so there is only one order.")),
-            ("dotted", msg!("Copies that have the same versions show the same siblings.")),
-        ],
-        search: None,
-    };
-}
-
-/// The monitor.
+/// What each disk holds, what keeps replicas from becoming equal, and the differences at the last rest.
 #[derive(Debug)]
 pub(crate) struct Convergence {
     partitions: usize,
@@ -487,3 +448,46 @@ impl Case<'_> {
 
 /// The largest number of records that one look back visits.
 const LOOK_BACK: usize = 4_000;
+
+#[rustfmt::skip]
+impl Declared for Convergence {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: msg!("Convergence"),
+        meaning: msg!("When nothing new happens, all copies become equal."),
+        term: GlossaryEntry {
+            id: "convergence", name: msg!(context: "term", "convergence"), also: &["converge", "converges"],
+            means: msg!("If nobody writes any more and nothing is broken, all replicas end up with the same data. The promise says neither when, nor which data."),
+        },
+        tested_by: "The cluster comes to rest after a write, while all replicas are up and can reach each other.",
+        details: &[
+            "The cluster rests when no data is on its way, and no disk has changed for as long as a resend, an election, a hint or a round of anti-entropy may take.",
+            "If replicas evaluate functions in statements by themselves, or if there is no repair at all, nothing is promised.",
+            "With read repair alone it is promised, and broken for keys that nobody reads.",
+        ],
+        source: Some("Vogels, “Eventually consistent” (2009)"),
+        story: "repaired-only-where-read",
+        harm: msg!("Nothing happens any more, but the copies are still different."),
+        harm_to_reader: None,
+        counted: ["time", "times"],
+        tally: "still different {share} when all was quiet",
+        fixes: &[
+            ("logical_rows", msg!("Each copy gets the finished rows from the leader, and calculates nothing itself.")),
+            ("anti_entropy", msg!("Copies compare their data until they all have the same.")),
+            ("write_back", msg!("A read repairs all copies of what it returns. Data that nobody reads stays as it is.")),
+            ("repair_contacted", msg!("A read repairs only the copies that answered. Data that nobody reads stays as it is.")),
+            ("higher_w", msg!("W copies have a write that is “done”. The others may miss it for ever.")),
+            ("strict_quorum", msg!("No copy depends on a hint, which may be deleted too early.")),
+            ("longer_hints", msg!("A copy that was away gets the writes that it missed, if it is back in time and the node with the hints still works.")),
+            ("all_to_all", msg!("Each leader sends its writes directly to every other leader.")),
+            ("merge", msg!("The same writes give the same value, in any order.")),
+            ("highest_version", msg!("The versions decide, and not the order in which the writes arrive.")),
+            ("last_write_wins", msg!("The timestamps decide, and not the order in which the writes arrive.")),
+            ("edit_wins", msg!("The revisions decide, and not the order in which the writes arrive.")),
+            ("home_region", msg!("The same leader takes all writes of a key, so there is only one order.")),
+            ("dotted", msg!("Copies that have the same versions show the same siblings.")),
+        ],
+        search: None,
+    };
+}

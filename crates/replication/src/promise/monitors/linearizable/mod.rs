@@ -12,6 +12,11 @@
 //! value was seen before it was written. So the monitor needs only the first end and the last beginning of
 //! each cluster, and only an answer can break the promise.
 //!
+//! The monitor (`monitor.rs`) keeps a few numbers for each write, and nothing for each read. For each key it lists the writes
+//! in the order in which they were first acknowledged (`Ended`) or seen. On `Saw` it scans that list backwards, and reports a
+//! violation if another cluster is after the answer's cluster and before the read. It also reports an answer that shows a
+//! refused write, or a second value of one write.
+//!
 //! If an answer breaks the promise, the monitor leaves it out and continues as if that read had returned
 //! nothing. So each violation is one answer that contradicts the correct ones before it. (A write may be
 //! refused after somebody saw it. Then the refusal is left out, and the write stays open.)
@@ -20,8 +25,6 @@
 //! Before that, a read can't miss anything. If a key returns siblings or a merged value, it is not a
 //! register: the monitor stops judging it, and what it has found so far stands. A key that was never judged
 //! is *unknown*.
-//!
-//! The monitor keeps a few numbers for each write, and nothing for each read.
 
 pub(in crate::promise) use monitor::Linearizable;
 
@@ -42,6 +45,58 @@ mod monitor;
 mod tests;
 #[cfg(test)]
 mod zones;
+
+/// The result for a history.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Judgement {
+    /// Such an order exists.
+    Yes,
+    /// No such order exists. These records alone prove it, in order.
+    No(Vec<Seq>),
+    /// The key is not a register.
+    Unknown,
+}
+
+/// Judges the operations on one key.
+pub fn linearizable(trace: &[Record], key: KeyId) -> Judgement {
+    let mut clients = 0;
+    let mut keys = usize::from(key.0) + 1;
+    for record in trace {
+        if let Kind::Invoked { op, action } = record.kind {
+            clients = clients.max(usize::from(op.client.0) + 1);
+            if let Action::Write { key, .. } = action {
+                keys = keys.max(usize::from(key.0) + 1);
+            }
+        }
+    }
+    let mut monitor = Linearizable::of(clients, keys);
+    let mut proof = None;
+    let mut rest = trace;
+    while !rest.is_empty() {
+        let what = &rest[..together(rest)];
+        rest = &rest[what.len()..];
+        let concerns = match what[0].kind {
+            Kind::Saw { op, key: of, .. } => of == key && usize::from(op.client.0) < clients,
+            Kind::Ended { op, .. } | Kind::Recognised { op, .. } => {
+                usize::from(op.client.0) < clients
+            }
+            Kind::Invoked { .. } => true,
+            _ => false,
+        };
+        if concerns
+            && let Some(finding) = monitor.look(what)
+            && proof.is_none()
+        {
+            proof = Some(in_order(monitor.proof(&finding)));
+        }
+    }
+    match proof {
+        _ if !monitor.is_register(key) => Judgement::Unknown,
+        Some(proof) => Judgement::No(proof),
+        None => Judgement::Yes,
+    }
+}
+
 #[rustfmt::skip]
 impl Declared for Linearizable {
     type Violation = Violation;
@@ -100,55 +155,4 @@ impl Declared for Linearizable {
         ],
         search: Some(SearchNeeds { system: SystemClass::Registers, clients: [&[Write(1)], &[Read, Read]] }),
     };
-}
-
-/// The result for a history.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Judgement {
-    /// Such an order exists.
-    Yes,
-    /// No such order exists. These records alone prove it, in order.
-    No(Vec<Seq>),
-    /// The key is not a register.
-    Unknown,
-}
-
-/// Judges the operations on one key.
-pub fn linearizable(trace: &[Record], key: KeyId) -> Judgement {
-    let mut clients = 0;
-    let mut keys = usize::from(key.0) + 1;
-    for record in trace {
-        if let Kind::Invoked { op, action } = record.kind {
-            clients = clients.max(usize::from(op.client.0) + 1);
-            if let Action::Write { key, .. } = action {
-                keys = keys.max(usize::from(key.0) + 1);
-            }
-        }
-    }
-    let mut monitor = Linearizable::of(clients, keys);
-    let mut proof = None;
-    let mut rest = trace;
-    while !rest.is_empty() {
-        let what = &rest[..together(rest)];
-        rest = &rest[what.len()..];
-        let concerns = match what[0].kind {
-            Kind::Saw { op, key: of, .. } => of == key && usize::from(op.client.0) < clients,
-            Kind::Ended { op, .. } | Kind::Recognised { op, .. } => {
-                usize::from(op.client.0) < clients
-            }
-            Kind::Invoked { .. } => true,
-            _ => false,
-        };
-        if concerns
-            && let Some(finding) = monitor.look(what)
-            && proof.is_none()
-        {
-            proof = Some(in_order(monitor.proof(&finding)));
-        }
-    }
-    match proof {
-        _ if !monitor.is_register(key) => Judgement::Unknown,
-        Some(proof) => Judgement::No(proof),
-        None => Judgement::Yes,
-    }
 }

@@ -17,7 +17,7 @@ use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
-/// The monitor.
+/// The cluster of each write, and the order in which the writes of each key were first acknowledged or seen.
 #[derive(Debug)]
 pub(in crate::promise) struct Linearizable {
     sessions: Sessions,

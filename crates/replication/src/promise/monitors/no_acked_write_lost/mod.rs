@@ -29,6 +29,11 @@
 //! *In flight.* If messages carry a write when it leaves its last disk, it is only at risk. It is lost when none of them
 //! can bring it to a disk any more, or when a leader is promoted without it.
 //!
+//! The monitor notes each write that has `Ended` with an acknowledgement, and rebuilds the disks from the records: as logs
+//! with one leader (`logs.rs`), otherwise as registers (`registers.rs`). It looks for losses on an acknowledgement, a
+//! promotion or a change to a disk, and for registers also at a rest. It reports a loss at once, unless messages can still
+//! bring the write back (`in_flight.rs`). Then it waits, and reports only if the write is lost as defined above.
+//!
 //! A few records can't prove that no disk holds a write, because that depends on all disks. The evidence
 //! proves that a client heard "done" for the write. It also proves that a leader took over without it, or how
 //! the disks that held it from then on lost it, the last one now. It does not prove that no other disk held
@@ -59,63 +64,7 @@ mod tests;
 pub(crate) use in_flight::needs_messages;
 use in_flight::{Carrier, InFlight};
 
-#[rustfmt::skip]
-impl Declared for NoAckedWriteLost {
-    type Violation = Violation;
-
-    const PROMISE: Declaration = Declaration {
-        title: msg!("Acknowledged writes survive"),
-        meaning: msg!("What was “done” is never lost."),
-        term: GlossaryEntry {
-            id: "no-acked-write-lost", name: msg!(context: "term", "acknowledged writes survive"), also: &[],
-            means: msg!("After a client has heard “done”, no failover or crash loses the write. Only a later write may replace it. It is at risk if one more failure can lose it: because only one disk has it, or because a new leader can be chosen without it."),
-        },
-        tested_by: "A client hears “done” for a write.",
-        details: &[
-            "With one leader, a write is lost when a new leader takes over without it, even if other disks have it. It is also lost with the last disk that has it.",
-            "With many leaders or none, a write is lost when no disk has it or a newer one. A hint counts as having it.",
-            "The disk of a crashed replica still holds its content.",
-            "A write that no disk has is only at risk while a message can still bring it to one. If the run ends before that is decided, it does not count as lost.",
-        ],
-        source: None,
-        story: "leader-crash-async",
-        harm: msg!("Somebody made a change, and heard “done”. But the change is lost, and nobody said so."),
-        harm_to_reader: None,
-        counted: ["write", "writes"],
-        tally: "{share} lost",
-        fixes: &[
-            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
-            ("backlog_first", msg!("A new leader keeps what it has received.")),
-            ("no_empty_leader", msg!("A follower that still has the data takes over, and does not copy an empty leader.")),
-            ("steps_down", msg!("A leader that is cut off stops after the timeout. What it takes until then can still be lost.")),
-            ("majority_promotion", msg!("The next leader has everything that a majority had.")),
-            ("quorum", msg!("A majority has the write before “done”. No failover loses it if the next leader comes from that majority.")),
-            ("semi_sync", msg!("A second disk has the write before “done”, unless the leader stops waiting. But only this follower may lead next.")),
-            ("sync", msg!("Every follower has the write before “done”, so any of them can lead next.")),
-            ("in_sync", msg!("Each replica in the set has the write before “done”, and only one of them can lead next.")),
-            ("fencing", msg!("The old leader stops by itself. So it takes no writes that the new leader would throw away.")),
-            ("quorum_and_fencing", msg!("A majority has every write that was “done”, and the old leader does not say “done” any more.")),
-            ("working_backups", msg!("A restore brings back what the last backup had.")),
-            ("more_backups", msg!("The newer the last backup is, the less a restore loses.")),
-            ("point_in_time", msg!("With the log, you can restore any moment, and not only the moments of the backups.")),
-            ("higher_w", msg!("A write survives the loss of W − 1 disks.")),
-            ("majorities", msg!("A write survives the loss of W − 1 disks.")),
-            ("strict_quorum", msg!("A hint is deleted after a while. Only the key’s own copies keep a write.")),
-            ("anti_entropy", msg!("If a write is missing on a copy, it gets it from another one, as long as one still has it.")),
-            ("longer_hints", msg!("A hint is kept until the copy that was away has the write.")),
-            ("dotted", msg!("A write replaces only the versions that its writer had seen.")),
-            ("siblings", msg!("No write is dropped for another one whose writer had not seen it.")),
-            ("merge", msg!("The result contains everything that was added.")),
-            ("more_managers", msg!("A manager that is cut off alone replaces nobody. But if most managers can’t reach the leader, it is replaced all the same.")),
-            ("patience", msg!("Messages on the wire have more time to arrive before another node leads. This is luck: a lost message is still lost, and in the meantime nobody leads.")),
-            ("flush_at_once", msg!("A write is on disk before “done”. So a crash does not lose it.")),
-            ("tombstones_stay", msg!("The replicas remember that a value was deleted. So an old copy of it can’t come back.")),
-        ],
-        search: Some(SearchNeeds { system: SystemClass::SingleLeader, clients: [&[Write(1)], &[]] }),
-    };
-}
-
-/// The monitor.
+/// The acknowledged writes, and the disks and messages that hold them.
 #[derive(Debug)]
 pub(crate) struct NoAckedWriteLost {
     sessions: Sessions,
@@ -359,4 +308,60 @@ impl Monitor for NoAckedWriteLost {
     fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
         explain::violation(case, finding, &self.gaps)
     }
+}
+
+#[rustfmt::skip]
+impl Declared for NoAckedWriteLost {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: msg!("Acknowledged writes survive"),
+        meaning: msg!("What was “done” is never lost."),
+        term: GlossaryEntry {
+            id: "no-acked-write-lost", name: msg!(context: "term", "acknowledged writes survive"), also: &[],
+            means: msg!("After a client has heard “done”, no failover or crash loses the write. Only a later write may replace it. It is at risk if one more failure can lose it: because only one disk has it, or because a new leader can be chosen without it."),
+        },
+        tested_by: "A client hears “done” for a write.",
+        details: &[
+            "With one leader, a write is lost when a new leader takes over without it, even if other disks have it. It is also lost with the last disk that has it.",
+            "With many leaders or none, a write is lost when no disk has it or a newer one. A hint counts as having it.",
+            "The disk of a crashed replica still holds its content.",
+            "A write that no disk has is only at risk while a message can still bring it to one. If the run ends before that is decided, it does not count as lost.",
+        ],
+        source: None,
+        story: "leader-crash-async",
+        harm: msg!("Somebody made a change, and heard “done”. But the change is lost, and nobody said so."),
+        harm_to_reader: None,
+        counted: ["write", "writes"],
+        tally: "{share} lost",
+        fixes: &[
+            ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")),
+            ("backlog_first", msg!("A new leader keeps what it has received.")),
+            ("no_empty_leader", msg!("A follower that still has the data takes over, and does not copy an empty leader.")),
+            ("steps_down", msg!("A leader that is cut off stops after the timeout. What it takes until then can still be lost.")),
+            ("majority_promotion", msg!("The next leader has everything that a majority had.")),
+            ("quorum", msg!("A majority has the write before “done”. No failover loses it if the next leader comes from that majority.")),
+            ("semi_sync", msg!("A second disk has the write before “done”, unless the leader stops waiting. But only this follower may lead next.")),
+            ("sync", msg!("Every follower has the write before “done”, so any of them can lead next.")),
+            ("in_sync", msg!("Each replica in the set has the write before “done”, and only one of them can lead next.")),
+            ("fencing", msg!("The old leader stops by itself. So it takes no writes that the new leader would throw away.")),
+            ("quorum_and_fencing", msg!("A majority has every write that was “done”, and the old leader does not say “done” any more.")),
+            ("working_backups", msg!("A restore brings back what the last backup had.")),
+            ("more_backups", msg!("The newer the last backup is, the less a restore loses.")),
+            ("point_in_time", msg!("With the log, you can restore any moment, and not only the moments of the backups.")),
+            ("higher_w", msg!("A write survives the loss of W − 1 disks.")),
+            ("majorities", msg!("A write survives the loss of W − 1 disks.")),
+            ("strict_quorum", msg!("A hint is deleted after a while. Only the key’s own copies keep a write.")),
+            ("anti_entropy", msg!("If a write is missing on a copy, it gets it from another one, as long as one still has it.")),
+            ("longer_hints", msg!("A hint is kept until the copy that was away has the write.")),
+            ("dotted", msg!("A write replaces only the versions that its writer had seen.")),
+            ("siblings", msg!("No write is dropped for another one whose writer had not seen it.")),
+            ("merge", msg!("The result contains everything that was added.")),
+            ("more_managers", msg!("A manager that is cut off alone replaces nobody. But if most managers can’t reach the leader, it is replaced all the same.")),
+            ("patience", msg!("Messages on the wire have more time to arrive before another node leads. This is luck: a lost message is still lost, and in the meantime nobody leads.")),
+            ("flush_at_once", msg!("A write is on disk before “done”. So a crash does not lose it.")),
+            ("tombstones_stay", msg!("The replicas remember that a value was deleted. So an old copy of it can’t come back.")),
+        ],
+        search: Some(SearchNeeds { system: SystemClass::SingleLeader, clients: [&[Write(1)], &[]] }),
+    };
 }

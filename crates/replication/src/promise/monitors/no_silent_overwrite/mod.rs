@@ -17,9 +17,13 @@
 //! replaced it. Siblings and merged values drop no write. If a version claims to have seen another, the
 //! monitor still checks whether its writer had.
 //!
-//! The monitor judges two writes where they meet: one is there when the other arrives. Each write is dropped
-//! at most once. A write tests the promise if it met another one that it did not know of, and could have been
-//! dropped. With a single leader, or until two such writes meet, the promise stays unknown.
+//! The monitor keeps each write's interval and version, what each session has seen, and the writes on each disk. Two writes
+//! meet when one is there and the other arrives: in a `Conflict` record, or in a `Stored` record if one version supersedes
+//! the other. A meeting waits until both writes are acknowledged, and is discarded if either ends in another way. Then the
+//! monitor applies the rule above, and reports the dropped write.
+//!
+//! Each write is dropped at most once. A write tests the promise if it met another one that it did not know of, and
+//! could have been dropped. With a single leader, or until two such writes meet, the promise stays unknown.
 
 use std::sync::Arc;
 
@@ -41,44 +45,7 @@ mod explain;
 mod tests;
 pub(crate) mod updates;
 
-#[rustfmt::skip]
-impl Declared for NoSilentOverwrite {
-    type Violation = Violation;
-
-    const PROMISE: Declaration = Declaration {
-        title: msg!("Conflicting writes survive"),
-        meaning: msg!("No change is dropped without a message."),
-        term: GlossaryEntry {
-            id: "no-silent-overwrite", name: msg!(context: "term", "conflicting writes survive"), also: &[],
-            means: msg!("If neither writer knew of the other’s write, no write is dropped silently: both are kept, or merged, or a client is told."),
-        },
-        tested_by: "A write meets another one that its writer did not know of.",
-        details: &[
-            "Both clients must have heard “done”. The writes overlapped at different leaders or coordinators, or a clock reversed their order.",
-            "Without a leader, `add`, `insert` and `remove` read and then write. They drop an overlapping write even at one coordinator (a lost update).",
-"Siblings and merged values drop no write. With a single leader, the promise is unknown.",
-        ],
-        source: Some("Kleppmann, “Designing Data-Intensive Applications” (2017), chapter 5"),
-        story: "two-titles",
-        harm: msg!("Two people changed the same thing. One change was dropped, and nobody was told."),
-        harm_to_reader: None,
-        counted: ["write", "writes"],
-        tally: "{count} dropped, and nobody was told",
-        fixes: &[
-            ("home_region", msg!("The same leader takes all writes of a key and puts them in order, as long as it works.")),
-            ("siblings", msg!("Both values stay, and every reader sees both.")),
-            ("merge", msg!("Counters and sets keep all changes. For other values, the clock still decides.")),
-            ("refuse", msg!("The first write stands. The client of the other one hears that it was refused, and can try again.")),
-            ("highest_version", msg!("The value that was edited more often wins, whatever the clocks say. The other one is still dropped.")),
-            ("dotted", msg!("Each write says which versions its writer had seen. If neither writer had seen the other’s write, both stay.")),
-            ("majorities", msg!("A read finds both writes. But that does not put them in order.")),
-            ("higher_w", msg!("More copies have a write before “done”. But that does not put two writes in order.")),
-        ],
-        search: None,
-    };
-}
-
-/// The monitor.
+/// All writes, what each session has seen, what each disk holds, and the meetings that are not checked yet.
 #[derive(Debug)]
 pub(crate) struct NoSilentOverwrite {
     /// Whether there can be conflicts: not with a single leader.
@@ -563,4 +530,41 @@ impl Monitor for NoSilentOverwrite {
     fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
         explain::explain(finding, case)
     }
+}
+
+#[rustfmt::skip]
+impl Declared for NoSilentOverwrite {
+    type Violation = Violation;
+
+    const PROMISE: Declaration = Declaration {
+        title: msg!("Conflicting writes survive"),
+        meaning: msg!("No change is dropped without a message."),
+        term: GlossaryEntry {
+            id: "no-silent-overwrite", name: msg!(context: "term", "conflicting writes survive"), also: &[],
+            means: msg!("If neither writer knew of the other’s write, no write is dropped silently: both are kept, or merged, or a client is told."),
+        },
+        tested_by: "A write meets another one that its writer did not know of.",
+        details: &[
+            "Both clients must have heard “done”. The writes overlapped at different leaders or coordinators, or a clock reversed their order.",
+            "Without a leader, `add`, `insert` and `remove` read and then write. They drop an overlapping write even at one coordinator (a lost update).",
+"Siblings and merged values drop no write. With a single leader, the promise is unknown.",
+        ],
+        source: Some("Kleppmann, “Designing Data-Intensive Applications” (2017), chapter 5"),
+        story: "two-titles",
+        harm: msg!("Two people changed the same thing. One change was dropped, and nobody was told."),
+        harm_to_reader: None,
+        counted: ["write", "writes"],
+        tally: "{count} dropped, and nobody was told",
+        fixes: &[
+            ("home_region", msg!("The same leader takes all writes of a key and puts them in order, as long as it works.")),
+            ("siblings", msg!("Both values stay, and every reader sees both.")),
+            ("merge", msg!("Counters and sets keep all changes. For other values, the clock still decides.")),
+            ("refuse", msg!("The first write stands. The client of the other one hears that it was refused, and can try again.")),
+            ("highest_version", msg!("The value that was edited more often wins, whatever the clocks say. The other one is still dropped.")),
+            ("dotted", msg!("Each write says which versions its writer had seen. If neither writer had seen the other’s write, both stay.")),
+            ("majorities", msg!("A read finds both writes. But that does not put them in order.")),
+            ("higher_w", msg!("More copies have a write before “done”. But that does not put two writes in order.")),
+        ],
+        search: None,
+    };
 }
