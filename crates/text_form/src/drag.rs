@@ -1,4 +1,4 @@
-//! The text after somebody has moved the arrival of a message, or dropped it.
+//! Rewrites the source after the user has dragged the arrival of a message in the diagram, or dropped the message.
 
 use std::ops::Range;
 
@@ -7,10 +7,10 @@ use replication::primitives::time::SimTime;
 use text::language::in_english;
 
 use crate::EVENTS_MAX;
-use crate::error::{Span, TextError};
-use crate::plot::{self, Copies, Event, Plot};
-use crate::staging::{self, Sending, Staged, Story};
-use crate::syntax::{self, Fate, words};
+use crate::diagnostic::{Diagnostic, Span};
+use crate::parse::{self, Fate, keywords};
+use crate::resolve::{self, Event, Program, ReplicaList};
+use crate::schedule::{self, Schedule, SentMessage, TraceIndex};
 
 type Edit = (Range<usize>, String);
 
@@ -23,22 +23,25 @@ pub fn with_arrival(
     text: &str,
     sent: usize,
     arrives: Option<SimTime>,
-) -> Result<String, TextError> {
+) -> Result<String, Diagnostic> {
     in_english(|| dragged(text, sent, arrives))
 }
 
-fn dragged(text: &str, sent: usize, arrives: Option<SimTime>) -> Result<String, TextError> {
-    let plot = plot::of(text)?;
-    let staged = staging::stage(&plot)?;
-    let story = Story::of(&plot, staged.run.as_ref());
-    let sending = story.sendings.iter().find(|it| it.seq.index() == sent);
-    let sending = sending.ok_or_else(|| Span::default().error("the run has no such message"))?;
+fn dragged(text: &str, sent: usize, arrives: Option<SimTime>) -> Result<String, Diagnostic> {
+    let program = resolve::parse_and_resolve(text)?;
+    let schedule = schedule::schedule(&program)?;
+    let trace = TraceIndex::of(&program, schedule.run.as_ref());
+    let message = trace
+        .messages
+        .iter()
+        .find(|message| message.seq.index() == sent);
+    let message = message.ok_or_else(|| Span::default().error("the run has no such message"))?;
     let mut edits = Drag {
         text,
-        plot: &plot,
-        staged: &staged,
-        story: &story,
-        sending,
+        program: &program,
+        schedule: &schedule,
+        trace: &trace,
+        message,
     }
     .edits(arrives);
     edits.sort_by_key(|(range, _)| (range.start, range.end));
@@ -46,13 +49,14 @@ fn dragged(text: &str, sent: usize, arrives: Option<SimTime>) -> Result<String, 
     for (range, new) in edits.into_iter().rev() {
         text.replace_range(range, &new);
     }
-    with_true_results(text)
+    correct_assertions(text)
 }
 
-fn with_true_results(mut text: String) -> Result<String, TextError> {
+/// Corrects each `gets`, `has` and `expect` that the new run contradicts.
+fn correct_assertions(mut text: String) -> Result<String, Diagnostic> {
     for _ in 0..2 * EVENTS_MAX {
         match crate::read(&text) {
-            Err(TextError {
+            Err(Diagnostic {
                 correction: Some((range, new)),
                 ..
             }) => text.replace_range(range, &new),
@@ -62,131 +66,177 @@ fn with_true_results(mut text: String) -> Result<String, TextError> {
     crate::read(&text).map(|_| text)
 }
 
+/// The write that the dragged message replicates.
+struct CarriedWrite {
+    /// The index of the write's event.
+    write: usize,
+    replica: NodeId,
+    /// How a line refers to the write, as in "x = 1".
+    subject: String,
+}
+
 struct Drag<'a> {
     text: &'a str,
-    plot: &'a Plot,
-    staged: &'a Staged,
-    story: &'a Story<'a>,
-    sending: &'a Sending,
+    program: &'a Program,
+    schedule: &'a Schedule,
+    trace: &'a TraceIndex<'a>,
+    message: &'a SentMessage,
 }
 
 impl Drag<'_> {
     fn edits(&self, arrives: Option<SimTime>) -> Vec<Edit> {
         let event_at = |at| {
-            let begins = &self.staged.begins[..self.plot.events.len()];
-            begins
-                .partition_point(|begins| *begins <= at)
+            let starts = &self.schedule.starts[..self.program.events.len()];
+            starts
+                .partition_point(|start| *start <= at)
                 .saturating_sub(1)
         };
-        let leaves = event_at(self.sending.at);
-        let after = arrives.map_or(leaves, event_at).max(leaves);
+        let sending_event = event_at(self.message.at);
+        let after = arrives.map_or(sending_event, event_at).max(sending_event);
         // Without a line of its own, it arrives within the line that sends it.
-        let is_prompt = arrives.is_some_and(|at| at <= self.staged.over[leaves]);
-        let mut edits = self.without_old_line();
-        let Some((write, copy, subject)) = self.write_before(after + 1) else {
-            let line = self.sending.name.line(if arrives.is_some() {
+        let is_immediate = arrives.is_some_and(|at| at <= self.schedule.ends[sending_event]);
+        let mut edits = self.remove_old_delivery();
+        let Some(CarriedWrite {
+            write,
+            replica,
+            subject,
+        }) = self.carried_write(after + 1)
+        else {
+            let line = self.message.id.line(if arrives.is_some() {
                 Fate::Arrives
             } else {
                 Fate::Lost
             });
-            edits.extend((!is_prompt).then(|| self.after(after, &line)));
+            edits.extend((!is_immediate).then(|| self.insert_after(after, &line)));
             return edits;
         };
-        let is_with_write = is_prompt && leaves == write;
+        let is_with_write = is_immediate && sending_event == write;
         match self
-            .plot
+            .program
             .operation(write)
-            .and_then(|it| it.reaching.as_ref())
+            .and_then(|operation| operation.reaching.as_ref())
         {
             Some(reaching) => {
-                let mut copies = others(reaching, copy);
-                copies.extend(is_with_write.then_some(copy));
-                edits.push((reaching.span.range(), self.plot.cast.listed(&copies)));
+                let mut replicas = others(reaching, replica);
+                replicas.extend(is_with_write.then_some(replica));
+                edits.push((
+                    reaching.span.range(),
+                    self.program.symbols.print_replicas(&replicas),
+                ));
             }
-            // Directly after the write, a line would say which copies get it first. That is so without the line, too.
-            None if is_prompt || arrives.is_some() && after == write => return edits,
+            // Directly after the write, a line would say which replicas get it first. That is so without the line, too.
+            None if is_immediate || arrives.is_some() && after == write => return edits,
             None => {}
         }
         if !is_with_write {
             let fate = if arrives.is_some() {
-                words::REACHES
+                keywords::REACHES
             } else {
-                words::LOST_ON_THE_WAY
+                keywords::LOST_ON_THE_WAY
             };
-            edits.push(self.after(
+            edits.push(self.insert_after(
                 after,
-                &format!("{subject} {} {}", fate[0], self.plot.cast.listed(&[copy])),
+                &format!(
+                    "{subject} {} {}",
+                    fate[0],
+                    self.program.symbols.print_replicas(&[replica])
+                ),
             ));
         }
         edits
     }
 
-    /// If the message brings a write to a copy: those, and what a line before this event calls the write.
-    fn write_before(&self, event: usize) -> Option<(usize, NodeId, String)> {
-        let (write, copy) = self.sending.brings?;
-        let is_first = self.story.bringing(write, copy).next()?.seq == self.sending.seq;
-        let subject = self.plot.subject_of(write, event).filter(|_| is_first)?;
-        Some((write, copy, subject))
+    /// The write that the message is the first to carry to its replica, if a line before `event` can refer to it.
+    fn carried_write(&self, event: usize) -> Option<CarriedWrite> {
+        let (write, replica) = self.message.replicated_write?;
+        let is_first = self.trace.messages_carrying(write, replica).next()?.seq == self.message.seq;
+        let subject = self
+            .program
+            .print_write_reference(write, event)
+            .filter(|_| is_first)?;
+        Some(CarriedWrite {
+            write,
+            replica,
+            subject,
+        })
     }
 
-    fn without_old_line(&self) -> Vec<Edit> {
-        let edit = |event: &syntax::Spanned<Event>| match (&event.it, self.sending.brings) {
-            (Event::Message { which, .. }, _) if *which == self.sending.name => {
-                Some(self.without(event.span))
-            }
-            (
-                Event::Write {
-                    write,
-                    copies,
-                    is_about_all,
-                    ..
-                },
-                Some((brought, copy)),
-            ) if *write == brought => match &others(copies, copy)[..] {
-                left if left.len() == copies.it.len() => None,
-                [] => Some(self.without(event.span)),
-                left if *is_about_all => {
-                    let line = &self.text[event.span.range()];
-                    let left = left
-                        .iter()
-                        .filter(|it| self.story.bringing(*write, **it).next().is_some());
-                    match self.plot.cast.listed(&left.copied().collect::<Vec<_>>()) {
-                        left if left == words::NOBODY[0] => Some(self.without(event.span)),
-                        left => Some((event.span.range(), format!("{line} on the way to {left}"))),
-                    }
+    /// The edits that remove what the text says about this message so far.
+    fn remove_old_delivery(&self) -> Vec<Edit> {
+        let edit =
+            |event: &parse::Spanned<Event>| match (&event.value, self.message.replicated_write) {
+                (Event::Message { which, .. }, _) if *which == self.message.id => {
+                    Some(self.remove_statement(event.span))
                 }
-                left => Some((copies.span.range(), self.plot.cast.listed(left))),
-            },
-            _ => None,
-        };
-        self.plot.events.iter().filter_map(edit).collect()
+                (
+                    Event::Write {
+                        write,
+                        replicas,
+                        applies_to_all,
+                        ..
+                    },
+                    Some((carried, replica)),
+                ) if *write == carried => match &others(replicas, replica)[..] {
+                    remaining if remaining.len() == replicas.value.len() => None,
+                    [] => Some(self.remove_statement(event.span)),
+                    remaining if *applies_to_all => {
+                        let line = &self.text[event.span.range()];
+                        let remaining = remaining.iter().filter(|other| {
+                            self.trace
+                                .messages_carrying(*write, **other)
+                                .next()
+                                .is_some()
+                        });
+                        match self
+                            .program
+                            .symbols
+                            .print_replicas(&remaining.copied().collect::<Vec<_>>())
+                        {
+                            remaining if remaining == keywords::NOBODY[0] => {
+                                Some(self.remove_statement(event.span))
+                            }
+                            remaining => Some((
+                                event.span.range(),
+                                format!("{line} on the way to {remaining}"),
+                            )),
+                        }
+                    }
+                    remaining => Some((
+                        replicas.span.range(),
+                        self.program.symbols.print_replicas(remaining),
+                    )),
+                },
+                _ => None,
+            };
+        self.program.events.iter().filter_map(edit).collect()
     }
 
     /// Removes a statement, and its line unless that has a comment.
-    fn without(&self, span: Span) -> Edit {
-        let mut lines = syntax::lines(self.text).skip(span.line.saturating_sub(2));
+    fn remove_statement(&self, span: Span) -> Edit {
+        let mut lines = parse::lines(self.text).skip(span.line.saturating_sub(2));
         match lines.next().zip(lines.next()) {
-            Some((above, line)) if syntax::parse(line).comment.is_none() => {
+            Some((above, line)) if parse::parse_line(line).comment.is_none() => {
                 (above.span.end..line.span.end, String::new())
             }
             _ => (span.range(), String::new()),
         }
     }
 
-    /// Adds a line after an event, and after the lines that only say something about it.
-    fn after(&self, event: usize, new: &str) -> Edit {
-        let said = (event + 1..self.plot.events.len()).take_while(|later| self.plot.is_say(*later));
-        let line = self.plot.last_line_of(said.last().unwrap_or(event));
-        let (at, inserted) = syntax::line_after(self.text, line, new);
-        (at..at, inserted)
+    /// Inserts a line after an event, and after the `say` lines that follow it.
+    fn insert_after(&self, event: usize, new: &str) -> Edit {
+        let narration =
+            (event + 1..self.program.events.len()).take_while(|later| self.program.is_say(*later));
+        let line = self.program.last_line_of(narration.last().unwrap_or(event));
+        let (offset, inserted) = parse::line_after(self.text, line, new);
+        (offset..offset, inserted)
     }
 }
 
-fn others(copies: &Copies, copy: NodeId) -> Vec<NodeId> {
-    copies
-        .it
+fn others(replicas: &ReplicaList, replica: NodeId) -> Vec<NodeId> {
+    replicas
+        .value
         .iter()
-        .map(|it| it.it)
-        .filter(|it| *it != copy)
+        .map(|other| other.value)
+        .filter(|other| *other != replica)
         .collect()
 }

@@ -1,17 +1,17 @@
-//! What an editor needs while the text may still be wrong: colours and completion.
+//! Syntax highlighting and completion. Both work on a text that has errors.
 
 use std::ops::Range;
 
 use replication::promise::PromiseId;
 
 use crate::BYTES_MAX;
-use crate::error::Span;
-use crate::syntax::{self, ClientAction, Expected, Line, Statement, spelled_key, spelled_name};
+use crate::diagnostic::Span;
+use crate::parse::{self, ClientAction, Expected, Line, Statement, print_key, print_name};
 
-/// What a part of the text is.
+/// How a part of the text is highlighted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TokenKind {
-    /// A word of the form.
+    /// A keyword.
     Keyword,
     /// A title, or what the figure says.
     Prose,
@@ -20,13 +20,13 @@ pub enum TokenKind {
 }
 
 fn lines(text: &str) -> impl Iterator<Item = Line<'_>> {
-    syntax::lines(text).take_while(|line| line.span.end <= BYTES_MAX)
+    parse::lines(text).take_while(|line| line.span.end <= BYTES_MAX)
 }
 
-/// The parts that have a colour, in order, in bytes. None is empty.
+/// The byte ranges to highlight, in order. None is empty.
 pub fn tokens(text: &str) -> Vec<(Range<usize>, TokenKind)> {
     let of_line = |line| {
-        let parsed = syntax::parse(line);
+        let parsed = parse::parse_line(line);
         let keywords = parsed
             .keywords
             .into_iter()
@@ -42,7 +42,7 @@ pub fn tokens(text: &str) -> Vec<(Range<usize>, TokenKind)> {
     all.filter(|(range, _)| !range.is_empty()).collect()
 }
 
-/// Where the word before a byte of the text begins, and all that may stand there.
+/// Returns the start of the word that ends at the byte `offset`, and all words that the grammar accepts there.
 pub fn completions(text: &str, offset: usize) -> (usize, Vec<String>) {
     let line = lines(text).find(|line| offset <= line.span.end);
     let Some((line, before)) =
@@ -50,56 +50,74 @@ pub fn completions(text: &str, offset: usize) -> (usize, Vec<String>) {
     else {
         return (offset, Vec::new());
     };
-    let before =
-        before.trim_end_matches(|it: char| it.is_alphanumeric() || matches!(it, '_' | '-'));
+    let before = before.trim_end_matches(|character: char| {
+        character.is_alphanumeric() || matches!(character, '_' | '-')
+    });
     let end = line.span.start + before.len();
-    let parsed = syntax::parse(Line {
+    let parsed = parse::parse_line(Line {
         text: before,
         span: Span { end, ..line.span },
         ..line
     });
-    let (copies, clients, keys) = names(text);
-    let mut all: Vec<String> = Vec::new();
+    let Names {
+        replicas,
+        clients,
+        keys,
+    } = names(text);
+    let mut completions: Vec<String> = Vec::new();
     for expected in parsed.next.iter().filter(|_| parsed.comment.is_none()) {
-        let words = match expected {
-            Expected::Keyword(word) => vec![(*word).to_owned()],
-            Expected::Name if before.trim().is_empty() => [&clients[..], &copies].concat(),
-            Expected::Name => [&copies[..], &clients].concat(),
+        let candidates = match expected {
+            Expected::Keyword(candidate) => vec![(*candidate).to_owned()],
+            Expected::Name if before.trim().is_empty() => [&clients[..], &replicas].concat(),
+            Expected::Name => [&replicas[..], &clients].concat(),
             Expected::Key => keys.clone(),
-            Expected::Promise => PromiseId::all().map(|it| it.name().to_owned()).collect(),
+            Expected::Promise => PromiseId::all()
+                .map(|promise| promise.name().to_owned())
+                .collect(),
             _ => Vec::new(),
         };
-        for word in words {
-            if !all.contains(&word) {
-                all.push(word);
+        for candidate in candidates {
+            if !completions.contains(&candidate) {
+                completions.push(candidate);
             }
         }
     }
-    (end, all)
+    (end, completions)
 }
 
-/// The replicas, the clients and the keys of the lines that can be read.
-fn names(text: &str) -> (Vec<String>, Vec<String>, Vec<String>) {
-    let (mut copies, mut clients, mut keys) = (Vec::new(), Vec::new(), Vec::new());
-    for statement in lines(text).filter_map(|line| syntax::parse(line).statement.ok()?) {
-        match statement.it {
-            Statement::System(_, names, _) => {
-                copies.extend(names.it.iter().map(|name| spelled_name(&name.it)))
-            }
+/// The names that completion offers, printed as source text.
+struct Names {
+    replicas: Vec<String>,
+    clients: Vec<String>,
+    keys: Vec<String>,
+}
+
+/// Collects the names from the lines that parse.
+fn names(text: &str) -> Names {
+    let (mut replicas, mut clients, mut keys) = (Vec::new(), Vec::new(), Vec::new());
+    for statement in lines(text).filter_map(|line| parse::parse_line(line).statement.ok()?) {
+        match statement.value {
+            Statement::System {
+                replicas: names, ..
+            } => replicas.extend(names.value.iter().map(|name| print_name(&name.value))),
             Statement::Start(values) => {
-                keys.extend(values.iter().map(|(key, _)| spelled_key(&key.it)))
+                keys.extend(values.iter().map(|(key, _)| print_key(&key.value)))
             }
             Statement::Operation(operation) => {
-                clients.push(spelled_name(&operation.client.it));
+                clients.push(print_name(&operation.client.value));
                 match operation.action {
-                    ClientAction::Change(_, key, _) => keys.push(spelled_key(&key.it)),
+                    ClientAction::Change { key, .. } => keys.push(print_key(&key.value)),
                     ClientAction::Read(read) => {
-                        keys.extend(read.iter().map(|key| spelled_key(&key.it)))
+                        keys.extend(read.iter().map(|key| print_key(&key.value)))
                     }
                 }
             }
             _ => {}
         }
     }
-    (copies, clients, keys)
+    Names {
+        replicas,
+        clients,
+        keys,
+    }
 }

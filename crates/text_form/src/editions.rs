@@ -5,8 +5,8 @@
 use replication::fixes::RealSystem;
 use replication::scenario::presets::{NEWEST_EDITION, Preset};
 
-use crate::syntax::{self, Setting};
-use crate::{Truth, plot};
+use crate::parse::{self, Setting};
+use crate::{Truth, resolve};
 
 /// How many mentions of a preset's name are tried, to find the one that sets it.
 const MENTIONS_MAX: usize = 200;
@@ -45,10 +45,12 @@ pub fn best_edition<T, E>(
 
 /// The edition of the first release that could read the way in which a text names its preset.
 fn first_edition_of(text: &str) -> u32 {
-    let Ok(statements) = syntax::statements(text) else {
+    let Ok(statements) = parse::statements(text) else {
         return FIRST_IN_JSON;
     };
-    if plot::settings::all(&statements).any(|setting| matches!(setting.it, Setting::Preset(_))) {
+    if resolve::settings::all(&statements)
+        .any(|setting| matches!(setting.value, Setting::Preset(_)))
+    {
         FIRST_WITH_KEYWORD
     } else {
         FIRST_IN_TEXT_FORM
@@ -57,7 +59,7 @@ fn first_edition_of(text: &str) -> u32 {
 
 /// The preset that a text names last, if it names one. Its scenario has only the settings.
 pub fn preset_of(text: &str) -> Option<String> {
-    let in_text_form = || plot::settings::preset_name(&syntax::statements(text).ok()?);
+    let in_text_form = || resolve::settings::preset_name(&parse::statements(text).ok()?);
     RealSystem::preset_in(text.as_bytes()).or_else(in_text_form)
 }
 

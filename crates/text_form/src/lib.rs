@@ -1,4 +1,4 @@
-//! The text form: a figure as events in their order, without milliseconds or seeds.
+//! A compiler for the text form, which describes a figure as events in order, without milliseconds or seeds.
 //!
 //! ```
 //! let figure = text_form::read("
@@ -7,52 +7,64 @@
 //!     Bob reads x from Pune gets nothing
 //! ")?;
 //! assert_eq!(figure.scenario.names.clients, ["Alice", "Bob"]);
-//! # Ok::<(), text_form::TextError>(())
+//! # Ok::<(), text_form::Diagnostic>(())
 //! ```
 //!
-//! | Step | Module | Result |
-//! |---|---|---|
-//! | Parse | `syntax` | A statement for each line |
-//! | Resolve names | `plot` | A scenario without times, and its events |
-//! | Run | `staging` | A time for each event. Then the run must give what the lines say |
+//! # The pipeline
 //!
-//! Any word can be a name, so a stray word need not be an error. `questions` finds the names that look like mistakes.
-//! If a text is refused, `mending` searches for the edits that make it true.
+//! Take the line `Bob reads x from Pune gets nothing`.
 //!
-//! People keep these texts. So a text of version 1 must always give the same scenario: the golden files hold that.
+//! 1. `parse` splits it into seven tokens, each with its span, and builds a statement of the AST: an operation with
+//!    the client "Bob", the action of reading "x", the replica "Pune" and the expected reply. Names are still
+//!    strings.
+//! 2. `resolve` looks the names up in the symbol table, and lowers the statement to the IR. That has an event for
+//!    the first operation of client 1, which asks replica 2, and a step in Bob's script that has no time yet.
+//! 3. `schedule` runs the simulator to learn when Alice's write is over, and gives the step a time just after that.
+//!    It also holds back Alice's message to Pune, because her line does not list Pune.
+//! 4. `schedule` then verifies the line's claim, or assertion, against the final run. If Bob had read 1, the result
+//!    would be a [`Diagnostic`] at the span of `nothing`, with the cause from the trace.
+//!
+//! The output is an ordinary [`Scenario`]. Two more phases help the author. [`lint()`] warns of names that look like
+//! mistakes, which need not be errors because any word can be a name. If a text fails, [`suggest()`] searches for
+//! small edits that make it true.
+//!
+//! # Stability
+//!
+//! People keep these texts, so a text of version 1 must always compile to the same scenario. The golden files test
+//! that.
 
 #![forbid(unsafe_code)]
 
+mod diagnostic;
 mod drag;
 mod editing;
 mod editions;
-mod error;
-mod mending;
-mod plot;
-mod questions;
-mod staging;
+mod lint;
+mod parse;
+mod resolve;
+mod schedule;
+mod suggest;
 mod summary;
-mod syntax;
 
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use replication::warning::{Warning, WarningKind};
 use text::language::in_english;
 
+pub use diagnostic::Diagnostic;
 pub use drag::with_arrival;
 pub use editing::{TokenKind, completions, tokens};
 pub use editions::{best_edition, edition_of, preset_of, with_edition};
-pub use error::TextError;
-pub use mending::{Mend, MendSearch, mend};
-pub use questions::questions;
+pub use lint::lint;
+pub use suggest::{Suggestion, SuggestionSearch, suggest};
 
-/// The version of the form. A text that names none has version 1.
+/// The version of the text form. A text that names none has version 1.
 pub const VERSION: u64 = 1;
-/// The ending of a file's name.
+/// The file extension.
 pub const EXTENSION: &str = "replicascope";
-/// The most bytes of a text.
+/// The maximum size of a text.
 pub const BYTES_MAX: usize = 64 << 10;
-/// The most lines that make something happen or say something.
+/// The maximum number of events, including `say` lines.
 pub const EVENTS_MAX: usize = 100;
 
 /// A text to begin with.
@@ -82,126 +94,134 @@ pub enum Truth {
     True,
 }
 
-/// A text, translated.
+/// A compiled text.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Compiled {
-    /// An ordinary scenario. Its run gives all that the text says, except for `unmet`.
+    /// An ordinary scenario. Its run satisfies the text, unless `unmet` is set.
     pub scenario: Scenario,
     /// For each line with an event: its number from 1, and when the event is over.
     pub moments: Vec<(usize, SimTime)>,
     /// The moment of its still picture: its last `say`, or else the end of its last line.
     pub still: SimTime,
     /// The first line that its run contradicts.
-    pub unmet: Option<TextError>,
+    pub unmet: Option<Diagnostic>,
     /// What kind of line that is.
     pub truth: Truth,
     /// Its replicas, settings, clients and keys in one line, so that an author sees how the text was read.
     pub summary: String,
-    surprises: Vec<TextError>,
-    sources: Vec<(String, error::Span)>,
+    run_warnings: Vec<Diagnostic>,
+    source_map: Vec<(String, diagnostic::Span)>,
 }
 
 impl Compiled {
-    /// What may be wrong with its run, at the lines that it is about: these warnings about its scenario, and what happens
-    /// although no line says it.
-    pub fn doubts(&self, warnings: &[Warning]) -> Vec<TextError> {
+    /// Locates the scenario's `warnings` in the source, and adds those about outcomes of the run that no line
+    /// asserts.
+    pub fn warnings(&self, warnings: &[Warning]) -> Vec<Diagnostic> {
         let located = warnings
             .iter()
-            .filter_map(|warning| self.at_its_line(warning));
-        located.chain(self.surprises.clone()).collect()
+            .filter_map(|warning| self.locate_warning(warning));
+        located.chain(self.run_warnings.clone()).collect()
     }
 
-    /// `None` if it is about what the translation has added, or about a line that [`read`] has checked.
-    fn at_its_line(&self, warning: &Warning) -> Option<TextError> {
-        let (_, span) = plot::source_of(&self.sources, &warning.pointer)?;
-        let said = warning.message.trim_end_matches('.');
-        let said = match warning.kind {
+    /// Returns `None` for a warning about something that the compiler has generated or has already verified.
+    fn locate_warning(&self, warning: &Warning) -> Option<Diagnostic> {
+        let (_, span) = resolve::source_of(&self.source_map, &warning.pointer)?;
+        let message = warning.message.trim_end_matches('.');
+        let message = match warning.kind {
             WarningKind::NoEffect | WarningKind::TooLate | WarningKind::Overflow => return None,
             WarningKind::NothingToEnd => "this has nothing to end: “restarts” follows “crashes”, and “resumes” follows “pauses”".to_owned(),
-            WarningKind::MixedTypes => said.replace("“insert”", "“adds”"),
-            _ => said.to_owned(),
+            WarningKind::MixedTypes => message.replace("“insert”", "“adds”"),
+            _ => message.to_owned(),
         };
-        Some(span.error(said))
+        Some(span.error(message))
     }
 }
 
 /// Whether a text is meant as the text form, and not as JSON.
 pub fn is_text_form(text: &str) -> bool {
-    syntax::begins_with_a_word(text)
+    parse::begins_with_a_word(text)
 }
 
-/// Translates a text, and demands that all of it is true.
+/// Compiles a text, and demands that all of it is true.
 ///
 /// # Errors
 /// The first line that can't be read, or that the protocol can't make true.
-pub fn read(text: &str) -> Result<Compiled, TextError> {
+pub fn read(text: &str) -> Result<Compiled, Diagnostic> {
     let mut figure = read_playable(text)?;
     figure.unmet.take().map_or(Ok(figure), Err)
 }
 
-/// Translates a text that may have been published. It plays even if a correction of the engine has made a line false.
+/// Compiles a text that may have been published. It plays even if a correction of the engine has made a line false.
 ///
 /// # Errors
 /// The first line that can't be read or run.
-pub fn read_playable(text: &str) -> Result<Compiled, TextError> {
+pub fn read_playable(text: &str) -> Result<Compiled, Diagnostic> {
     in_english(|| compile(text))
 }
 
-fn compile(text: &str) -> Result<Compiled, TextError> {
-    let plot = plot::of(text)
-        .map_err(|error| syntax::fault_with_duration(text, error.line).unwrap_or(error))?;
-    let staged = staging::stage(&plot)?;
-    staging::check_sums(&plot, &staged)?;
-    let (truth, unmet) = match staging::check(&plot, &staged) {
+fn compile(text: &str) -> Result<Compiled, Diagnostic> {
+    let program = resolve::parse_and_resolve(text)
+        .map_err(|error| parse::fault_with_duration(text, error.line).unwrap_or(error))?;
+    let schedule = schedule::schedule(&program)?;
+    schedule::check_overflow(&program, &schedule)?;
+    let (truth, unmet) = match schedule::verify(&program, &schedule) {
         Ok(()) => (Truth::True, None),
-        Err(line) if line.event == plot.events.len() => (Truth::FalseVerdict, Some(line.error)),
-        Err(line) => (
+        Err(failure) if failure.event == program.events.len() => {
+            (Truth::FalseVerdict, Some(failure.error))
+        }
+        Err(failure) => (
             Truth::FalseEvent,
-            Some(staging::with_timeout_as_cause(text, &plot, &staged, line)),
+            Some(schedule::with_timeout_as_cause(
+                text, &program, &schedule, failure,
+            )),
         ),
     };
-    let last_say = (0..plot.events.len()).rfind(|event| plot.is_say(*event));
-    let still = last_say.map_or(staged.over[plot.events.len() - 1], |say| staged.begins[say]);
-    let lines = plot.events.iter().map(|event| event.span.line);
+    let last_say = (0..program.events.len()).rfind(|event| program.is_say(*event));
+    let still = last_say.map_or(schedule.ends[program.events.len() - 1], |say| {
+        schedule.starts[say]
+    });
+    let lines = program.events.iter().map(|event| event.span.line);
     // As in a file, a name that nobody can see becomes its code points.
-    let scenario = Scenario::from_bytes(staged.run.scenario().document.to_string().as_bytes());
+    let scenario = Scenario::from_bytes(schedule.run.scenario().document.to_string().as_bytes());
     Ok(Compiled {
-        scenario: scenario.map_err(|error| plot.located(&error))?,
-        summary: summary::of(text, &plot, staged.run.scenario())?,
+        scenario: scenario.map_err(|error| program.locate_error(&error))?,
+        summary: summary::summarize(text, &program, schedule.run.scenario())?,
         unmet,
         truth,
-        surprises: staging::surprises(&plot, &staged),
-        moments: lines.zip(staged.over).collect(),
-        sources: plot.sources,
+        run_warnings: schedule::run_warnings(&program, &schedule),
+        moments: lines.zip(schedule.ends).collect(),
+        source_map: program.source_map,
         still,
     })
 }
 
-/// The run of a refused text, as far as it is true. It ends with what really happens in the false line, or before a line that
-/// can't be read. `None` if nothing happens above that.
+/// The scenario of a failing text, as far as the text is true. It ends with what really happens in the false line,
+/// or before a line that does not compile. Returns `None` if no event comes before that.
 pub fn true_part(text: &str) -> Option<Scenario> {
-    /// Syntax, names, events, the scenario and its run.
-    const CHECKS: usize = 5;
+    /// An error can come from the syntax, the names, the events, the scenario or its run.
+    const PHASES: usize = 5;
     in_english(|| {
         let mut text = text;
-        // The checks come in turns, so the lines above an error may have one that a later check finds.
-        let (staged, plot) = (0..CHECKS).find_map(|_| {
-            match plot::of(text).and_then(|plot| Ok((staging::stage(&plot)?, plot))) {
+        // Each phase stops at its first error, so the lines above that may still fail in a later phase.
+        let (schedule, program) = (0..PHASES).find_map(|_| {
+            match resolve::parse_and_resolve(text)
+                .and_then(|program| Ok((schedule::schedule(&program)?, program)))
+            {
                 Ok(run) => Some(run),
                 Err(error) => {
-                    let line = syntax::lines(text).nth(error.line - 1)?;
+                    let line = parse::lines(text).nth(error.line - 1)?;
                     text = &text[..line.span.start];
                     None
                 }
             }
         })?;
-        let last = plot.events.len() - 1;
-        let event =
-            staging::check(&plot, &staged).map_or_else(|false_line| false_line.event, |()| last);
-        let mut document = staged.run.scenario().document.clone();
-        if let Some(over) = staged.over.get(event) {
-            document["limits"]["time_ms"] = (over.0 / 1000).max(1).into();
+        let last = program.events.len() - 1;
+        let event = schedule::verify(&program, &schedule)
+            .map_or_else(|false_line| false_line.event, |()| last);
+        let mut document = schedule.run.scenario().document.clone();
+        if let Some(end) = schedule.ends.get(event) {
+            document["limits"]["time_ms"] = (end.0 / 1000).max(1).into();
         }
         Scenario::from_bytes(document.to_string().as_bytes()).ok()
     })

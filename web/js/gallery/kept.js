@@ -9,7 +9,7 @@ export function seenStories() {
   return new Set([...(kept('localStorage', 'replicascope.seen')?.split(' ') ?? []), ...solved]);
 }
 
-/** The title of each text without one: see `crates/text_form/src/plot/system.rs`. */
+/** The title of each text without one: see `crates/text_form/src/resolve/system.rs`. */
 const UNTITLED = 'A figure';
 
 /** @typedef {{ address: string, lines: string[] }} Version One text of a story. */

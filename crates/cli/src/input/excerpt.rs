@@ -6,7 +6,7 @@ use std::ops::Range;
 use jsonc_parser::ast::Value;
 use jsonc_parser::common::Ranged;
 use replication::scenario::{ScenarioError, syntax_error};
-use text_form::TextError;
+use text_form::Diagnostic;
 use textwrap::core::display_width;
 
 use crate::output::{self, EXCERPT};
@@ -41,7 +41,7 @@ pub fn located(error: &ScenarioError, text: &str) -> String {
 }
 
 /// The same for the text form.
-pub fn in_text_form(error: &TextError, text: &str) -> String {
+pub fn in_text_form(error: &Diagnostic, text: &str) -> String {
     with_excerpt(&error.message, error.span.clone(), text)
 }
 

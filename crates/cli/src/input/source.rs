@@ -9,7 +9,7 @@ use replication::scenario::presets::NEWEST_EDITION;
 use replication::scenario::{Scenario, ScenarioError};
 use replication::warning::{self, Warning};
 use text::file::Unreadable;
-use text_form::{Compiled, TextError, Truth};
+use text_form::{Compiled, Diagnostic, Truth};
 
 use crate::arguments::SeedChoice;
 use crate::input::stories::{self, EntryKind};
@@ -63,7 +63,7 @@ impl ScenarioFile {
             Some(figure) => warn_of(
                 file,
                 figure
-                    .doubts(&warnings)
+                    .warnings(&warnings)
                     .iter()
                     .map(|it| excerpt::in_text_form(it, &self.text)),
             ),
@@ -92,10 +92,12 @@ pub fn load(file: &OsStr) -> Result<ScenarioFile, String> {
     let is_text_form = is_in_text_form(file, &text);
     if is_text_form {
         // These come before an error, since they may be its cause.
-        let questions = text_form::questions(&text);
+        let lint_warnings = text_form::lint(&text);
         warn_of(
             &shown(file),
-            questions.iter().map(|it| excerpt::in_text_form(it, &text)),
+            lint_warnings
+                .iter()
+                .map(|it| excerpt::in_text_form(it, &text)),
         );
     }
     let newest = read(&text, is_text_form);
@@ -131,7 +133,7 @@ pub fn load(file: &OsStr) -> Result<ScenarioFile, String> {
 
 #[derive(Clone)]
 enum Refusal {
-    TextForm(TextError),
+    TextForm(Diagnostic),
     Json(ScenarioError),
 }
 
@@ -141,13 +143,13 @@ impl Refusal {
         match self {
             Refusal::Json(error) => excerpt::located(&error, text),
             Refusal::TextForm(mut error) => {
-                if let Some(mend) = text_form::mend(text) {
+                if let Some(suggestion) = text_form::suggest(text) {
                     let stop = if error.message.ends_with(['.', '?']) {
                         ""
                     } else {
                         "."
                     };
-                    error.message += &format!("{stop} {mend}");
+                    error.message += &format!("{stop} {suggestion}");
                 }
                 excerpt::in_text_form(&error, text)
             }

@@ -17,8 +17,8 @@ use replication::run::Run;
 use replication::scenario::Scenario;
 use replication::trace::Kind;
 pub use text::file::tidy;
-use text_form::{Compiled, TextError, Truth};
-pub use text_form::{EXAMPLE, EXTENSION, Mend, MendSearch, is_text_form, true_part};
+use text_form::{Compiled, Diagnostic, Truth};
+pub use text_form::{EXAMPLE, EXTENSION, Suggestion, SuggestionSearch, is_text_form, true_part};
 
 use crate::editing::lints;
 use crate::playback::simulation::Simulation;
@@ -47,7 +47,7 @@ impl Problem {
         (above + 1, text.lines().nth(above).unwrap_or_default())
     }
 
-    fn of(said: &TextError, is_error: bool) -> Self {
+    fn of(said: &Diagnostic, is_error: bool) -> Self {
         Problem {
             span: said.span.clone(),
             message: said.to_string(),
@@ -101,8 +101,8 @@ pub(crate) fn notice(text: &str, figure: &Compiled) -> Option<String> {
     Some(format!("Check the text of this figure, {first}.").replace("?.", "?"))
 }
 
-fn first_question(text: &str) -> Option<TextError> {
-    text_form::questions(text).into_iter().next()
+fn first_question(text: &str) -> Option<Diagnostic> {
+    text_form::lint(text).into_iter().next()
 }
 
 /// What an editor marks in a text: its error, if it has one, and what its author probably did not mean. This runs the scenario.
@@ -112,9 +112,12 @@ pub fn problems(text: &str, read: &Result<Written, Problem>) -> Vec<Problem> {
         Err(error) => vec![error.clone()],
     };
     if is_text_form(text) {
-        let questions = text_form::questions(text);
+        let lint_warnings = text_form::lint(text);
         let at = usize::from(read.is_err());
-        all.splice(at..at, questions.iter().map(|it| Problem::of(it, false)));
+        all.splice(
+            at..at,
+            lint_warnings.iter().map(|it| Problem::of(it, false)),
+        );
     }
     all
 }
@@ -218,7 +221,7 @@ impl Written {
             return json::warnings(text, &lints::warnings(&self.scenario, text));
         };
         // A point after thousands is a slip only in JSON.
-        let doubts = figure.doubts(&lints::warnings(&self.scenario, ""));
+        let doubts = figure.warnings(&lints::warnings(&self.scenario, ""));
         let unmet = figure
             .unmet
             .iter()

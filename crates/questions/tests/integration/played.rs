@@ -335,7 +335,7 @@ fn the_run_of_a_reason_opens_without_a_question_about_its_names() {
             panic!("{:?} has no run", question.kind);
         };
         text_form::read(text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-        assert_eq!(text_form::questions(text), [], "{text}");
+        assert_eq!(text_form::lint(text), [], "{text}");
     }
 }
 

@@ -3,13 +3,13 @@
 mod any_text;
 mod drag;
 mod editing;
+mod errors;
 mod figures;
 mod formulas;
-mod mending;
-mod questions;
-mod refusals;
+mod lint;
 mod sentences;
 mod slips;
+mod suggest;
 mod systems;
 mod typed;
 

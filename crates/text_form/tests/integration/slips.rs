@@ -68,14 +68,14 @@ fn after_a_stray_word_a_typing_mistake_or_a_list_mark_the_run_is_the_same_or_its
             .map(|words| words.join(" "))
             .collect::<Vec<_>>()
             .join("\n");
-        let (read, mut messages) = (text_form::read(&text), text_form::questions(&text));
+        let (read, mut messages) = (text_form::read(&text), text_form::lint(&text));
         if text_form::is_text_form(&text)
             && read.as_ref().is_ok_and(|it| run(&it.scenario) == *plain)
         {
             same += 1;
             return;
         }
-        messages.extend(read.map_or_else(|error| vec![error], |it| it.doubts(&[])));
+        messages.extend(read.map_or_else(|error| vec![error], |it| it.warnings(&[])));
         assert!(
             text_form::is_text_form(&text) && messages.iter().any(|it| it.line == line + 1),
             "line {}: {messages:?}\n{text}",

@@ -4,7 +4,9 @@ use std::cell::{Ref, RefCell};
 use std::rc::{Rc, Weak};
 
 use controls::storage::drafts;
-use controls::writing::{self, Mend, MendSearch, NamedMoment, Problem, Written, arrivals};
+use controls::writing::{
+    self, NamedMoment, Problem, Suggestion, SuggestionSearch, Written, arrivals,
+};
 use gloo_timers::callback::Timeout;
 use text::language::in_english;
 use yew::Callback;
@@ -44,7 +46,7 @@ pub struct EditorState {
     /// What the picture has to do with the text.
     pub drawn: DrawnPart,
     /// The edit that makes the refused line true.
-    pub mend: Option<Mend>,
+    pub mend: Option<Suggestion>,
     /// The text from before such an edit, until the next change.
     pub before_mend: Option<Rc<str>>,
     /// The text, read. `None` while a long one waits for that.
@@ -257,7 +259,7 @@ impl Editing {
             self.state.borrow_mut().drawn = drawn;
         }
         if is_false && writing::is_text_form(&text) {
-            self.search(MendSearch::new(&text));
+            self.search(SuggestionSearch::new(&text));
         }
         self.set_problems(problems);
     }
@@ -277,7 +279,7 @@ impl Editing {
     }
 
     /// Searches in short tasks. The next key ends that.
-    fn search(&self, mut search: MendSearch) {
+    fn search(&self, mut search: SuggestionSearch) {
         self.after(0, move |editing| {
             let since_ms = platform::now_ms();
             while search.step() {
@@ -285,7 +287,7 @@ impl Editing {
                     return editing.search(search);
                 }
             }
-            editing.state.borrow_mut().mend = search.found();
+            editing.state.borrow_mut().mend = search.into_suggestion();
             editing.redraw.emit(());
         });
     }

@@ -14,8 +14,8 @@ pub fn text_form(text: &str) -> bool {
     }
     let (start, _) = text_form::completions(text, text.len() / 2);
     assert!(start <= text.len() / 2);
-    for question in text_form::questions(text) {
-        assert!(text.get(question.span.clone()).is_some(), "{question}");
+    for warning in text_form::lint(text) {
+        assert!(text.get(warning.span.clone()).is_some(), "{warning}");
     }
     match text_form::read(text) {
         Ok(figure) => {

@@ -1,0 +1,179 @@
+//! The abstract syntax tree: one [`Statement`] for each line, with its names still unresolved.
+
+use replication::primitives::names::MessageKind;
+use replication::promise::PromiseId;
+use serde_json::Value as Json;
+
+use super::keywords::Switch;
+use crate::diagnostic::Span;
+
+/// A value with the span of source text that it comes from.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Spanned<T> {
+    pub value: T,
+    pub span: Span,
+}
+
+/// An identifier: the name of a replica, a client, a region or a key. It may consist of several words.
+pub(crate) type Ident = Spanned<String>;
+pub(crate) type IdentList = Spanned<Vec<Ident>>;
+
+#[derive(Clone, Debug)]
+pub(crate) enum Statement {
+    Version(Spanned<u64>),
+    Title(Spanned<String>),
+    Story(Spanned<String>),
+    /// Declares the kind of replication and the replicas: "leaderless A, B, C  w 2".
+    System {
+        system: System,
+        replicas: IdentList,
+        settings: Vec<Spanned<Setting>>,
+    },
+    Settings(Vec<Spanned<Setting>>),
+    Start(Vec<(Ident, Spanned<Json>)>),
+    /// A region, and the replicas and clients in it.
+    Region(Ident, IdentList),
+    Expect(Vec<Spanned<Verdict>>),
+    Say(Spanned<String>),
+    Operation(Box<Operation>),
+    /// What a client gets for its last operation.
+    Gets(Ident, Gets),
+    /// A fault or a recovery of some nodes: "Oslo crashes".
+    Node(IdentList, Fault),
+    /// Asserts which values some replicas hold for some keys.
+    Has(IdentList, Vec<(Ident, Spanned<Vec<Json>>)>),
+    Cut {
+        one: IdentList,
+        other: Option<IdentList>,
+        is_one_way: bool,
+    },
+    Heal(Option<IdentList>, Option<IdentList>),
+    /// Waits for a number of ms, or without one until nothing changes any more.
+    Wait(Option<Spanned<u64>>),
+    /// Says where an earlier write arrives or is lost: "x = 1 reaches Pune".
+    Write {
+        which: WriteReference,
+        fate: Fate,
+        /// `None` means all replicas that no other line names for this write.
+        replicas: Option<IdentList>,
+    },
+    /// Says that one message arrives or is lost: "the 2nd ack from Lima to Oslo is lost".
+    Message {
+        number: Option<u32>,
+        kind: MessageKind,
+        from: Ident,
+        to: Ident,
+        fate: Fate,
+    },
+}
+
+/// An assertion that a promise is kept or broken.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Verdict {
+    pub promise: PromiseId,
+    pub is_broken: bool,
+}
+
+/// A reference to a write. It resolves to the last earlier write that matches all fields that are set.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct WriteReference {
+    pub client: Option<Ident>,
+    pub kind: WriteKind,
+    pub key: Option<Ident>,
+    pub value: Option<Json>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum WriteKind {
+    #[default]
+    Any,
+    Delete,
+    Add,
+    Remove,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum System {
+    OneLeader,
+    Chain,
+    ManyLeaders,
+    Leaderless,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Setting {
+    Switch(&'static Switch),
+    /// A JSON pointer, and its value.
+    Field(String, Json),
+    WaitingFor(Vec<Ident>),
+    Preset(Ident),
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Operation {
+    pub client: Ident,
+    pub action: ClientAction,
+    pub via: Option<Ident>,
+    pub from: Option<IdentList>,
+    pub reaching: Option<IdentList>,
+    pub id: Option<Ident>,
+    /// The client in "after hearing from": this operation causally follows that client's last one.
+    pub after: Option<Ident>,
+    pub gets: Option<Gets>,
+}
+
+/// The reply that an operation is asserted to get.
+#[derive(Clone, Debug)]
+pub(crate) struct Gets {
+    pub reply: Spanned<Reply>,
+    /// For each value, the key that the line puts before it, as in "gets x = 0".
+    pub keys: Vec<Option<Ident>>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum ClientAction {
+    Change {
+        /// The field of the scenario's step: `write`, `add`, `insert` or `remove`.
+        field: &'static str,
+        key: Ident,
+        /// A formula is an object, as in the scenario. If it could also be a string, as "x-1" could, the object has
+        /// that string in `text`, and name resolution decides.
+        value: Json,
+    },
+    /// Without keys, it reads those of the last operation.
+    Read(Vec<Ident>),
+}
+
+/// What a client gets.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Reply {
+    Done,
+    Refused,
+    NoAnswer,
+    /// A value for each key. With one key, its siblings.
+    Values(Vec<Json>),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Fault {
+    Crash,
+    Restart,
+    Pause,
+    Resume,
+    StopApplying,
+    ApplyAgain,
+    TakeOver,
+    LoseDisk,
+    SlowClock,
+    FastClock,
+}
+
+/// What happens to a message or to a write on its way to a replica.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Fate {
+    Arrives,
+    /// It is lost, but the protocol may send it again.
+    Lost,
+    /// It is lost, and the line asserts that it does not arrive in any other way.
+    Never,
+}

@@ -1,0 +1,247 @@
+//! The grammar of a line. `docs/reference/text-form.md` has an example of each rule.
+
+mod events;
+mod operations;
+mod setup;
+pub(super) mod terms;
+
+use std::cell::RefCell;
+
+use serde_json::Value as Json;
+use winnow::Parser;
+use winnow::combinator::{opt, terminated};
+use winnow::error::EmptyError;
+
+use super::combinators::{
+    Expected, Input, ParseResult, ParseState, fail, keyword_length, longest_keyword, lookahead,
+    spanned, starts_with_keyword,
+};
+use super::keywords::*;
+use super::lexer::{self, Kind, Line, Token};
+use super::{ParsedLine, Setting, Spanned, Statement};
+use crate::diagnostic::{Diagnostic, Span};
+
+/// Builds a statement from the untokenized text after its keyword.
+type ProseRule = fn(Spanned<String>) -> Result<Statement, Diagnostic>;
+
+const PROSE_RULES: [(Keyword, ProseRule); 4] = [
+    (&["say"], |text| Ok(Statement::Say(text))),
+    (&["title"], |text| Ok(Statement::Title(text))),
+    (&["story"], |text| Ok(Statement::Story(text))),
+    (&["set"], set_field),
+];
+
+/// Parses one line.
+pub(crate) fn parse_line(line: Line<'_>) -> ParsedLine {
+    let mut tokens = significant_tokens(line);
+    let state = RefCell::new(ParseState::default());
+    let mut input = Input {
+        input: &tokens,
+        state: &state,
+    };
+    // A key may be called "title".
+    let is_arrival = lookahead(&tokens, |input| {
+        terminated(events::arrival, end).parse_next(input)
+    })
+    .is_some();
+    if !is_arrival && let Ok(statement) = longest_keyword(&mut input, PROSE_RULES) {
+        let text = text_after(line, tokens[0].span);
+        let span = tokens[0].span.to(text.span);
+        return ParsedLine {
+            prose: Some(text.span),
+            statement: statement(text).map(|value| Some(Spanned { value, span })),
+            keywords: vec![tokens[0].span],
+            comment: None,
+            next: Vec::new(),
+        };
+    }
+    let comment = tokens.pop_if(|token| token.kind == Kind::Comment);
+    if !tokens.is_empty() {
+        state.take();
+    }
+    let parsed = spanned(statement).parse_next(&mut Input {
+        input: &tokens,
+        state: &state,
+    });
+    let mut state = state.take();
+    state.keywords.sort_by_key(|span| span.start);
+    state.keywords.dedup();
+    let meanwhile =
+        (0..tokens.len()).find(|index| starts_with_keyword(&tokens[*index..], MEANWHILE));
+    ParsedLine {
+        statement: match (parsed, meanwhile) {
+            _ if tokens.is_empty() => Ok(None),
+            (_, Some(index @ 0)) | (Err(EmptyError), Some(index)) => Err(tokens[index].span.error(
+                "each line follows the one before it. For two writes that know nothing of each other, end the first with “reaching nobody”",
+            )),
+            (Ok(statement), _) => Ok(Some(statement)),
+            (Err(EmptyError), None) => Err(state.error(&tokens)),
+        },
+        next: if state.tokens_left == 0 {
+            state.expected
+        } else {
+            Vec::new()
+        },
+        keywords: state.keywords,
+        prose: None,
+        comment: comment.map(|token| token.span),
+    }
+}
+
+/// The tokens of a line without leading list markers and filler words such as "then".
+fn significant_tokens(line: Line<'_>) -> Vec<Token<'_>> {
+    // If a verb or "=" comes next, the apparent marker or filler is the subject of the line, and must stay.
+    let is_subject = |rest: &[Token<'_>]| {
+        let is_verb = terms::is_reserved(rest) || starts_with_keyword(rest, &SETS[..1]);
+        rest.first()
+            .is_none_or(|token| token.kind == Kind::Punctuation('='))
+            || is_verb
+                && !starts_with_keyword(rest, FILLERS)
+                && lookahead(rest, setup::settings).is_none()
+    };
+    let marker_length = lexer::list_marker(line.text, line.letter).len();
+    let mut tokens = lexer::tokens(Line {
+        text: &line.text[marker_length..],
+        span: Span {
+            start: line.span.start + marker_length,
+            ..line.span
+        },
+        ..line
+    });
+    if marker_length > 0 && is_subject(&tokens) {
+        tokens = lexer::tokens(line);
+    }
+    loop {
+        let is_comma = |index: usize| {
+            tokens
+                .get(index)
+                .is_some_and(|token| token.kind == Kind::Punctuation(','))
+        };
+        let ordinal = keyword_length(&tokens, ORDINALS).filter(|length| is_comma(*length));
+        match keyword_length(&tokens, FILLERS).or(ordinal) {
+            Some(length) if !is_subject(&tokens[length..]) => {
+                tokens.drain(..length + usize::from(is_comma(length)));
+            }
+            _ => return tokens,
+        }
+    }
+}
+
+fn text_after(line: Line<'_>, keyword: Span) -> Spanned<String> {
+    let rest = line.text[keyword.end - line.span.start..].trim_start_matches(lexer::is_space);
+    let start = line.span.end - rest.len();
+    let rest = rest.trim_end_matches(lexer::is_space);
+    let span = Span {
+        start,
+        end: start + rest.len(),
+        ..line.span
+    };
+    Spanned {
+        value: lexer::unquoted(rest).to_owned(),
+        span,
+    }
+}
+
+/// Parses `/protocol/fencing = true`. A value that is not valid JSON is taken as a string.
+fn set_field(Spanned { value: text, span }: Spanned<String>) -> Result<Statement, Diagnostic> {
+    let parts = text
+        .split_once('=')
+        .filter(|(pointer, _)| pointer.starts_with('/'));
+    let (pointer, value) = parts.ok_or_else(|| {
+        span.error("“set” takes a field of the scenario, as in “set /protocol/fencing = true”. For a first value, write “start x = 0”")
+    })?;
+    let value = value
+        .split(" #")
+        .next()
+        .unwrap_or_default()
+        .trim()
+        .replace(['“', '”'], "\"");
+    let value = serde_json::from_str(&value).unwrap_or(Json::String(value));
+    let setting = Setting::Field(pointer.trim().to_owned(), value);
+    Ok(Statement::Settings(vec![Spanned {
+        value: setting,
+        span,
+    }]))
+}
+
+type Rule = fn(&mut Input<'_>) -> ParseResult<Statement>;
+
+/// The rules for lines that begin with a keyword.
+const KEYWORD_RULES: [Rule; 9] = [
+    events::link,
+    events::wait,
+    setup::system,
+    setup::settings,
+    setup::start,
+    setup::region,
+    setup::puzzle,
+    setup::expect,
+    setup::version,
+];
+/// The rules for lines that begin with a name or a key. The first two also apply if that looks like a command.
+const SUBJECT_RULES: [Rule; 6] = [
+    events::message,
+    events::arrival,
+    operations::operation,
+    events::node_event,
+    events::cut_off,
+    setup::in_region,
+];
+
+/// Tries all rules. If none matches, the state of the group of rules that the author more likely meant is kept for
+/// the error.
+fn statement(input: &mut Input<'_>) -> ParseResult<Statement> {
+    let tokens = input.input;
+    let mut first_match = |rules: &[Rule]| {
+        let mut matched_keywords = Vec::new();
+        for rule in rules {
+            let found = opt(terminated(*rule, end)).parse_next(input);
+            let keywords = &mut input.state.borrow_mut().keywords;
+            match found {
+                Ok(Some(statement)) => return Ok(statement),
+                _ => matched_keywords.append(keywords),
+            }
+        }
+        input.state.borrow_mut().keywords = matched_keywords;
+        Err(input.state.borrow().clone())
+    };
+    let keyword_state = match first_match(&KEYWORD_RULES) {
+        Ok(statement) => return Ok(statement),
+        Err(state) => state,
+    };
+    // A replica may be called "Leader", but nobody is called "expect".
+    let is_command = starts_with_keyword(
+        tokens,
+        &["expect", "start", "cut", "partition", "heal", "wait"],
+    );
+    let has_verb = (0..tokens.len()).any(|index| {
+        VERBS
+            .iter()
+            .any(|verb| starts_with_keyword(&tokens[index..], verb))
+    });
+    let found = first_match(&SUBJECT_RULES[..if is_command { 2 } else { SUBJECT_RULES.len() }]);
+    if found.is_err()
+        && !keyword_state.keywords.is_empty()
+        && (is_command || !has_verb || keyword_state.keywords.len() > 1)
+    {
+        input.state.replace(keyword_state);
+    }
+    found.map_err(|_| EmptyError)
+}
+
+/// Matches the end of the line, which filler words may precede.
+fn end(input: &mut Input<'_>) -> ParseResult<()> {
+    let before = input.input;
+    let after_comma = usize::from(
+        before
+            .first()
+            .is_some_and(|token| token.kind == Kind::Punctuation(',')),
+    );
+    let rest = terms::after_fillers(&before[after_comma..]);
+    if before.is_empty() || rest.is_empty() && before.len() > after_comma {
+        input.input = rest;
+        Ok(())
+    } else {
+        fail(input, Expected::End)
+    }
+}

@@ -1,0 +1,231 @@
+//! The rules for a client's reads and writes, and for the replies that it gets.
+
+use serde_json::Value as Json;
+use winnow::Parser;
+use winnow::combinator::{alt, opt, preceded, separated_pair, terminated};
+use winnow::error::EmptyError;
+
+use super::events::recipients;
+use super::terms::{
+    comma, expression, fillers, key, list_of, name, names, number, starts_with_assignment, value,
+};
+use crate::parse::combinators::{
+    Input, ParseResult, eat, expect_keyword, keyword, longest_keyword, lookahead, punctuation,
+    spanned, starts_with_keyword,
+};
+use crate::parse::keywords::*;
+use crate::parse::{ClientAction, Gets, Ident, IdentList, Operation, Reply, Spanned, Statement};
+
+pub(super) fn operation(input: &mut Input<'_>) -> ParseResult<Statement> {
+    if starts_with_keyword(
+        input.input,
+        &["the write", "the delete", "the add", "the remove"],
+    ) {
+        return Err(EmptyError);
+    }
+    let client = name(input)?;
+    // "no read repair" has no client.
+    if lookahead(input.input, super::setup::settings).is_some_and(|_| input.len() == 2) {
+        return Err(EmptyError);
+    }
+    fillers(input);
+    if let Some(gets) = opt(result).parse_next(input)? {
+        return Ok(Statement::Gets(client, gets));
+    }
+    let asks = preceded(
+        keyword(ASKS),
+        (names, opt(preceded(keyword(&["for"]), keys))),
+    );
+    let new = |action| Operation {
+        client: client.clone(),
+        action,
+        via: None,
+        from: None,
+        reaching: None,
+        id: None,
+        after: None,
+        gets: None,
+    };
+    let mut operation = alt((
+        change.map(new),
+        read.map(|(keys, gets)| Operation {
+            gets,
+            ..new(ClientAction::Read(keys))
+        }),
+        asks.map(|(from, keys)| Operation {
+            from: Some(from),
+            ..new(ClientAction::Read(keys.unwrap_or_default()))
+        }),
+    ))
+    .parse_next(input)?;
+    let is_read = matches!(operation.action, ClientAction::Read(_));
+    // The clauses may come in any order, each at most once.
+    while !is_read && clause(input, &mut operation.reaching, to_several)
+        || clause(input, &mut operation.via, |input| {
+            preceded(keyword(VIA), name).parse_next(input)
+        })
+        || is_read
+            && clause(input, &mut operation.from, |input| {
+                preceded(keyword(FROM), names).parse_next(input)
+            })
+        || !is_read
+            && clause(input, &mut operation.reaching, |input| {
+                preceded(keyword(REACHING), recipients).parse_next(input)
+            })
+        || !is_read
+            && clause(input, &mut operation.id, |input| {
+                preceded(keyword(WITH_ID), key).parse_next(input)
+            })
+        || clause(input, &mut operation.after, |input| {
+            preceded(keyword(AFTER), name).parse_next(input)
+        })
+        || clause(input, &mut operation.gets, result)
+    {}
+    Ok(Statement::Operation(Box::new(operation)))
+}
+
+/// Parses an optional clause into `slot`, unless that is filled already. Returns whether it has parsed one.
+fn clause<'a, T>(
+    input: &mut Input<'a>,
+    slot: &mut Option<T>,
+    parser: fn(&mut Input<'a>) -> ParseResult<T>,
+) -> bool {
+    if slot.is_some() {
+        return false;
+    }
+    let parser = |input: &mut Input<'a>| {
+        fillers(input);
+        opt(comma).parse_next(input)?;
+        fillers(input);
+        parser(input)
+    };
+    *slot = opt(parser).parse_next(input).ok().flatten();
+    slot.is_some()
+}
+
+/// "to Oslo, Lima" says which replicas a write reaches. With one name, "to" is "via".
+fn to_several(input: &mut Input<'_>) -> ParseResult<IdentList> {
+    let several = |input: &mut Input<'_>| preceded(keyword(&["to"]), names).parse_next(input);
+    lookahead(input.input, several)
+        .filter(|names| names.value.len() > 1)
+        .ok_or(EmptyError)?;
+    several(input)
+}
+
+/// "reads x, y", or with the result: "reads x = 0, y = 1".
+fn read(input: &mut Input<'_>) -> ParseResult<(Vec<Ident>, Option<Gets>)> {
+    expect_keyword(input, READS)?;
+    if !starts_with_assignment(input.input) {
+        return Ok((keys(input)?, None));
+    }
+    let gets = gets(input)?;
+    Ok((gets.keys.iter().flatten().cloned().collect(), Some(gets)))
+}
+
+fn keys(input: &mut Input<'_>) -> ParseResult<Vec<Ident>> {
+    list_of(key, input)
+}
+
+fn change(input: &mut Input<'_>) -> ParseResult<ClientAction> {
+    let to = || keyword(&["to", "into"]);
+    let write = |(key, value)| ClientAction::Change {
+        field: "write",
+        key,
+        value,
+    };
+    let assignment = || separated_pair(key, punctuation('='), expression);
+    // In "sets 1 to x", the number is no key.
+    let key_first = separated_pair(key, to(), expression).verify(|(key, value): &(Ident, Json)| {
+        key.value.parse::<i64>().is_err() || value.is_number()
+    });
+    let value_first = separated_pair(expression, to(), key).map(|(value, key)| (key, value));
+    let addition = separated_pair(value, to(), key);
+    let removal = separated_pair(value, keyword(&["from"]), key);
+    alt((
+        preceded(keyword(WRITES), assignment()).map(write),
+        preceded(keyword(SETS), alt((assignment(), key_first))).map(write),
+        preceded(keyword(WRITES), value_first).map(write),
+        preceded(keyword(ADDS), addition).map(|(value, key)| ClientAction::Change {
+            field: if value.is_number() { "add" } else { "insert" },
+            key,
+            value,
+        }),
+        preceded(keyword(REMOVES), removal).map(|(value, key)| match value.as_i64() {
+            Some(number) => ClientAction::Change {
+                field: "add",
+                key,
+                value: number.saturating_neg().into(),
+            },
+            None => ClientAction::Change {
+                field: "remove",
+                key,
+                value,
+            },
+        }),
+        preceded(keyword(DELETES), key).map(|key| write((key, Json::Null))),
+        increment,
+    ))
+    .parse_next(input)
+}
+
+/// "increments x", "decrements x by 5".
+fn increment(input: &mut Input<'_>) -> ParseResult<ClientAction> {
+    let sign = longest_keyword(input, [(INCREMENTS, 1), (DECREMENTS, -1)])?;
+    let key = key(input)?;
+    let by = if eat(input, &["by"]) {
+        number(input)?
+    } else {
+        1
+    };
+    let by = i64::try_from(by).unwrap_or(i64::MAX);
+    Ok(ClientAction::Change {
+        field: "add",
+        key,
+        value: (sign * by).into(),
+    })
+}
+
+/// "gets 0", "times out", "is refused".
+fn result(input: &mut Input<'_>) -> ParseResult<Gets> {
+    for (word, reply) in [
+        (TIMES_OUT, Reply::NoAnswer),
+        (&["is refused"], Reply::Refused),
+    ] {
+        if starts_with_keyword(input.input, word) {
+            let reply = spanned(keyword(word).value(reply)).parse_next(input)?;
+            return Ok(Gets {
+                reply,
+                keys: Vec::new(),
+            });
+        }
+    }
+    preceded(keyword(GETS), gets).parse_next(input)
+}
+
+/// "done", "0, 1", or "x = 0, y = 1".
+pub(super) fn gets(input: &mut Input<'_>) -> ParseResult<Gets> {
+    let mut keys = Vec::new();
+    let reply = spanned(|input: &mut Input<'_>| {
+        let named = [
+            (DONE, Reply::Done),
+            (REFUSED, Reply::Refused),
+            (NO_ANSWER, Reply::NoAnswer),
+        ];
+        if !starts_with_assignment(input.input)
+            && let Ok(reply) = longest_keyword(input, named)
+        {
+            return Ok(reply);
+        }
+        let values;
+        (keys, values) = list_of(keyed_value, input)?.into_iter().unzip();
+        Ok(Reply::Values(values))
+    });
+    let reply: Spanned<Reply> = { reply }.parse_next(input)?;
+    Ok(Gets { reply, keys })
+}
+
+fn keyed_value(input: &mut Input<'_>) -> ParseResult<(Option<Ident>, Json)> {
+    let key = starts_with_assignment(input.input)
+        .then(|| terminated(key, punctuation('=')).parse_next(input));
+    Ok((key.transpose()?, value(input)?))
+}

@@ -1,0 +1,299 @@
+//! The rules for declarations, which apply to the whole figure: its system, settings, initial values and verdicts.
+
+use replication::promise::PromiseId;
+use winnow::Parser;
+use winnow::combinator::{alt, opt, peek, preceded, repeat, separated, separated_pair, terminated};
+use winnow::error::EmptyError;
+
+use super::terms::{comma, key, name, name_until, names, number, value};
+use crate::parse::combinators::{
+    Expected, Input, ParseResult, eat, expect_keyword, fail, keyword, keyword_length,
+    longest_keyword, lookahead, punctuation, spanned, starts_with_keyword, token,
+};
+use crate::parse::keywords::*;
+use crate::parse::lexer::{Kind, Token};
+use crate::parse::{Ident, Setting, Spanned, Statement, System, Verdict};
+
+pub(super) fn version(input: &mut Input<'_>) -> ParseResult<Statement> {
+    preceded(keyword(&["version"]), spanned(number))
+        .map(Statement::Version)
+        .parse_next(input)
+}
+
+pub(super) fn system(input: &mut Input<'_>) -> ParseResult<Statement> {
+    // "raft A, B, C" names the system by its setting.
+    let raft = if starts_with_keyword(input.input, &["raft"])
+        && lookahead(input.input, |input| {
+            (settings, super::end).parse_next(input)
+        })
+        .is_none()
+    {
+        Some(spanned(setting).parse_next(input)?)
+    } else {
+        None
+    };
+    let system = match raft {
+        Some(_) => System::OneLeader,
+        None => longest_keyword(input, SYSTEMS.iter().copied())?,
+    };
+    // In "leaderless N = 3", the setting also says how many there are.
+    let by_n = lookahead(input.input, |input| {
+        preceded((keyword(&["n"]), opt(punctuation('='))), counted).parse_next(input)
+    });
+    let replicas = match by_n {
+        Some(count) => Spanned {
+            span: count.span,
+            value: vec![count],
+        },
+        None => spanned(|input: &mut Input<'_>| {
+            let mut replicas = replica_names(input)?;
+            if system == System::OneLeader {
+                replicas.extend(opt(followers).parse_next(input)?.unwrap_or_default());
+            }
+            Ok(replicas)
+        })
+        .parse_next(input)?,
+    };
+    let mut settings: Vec<_> =
+        repeat(0.., preceded(opt(setting_separator), spanned(setting))).parse_next(input)?;
+    settings.splice(..0, raft);
+    Ok(Statement::System {
+        system,
+        replicas,
+        settings,
+    })
+}
+
+/// "followers Lima, Pune", or "with 2 followers".
+fn followers(input: &mut Input<'_>) -> ParseResult<Vec<Ident>> {
+    (opt(comma), opt(keyword(&["with"]))).parse_next(input)?;
+    if is_setting(input.input) {
+        return Err(EmptyError);
+    }
+    let counted = terminated(counted, keyword(FOLLOWERS)).map(|count| vec![count]);
+    alt((preceded(keyword(FOLLOWERS), replica_names), counted)).parse_next(input)
+}
+
+fn counted(input: &mut Input<'_>) -> ParseResult<Ident> {
+    spanned(number.map(|count| count.to_string())).parse_next(input)
+}
+
+/// The names of replicas, or their number.
+fn replica_names(input: &mut Input<'_>) -> ParseResult<Vec<Ident>> {
+    let counted = terminated(
+        counted,
+        opt(keyword(&["copies", "copy", "replicas", "nodes", "servers"])),
+    );
+    // After a comma, "R1" and "Repair" are names, and "r 1" a setting.
+    let replica_name = |input: &mut Input<'_>| {
+        if is_setting(input.input)
+            && input.first().and_then(compact_quorum).is_none()
+            && !starts_with_keyword(input.input, &["repair", "fencing"])
+        {
+            fail(input, Expected::Name)
+        } else {
+            // In "leader Node 1 followers …", but not in "leader L, Follower 1".
+            name_until(input, |rest| {
+                is_setting(rest) || starts_with_keyword(rest, FOLLOWERS)
+            })
+        }
+    };
+    let separator = |input: &mut Input<'_>| match eat(input, &["->", "→"]) || comma(input).is_ok()
+    {
+        true if !starts_with_keyword(input.input, &["followers", "backups"]) => Ok(()),
+        _ => Err(EmptyError),
+    };
+    alt((
+        counted.map(|count| vec![count]),
+        separated(1.., replica_name, separator),
+    ))
+    .parse_next(input)
+}
+
+fn setting_separator(input: &mut Input<'_>) -> ParseResult<()> {
+    alt(((opt(comma), keyword(&["with"])).void(), comma)).parse_next(input)
+}
+
+pub(super) fn settings(input: &mut Input<'_>) -> ParseResult<Statement> {
+    repeat(1.., terminated(spanned(setting), opt(setting_separator)))
+        .map(Statement::Settings)
+        .parse_next(input)
+}
+
+fn setting(input: &mut Input<'_>) -> ParseResult<Setting> {
+    let switch = |input: &mut Input<'_>| {
+        longest_keyword(
+            input,
+            SWITCHES
+                .iter()
+                .map(|switch| (switch.spellings, Setting::Switch(switch))),
+        )
+    };
+    let counted = (
+        |input: &mut Input<'_>| longest_keyword(input, NUMBERS.iter().copied()),
+        preceded(opt(punctuation('=')), number),
+    );
+    let counted = alt((counted, |input: &mut Input<'_>| {
+        token(input, Expected::End, compact_quorum)
+    }));
+    alt((
+        switch,
+        counted.map(|(pointer, number): (&str, u64)| {
+            Setting::Field(pointer.to_owned(), number.into())
+        }),
+        preceded(keyword(WAITING_FOR), replica_names).map(Setting::WaitingFor),
+        preceded((keyword(PRESET), opt(punctuation('='))), preset).map(Setting::Preset),
+    ))
+    .parse_next(input)
+}
+
+/// "w2", written as one word.
+fn compact_quorum(token: &Token<'_>) -> Option<(&'static str, u64)> {
+    let (letter, number) = token
+        .text
+        .split_at_checked(1)
+        .filter(|_| token.kind == Kind::Word)?;
+    let (_, pointer) = NUMBERS[..2]
+        .iter()
+        .find(|(word, _)| letter.eq_ignore_ascii_case(word[0]))?;
+    Some((pointer, number.parse().ok()?))
+}
+
+fn preset(input: &mut Input<'_>) -> ParseResult<Ident> {
+    peek(name).parse_next(input)?;
+    key(input)
+}
+
+fn is_setting(tokens: &[Token<'_>]) -> bool {
+    lookahead(tokens, setting).is_some()
+}
+
+pub(super) fn start(input: &mut Input<'_>) -> ParseResult<Statement> {
+    let values = repeat(
+        1..,
+        terminated(
+            separated_pair(key, punctuation('='), spanned(value)),
+            opt(comma),
+        ),
+    );
+    // A key may be called "with".
+    let word = if super::terms::starts_with_assignment(input.get(1..).unwrap_or_default()) {
+        &START[..2]
+    } else {
+        START
+    };
+    preceded(keyword(word), values)
+        .map(Statement::Start)
+        .parse_next(input)
+}
+
+/// "region Europe has Oslo, Bergen", or with a colon.
+pub(super) fn region(input: &mut Input<'_>) -> ParseResult<Statement> {
+    expect_keyword(input, REGION)?;
+    let colon = input
+        .iter()
+        .position(|token| token.kind == Kind::Word && token.text.ends_with(':'));
+    let region = match colon {
+        Some(last) => {
+            let (name_tokens, rest) = input.input.split_at(last + 1);
+            let region = name(&mut Input {
+                input: name_tokens,
+                ..*input
+            })?;
+            input.input = rest;
+            Some(region)
+                .filter(|region| region.span.end == name_tokens[last].span.end)
+                .ok_or(EmptyError)?
+        }
+        None => terminated(name, keyword(&["has", "with"])).parse_next(input)?,
+    };
+    Ok(Statement::Region(region, names(input)?))
+}
+
+/// "Alice is in Europe".
+pub(super) fn in_region(input: &mut Input<'_>) -> ParseResult<Statement> {
+    let (members, (), region) = (names, keyword(&["is in", "are in"]), name).parse_next(input)?;
+    Ok(Statement::Region(region, members))
+}
+
+/// "puzzle break linearizable with 1 crash, 1 election".
+pub(super) fn puzzle(input: &mut Input<'_>) -> ParseResult<Statement> {
+    const FAULTS: [(Keyword, &str); 3] = [
+        (&["crashes", "crash"], "/puzzle/crashes"),
+        (&["cuts", "cut"], "/puzzle/cuts"),
+        (&["elections", "election"], "/puzzle/elections"),
+    ];
+    let field = |pointer: &str, value| Setting::Field(pointer.to_owned(), value);
+    let goal = preceded(keyword(PUZZLE), promise)
+        .map(|promise| field("/puzzle/break", promise.name().into()));
+    let mut settings = vec![spanned(goal).parse_next(input)?];
+    let fault = (number, |input: &mut Input<'_>| {
+        longest_keyword(input, FAULTS)
+    });
+    let fault = spanned(fault.map(|(count, pointer)| field(pointer, count.into())));
+    settings.extend(
+        repeat::<_, _, Vec<_>, _, _>(0.., preceded(setting_separator, fault)).parse_next(input)?,
+    );
+    Ok(Statement::Settings(settings))
+}
+
+/// "expect broken causal, convergence", "expect causal is broken", "expect broken causal, kept convergence".
+pub(super) fn expect(input: &mut Input<'_>) -> ParseResult<Statement> {
+    let verdict =
+        |input: &mut Input<'_>| longest_keyword(input, [(BROKEN, true), (KEPT, false)]).ok();
+    expect_keyword(input, &["expect"])?;
+    let mut verdicts = Vec::new();
+    loop {
+        let before = verdict(input);
+        let promises: Vec<_> = separated(1.., spanned(promise), comma).parse_next(input)?;
+        let is_broken = match before {
+            Some(is_broken) => is_broken,
+            None if eat(input, &["is", "are", "to be"]) => verdict(input).ok_or(EmptyError)?,
+            None => verdict(input).unwrap_or(false),
+        };
+        verdicts.extend(promises.into_iter().map(
+            |Spanned {
+                 value: promise,
+                 span,
+             }| {
+                Spanned {
+                    value: Verdict { promise, is_broken },
+                    span,
+                }
+            },
+        ));
+        if !eat(input, &["but"]) && comma(input).is_err() {
+            return Ok(Statement::Expect(verdicts));
+        }
+    }
+}
+
+fn promise(input: &mut Input<'_>) -> ParseResult<PromiseId> {
+    let quoted = input.first().filter(|token| token.kind == Kind::Quoted);
+    let as_word = quoted.map(|token| Token {
+        kind: Kind::Word,
+        ..*token
+    });
+    let tokens = if as_word.is_some() {
+        as_word.as_slice()
+    } else {
+        input.input
+    };
+    let matches = PromiseId::all().filter_map(|promise| {
+        Some((
+            keyword_length(tokens, &promise_spellings(promise))?,
+            promise,
+        ))
+    });
+    let Some((length, promise)) = matches.max_by_key(|(length, _)| *length) else {
+        return fail(input, Expected::Promise);
+    };
+    let (taken, rest) = input.input.split_at(length);
+    input
+        .state
+        .borrow_mut()
+        .keywords
+        .extend(taken.iter().map(|token| token.span));
+    input.input = rest;
+    Ok(promise)
+}

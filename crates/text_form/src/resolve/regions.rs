@@ -1,0 +1,199 @@
+//! Resolves the lines that place replicas, managers and clients in regions.
+
+use replication::scenario::limits;
+use serde_json::{Value as Json, json};
+
+use super::{Program, SymbolTable, symbols};
+use crate::diagnostic::{Diagnostic, Span, quoted};
+use crate::parse::{Ident, Spanned, Statement, System};
+
+/// A field to set in the scenario, and the span that it comes from.
+pub(super) struct Field {
+    pub pointer: String,
+    pub value: Json,
+    pub span: Span,
+}
+
+/// A replica, a manager or a client that a line has placed in a region.
+struct Member<'a> {
+    name: String,
+    region_index: usize,
+    region: &'a Ident,
+}
+
+/// The replicas of one region, in the order of the system line.
+struct Group {
+    region_index: usize,
+    replicas: Vec<String>,
+}
+
+/// Declares the regions, and returns the fields that describe them. It also sorts the replicas in the symbol table,
+/// because a scenario lists them region by region.
+pub(super) fn resolve_regions(
+    system: System,
+    symbols: &mut SymbolTable,
+    statements: &[Spanned<Statement>],
+) -> Result<Vec<Field>, Diagnostic> {
+    let (mut regions, mut fields) = (Vec::new(), Vec::new());
+    let mut members: Vec<Member<'_>> = Vec::new();
+    for statement in statements {
+        let Statement::Region(region, idents) = &statement.value else {
+            continue;
+        };
+        let name = match system {
+            System::ManyLeaders => leader_of(symbols, region, &idents.value)?,
+            _ => declare_region(symbols, &mut regions, region)?,
+        };
+        for ident in &idents.value {
+            let member = symbols.resolve_endpoint(ident)?;
+            if let Some(earlier) = members.iter().find(|other| other.name == member) {
+                let line = earlier.region.span.line;
+                return Err(ident
+                    .span
+                    .error(format!("line {line} says already where {member} is")));
+            }
+            if let Some(client) = symbols::position(&symbols.clients, &member) {
+                fields.push(Field {
+                    pointer: format!("/clients/{client}/region"),
+                    value: json!(name),
+                    span: ident.span,
+                });
+            } else if symbols.managers.contains(&member) {
+                fields.push(Field {
+                    pointer: "/protocol/manager_region".to_owned(),
+                    value: json!(name),
+                    span: ident.span,
+                });
+            }
+            members.push(Member {
+                name: member,
+                region_index: symbols::position(&regions, &name).unwrap_or(0),
+                region,
+            });
+        }
+    }
+    let Some(Member { region: first, .. }) =
+        members.first().filter(|_| system != System::ManyLeaders)
+    else {
+        return Ok(fields);
+    };
+    let mut groups: Vec<Group> = Vec::new();
+    for replica in &symbols.replicas {
+        let error = || {
+            first.span.error(format!(
+                "{replica} is in no region. If there are regions, each replica needs one"
+            ))
+        };
+        let region_index = members
+            .iter()
+            .find(|member| member.name == *replica)
+            .ok_or_else(error)?
+            .region_index;
+        match groups
+            .iter_mut()
+            .find(|group| group.region_index == region_index)
+        {
+            Some(group) => group.replicas.push(replica.clone()),
+            None => groups.push(Group {
+                region_index,
+                replicas: vec![replica.clone()],
+            }),
+        }
+    }
+    if let Some(Member { region: empty, .. }) = members.iter().find(|member| {
+        groups
+            .iter()
+            .all(|group| group.region_index != member.region_index)
+    }) {
+        return Err(empty.span.error(format!(
+            "{} has no replica. Each region needs one",
+            quoted(&empty.value)
+        )));
+    }
+    let sorted: Vec<String> = groups
+        .iter()
+        .flat_map(|group| &group.replicas)
+        .cloned()
+        .collect();
+    if system == System::Chain && sorted != symbols.replicas {
+        return Err(first
+            .span
+            .error("in a chain, the replicas of a region must follow one another"));
+    }
+    let list = groups
+        .iter()
+        .map(|group| json!({ "name": regions[group.region_index], "nodes": group.replicas.len() }));
+    fields.push(Field {
+        pointer: "/regions".to_owned(),
+        value: list.collect(),
+        span: first.span,
+    });
+    (symbols.replicas, symbols.regions) = (sorted, regions);
+    Ok(fields)
+}
+
+fn declare_region(
+    symbols: &SymbolTable,
+    regions: &mut Vec<String>,
+    ident: &Ident,
+) -> Result<String, Diagnostic> {
+    if symbols.resolve_endpoint(ident).is_ok() || symbols::is_reserved(&ident.value) {
+        return Err(ident.span.error(format!(
+            "{} is taken. A region needs a name of its own",
+            quoted(&ident.value)
+        )));
+    }
+    symbols::declare(regions, ident, *limits::REGIONS.end(), "region")?;
+    Ok(regions[symbols::position(regions, &ident.value).unwrap_or(0)].clone())
+}
+
+/// With many leaders, each leader is a region, so a line can only place clients at one. Returns that leader's name.
+fn leader_of(
+    symbols: &SymbolTable,
+    region: &Ident,
+    members: &[Ident],
+) -> Result<String, Diagnostic> {
+    match (symbols.resolve_replica(region), members.iter().all(|ident| symbols.resolve_client(ident).is_ok())) {
+        (Ok(leader), true) => Ok(symbols.replica_name(leader).to_owned()),
+        _ => Err(region.span.error(format!(
+            "with “leaders”, each leader is a region of its own. To say where a client lives, write “{} is in {}”",
+            symbols.clients.first().map_or("Alice", String::as_str),
+            symbols.replicas[0]
+        ))),
+    }
+}
+
+impl Program {
+    /// With many leaders, a region has the name of its leader, and in a cut that name means the region's clients too. This
+    /// gives the regions names of their own, so that a cut between two replicas cuts no client.
+    pub(super) fn separate_leaders_from_regions(&mut self) {
+        let rename = |name: &mut Json| {
+            if let Some(leader) = name
+                .as_str()
+                .filter(|name| self.symbols.replicas.iter().any(|replica| replica == name))
+            {
+                *name = format!("near {leader}").into();
+            }
+        };
+        let document = &mut self.document;
+        document["protocol"]["names"] = json!(self.symbols.replicas);
+        for (list, field) in [("regions", "name"), ("clients", "region")] {
+            let entries = document[list].as_array_mut().into_iter().flatten();
+            entries
+                .filter_map(|entry| entry.get_mut(field))
+                .for_each(rename);
+        }
+        // A leader that is cut from all keeps its own clients, and each "heal" ends that too.
+        for entry in document["script"].as_array_mut().into_iter().flatten() {
+            if entry.get("heal").is_some() || entry.get("from").is_none() {
+                let ends = entry
+                    .as_object_mut()
+                    .into_iter()
+                    .flat_map(|fields| fields.iter_mut());
+                ends.filter_map(|(_, end)| end.as_array_mut())
+                    .flatten()
+                    .for_each(rename);
+            }
+        }
+    }
+}

@@ -1,0 +1,236 @@
+//! Declares the replicas, clients and keys, and builds the skeleton of the scenario.
+//!
+//! The skeleton has fixed delays and long timeouts, so that nothing is random and nothing times out between two
+//! lines.
+
+use replication::scenario::limits;
+use serde_json::{Value as Json, json};
+
+use super::settings::Settings;
+use super::symbols::MANAGER;
+use super::{Program, SymbolTable, regions, symbols};
+use crate::diagnostic::{Diagnostic, Span, quoted};
+use crate::parse::{ClientAction, Fault, Ident, IdentList, Spanned, Statement, System};
+
+/// How long each message takes, in ms.
+const HOP_MS: u64 = 20;
+/// No more are declared. The scenario's reader rejects a larger number with its own message.
+const MANAGERS_MAX: u64 = 3;
+
+/// Returns a program with a complete symbol table and no events, and the settings to apply after lowering.
+pub(super) fn declare(
+    statements: &[Spanned<Statement>],
+) -> Result<(Program, Settings<'_>), Diagnostic> {
+    let mut systems = statements
+        .iter()
+        .filter_map(|statement| match &statement.value {
+            Statement::System {
+                system, replicas, ..
+            } => Some(Spanned {
+                value: (*system, replicas),
+                span: statement.span,
+            }),
+            _ => None,
+        });
+    let Some(Spanned {
+        value: (system, replicas),
+        span,
+    }) = systems.next()
+    else {
+        return Err(statements.first().map_or_else(Span::default, |first| first.span).error(
+            "no line names the replicas. Begin with one like “leaderless Oslo, Lima, Pune”, “leader Oslo followers \
+             Lima, Pune”, “leaders Oslo, Lima” or “chain Oslo, Lima, Pune”",
+        ));
+    };
+    if let Some(duplicate) = systems.next() {
+        return Err(duplicate.span.error(format!(
+            "line {} names the replicas already. A figure has one system",
+            span.line
+        )));
+    }
+    let mut symbols = SymbolTable {
+        replicas: replica_names(system, replicas)?,
+        ..SymbolTable::default()
+    };
+    for statement in statements {
+        if let Statement::Operation(operation) = &statement.value {
+            symbols.add_client(&operation.client)?;
+            match &operation.action {
+                ClientAction::Change { key, .. } => symbols.add_key(key)?,
+                ClientAction::Read(keys) => keys.iter().try_for_each(|key| symbols.add_key(key))?,
+            }
+        }
+    }
+    for statement in statements {
+        if let Statement::Start(values) = &statement.value {
+            values
+                .iter()
+                .try_for_each(|(key, _)| symbols.add_key(key))?;
+        }
+    }
+    let (count, leaders_max) = (symbols.replicas.len(), *limits::REGIONS.end());
+    if system == System::ManyLeaders && !(2..=leaders_max).contains(&count) {
+        return Err(replicas.span.error(format!(
+            "“leaders” takes 2 to {leaders_max} names, not {count}"
+        )));
+    }
+    if count == 0 {
+        return Err(replicas
+            .span
+            .error("0 replicas are not allowed: at least 1"));
+    }
+    let fails_over = |statement: &Spanned<Statement>| {
+        matches!(
+            statement.value,
+            Statement::Wait(_) | Statement::Node(_, Fault::TakeOver)
+        )
+    };
+    let settings = Settings::of(statements, system)?;
+    let gets_manager = system == System::OneLeader
+        && statements.iter().any(fails_over)
+        && !settings.has_preset()
+        && !settings.has_switch("majority")
+        && !settings.has_switch("raft");
+    let promotion = settings.field("/protocol/promotion");
+    if promotion.map_or(gets_manager, |statement| statement == "reachable")
+        || system == System::Chain
+    {
+        let count = settings.field("/protocol/managers").and_then(Json::as_u64);
+        let others =
+            (2..=count.unwrap_or(1).min(MANAGERS_MAX)).map(|number| format!("{MANAGER} {number}"));
+        symbols.managers = [MANAGER.to_owned()].into_iter().chain(others).collect();
+    }
+    let regions = regions::resolve_regions(system, &mut symbols, statements)?;
+    let (first, last) = (
+        symbols.replicas[0].clone(),
+        symbols.replicas[count - 1].clone(),
+    );
+    symbols.roles = match system {
+        System::OneLeader => vec![("leader", first)],
+        System::Chain => vec![("head", first), ("tail", last)],
+        _ => Vec::new(),
+    };
+    let mut program = Program {
+        document: skeleton(system, &symbols, gets_manager, settings.has_preset()),
+        wait_ms: settings.wait_ms(),
+        has_default_timeouts: system == System::OneLeader
+            && !settings.has_preset()
+            && settings.field("/protocol/failure_timeout_ms").is_none(),
+        cuts: Vec::new(),
+        crosses_a_cut: false,
+        source_map: vec![(String::new(), span)],
+        events: Vec::new(),
+        expected: Vec::new(),
+        system,
+        symbols,
+    };
+    let list = if system == System::ManyLeaders {
+        "/regions"
+    } else {
+        "/protocol/names"
+    };
+    program.source_map.push((list.to_owned(), replicas.span));
+    for regions::Field {
+        pointer,
+        value,
+        span,
+    } in regions
+    {
+        program.put(&pointer, value, span)?;
+    }
+    Ok((program, settings))
+}
+
+/// The names that the system line declares. A number stands for that many replicas with default names.
+fn replica_names(system: System, replicas: &IdentList) -> Result<Vec<String>, Diagnostic> {
+    let replicas_max = *limits::NODES.end() as usize;
+    let mut names = Vec::new();
+    for ident in &replicas.value {
+        let count = ident
+            .value
+            .parse::<usize>()
+            .ok()
+            .filter(|_| replicas.value.len() == 1 || system == System::OneLeader);
+        for _ in 0..count.unwrap_or(1).min(replicas_max + 1) {
+            let name = match (count, system, names.len()) {
+                (None, ..) => ident.value.clone(),
+                (_, System::OneLeader, 0) => "L".to_owned(),
+                (_, System::OneLeader, index) => format!("F{index}"),
+                (_, _, index) => char::from(b'A' + index as u8).to_string(),
+            };
+            if symbols::is_reserved(&name) {
+                return Err(ident.span.error(format!(
+                    "{} has a meaning of its own. Give the replica another name, or begin this one with a capital letter",
+                    quoted(&name)
+                )));
+            }
+            if symbols::position(&names, &name).is_some() {
+                return Err(ident.span.error(format!(
+                    "{} is there twice. Each replica needs a name of its own",
+                    quoted(&name)
+                )));
+            }
+            symbols::declare(
+                &mut names,
+                &Ident {
+                    value: name,
+                    span: ident.span,
+                },
+                replicas_max,
+                "replica",
+            )?;
+        }
+    }
+    Ok(names)
+}
+
+fn skeleton(system: System, symbols: &SymbolTable, has_manager: bool, has_preset: bool) -> Json {
+    let clients: Vec<Json> = symbols
+        .clients
+        .iter()
+        .map(|name| json!({ "name": name, "does": [] }))
+        .collect();
+    let mut document = json!({ "version": 1, "title": "A figure" });
+    let mut network = json!({ "replication_lag_ms": HOP_MS, "peer_ms": HOP_MS, "client_ms": HOP_MS, "jitter": 1 });
+    if system != System::Leaderless {
+        network["lag_split"] = json!({ "on_wire": 1 });
+    }
+    document["protocol"] = match system {
+        System::OneLeader if has_preset => {
+            json!({ "kind": "single_leader", "names": symbols.replicas })
+        }
+        System::OneLeader | System::Chain => {
+            let mut protocol = json!({ "kind": "single_leader", "names": symbols.replicas, "heartbeat_ms": 2500, "failure_timeout_ms": 5000 });
+            let switches: &[&str] = if system == System::Chain {
+                &["chain"]
+            } else {
+                &["announce_commits", "refuses_waiting_reads"]
+            };
+            switches
+                .iter()
+                .for_each(|name| protocol[name] = true.into());
+            if has_manager {
+                protocol["promotion"] = "reachable".into();
+            }
+            protocol
+        }
+        System::ManyLeaders => {
+            document["regions"] = symbols
+                .replicas
+                .iter()
+                .map(|name| json!({ "name": name }))
+                .collect();
+            network["distance_ms"] = 0.into();
+            json!({ "kind": "multi_leader" })
+        }
+        System::Leaderless if has_preset => {
+            json!({ "kind": "leaderless", "names": symbols.replicas })
+        }
+        System::Leaderless => {
+            json!({ "kind": "leaderless", "names": symbols.replicas, "coordinator": "client" })
+        }
+    };
+    document["network"] = network;
+    document["clients"] = clients.into();
+    document
+}

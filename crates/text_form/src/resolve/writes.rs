@@ -1,0 +1,206 @@
+//! Resolves references to earlier writes, such as "x = 1" or "the delete", and lowers the lines about their
+//! delivery.
+
+use replication::primitives::ids::NodeId;
+use serde_json::Value as Json;
+
+use super::{Event, Operation, Program, ReplicaList};
+use crate::diagnostic::{Diagnostic, Span};
+use crate::parse::{Fate, IdentList, Spanned, WriteKind, WriteReference, print_key, print_value};
+
+impl Program {
+    /// Lowers a line that says where a write arrives or is lost. Directly after its write, "x reaches Oslo" means
+    /// the same as "reaching Oslo", so it is merged into that operation and gives no event.
+    pub(super) fn lower_delivery(
+        &mut self,
+        which: &WriteReference,
+        fate: Fate,
+        named: Option<&IdentList>,
+        span: Span,
+    ) -> Result<Option<Event>, Diagnostic> {
+        let write = self.resolve_write(which, span)?;
+        let replicas = match named {
+            Some(named) => self.symbols.resolve_replicas(named)?,
+            None => {
+                let all = self.unnamed_replicas(write).into_iter();
+                Spanned {
+                    value: all.map(|value| Spanned { value, span }).collect(),
+                    span,
+                }
+            }
+        };
+        let is_next = write + 1 == self.events.len();
+        if let Event::Operation(Operation {
+            reaching: reaching @ None,
+            ..
+        }) = &mut self.events[write].value
+            && is_next
+            && fate == Fate::Arrives
+        {
+            *reaching = Some(replicas);
+            return Ok(None);
+        }
+        for replica in &replicas.value {
+            if let Some(earlier) = self
+                .recipient_lists(write)
+                .flat_map(|list| &list.value)
+                .find(|other| other.value == replica.value)
+            {
+                let (line, name) = (earlier.span.line, self.symbols.replica_name(replica.value));
+                return Err(replica.span.error(format!(
+                    "line {line} says already whether this write reaches {name}"
+                )));
+            }
+        }
+        Ok(Some(Event::Write {
+            write,
+            fate,
+            replicas,
+            applies_to_all: named.is_none(),
+        }))
+    }
+
+    fn resolve_write(&self, which: &WriteReference, span: Span) -> Result<usize, Diagnostic> {
+        let key = which
+            .key
+            .as_ref()
+            .map(|key| self.symbols.resolve_key(key))
+            .transpose()?;
+        let client = which
+            .client
+            .as_ref()
+            .map(|ident| self.symbols.resolve_client(ident))
+            .transpose()?;
+        let value = which
+            .value
+            .as_ref()
+            .map(|value| self.resolve_expression(value));
+        let matches_reference = |operation: &Operation| {
+            let is_kind = operation.change.as_ref().is_some_and(|(field, value)| {
+                match (which.kind, *field) {
+                    (WriteKind::Any, _)
+                    | (WriteKind::Add, "insert")
+                    | (WriteKind::Remove, "remove") => true,
+                    (WriteKind::Delete, "write") => value.is_null(),
+                    (WriteKind::Add, "add") => value.as_i64() >= Some(0),
+                    (WriteKind::Remove, "add") => value.as_i64() < Some(0),
+                    _ => false,
+                }
+            });
+            is_kind && client.is_none_or(|client| operation.op.client == client)
+        };
+        let found = self.last_matching_write(
+            self.events.len(),
+            key.as_deref(),
+            value.as_ref(),
+            &matches_reference,
+        );
+        found.ok_or_else(|| span.error("no line above this one makes this write"))
+    }
+
+    /// The last write before an event that has this key and this value. In "x = 1", the value may also be what a write
+    /// adds or removes.
+    pub fn last_write_before(
+        &self,
+        event: usize,
+        key: Option<&str>,
+        value: Option<&Json>,
+    ) -> Option<usize> {
+        self.last_matching_write(event, key, value, &|_| true)
+    }
+
+    fn last_matching_write(
+        &self,
+        event: usize,
+        key: Option<&str>,
+        value: Option<&Json>,
+        matches_reference: &dyn Fn(&Operation) -> bool,
+    ) -> Option<usize> {
+        let last = |matches_change: &dyn Fn(&str, &Json) -> bool| {
+            (0..event).rfind(|event| {
+                self.operation(*event).is_some_and(|operation| {
+                    operation
+                        .change
+                        .as_ref()
+                        .is_some_and(|(field, value)| matches_change(field, value))
+                        && key.is_none_or(|key| operation.keys[0] == key)
+                        && matches_reference(operation)
+                })
+            })
+        };
+        let lower = |value: &Json| value.to_string().to_lowercase();
+        last(&|field, written| value.is_none_or(|value| field == "write" && value == written))
+            .or_else(|| {
+                last(&|_, written| value.is_some_and(|value| lower(value) == lower(written)))
+            })
+    }
+
+    /// Decides an ambiguous value: "x-1" is a formula if the key x holds numbers, and otherwise a string.
+    pub(super) fn resolve_expression(&self, value: &Json) -> Json {
+        let Some(text) = value.get("text") else {
+            return value.clone();
+        };
+        let key = value["saw"]
+            .as_str()
+            .and_then(|key| super::symbols::position(&self.symbols.keys, key));
+        let is_numeric = key.is_some_and(|key| {
+            let key = &self.symbols.keys[key];
+            let changes = (0..self.events.len()).filter_map(|event| self.operation(event));
+            let mut changes = changes
+                .filter(|operation| operation.keys[0] == *key)
+                .filter_map(|operation| operation.change.as_ref());
+            self.document["start"][key].is_number()
+                || changes.any(|(_, operand)| operand.is_number() || operand.is_object())
+        });
+        // A hyphen is common in strings, but a plus or times sign after the name of a key always means a formula.
+        let has_operator = key.is_some()
+            && text
+                .as_str()
+                .is_some_and(|text| text.contains(['+', '*', '×']));
+        let mut formula = value.clone();
+        formula.as_object_mut().map(|fields| fields.remove("text"));
+        if is_numeric || has_operator {
+            formula
+        } else {
+            text.clone()
+        }
+    }
+
+    /// Prints a reference to a write, such as "x = 1", for a new line before `event`. Returns `None` if that
+    /// reference would resolve to another write.
+    pub fn print_write_reference(&self, write: usize, event: usize) -> Option<String> {
+        let operation = self.operation(write)?;
+        let (key, (_, value)) = (&operation.keys[0], operation.change.as_ref()?);
+        let is_unambiguous = self.last_write_before(event, Some(key), Some(value)) == Some(write);
+        is_unambiguous.then(|| format!("{} = {}", print_key(key), print_value(value)))
+    }
+
+    /// The replicas for which no line says whether a write reaches them.
+    pub fn unnamed_replicas(&self, write: usize) -> Vec<NodeId> {
+        let is_unnamed = |replica: &NodeId| {
+            self.recipient_lists(write)
+                .flat_map(|list| &list.value)
+                .all(|named| named.value != *replica)
+        };
+        (0..self.symbols.replicas.len() as u8)
+            .map(NodeId)
+            .filter(is_unnamed)
+            .collect()
+    }
+
+    /// All lists of replicas that say where a write goes.
+    fn recipient_lists(&self, write: usize) -> impl Iterator<Item = &ReplicaList> {
+        self.events
+            .iter()
+            .enumerate()
+            .filter_map(move |(index, event)| match &event.value {
+                Event::Operation(operation) if index == write => operation.reaching.as_ref(),
+                Event::Write {
+                    write: of,
+                    replicas,
+                    ..
+                } if *of == write => Some(replicas),
+                _ => None,
+            })
+    }
+}

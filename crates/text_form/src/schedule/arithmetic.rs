@@ -1,0 +1,76 @@
+//! Finds formulas and increments that overflow, or that compute with something other than a number.
+
+use replication::primitives::ids::{OpId, Value};
+use replication::trace::Kind;
+
+use super::verify::Verifier;
+use crate::diagnostic::Diagnostic;
+use crate::parse::print_value;
+
+impl Verifier<'_> {
+    /// The first event whose result overflows. The simulator saturates, which is never what the author means.
+    pub fn overflow(&self) -> Option<usize> {
+        let keys = &self.program.symbols.keys;
+        let mut totals = Vec::from_iter(
+            keys.iter()
+                .map(|key| self.program.document["start"][key].as_i64().unwrap_or(0)),
+        );
+        for event in 0..self.program.events.len() {
+            let Some((key, (field, value))) = self
+                .program
+                .operation(event)
+                .and_then(|write| Some((&write.keys[0], write.change.as_ref()?)))
+            else {
+                continue;
+            };
+            let total = &mut totals[keys.iter().position(|known| known == key)?];
+            let number = value.as_i64().unwrap_or(0);
+            let result = match self.operand(event) {
+                Some(Value::Number(seen)) => {
+                    let product = seen.checked_mul(value["times"].as_i64().unwrap_or(1));
+                    product.and_then(|product| {
+                        product.checked_add(value["plus"].as_i64().unwrap_or(0))
+                    })
+                }
+                _ if *field == "add" => total.checked_add(number),
+                _ => Some(number),
+            };
+            match result {
+                Some(result) => *total = result,
+                None => return Some(event),
+            }
+        }
+        None
+    }
+
+    /// A warning if this event computes with a string or a set.
+    pub fn non_numeric_operand(&self, event: usize) -> Option<Diagnostic> {
+        let seen = self
+            .operand(event)
+            .filter(|seen| matches!(seen, Value::Text(_) | Value::Set(_)))?;
+        let seen = print_value(&self.to_json(seen));
+        Some(self.program.events[event].span.error(format!(
+            "this computes with {seen}, which is not a whole number, and so counts as 0"
+        )))
+    }
+
+    /// What the client has last read of the key in its formula, if this event has one.
+    fn operand(&self, event: usize) -> Option<Value> {
+        let OpId { client, number } = self.program.operation(event)?.op;
+        let step =
+            &self.program.document["clients"][usize::from(client.0)]["does"][number as usize];
+        let source = self.key_id(step["write"].as_object()?.values().next()?["saw"].as_str()?);
+        self.trace
+            .records
+            .iter()
+            .rev()
+            .find_map(|record| match record.kind {
+                Kind::Saw { op, key, held, .. }
+                    if op.client == client && op.number < number && key == source =>
+                {
+                    Some(held.value)
+                }
+                _ => None,
+            })
+    }
+}

@@ -1,0 +1,625 @@
+//! Phase 3: gives each event a time, and then verifies the text's assertions against the run.
+//!
+//! A text gives only the order of events. How long one takes depends on the protocol: a write may need one round
+//! trip or an election. So the scheduler runs the simulator instead of computing times. For each event in turn, it
+//!
+//! 1. starts the event shortly after the previous one has ended,
+//! 2. simulates the scenario so far, from time 0,
+//! 3. looks for messages that the text delays or loses, pins their delivery, and simulates again until there are no
+//!    new ones, and
+//! 4. ends the event when the run falls quiet.
+//!
+//! A message that a later line delivers stays in flight until that line has a time. The result is an ordinary
+//! scenario, which plays without this crate. Since the work is quadratic in the number of events, [`WORK_MAX`]
+//! limits it.
+//!
+//! [`mod@verify`] then compares the final run with each assertion (`gets`, `has`, `reaches`, `takes over`, `expect`),
+//! and [`explain`] finds the cause of a failure in the trace.
+
+mod arithmetic;
+mod explain;
+mod timeout;
+mod timers;
+mod trace_index;
+mod values;
+mod verify;
+mod warnings;
+
+use std::sync::Arc;
+
+use replication::primitives::ids::ClientId;
+use replication::primitives::time::SimTime;
+use replication::promise::PromiseId;
+use replication::run::{self, Run};
+use replication::trace::{Kind, MessageKind, Record};
+use serde_json::{Value as Json, json};
+
+use crate::diagnostic::Diagnostic;
+use crate::parse::{Fate, Reply, System};
+use crate::resolve::{Event, MessageId, Operation, Program, ReplicaList, UNSCHEDULED_MS};
+pub(crate) use timeout::{longer_timeouts, with_timeout_as_cause};
+pub(crate) use trace_index::{SentMessage, TraceIndex};
+pub(crate) use verify::{FailedAssertion, check_overflow, verify};
+pub(crate) use warnings::run_warnings;
+
+/// The pause between two lines, in ms.
+const PAUSE_MS: u64 = 20;
+/// An event has ended when nothing is recorded or in flight for this long.
+const QUIET_MS: u64 = 10;
+/// The longest that a line takes, unless it waits.
+const LINE_MS: u64 = 2_000;
+/// How long the run goes on after its last event.
+const AFTER_MS: u64 = 40;
+/// The most trace records that all trial runs of a text may produce together.
+const WORK_MAX: usize = 2_000_000;
+/// The most trace records that one trial run may produce.
+const RECORDS_MAX: u64 = 50_000;
+
+/// The times of a program's events, and the run that they lead to.
+pub(crate) struct Schedule {
+    /// The final run, played to its end.
+    pub run: Box<dyn Run>,
+    /// When each event starts. One more entry at the end is the moment at which the remaining messages are released.
+    pub starts: Vec<SimTime>,
+    /// When each event ends.
+    pub ends: Vec<SimTime>,
+}
+
+/// When a message arrives.
+#[derive(Clone, Copy, PartialEq)]
+enum Arrival {
+    /// At the start of this event. The index after the last event means the end of the text.
+    With(usize),
+    Never,
+}
+
+struct Scheduler<'a> {
+    program: &'a Program,
+    document: Json,
+    /// The start times, in ms, of the events that are scheduled so far.
+    starts: Vec<u64>,
+    /// The messages whose delivery the text fixes. They become the scenario's `deliveries`.
+    held: Vec<(MessageId, Arrival)>,
+    /// The records that all trial runs have made.
+    work: &'a mut usize,
+    /// Whether replicas vote as in Raft.
+    is_raft: bool,
+    /// Whether a line lasts until it has taken effect, even if nothing happens for a while.
+    awaits_timers: bool,
+}
+
+/// Schedules all events of a program, and runs it to its end.
+pub(crate) fn schedule(program: &Program) -> Result<Schedule, Diagnostic> {
+    schedule_counting_work(program, &mut 0)
+}
+
+/// Like [`schedule()`], but adds to `work`, so that several programs can share one limit.
+pub(crate) fn schedule_counting_work(
+    program: &Program,
+    work: &mut usize,
+) -> Result<Schedule, Diagnostic> {
+    // A saved text must keep its run, so events wait for timers only if that makes more of the text true.
+    let without_timers = schedule_pass(program, work, false)?;
+    if !timers::may_matter(program, without_timers.run.scenario()) {
+        return Ok(without_timers);
+    }
+    let first_failure = |schedule: &Schedule| {
+        let FailedAssertion { event, error } = verify(program, schedule).err()?;
+        Some((event == program.events.len(), error.line))
+    };
+    let Some(failure) = first_failure(&without_timers) else {
+        return Ok(without_timers);
+    };
+    let with_timers = schedule_pass(program, work, true).ok();
+    Ok(with_timers
+        .filter(|with_timers| first_failure(with_timers).is_none_or(|later| later > failure))
+        .unwrap_or(without_timers))
+}
+
+fn schedule_pass(
+    program: &Program,
+    work: &mut usize,
+    awaits_timers: bool,
+) -> Result<Schedule, Diagnostic> {
+    let mut scheduler = Scheduler {
+        program,
+        document: program.document.clone(),
+        starts: Vec::new(),
+        held: Vec::new(),
+        work,
+        is_raft: false,
+        awaits_timers,
+    };
+    for (index, event) in program.events.iter().enumerate() {
+        if let Event::Message { which, fate, .. } = &event.value {
+            scheduler
+                .held
+                .push((which.clone(), arrival_for(*fate, index)));
+        }
+    }
+    let mut run = scheduler.open_run(UNSCHEDULED_MS - 1)?;
+    scheduler.is_raft = run.scenario().first_options().raft_election;
+    let (mut now_ms, mut ends) = (0, Vec::new());
+    for (index, event) in program.events.iter().enumerate() {
+        now_ms = match &event.value {
+            // These change nothing in the run.
+            Event::Has { .. }
+            | Event::Write {
+                fate: Fate::Lost | Fate::Never,
+                ..
+            }
+            | Event::Message {
+                fate: Fate::Lost, ..
+            } => {
+                scheduler.starts.push(now_ms);
+                now_ms
+            }
+            _ => {
+                let start_ms = scheduler.start_event(&event.value, now_ms, run.as_mut());
+                let mut event_end_ms;
+                (run, event_end_ms) = match event.value {
+                    Event::Wait(ms) => {
+                        scheduler.simulate(start_ms + ms.unwrap_or(0), ms.is_none())?
+                    }
+                    _ => scheduler.simulate(start_ms, false)?,
+                };
+                if let Some(retry_ms) = scheduler.retry_election(index, event_end_ms, run.as_ref())
+                {
+                    (run, event_end_ms) = scheduler.simulate(retry_ms, false)?;
+                }
+                if scheduler.redirect_to_new_leader(index, run.as_ref()) {
+                    (run, event_end_ms) = scheduler.simulate(start_ms, false)?;
+                }
+                if let Some(hint_ms) = scheduler
+                    .awaited_hint_ms(index, run.as_ref())
+                    .filter(|ms| *ms > event_end_ms)
+                {
+                    (run, event_end_ms) = scheduler.simulate(hint_ms, false)?;
+                }
+                if let Some(effect_ms) = scheduler
+                    .awaited_effect_ms(index)?
+                    .filter(|ms| *ms > event_end_ms)
+                {
+                    (run, event_end_ms) = scheduler.simulate(effect_ms, false)?;
+                }
+                event_end_ms
+            }
+        };
+        ends.push(at_ms(now_ms));
+    }
+    let end_ms = scheduler.finish(now_ms + PAUSE_MS)?;
+    let mut run = scheduler.open_run(end_ms)?;
+    run.seek(SimTime(u64::MAX));
+    Ok(Schedule {
+        run,
+        starts: scheduler.starts.into_iter().map(at_ms).collect(),
+        ends,
+    })
+}
+
+fn arrival_for(fate: Fate, event: usize) -> Arrival {
+    if fate == Fate::Arrives {
+        Arrival::With(event)
+    } else {
+        Arrival::Never
+    }
+}
+
+fn at_ms(ms: u64) -> SimTime {
+    SimTime(ms * 1000)
+}
+
+impl Scheduler<'_> {
+    /// Schedules the next event and returns its start time. `run` contains all earlier events.
+    fn start_event(&mut self, event: &Event, now_ms: u64, run: &mut dyn Run) -> u64 {
+        let mut start_ms = now_ms + PAUSE_MS;
+        match event {
+            Event::Operation(operation) => {
+                let op = operation.op;
+                // A client does one thing at a time, so its last operation may have to time out first.
+                let timeout_us = run.settings().client_timeout_us;
+                let free_ms = last_end_ms(run, at_ms(start_ms).after_us(timeout_us), |client| {
+                    client == op.client
+                });
+                // With "after hearing from", the step's wait counts from the end of the other client's operation.
+                let from_ms = operation.predecessor.map_or(free_ms, |predecessor| {
+                    last_end_ms(run, at_ms(start_ms).after_us(timeout_us), |client| {
+                        client == predecessor
+                    })
+                });
+                start_ms = start_ms.max(free_ms.max(from_ms) + PAUSE_MS);
+                self.document["clients"][usize::from(op.client.0)]["does"][op.number as usize]["wait_ms"] =
+                    (start_ms - from_ms).into();
+            }
+            Event::Scripted(entry) => {
+                let script = &mut self.document["script"];
+                if script[entry].get("say").is_some() {
+                    start_ms = now_ms + 1;
+                }
+                script[entry]["at_ms"] = start_ms.into();
+                if let Some(node) = script[entry]["crash"].as_str().map(str::to_owned) {
+                    self.drop_unsent(&node, start_ms, run);
+                }
+            }
+            _ => {}
+        }
+        self.starts.push(start_ms);
+        start_ms
+    }
+
+    /// In Raft, a replica that was away first campaigns for a stale epoch, and only learns the current one from the
+    /// replies. If this event is such a failed election, schedules a second one and returns its time.
+    fn retry_election(&mut self, event: usize, event_end_ms: u64, run: &dyn Run) -> Option<u64> {
+        let entry = self.raft_takeover(event)?;
+        let until = if self.awaits_timers {
+            run.now()
+        } else {
+            at_ms(event_end_ms)
+        };
+        let during = at_ms(self.starts[event])..=until;
+        if TraceIndex::of(self.program, run).has_new_leader(during) {
+            return None;
+        }
+        let (mut retry, retry_ms) = (
+            self.document["script"][entry].clone(),
+            event_end_ms + PAUSE_MS,
+        );
+        retry["at_ms"] = retry_ms.into();
+        self.document["script"].as_array_mut()?.push(retry);
+        Some(retry_ms)
+    }
+
+    /// A client that has not heard of a failover sends its request to the old leader. If that does not take it, and the
+    /// line says that there is an answer, the request goes to the new leader instead. Returns whether it does.
+    fn redirect_to_new_leader(&mut self, event: usize, run: &dyn Run) -> bool {
+        let is_answered = |operation: &&Operation| {
+            operation
+                .gets
+                .as_ref()
+                .is_some_and(|expected| matches!(expected.value, Reply::Done | Reply::Values(_)))
+        };
+        let operation = self
+            .program
+            .operation(event)
+            .filter(|operation| is_answered(operation) && !operation.is_routed);
+        let missed = operation.and_then(|operation| {
+            Some((
+                operation.op,
+                TraceIndex::of(self.program, run).missed_leader(operation.op)?,
+            ))
+        });
+        let Some((op, leader)) = missed else {
+            return false;
+        };
+        self.document["clients"][usize::from(op.client.0)]["does"][op.number as usize]["via"] =
+            self.program.symbols.replica_name(leader).into();
+        true
+    }
+
+    /// A coordinator sends a hint to a fallback replica only after a timeout. Returns the time of the last hint that
+    /// this event needs.
+    fn awaited_hint_ms(&self, event: usize, run: &dyn Run) -> Option<u64> {
+        let (write, replicas) = match &self.program.events[event].value {
+            _ if self.program.system != System::Leaderless => return None,
+            Event::Operation(operation) => (event, operation.reaching.as_ref()?),
+            Event::Write {
+                write, replicas, ..
+            } => (*write, replicas),
+            _ => return None,
+        };
+        let trace = TraceIndex::of(self.program, run);
+        let first_messages = replicas
+            .value
+            .iter()
+            .filter_map(|replica| trace.messages_carrying(write, replica.value).next());
+        first_messages
+            .filter(|message| message.id.kind == MessageKind::Hint)
+            .map(|message| message.at.0 / 1000)
+            .max()
+    }
+
+    /// The entry of the script, if this event is `takes over` with Raft's election.
+    fn raft_takeover(&self, event: usize) -> Option<usize> {
+        let Event::Scripted(entry) = self.program.events.get(event)?.value else {
+            return None;
+        };
+        let is_takeover = self.document["script"][entry].get("promote").is_some();
+        (is_takeover && self.is_raft).then_some(entry)
+    }
+
+    /// In Raft, the first entry of a new leader decides later elections. So if the line after `takes over` says which replicas
+    /// a write reaches, that entry is lost on its way to the others.
+    fn loses_first_append(&self, message: &SentMessage) -> bool {
+        let started_count = self.starts.partition_point(|ms| at_ms(*ms) <= message.at);
+        let takeover = (0..started_count)
+            .rev()
+            .find_map(|event| Some((event, self.raft_takeover(event)?)));
+        let Some((event, entry)) = takeover else {
+            return false;
+        };
+        let replicas = match self.program.events.get(event + 1).map(|next| &next.value) {
+            Some(Event::Operation(operation)) => operation.reaching.as_ref(),
+            Some(Event::Write {
+                fate: Fate::Arrives,
+                replicas,
+                ..
+            }) => Some(replicas),
+            _ => None,
+        };
+        let MessageId { kind, from, to, .. } = &message.id;
+        let is_named = |replicas: &ReplicaList| {
+            replicas
+                .value
+                .iter()
+                .any(|replica| self.program.symbols.replica_name(replica.value) == to)
+        };
+        started_count <= event + 2
+            && *kind == MessageKind::Append
+            && self.document["script"][entry]["promote"] == **from
+            && replicas.is_some_and(|replicas| !is_named(replicas))
+    }
+
+    /// Drops the messages of a crashing node that are still held back, unless a later line delivers one on that
+    /// link.
+    fn drop_unsent(&mut self, node: &str, ms: u64, run: &dyn Run) {
+        let (trace, last) = (TraceIndex::of(self.program, run), self.program.events.len());
+        let is_awaited = |to: &str| {
+            let is_later = |arrival: Arrival| matches!(arrival, Arrival::With(event) if (self.starts.len()..last).contains(&event));
+            self.held
+                .iter()
+                .any(|(id, arrival)| id.from == node && id.to == to && is_later(*arrival))
+        };
+        let is_dropped = |message: &SentMessage| {
+            trace
+                .delivery_record(message.seq)
+                .is_some_and(|record| record.kind == Kind::Dropped)
+        };
+        let waiting = trace
+            .messages
+            .iter()
+            .filter(|message| message.is_held() && message.at < at_ms(ms) && !is_dropped(message));
+        let unsent = waiting
+            .map(|message| &message.id)
+            .filter(|id| id.from == node && !is_awaited(&id.to));
+        let drops = unsent.map(|id| json!({ "at_ms": ms, "drop": { "from": id.from, "to": id.to, "message": id.kind.name() } }));
+        let drops: Vec<Json> = drops.collect();
+        if let Some(script) = self.document["script"].as_array_mut() {
+            script.extend(drops);
+        }
+    }
+
+    /// Releases all messages that are still held back, and returns the time at which the run can end.
+    fn finish(&mut self, now_ms: u64) -> Result<u64, Diagnostic> {
+        self.starts.push(now_ms);
+        let (mut run, event_end_ms) = self.simulate(now_ms, false)?;
+        let timeout_us = run.settings().client_timeout_us;
+        let answered_ms = last_end_ms(run.as_mut(), at_ms(now_ms).after_us(timeout_us), |_| true);
+        let mut end_ms = event_end_ms.max(answered_ms);
+        // Only replicas at rest show whether they converge.
+        if self
+            .program
+            .expected
+            .iter()
+            .flat_map(|line| &line.value)
+            .any(|verdict| verdict.value.promise == PromiseId::Convergence)
+        {
+            run.seek(at_ms(end_ms + self.program.wait_ms));
+            let rest_records = run
+                .records()
+                .iter()
+                .filter(|record| matches!(record.kind, Kind::Rested { .. }));
+            end_ms = rest_records
+                .map(|record| record.at.0.div_ceil(1000))
+                .fold(end_ms, u64::max);
+        }
+        Ok(end_ms + AFTER_MS)
+    }
+
+    /// Simulates the events so far, and returns the run and the end time of the last one. Holding a message back
+    /// changes everything after it, so the simulation restarts whenever it finds another one to hold.
+    fn simulate(
+        &mut self,
+        start_ms: u64,
+        is_wait: bool,
+    ) -> Result<(Box<dyn Run>, u64), Diagnostic> {
+        let until_ms = start_ms
+            + if is_wait {
+                self.program.wait_ms
+            } else {
+                LINE_MS
+            };
+        loop {
+            let mut run = self.open_run(UNSCHEDULED_MS - 1)?;
+            run.seek(at_ms(until_ms));
+            *self.work += run.records().len();
+            if *self.work > WORK_MAX
+                || run.records().len() as u64 >= RECORDS_MAX
+                || until_ms >= UNSCHEDULED_MS / 2
+            {
+                let event =
+                    &self.program.events[self.starts.len().min(self.program.events.len()) - 1];
+                return Err(event
+                    .span
+                    .error("the run gets too long here. Use fewer events, or shorter waits"));
+            }
+            let trace = TraceIndex::of(self.program, run.as_ref());
+            let changed_ms = if is_wait && run.scenario().options(at_ms(start_ms)).not_applying != 0
+            {
+                // The lag of such a follower grows for as long as the wait lasts.
+                until_ms
+            } else if is_wait {
+                last_change_ms(run.records())
+            } else {
+                0
+            };
+            let event_end_ms = quiet_ms(run.records(), changed_ms.max(start_ms));
+            // What is sent later may not be sent at all, once the next line has its time.
+            let is_new = |message: &&SentMessage| {
+                message.at <= at_ms(event_end_ms)
+                    && self.held.iter().all(|(id, _)| *id != message.id)
+            };
+            let mut new =
+                trace.messages.iter().filter(is_new).filter_map(|message| {
+                    Some((message, self.prescribed_arrival(message, &trace)?))
+                });
+            let Some(first) = new.next() else {
+                return Ok((run, event_end_ms));
+            };
+            // Messages that leave at the same moment don't depend on one another.
+            let simultaneous = [first]
+                .into_iter()
+                .chain(new.take_while(|(message, _)| message.at == first.0.at));
+            let simultaneous: Vec<_> = simultaneous
+                .map(|(message, arrival)| (message.id.clone(), arrival))
+                .collect();
+            self.held.extend(simultaneous);
+        }
+    }
+
+    /// The delivery that the text prescribes for a message, or `None` if the message may arrive normally.
+    fn prescribed_arrival(&self, message: &SentMessage, trace: &TraceIndex<'_>) -> Option<Arrival> {
+        let Some((write, replica)) = message.replicated_write else {
+            return self.loses_first_append(message).then_some(Arrival::Never);
+        };
+        // A hint is held back only by a line that names its receiver.
+        let is_hint = message.id.kind == MessageKind::Hint;
+        let mut events = self.program.events.iter().enumerate();
+        let explicit = events.find_map(|(index, event)| match &event.value {
+            Event::Write {
+                write: other,
+                fate,
+                replicas,
+                applies_to_all,
+            } if *other == write
+                && !(is_hint && *applies_to_all)
+                && replicas.value.iter().any(|named| named.value == replica) =>
+            {
+                Some(arrival_for(*fate, index))
+            }
+            _ => None,
+        });
+        let arrival = explicit.or_else(|| {
+            let reaching = self.program.operation(write)?.reaching.as_ref()?;
+            // A new leader brings all replicas up to date.
+            let waits = !is_hint
+                && reaching.value.iter().all(|named| named.value != replica)
+                && !trace.has_new_leader(at_ms(self.starts[write])..=message.at);
+            waits.then_some(Arrival::With(self.program.events.len()))
+        })?;
+        let applies = match arrival {
+            Arrival::With(event) => self
+                .starts
+                .get(event)
+                .is_none_or(|ms| message.at < at_ms(*ms)),
+            Arrival::Never => trace
+                .messages_carrying(write, replica)
+                .next()
+                .is_some_and(|first| first.id == message.id),
+        };
+        applies.then_some(arrival)
+    }
+
+    /// Opens a run of the scenario as it is scheduled so far.
+    fn open_run(&self, end_ms: u64) -> Result<Box<dyn Run>, Diagnostic> {
+        let mut document = self.document.clone();
+        if !self.held.is_empty() {
+            document["deliveries"] = self
+                .held
+                .iter()
+                .map(|(message, arrival)| self.delivery(message, *arrival))
+                .collect();
+        }
+        if matches!(document["limits"], Json::Null | Json::Object(_)) {
+            let (limits, is_trial) = (&mut document["limits"], end_ms == UNSCHEDULED_MS - 1);
+            limits["time_ms"] = limits["time_ms"].as_u64().unwrap_or(0).max(end_ms).into();
+            if is_trial {
+                limits["records"] = RECORDS_MAX.into();
+            }
+        }
+        let scenario = self.program.scenario(document)?;
+        let seed = scenario.seed;
+        Ok(run::open(Arc::new(scenario), seed))
+    }
+
+    fn delivery(&self, message: &MessageId, arrival: Arrival) -> Json {
+        let mut entry = json!({ "message": message.kind.name(), "from": message.from, "to": message.to, "number": message.number });
+        match arrival {
+            Arrival::With(event) => {
+                entry["at_ms"] = self
+                    .starts
+                    .get(event)
+                    .copied()
+                    .unwrap_or(UNSCHEDULED_MS)
+                    .into()
+            }
+            Arrival::Never => entry["lost"] = true.into(),
+        }
+        entry
+    }
+}
+
+/// When the last operation of the selected clients ends, or 0. The run advances to `latest` only if one is still
+/// busy.
+fn last_end_ms(run: &mut dyn Run, latest: SimTime, is_selected: impl Fn(ClientId) -> bool) -> u64 {
+    if run
+        .clients()
+        .iter()
+        .any(|client| is_selected(client.id) && client.busy.is_some())
+    {
+        run.seek(latest.max(run.now()));
+    }
+    let mut records = run.records().iter();
+    let last = records
+        .rfind(|record| matches!(record.kind, Kind::Ended { op, .. } if is_selected(op.client)));
+    last.map_or(0, |record| record.at.0 / 1000)
+}
+
+/// The first moment from `from_ms` on after which nothing happens for a while.
+fn quiet_ms(records: &[Record], from_ms: u64) -> u64 {
+    let mut until = at_ms(from_ms);
+    for record in records
+        .iter()
+        .skip_while(|record| record.at < at_ms(from_ms))
+    {
+        if record.at > until.after_us(QUIET_MS * 1000) {
+            break;
+        }
+        let busy_until = match record.kind {
+            Kind::Sent {
+                arrives: Some(at), ..
+            } if at < at_ms(UNSCHEDULED_MS) => at,
+            Kind::Sent {
+                arrives: None,
+                flight_us,
+                ..
+            } => record.at.after_us(flight_us / 2),
+            _ => record.at,
+        };
+        until = until.max(busy_until);
+    }
+    until.0.div_ceil(1000).min(from_ms + LINE_MS)
+}
+
+/// When a replica, a role or an operation last changed.
+fn last_change_ms(records: &[Record]) -> u64 {
+    let is_change = |record: &&Record| {
+        matches!(
+            record.kind,
+            Kind::Ended { .. }
+                | Kind::Applied { .. }
+                | Kind::Stored { .. }
+                | Kind::Promoted { .. }
+                | Kind::TombstoneGone { .. }
+                | Kind::HintGone { .. }
+                | Kind::LeaseLost { .. }
+                | Kind::SteppedDown { .. }
+                | Kind::Standby { .. }
+                | Kind::InSync { .. }
+                | Kind::FellBack { .. }
+        )
+    };
+    records
+        .iter()
+        .rfind(is_change)
+        .map_or(0, |record| record.at.0 / 1000)
+}

@@ -1,0 +1,80 @@
+//! Lines that take effect only when a timer goes off. MongoDB's winner of an election first waits for newer logs, and
+//! Galera holds a write until a crashed member is expelled. Nothing is recorded meanwhile, so such a line seems to be over.
+
+use replication::primitives::time::SimTime;
+use replication::scenario::Scenario;
+use replication::trace::{Kind, Outcome};
+
+use super::{LINE_MS, Scheduler, TraceIndex, at_ms};
+use crate::diagnostic::Diagnostic;
+use crate::parse::{Fate, Reply};
+use crate::resolve::{Event, Program, ReplicaList, UNSCHEDULED_MS};
+
+/// Whether the scenario can have such timers. The default settings of the text form have none.
+pub(super) fn may_matter(program: &Program, scenario: &Scenario) -> bool {
+    let options = scenario.first_options();
+    program.document.get("preset").is_some()
+        || options.catches_up
+        || options.no_head_start
+        || options.switchover_us > 0
+}
+
+impl Scheduler<'_> {
+    /// When the latest event takes effect if no other one follows. `None` if it does not within the time of a `wait`.
+    pub(super) fn awaited_effect_ms(&mut self, event: usize) -> Result<Option<u64>, Diagnostic> {
+        if !self.awaits_timers {
+            return Ok(None);
+        }
+        let mut run = self.open_run(UNSCHEDULED_MS - 1)?;
+        // Most effects come soon, and a long wait has many heartbeats.
+        let effect = [LINE_MS, self.program.wait_ms].into_iter().find_map(|ms| {
+            run.seek(at_ms(self.starts[event] + ms));
+            self.effect(event, &TraceIndex::of(self.program, run.as_ref()))
+        });
+        *self.work += run.records().len();
+        Ok(effect.map(|at| at.0 / 1000))
+    }
+
+    /// When an event has done what its line says. `None` if it has not yet.
+    fn effect(&self, event: usize, trace: &TraceIndex<'_>) -> Option<SimTime> {
+        let start = at_ms(self.starts[event]);
+        let has_reached = |write: usize, replicas: &ReplicaList| {
+            let mut replicas = replicas.value.iter();
+            replicas.try_fold(start, |last, replica| {
+                Some(last.max(trace.reached_at(write, replica.value)?))
+            })
+        };
+        match &self.program.events[event].value {
+            Event::Scripted(entry) => {
+                let Some(name) = self.document["script"][entry]["promote"].as_str() else {
+                    return Some(start);
+                };
+                let mut later = trace.records.iter().filter(|record| record.at >= start);
+                later.find_map(|record| match record.kind {
+                    Kind::Promoted { node, .. }
+                        if self.program.symbols.replica_name(node) == name =>
+                    {
+                        Some(record.at)
+                    }
+                    _ => None,
+                })
+            }
+            Event::Write {
+                write,
+                fate: Fate::Arrives,
+                replicas,
+                ..
+            } => has_reached(*write, replicas),
+            Event::Operation(operation) => match (&operation.reaching, &operation.gets) {
+                (Some(replicas), _) => has_reached(event, replicas)
+                    .map(|at| at.max(trace.first_sent_at(event).unwrap_or(start))),
+                (None, Some(expected)) if expected.value == Reply::NoAnswer => Some(start),
+                (None, _) => match trace.end_of(operation.op)? {
+                    (Outcome::Unknown, _) => trace.first_sent_at(event).or(Some(start)),
+                    (_, ended) => Some(ended.at),
+                },
+            },
+            _ => Some(start),
+        }
+    }
+}

@@ -1,0 +1,82 @@
+//! Compares the values of a run with those that an assertion expects.
+
+use replication::primitives::ids::{Held, KeyId, Value};
+use serde_json::Value as Json;
+
+use super::verify::Verifier;
+
+impl Verifier<'_> {
+    pub fn key_id(&self, name: &str) -> KeyId {
+        let keys = &self.schedule.run.scenario().names.keys;
+        KeyId(keys.iter().position(|key| key == name).unwrap_or(0) as u8)
+    }
+
+    pub fn to_json(&self, value: Value) -> Json {
+        let names = &self.schedule.run.scenario().names;
+        match value {
+            Value::Absent => Json::Null,
+            Value::Number(number) => number.into(),
+            Value::Text(_) => names.value(value).into(),
+            Value::Set(items) => items
+                .iter()
+                .map(|item| names.items[usize::from(item.0)].as_str())
+                .collect(),
+        }
+    }
+
+    pub fn siblings_to_json(&self, held: &[Held]) -> Vec<Json> {
+        held.iter().map(|held| self.to_json(held.value)).collect()
+    }
+
+    /// Whether a replica's siblings are the expected values, in any order.
+    pub fn siblings_match(&self, held: &[Held], expected: &[Json]) -> bool {
+        // If the only value is a set, its items may be listed without braces.
+        if let [
+            Held {
+                value: value @ Value::Set(_),
+                ..
+            },
+        ] = held
+            && !expected.is_empty()
+            && expected.iter().all(Json::is_string)
+        {
+            return self.value_matches(*value, &expected.into());
+        }
+        held.iter().all(|held| {
+            expected
+                .iter()
+                .any(|expected| self.value_matches(held.value, expected))
+        }) && expected.iter().all(|expected| {
+            held.iter()
+                .any(|held| self.value_matches(held.value, expected))
+        })
+    }
+
+    /// Whether a value is the expected one. The order of a set's items is ignored, and so is letter case unless the
+    /// scenario has the expected spelling too.
+    pub fn value_matches(&self, value: Value, expected: &Json) -> bool {
+        let names = &self.schedule.run.scenario().names;
+        let is_text = |actual: &Json, expected: &Json| match (actual.as_str(), expected.as_str()) {
+            (Some(actual), Some(expected))
+                if !names
+                    .texts
+                    .iter()
+                    .chain(&names.items)
+                    .any(|known| known == expected) =>
+            {
+                actual.to_lowercase() == expected.to_lowercase()
+            }
+            _ => actual == expected,
+        };
+        match (self.to_json(value), expected) {
+            (Json::Array(actual), Json::Array(expected)) => {
+                actual.len() == expected.len()
+                    && actual
+                        .iter()
+                        .all(|actual| expected.iter().any(|expected| is_text(actual, expected)))
+            }
+            (Json::Null, Json::Array(none)) => none.is_empty(),
+            (actual, expected) => is_text(&actual, expected),
+        }
+    }
+}

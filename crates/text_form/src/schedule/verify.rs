@@ -1,0 +1,569 @@
+//! Verifies the text's assertions against the run. An error says what happens instead, and why.
+
+use std::sync::Arc;
+
+use replication::primitives::ids::{Change, Held, NodeId};
+use replication::primitives::time::SimTime;
+use replication::promise::State;
+use replication::run;
+use replication::scenario::{Conflicts, Versions};
+use replication::trace::{Action, DetailKind, Kind, Outcome};
+use serde_json::Value as Json;
+
+use super::explain::because;
+use super::{Schedule, SentMessage, TraceIndex};
+use crate::diagnostic::{Diagnostic, Span};
+use crate::parse::{Fate, Reply, Spanned, System, Verdict, keywords, print_values};
+use crate::resolve::{Event, MessageId, Operation, Program};
+
+/// Answers questions about a finished run. Its methods are spread over the modules beside this one.
+pub(super) struct Verifier<'a> {
+    pub program: &'a Program,
+    pub schedule: &'a Schedule,
+    pub trace: TraceIndex<'a>,
+}
+
+/// A value that a read has returned, and the replica and the time at which it was read.
+struct Observation {
+    from: NodeId,
+    held: Held,
+    at: SimTime,
+}
+
+type VerifyResult = Result<(), Diagnostic>;
+
+/// The first assertion that the run contradicts.
+pub(crate) struct FailedAssertion {
+    /// The index of its event. An `expect` is about the end of the run, and has the index after the last event.
+    pub event: usize,
+    pub error: Diagnostic,
+}
+
+/// Verifies the events in source order, and then the `expect` lines.
+pub(crate) fn verify(program: &Program, schedule: &Schedule) -> Result<(), FailedAssertion> {
+    let (verifier, end) = (Verifier::of(program, schedule), program.events.len());
+    let overflow = verifier
+        .overflow()
+        .map(|event| (event, Err(overflow_error(program, event))));
+    let checked = (0..end).flat_map(|event| {
+        [
+            (event, verifier.verify_event(event)),
+            (event, verifier.verify_result(event)),
+        ]
+    });
+    let failures = overflow
+        .into_iter()
+        .chain(checked)
+        .filter_map(|(event, checked)| {
+            Some(FailedAssertion {
+                event,
+                error: checked.err()?,
+            })
+        });
+    // A result may stand on a later line than its operation.
+    if let Some(first) = failures.min_by_key(|false_line| false_line.error.line) {
+        return Err(first);
+    }
+    let verdicts = program
+        .expected
+        .iter()
+        .try_for_each(|line| verifier.verify_promises(line));
+    verdicts.map_err(|error| FailedAssertion { event: end, error })
+}
+
+/// Rejects a program whose arithmetic overflows. Unlike a run with a false assertion, that run would show a wrong
+/// number.
+pub(crate) fn check_overflow(program: &Program, schedule: &Schedule) -> VerifyResult {
+    Verifier::of(program, schedule)
+        .overflow()
+        .map_or(Ok(()), |event| Err(overflow_error(program, event)))
+}
+
+fn overflow_error(program: &Program, event: usize) -> Diagnostic {
+    program.events[event].span.error(format!(
+        "the result overflows: a number is from {} to {}",
+        i64::MIN,
+        i64::MAX
+    ))
+}
+
+impl<'a> Verifier<'a> {
+    pub fn of(program: &'a Program, schedule: &'a Schedule) -> Self {
+        let trace = TraceIndex::of(program, schedule.run.as_ref());
+        Verifier {
+            program,
+            schedule,
+            trace,
+        }
+    }
+
+    fn verify_result(&self, event: usize) -> VerifyResult {
+        match self.program.operation(event) {
+            Some(
+                operation @ Operation {
+                    gets: Some(expected),
+                    ..
+                },
+            ) => self.verify_reply(event, operation, expected),
+            _ => Ok(()),
+        }
+    }
+
+    fn verify_event(&self, event: usize) -> VerifyResult {
+        let span = &self.program.events[event].span;
+        match &self.program.events[event].value {
+            Event::Operation(operation) => {
+                let mut reaching = operation.reaching.iter().flat_map(|list| &list.value);
+                reaching.try_for_each(|replica| {
+                    self.verify_arrival(event, replica, Fate::Arrives, event)
+                })
+            }
+            Event::Write {
+                write,
+                replicas,
+                applies_to_all: true,
+                ..
+            } => {
+                let is_sent = |replica: &Spanned<NodeId>| {
+                    self.trace
+                        .messages_carrying(*write, replica.value)
+                        .next()
+                        .is_some()
+                };
+                if replicas.value.iter().any(is_sent) {
+                    Ok(())
+                } else {
+                    Err(span.error(format!(
+                        "no message that could be lost takes {} to a copy",
+                        self.describe_write(*write)
+                    )))
+                }
+            }
+            Event::Write {
+                write,
+                fate,
+                replicas,
+                ..
+            } => replicas
+                .value
+                .iter()
+                .try_for_each(|replica| self.verify_arrival(*write, replica, *fate, event)),
+            Event::Message {
+                which,
+                is_numbered,
+                fate,
+            } => self.verify_message(event, which, *is_numbered, *fate),
+            Event::Has {
+                replica,
+                key,
+                values,
+            } => self.verify_has(event, *replica, key, values),
+            Event::Scripted(entry) => {
+                self.verify_takeover(event, &self.program.document["script"][entry], *span)
+            }
+            Event::Wait(_) => Ok(()),
+        }
+    }
+
+    fn verify_arrival(
+        &self,
+        write: usize,
+        replica: &Spanned<NodeId>,
+        fate: Fate,
+        event: usize,
+    ) -> VerifyResult {
+        let (name, what) = (
+            self.program.symbols.replica_name(replica.value),
+            self.describe_write(write),
+        );
+        let (start, end) = (self.schedule.starts[event], self.schedule.ends[event]);
+        let first = self.trace.messages_carrying(write, replica.value).next();
+        let reason = match (fate, self.trace.reached_at(write, replica.value)) {
+            (Fate::Arrives, Some(at)) if (start..=end).contains(&at) => return Ok(()),
+            (Fate::Arrives, Some(at)) if at < start => {
+                format!(
+                    "{what} is at {name} already, since {}",
+                    self.describe_line_at(at)
+                )
+            }
+            (Fate::Arrives, _) => format!(
+                "{what} can't reach {name} here{}",
+                because(self.why_undelivered(first.filter(|message| message.at <= end), end))
+            ),
+            (Fate::Never, Some(at)) => format!(
+                "{what} does reach {name}, {}. Unlike “{}”, this line says that it never does",
+                self.describe_time(at),
+                keywords::LOST_ON_THE_WAY[0]
+            ),
+            (Fate::Lost, _) if first.is_none() => format!("no message takes {what} to {name}"),
+            _ => return Ok(()),
+        };
+        Err(replica.span.error(reason))
+    }
+
+    fn verify_message(
+        &self,
+        event: usize,
+        which: &MessageId,
+        is_numbered: bool,
+        fate: Fate,
+    ) -> VerifyResult {
+        let MessageId {
+            kind,
+            from,
+            to,
+            number,
+        } = which;
+        let (span, kind) = (self.program.events[event].span, kind.name());
+        let sent = self
+            .trace
+            .messages
+            .iter()
+            .filter(|message| message.at <= self.schedule.starts[event]);
+        let sent: Vec<&SentMessage> = sent
+            .filter(|message| message.id.from == *from && message.id.to == *to)
+            .collect();
+        let count = sent
+            .iter()
+            .filter(|message| message.id.kind == which.kind)
+            .count();
+        let Some(message) = sent.iter().find(|message| message.id == *which) else {
+            let mut kinds: Vec<&str> = Vec::new();
+            for message in &sent {
+                let name = message.id.kind.name();
+                if !kinds.contains(&name) {
+                    kinds.push(name);
+                }
+            }
+            return Err(span.error(match (count, &kinds[..]) {
+                (0, []) => format!("{from} has sent nothing to {to} yet"),
+                (0, _) => format!(
+                    "{from} has sent no “{kind}” to {to} yet, only: {}",
+                    kinds.join(", ")
+                ),
+                _ => format!(
+                    "there is no {} “{kind}” from {from} to {to} yet, only {count}",
+                    keywords::ordinal(*number)
+                ),
+            }));
+        };
+        if count > 1 && !is_numbered {
+            let last = keywords::ordinal(count as u32);
+            return Err(span.error(format!("{from} has sent “{kind}” to {to} {count} times. Say which one, as in “the {last} {kind}”")));
+        }
+        let arrived = self
+            .trace
+            .delivery_record(message.seq)
+            .is_some_and(|record| {
+                record.kind == Kind::Delivered && record.at <= self.schedule.ends[event]
+            });
+        if fate == Fate::Arrives && !arrived {
+            Err(span.error(format!(
+                "it can't arrive here{}",
+                because(self.why_undelivered(Some(message), self.schedule.ends[event]))
+            )))
+        } else {
+            Ok(())
+        }
+    }
+
+    fn verify_takeover(&self, event: usize, entry: &Json, span: Span) -> VerifyResult {
+        let during = self.schedule.starts[event]..=self.schedule.ends[event];
+        // A wait above may have let it take over already.
+        let earlier = || {
+            self.lasting_successor(event)
+                .filter(|node| entry["promote"] == self.program.symbols.replica_name(*node))
+        };
+        let leader = self.trace.new_leader(during).or_else(earlier);
+        match (entry["promote"].as_str(), leader.map(|node| self.program.symbols.replica_name(node))) {
+            (Some(name), None) => Err(span.error(match self.why_unfit_candidate(name, event).or_else(|| self.why_election_lost(event)) {
+                Some(reason) => format!("{name} can't take over here: {reason}"),
+                None => format!(
+                    "{name} can't take over here. It must be a follower that is up and can be reached. With “majority” or “raft”, most replicas must vote for it"
+                ),
+            })),
+            (Some(name), Some(leader)) if name != leader => Err(span.error(format!(
+                "{leader} leads, not {name}: with “majority”, the winner of the votes appoints the voter with the best log"
+            ))),
+            _ => Ok(()),
+        }
+    }
+
+    /// The replica that has replaced a leader, and still leads after this event.
+    fn lasting_successor(&self, event: usize) -> Option<NodeId> {
+        let end = self.schedule.ends[event];
+        let leader = self.trace.successor(end)?;
+        let last = self.trace.records.iter().rfind(|record| {
+            record.at <= end
+                && matches!(record.kind, Kind::Promoted { node, .. } | Kind::SteppedDown { node, .. } | Kind::Crashed { node, .. } if node == leader)
+        });
+        matches!(last?.kind, Kind::Promoted { .. }).then_some(leader)
+    }
+
+    fn verify_reply(
+        &self,
+        event: usize,
+        operation: &Operation,
+        expected: &Spanned<Reply>,
+    ) -> VerifyResult {
+        let client = &self.program.symbols.clients[usize::from(operation.op.client.0)];
+        if let (Reply::Values(values), count @ 2..) = (&expected.value, operation.keys.len())
+            && values.len() != count
+        {
+            return Err(expected.span.error(format!(
+                "the read has {count} keys, so it gets as many values, in their order"
+            )));
+        }
+        let ended = self.trace.end_of(operation.op);
+        let outcome = ended.map_or(Outcome::Unknown, |(outcome, _)| outcome);
+        let (actual, reason) = match (outcome, &expected.value) {
+            (Outcome::Unknown, _) => (Reply::NoAnswer, self.why_no_answer(event)),
+            (Outcome::Refused | Outcome::PositionLost, _) => (
+                Reply::Refused,
+                self.why_refused(ended.map(|(_, record)| record)),
+            ),
+            (Outcome::Answered, _) => self.actual_read_reply(event, operation, &expected.value),
+            (Outcome::Written { .. }, Reply::Values(values)) => {
+                self.actual_write_reply(operation, values)
+            }
+            (Outcome::Written { .. }, _) => (
+                Reply::Done,
+                Some(self.why_acknowledged(event, ended.map(|(_, record)| record.at))),
+            ),
+        };
+        if actual == expected.value {
+            return Ok(());
+        }
+        let (actual, expected_text) = (print_reply(&actual), print_reply(&expected.value));
+        Err(expected
+            .span
+            .error(format!(
+                "{client} gets {actual}, not {expected_text}{}",
+                because(reason)
+            ))
+            .corrected(expected.span, actual))
+    }
+
+    /// The reply that a read got, and why it differs from `expected`. If they are equivalent, returns `expected`
+    /// itself, so that the caller can compare with `==`.
+    fn actual_read_reply(
+        &self,
+        event: usize,
+        operation: &Operation,
+        expected: &Reply,
+    ) -> (Reply, Option<String>) {
+        let expected_values = if let Reply::Values(values) = expected {
+            &values[..]
+        } else {
+            &[]
+        };
+        let (mut values, mut reason) = (Vec::new(), None);
+        for (index, key) in operation.keys.iter().enumerate() {
+            let seen = self
+                .trace
+                .records
+                .iter()
+                .filter_map(|record| match record.kind {
+                    Kind::Saw {
+                        op,
+                        key: id,
+                        from,
+                        held,
+                    } if op == operation.op && id == self.key_id(key) => Some(Observation {
+                        from,
+                        held,
+                        at: record.at,
+                    }),
+                    _ => None,
+                });
+            let has_one_key = operation.keys.len() == 1;
+            let seen: Vec<_> = seen
+                .take(if has_one_key { usize::MAX } else { 1 })
+                .collect();
+            let held: Vec<Held> = seen.iter().map(|observation| observation.held).collect();
+            let expected_values = if has_one_key {
+                expected_values
+            } else {
+                expected_values.get(index..=index).unwrap_or_default()
+            };
+            if let Some(Observation { from, at, .. }) = seen
+                .first()
+                .filter(|_| !self.siblings_match(&held, expected_values))
+            {
+                reason = reason.or_else(|| {
+                    Some(self.why_other_value(event, (*from, *at), key, &held, expected_values))
+                });
+            }
+            values.extend(held.iter().map(|held| self.to_json(held.value)));
+        }
+        reason.map_or((expected.clone(), None), |reason| {
+            (Reply::Values(values), reason)
+        })
+    }
+
+    /// Like [`Self::actual_read_reply`], for the values that the acknowledgement of a write carries.
+    fn actual_write_reply(
+        &self,
+        operation: &Operation,
+        expected: &[Json],
+    ) -> (Reply, Option<String>) {
+        let returned = self
+            .schedule
+            .run
+            .details()
+            .iter()
+            .find_map(|detail| match &detail.kind {
+                DetailKind::Returned { op, values, .. } if *op == operation.op => Some(values),
+                _ => None,
+            });
+        // Without siblings, "done" carries nothing that the client does not know.
+        let written = self
+            .trace
+            .records
+            .iter()
+            .find_map(|record| match record.kind {
+                Kind::Invoked {
+                    op,
+                    action:
+                        Action::Write {
+                            change: Change::Set(value),
+                            ..
+                        },
+                } if op == operation.op => Some(Held {
+                    value,
+                    ..Held::default()
+                }),
+                _ => None,
+            });
+        match returned.map_or(written.as_slice(), |held| &held[..]) {
+            [] => (Reply::Done, Some("this write returns no value".to_owned())),
+            held if self.siblings_match(held, expected) => (Reply::Values(expected.to_vec()), None),
+            held => (
+                Reply::Values(self.siblings_to_json(held)),
+                Some("“done” carries the write and its siblings".to_owned()),
+            ),
+        }
+    }
+
+    fn verify_has(
+        &self,
+        event: usize,
+        replica: NodeId,
+        key: &str,
+        expected: &Spanned<Vec<Json>>,
+    ) -> VerifyResult {
+        let (scenario, at) = (self.schedule.run.scenario(), self.schedule.ends[event]);
+        let mut run = run::open(Arc::clone(scenario), scenario.seed);
+        run.seek(at);
+        let (node, id) = (
+            run.nodes().swap_remove(usize::from(replica.0)),
+            self.key_id(key),
+        );
+        let siblings = node
+            .siblings
+            .iter()
+            .filter(|(key, _)| *key == id)
+            .map(|(_, held)| *held);
+        let held: Vec<Held> = node
+            .held
+            .get(usize::from(id.0))
+            .copied()
+            .into_iter()
+            .chain(siblings)
+            .collect();
+        let is_hinted = |value| {
+            let write = self
+                .program
+                .last_write_before(event, Some(key), Some(value));
+            write.is_some()
+                && node
+                    .hints
+                    .iter()
+                    .any(|hint| self.trace.event_of(hint.write) == write)
+        };
+        if self.siblings_match(&held, &expected.value) || expected.value.iter().all(is_hinted) {
+            return Ok(());
+        }
+        let (name, actual) = (
+            self.program.symbols.replica_name(replica),
+            print_values(&self.siblings_to_json(&held)),
+        );
+        let reason =
+            because(self.why_other_value(event, (replica, at), key, &held, &expected.value));
+        let error = expected.span.error(format!(
+            "{name} has {actual}, not {}{reason}",
+            print_values(&expected.value)
+        ));
+        Err(error.corrected(expected.span, actual))
+    }
+
+    fn verify_promises(&self, line: &Spanned<Vec<Spanned<Verdict>>>) -> VerifyResult {
+        let promises = &line.value;
+        let is_broken = |expected: &Spanned<Verdict>| {
+            let verdict = self.schedule.run.verdict_of(expected.value.promise);
+            (verdict.state == State::Broken || verdict.checked > 0)
+                .then_some(verdict.state == State::Broken)
+        };
+        let Some(failed) = promises
+            .iter()
+            .find(|verdict| is_broken(verdict) != Some(verdict.value.is_broken))
+        else {
+            return Ok(());
+        };
+        let name = failed.value.promise.name();
+        let violation = self
+            .schedule
+            .run
+            .all_violations()
+            .iter()
+            .find(|violation| violation.promise == failed.value.promise);
+        let reason = match (is_broken(failed), violation) {
+            (_, Some(violation)) => format!(
+                "{name} is broken {}",
+                self.describe_time(self.trace.records[violation.at.index()].at)
+            ),
+            (Some(_), _) => format!("{name} is kept in this run"),
+            (None, _) if name == "linearizable" && self.has_no_registers() => {
+                format!("{name} is not judged if values are merged, or kept as siblings")
+            }
+            (None, _) => format!(
+                "nothing in this run tests {name}, so it is neither kept nor broken. What tests it: {}",
+                failed.value.promise.tested_by().trim_end_matches('.')
+            ),
+        };
+        let lines = [(true, "broken"), (false, "kept")]
+            .into_iter()
+            .filter_map(|(state, word)| {
+                let names: Vec<&str> = promises
+                    .iter()
+                    .filter(|verdict| is_broken(verdict) == Some(state))
+                    .map(|verdict| verdict.value.promise.name())
+                    .collect();
+                (!names.is_empty()).then(|| format!("expect {word} {}", names.join(", ")))
+            });
+        Err(failed
+            .span
+            .error(reason)
+            .corrected(line.span, lines.collect::<Vec<_>>().join("\n")))
+    }
+
+    fn has_no_registers(&self) -> bool {
+        let structure = &self.schedule.run.scenario().structure;
+        match self.program.system {
+            System::ManyLeaders => {
+                matches!(structure.conflicts, Conflicts::Merge | Conflicts::Siblings)
+            }
+            System::Leaderless => structure.versions == Versions::Dotted,
+            System::OneLeader | System::Chain => false,
+        }
+    }
+}
+
+fn print_reply(reply: &Reply) -> String {
+    match reply {
+        Reply::Done => keywords::DONE[0].to_owned(),
+        Reply::Refused => keywords::REFUSED[0].to_owned(),
+        Reply::NoAnswer => keywords::NO_ANSWER[0].to_owned(),
+        Reply::Values(values) => print_values(values),
+    }
+}

@@ -1,0 +1,104 @@
+//! Warnings that need the run: outcomes that no line asserts, and that the author may not expect.
+
+use replication::trace::Outcome;
+
+use super::Schedule;
+use super::explain::because;
+use super::verify::Verifier;
+use crate::diagnostic::Diagnostic;
+use crate::parse::Reply;
+use crate::resolve::{Event, Program};
+
+pub(crate) fn run_warnings(program: &Program, schedule: &Schedule) -> Vec<Diagnostic> {
+    let verifier = Verifier::of(program, schedule);
+    let of_operations = (0..program.events.len()).filter_map(|event| {
+        verifier
+            .unasserted_outcome(event)
+            .or_else(|| verifier.non_numeric_operand(event))
+    });
+    of_operations
+        .chain(short_timeouts(program))
+        .chain(hand_over_in_a_puzzle(program))
+        .collect()
+}
+
+impl Verifier<'_> {
+    fn unasserted_outcome(&self, event: usize) -> Option<Diagnostic> {
+        let (operation, span) = (
+            self.program.operation(event)?,
+            self.program.events[event].span,
+        );
+        let client = &self.program.symbols.clients[usize::from(operation.op.client.0)];
+        let (outcome, record) = self.trace.end_of(operation.op)?;
+        let (reply, reason) = match (outcome, &operation.gets) {
+            (Outcome::Unknown, None)
+                if !operation.is_routed
+                    && let Some(leader) = self.trace.missed_leader(operation.op) =>
+            {
+                let leader = self.program.symbols.replica_name(leader);
+                return Some(span.error(format!(
+                    "{client} still uses the old leader, and gets no answer. Add “via {leader}”, or say what {client} gets"
+                )));
+            }
+            (Outcome::Refused | Outcome::PositionLost, None) => {
+                ("refused", self.why_refused(Some(record)))
+            }
+            (Outcome::Unknown, None) if operation.change.is_none() => {
+                ("no answer", self.why_no_answer(event))
+            }
+            (_, Some(expected)) if expected.value == Reply::NoAnswer => {
+                let later = (event + 1..self.program.events.len())
+                    .rfind(|later| self.program.operation(*later).is_some())?;
+                let (line, seconds) = (
+                    self.program.events[later].span.line,
+                    self.schedule
+                        .run
+                        .settings()
+                        .client_timeout_us
+                        .div_ceil(1_000_000),
+                );
+                return (self.schedule.ends.last() < Some(&record.at)).then(|| expected.span.error(format!(
+                    "{client} gives up only after the last line, and still waits during line {line}. To let {client} give up first, add “wait {seconds} seconds”"
+                )));
+            }
+            _ => return None,
+        };
+        Some(span.error(format!(
+            "{client} gets {reply}{}. If you mean that, add “gets {reply}”",
+            because(reason)
+        )))
+    }
+}
+
+fn short_timeouts(program: &Program) -> Option<Diagnostic> {
+    let name = program.document["preset"].as_str()?;
+    let waits = program
+        .events
+        .iter()
+        .any(|event| matches!(event.value, Event::Wait(_)));
+    let (_, span) = program
+        .source_map
+        .iter()
+        .rfind(|(pointer, _)| pointer == "/preset")?;
+    (waits && program.has_default_timeouts).then(|| {
+        span.error(format!(
+            "with “set”, a leader is still replaced after 5 seconds. For the timeouts of the real system, write “preset {name}”"
+        ))
+    })
+}
+
+fn hand_over_in_a_puzzle(program: &Program) -> Option<Diagnostic> {
+    let has_predecessor = |event: &usize| {
+        program
+            .operation(*event)
+            .is_some_and(|operation| operation.predecessor.is_some())
+    };
+    let event = (0..program.events.len())
+        .find(has_predecessor)
+        .filter(|_| program.document["puzzle"].is_object())?;
+    Some(
+        program.events[event]
+            .span
+            .error("a puzzle can't have “after hearing from”, since its player chooses the order"),
+    )
+}

@@ -1,0 +1,260 @@
+//! Searches for a small edit that makes a failing text true, to suggest it to the author.
+//!
+//! This is a best-first search over edited texts. [`candidates`] proposes edits near the first failed assertion,
+//! each with a cost for how much it changes the story. The cheapest [`Draft`] is compiled and simulated like any
+//! other text, so a suggestion is verified and never a guess. A draft that still fails is extended, up to
+//! [`EDITS_MAX`] edits.
+//!
+//! An edit only adds what the author has left unsaid, and never overrides a setting that the text names. A draft is
+//! discarded if it passes by a side effect that the author would not want, such as the election of another leader.
+
+mod candidates;
+mod draft;
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use replication::primitives::time::SimTime;
+use replication::trace::{Kind, Outcome};
+use text::language::in_english;
+
+use crate::resolve::{self, Event, MessageId, Program};
+use crate::schedule::{self, FailedAssertion, Schedule, TraceIndex};
+use draft::{Draft, Edit};
+
+/// With more edits, the suggestion would no longer be the author's story.
+const EDITS_MAX: usize = 2;
+/// The search gives up after so many candidates, or when their runs have made so many records.
+const TRIES_MAX: usize = 400;
+const WORK_MAX: usize = 2_000_000;
+
+/// One or two edits that make the first false line of a text true. They may change the story, so they are never
+/// applied automatically.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Suggestion {
+    /// The text with the edits.
+    pub text: String,
+    /// A description of each edit, such as "add “wait” before line 7". Line numbers are those of the original text.
+    pub edits: Vec<String>,
+    /// Another line that is false even then.
+    pub still_false: Option<usize>,
+}
+
+impl fmt::Display for Suggestion {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let edits = self.edits.join(", and ");
+        match self.still_false {
+            None => write!(f, "The text runs if you {edits}."),
+            Some(line) => write!(
+                f,
+                "This line is true if you {edits}. Then line {line} is false."
+            ),
+        }
+    }
+}
+
+/// Runs the whole search. Returns `None` if the text is true as it is, or if no small edit helps.
+pub fn suggest(text: &str) -> Option<Suggestion> {
+    let mut search = SuggestionSearch::new(text);
+    while search.step() {}
+    search.into_suggestion()
+}
+
+/// The search as a resumable task. Each step tries one draft, so an editor can handle input in between.
+#[derive(Default)]
+pub struct SuggestionSearch {
+    /// The drafts left to try, ordered by cost and then by insertion. Each has the progress of the draft that it
+    /// extends.
+    queue: BTreeMap<(u32, usize), (Draft, Progress)>,
+    queued: usize,
+    tries: usize,
+    work: usize,
+    /// The line at which the original text fails.
+    original_failed_line: usize,
+    /// The messages that the author's own lines let arrive after their sender has crashed.
+    original_posthumous: Vec<MessageId>,
+    /// The [`late_answers`] of the author's own text.
+    original_late_answers: Vec<usize>,
+    /// The [`unnamed_leaders`] of the author's own text.
+    original_unnamed_leaders: usize,
+    best: Option<(Progress, Draft)>,
+}
+
+/// How far a text gets. The order is that in which it is checked, and lines have the numbers of the author's text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Progress {
+    NoRun,
+    FalseEvent(usize),
+    FalseVerdict(usize),
+    True,
+}
+
+impl Progress {
+    fn false_line(self) -> Option<usize> {
+        match self {
+            Progress::FalseEvent(line) | Progress::FalseVerdict(line) => Some(line),
+            Progress::NoRun | Progress::True => None,
+        }
+    }
+}
+
+impl SuggestionSearch {
+    /// Prepares a search without simulating anything.
+    pub fn new(text: &str) -> Self {
+        let mut search = SuggestionSearch::default();
+        if text.len() <= crate::BYTES_MAX {
+            search
+                .queue
+                .insert((0, 0), (Draft::of(text), Progress::NoRun));
+        }
+        search
+    }
+
+    /// Tries one text. Returns whether the search goes on.
+    pub fn step(&mut self) -> bool {
+        if let Some((_, (draft, before))) = self.queue.pop_first() {
+            in_english(|| self.try_draft(draft, before));
+        }
+        self.tries += 1;
+        !self.queue.is_empty() && self.tries < TRIES_MAX && self.work < WORK_MAX
+    }
+
+    /// The best suggestion so far: the edits with which the text got furthest.
+    pub fn into_suggestion(self) -> Option<Suggestion> {
+        let (progress, draft) = self.best?;
+        Some(Suggestion {
+            text: draft.text,
+            edits: draft.edits,
+            still_false: progress.false_line(),
+        })
+    }
+
+    /// Compiles and verifies a draft, queues its extensions, and keeps it if it is the best so far. The first draft
+    /// is the original text, whose side effects are the baseline for all others.
+    fn try_draft(&mut self, draft: Draft, before: Progress) {
+        let is_original = draft.edits.is_empty();
+        let run = resolve::parse_and_resolve(&draft.text).and_then(|program| {
+            Ok((
+                schedule::schedule_counting_work(&program, &mut self.work)?,
+                program,
+            ))
+        });
+        let (schedule, program) = match run {
+            Ok(run) => run,
+            Err(error) if is_original => {
+                self.original_failed_line = error.line;
+                return self.enqueue(&draft, Progress::NoRun, candidates::settings(&draft.text));
+            }
+            Err(_) => return,
+        };
+        let trace = TraceIndex::of(&program, schedule.run.as_ref());
+        let false_line = schedule::verify(&program, &schedule).err();
+        let progress = match &false_line {
+            None => Progress::True,
+            Some(FailedAssertion { event, error }) => match draft.original_line(error.line) {
+                Some(line) if *event < program.events.len() => Progress::FalseEvent(line),
+                Some(line) => Progress::FalseVerdict(line),
+                // The added line is itself false.
+                None => return,
+            },
+        };
+        let posthumous = trace.posthumous();
+        let late = late_answers(&program, &schedule, &trace).into_iter();
+        let late = Vec::from_iter(late.filter_map(|line| draft.original_line(line)));
+        if is_original {
+            self.original_failed_line = progress.false_line().unwrap_or_default();
+            self.original_posthumous = posthumous;
+            self.original_late_answers = late;
+            // If the wrong replica takes over in the false line, an edit must not make a leader of that one.
+            let takeover = false_line.as_ref().map(|line| line.event).filter(|event| {
+                matches!(
+                    program.events.get(*event).map(|event| &event.value),
+                    Some(Event::Scripted(_))
+                )
+            });
+            self.original_unnamed_leaders = unnamed_leaders(
+                &program,
+                &trace,
+                takeover.map(|event| schedule.starts[event]),
+            );
+        } else if progress < before
+            || unnamed_leaders(&program, &trace, None) > self.original_unnamed_leaders
+            || !late
+                .iter()
+                .all(|line| self.original_late_answers.contains(line))
+            || !posthumous
+                .iter()
+                .all(|message| self.original_posthumous.contains(message))
+        {
+            return;
+        }
+        match false_line {
+            None => self.queue.clear(),
+            Some(FailedAssertion { event, .. }) if draft.edits.len() < EDITS_MAX => {
+                let failure = candidates::Failure {
+                    program: &program,
+                    schedule: &schedule,
+                    trace: &trace,
+                    event,
+                };
+                if progress > before {
+                    self.enqueue(&draft, progress, failure.candidates());
+                    self.enqueue(&draft, progress, candidates::settings(&draft.text));
+                } else {
+                    // The first edit may only need time to work, as anti-entropy does.
+                    self.enqueue(&draft, progress, failure.follow_up_candidates(&draft));
+                }
+            }
+            Some(_) => {}
+        }
+        let is_best = self.best.as_ref().is_none_or(|(best, _)| progress > *best);
+        if !is_original && is_best && progress.false_line() != Some(self.original_failed_line) {
+            self.best = Some((progress, draft));
+        }
+    }
+
+    fn enqueue(&mut self, draft: &Draft, progress: Progress, edits: Vec<(u32, Edit)>) {
+        for (cost, edit) in edits {
+            let edited = draft.with(&edit, cost);
+            self.queued += 1;
+            self.queue
+                .insert((edited.cost, self.queued), (edited, progress));
+            if self.queue.len() > TRIES_MAX {
+                self.queue.pop_last();
+            }
+        }
+    }
+}
+
+/// How often a replica is promoted that no “takes over” names. A text without such a line leaves the choice to the protocol.
+fn unnamed_leaders(program: &Program, trace: &TraceIndex<'_>, before: Option<SimTime>) -> usize {
+    let script = program.document["script"].as_array().into_iter().flatten();
+    let named = Vec::from_iter(script.filter_map(|entry| entry["promote"].as_str()));
+    let is_unnamed = |kind| matches!(kind, Kind::Promoted { node, .. } if !named.contains(&program.symbols.replica_name(node)));
+    trace
+        .records
+        .iter()
+        .take_while(|record| before.is_none_or(|end| record.at < end))
+        .filter(|record| !named.is_empty() && record.at.0 > 0 && is_unnamed(record.kind))
+        .count()
+}
+
+/// The lines with a write that "gets done", but only after the next operation or `has`. Such a line counts as true, but an
+/// edit that causes this would turn a read after a write into a read during it.
+fn late_answers(program: &Program, schedule: &Schedule, trace: &TraceIndex<'_>) -> Vec<usize> {
+    let observes = |event: &usize| {
+        matches!(
+            program.events[*event].value,
+            Event::Operation(_) | Event::Has { .. }
+        )
+    };
+    let late_line = |event: usize| {
+        let (operation, line) = (program.operation(event)?, program.events[event].span.line);
+        let (outcome, ended) = trace.end_of(operation.op)?;
+        let next = (event + 1..program.events.len()).find(observes)?;
+        let is_late =
+            matches!(outcome, Outcome::Written { .. }) && ended.at > schedule.starts[next];
+        (is_late && operation.gets.as_ref()?.span.line == line).then_some(line)
+    };
+    (0..program.events.len()).filter_map(late_line).collect()
+}
