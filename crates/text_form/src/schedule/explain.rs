@@ -1,7 +1,7 @@
 //! Explains why an assertion has failed, as a clause for its error message.
 //!
 //! An explanation states only what the trace shows. Finding an edit that would help is the job of
-//! [`crate::suggest`].
+//! [`mod@crate::suggest`].
 
 use replication::primitives::ids::{Held, NodeId, Place};
 use replication::primitives::time::SimTime;
