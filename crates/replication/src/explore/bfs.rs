@@ -1,159 +1,171 @@
-//! The search itself: breadth first, and each state once.
+//! Breadth-first search over the representatives of a model's orbits.
+//!
+//! States get their ids in the order of discovery. So the visited set is also the queue: the frontier is the states
+//! from the id `next` on.
 
-use super::interner::Rows;
-use super::replay::{EventPath, Found, replay};
-use super::symmetry::DistinctPlaces;
-use super::system::{Event, System};
+use super::interner::StateSet;
+use super::model::{Action, Model, Path};
+use super::replay::{Found, replay};
+use super::symmetry::ProcessPair;
 use super::{Bounds, Limit, Progress, SearchTarget};
 use crate::protocol::Replica;
 use crate::scenario::Scenario;
 
 /// A search in progress.
 #[derive(Debug)]
-pub struct Breadth<R: Replica> {
-    pub system: System<R>,
+pub struct Bfs<R: Replica> {
+    pub model: Model<R>,
     bounds: Bounds,
-    /// One state for all its twins.
-    pub rows: Rows,
-    /// By row: the previous row. The start refers to itself.
-    before: Vec<u32>,
-    /// By row: how many states it stands for.
+    /// The visited set: one state for each orbit. The initial state has id 0.
+    pub representatives: StateSet,
+    /// For each representative, the one from which it was discovered. The initial state refers to itself.
+    parents: Vec<u32>,
+    /// For each representative, the size of its orbit.
     orbit_sizes: Vec<u8>,
-    /// How many states the rows stand for, and how many of them it has explored.
+    /// How many states the representatives stand for: the sum of the orbit sizes.
     states: u32,
-    visited: u32,
-    /// The places that are not interchangeable, as far as it knows.
-    apart: Vec<DistinctPlaces>,
-    /// The next row to explore.
+    /// How many of those have been expanded. [`Progress::visited`] reports this.
+    expanded: u32,
+    /// The pairs of processes that are known not to be interchangeable. Each has caused one restart.
+    asymmetric: Vec<ProcessPair>,
+    /// The head of the frontier: the next representative to expand.
     next: u32,
-    /// The first row that takes one event more than `next`.
-    deeper: u32,
-    steps: u32,
-    /// How many events it has tried, whether or not they led to a new state.
+    /// The first representative that is one level deeper than `next`.
+    next_level: u32,
+    /// The distance of `next` from the initial state.
+    depth: u32,
+    /// How many transitions it has tried, whether or not they led to a new state.
     tried: u64,
     end: Option<SearchEnd>,
-    events: Vec<u32>,
-    state: Vec<u32>,
+    /// Buffers that are reused for each state.
+    actions: Vec<u32>,
+    successor: Vec<u32>,
 }
 
 /// How a search ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SearchEnd {
-    /// This row breaks the promise.
+    /// The representative with this id breaks the promise.
     Broken(u32),
-    /// There are no more states.
-    All,
+    /// The frontier is empty.
+    Exhausted,
     /// It reached a limit.
     Stopped(Limit),
 }
 
-impl<R: Replica> Breadth<R> {
-    /// A search that has only seen the start.
-    pub fn new(scenario: &Scenario, sought: impl Into<SearchTarget>, bounds: Bounds) -> Self {
-        Self::with(scenario, sought.into(), bounds, Vec::new())
+impl<R: Replica> Bfs<R> {
+    /// A search that has seen only the initial state.
+    pub fn new(scenario: &Scenario, target: impl Into<SearchTarget>, bounds: Bounds) -> Self {
+        Self::with_asymmetric(scenario, target.into(), bounds, Vec::new())
     }
 
-    fn with(
+    fn with_asymmetric(
         scenario: &Scenario,
-        sought: SearchTarget,
+        target: SearchTarget,
         bounds: Bounds,
-        mut apart: Vec<DistinctPlaces>,
+        mut asymmetric: Vec<ProcessPair>,
     ) -> Self {
-        let (system, state) = loop {
-            let (system, state) = System::new(scenario, sought, bounds, Some(&apart));
-            match system.apart() {
-                Some(pair) => apart.push(pair),
-                None => break (system, state),
+        let (model, state) = loop {
+            let (model, state) = Model::new(scenario, target, bounds, Some(&asymmetric));
+            match model.asymmetry() {
+                Some(pair) => asymmetric.push(pair),
+                None => break (model, state),
             }
         };
-        let mut rows = Rows::new(system.length());
-        rows.of(&state);
-        Breadth {
-            end: system.is_broken(&state).then_some(SearchEnd::Broken(0)),
-            system,
+        let mut representatives = StateSet::new(model.state_len());
+        representatives.insert(&state);
+        Bfs {
+            end: model.is_broken(&state).then_some(SearchEnd::Broken(0)),
+            model,
             bounds,
-            rows,
-            before: vec![0],
+            representatives,
+            parents: vec![0],
             orbit_sizes: vec![1],
             states: 1,
-            visited: 0,
-            apart,
+            expanded: 0,
+            asymmetric,
             next: 0,
-            deeper: 1,
-            steps: 0,
+            next_level: 1,
+            depth: 0,
             tried: 0,
-            events: Vec::new(),
-            state,
+            actions: Vec::new(),
+            successor: state,
         }
     }
 
-    /// Explores up to `budget` rows.
+    /// Expands up to `budget` representatives.
     pub fn advance(&mut self, budget: u32) {
         for _ in 0..budget {
             if self.end.is_some() {
                 return;
             }
-            self.end = self.go_on();
-            self.check_symmetry();
+            self.end = self.expand_next();
+            self.restart_if_asymmetric();
         }
     }
 
-    /// Begins again if two places are not interchangeable after all. Returns whether it did.
-    fn check_symmetry(&mut self) -> bool {
-        let Some(pair) = self.system.apart() else {
+    /// Restarts with a smaller group if the assumed symmetry has been refuted. Returns whether it did.
+    fn restart_if_asymmetric(&mut self) -> bool {
+        let Some(pair) = self.model.asymmetry() else {
             return false;
         };
-        let mut apart = std::mem::take(&mut self.apart);
-        apart.push(pair);
-        let (scenario, sought) = self.system.question();
-        *self = Self::with(scenario, sought, self.bounds, apart);
+        let mut asymmetric = std::mem::take(&mut self.asymmetric);
+        asymmetric.push(pair);
+        let checker = self.model.checker();
+        *self = Self::with_asymmetric(&checker.scenario, checker.target, self.bounds, asymmetric);
         true
     }
 
-    fn go_on(&mut self) -> Option<SearchEnd> {
-        if let Some(end) = self.begin() {
+    fn expand_next(&mut self) -> Option<SearchEnd> {
+        if let Some(end) = self.before_expansion() {
             return Some(end);
         }
-        let mut events = std::mem::take(&mut self.events);
-        events.clear();
-        self.system.events(self.rows.get(self.next), &mut events);
-        self.tried += events.len() as u64 * u64::from(self.orbit_sizes[self.next as usize]);
-        let end = events.iter().find_map(|event| self.try_event(*event));
-        self.events = events;
-        end.or_else(|| self.finish())
+        let mut actions = std::mem::take(&mut self.actions);
+        actions.clear();
+        self.model
+            .actions(self.representatives.get(self.next), &mut actions);
+        self.tried += actions.len() as u64 * u64::from(self.orbit_sizes[self.next as usize]);
+        let end = actions
+            .iter()
+            .find_map(|action| self.visit_successor(*action));
+        self.actions = actions;
+        end.or_else(|| self.after_expansion())
     }
 
-    /// Call this before the events of the next row.
-    fn begin(&mut self) -> Option<SearchEnd> {
-        if self.next == self.deeper {
-            self.deeper = self.rows.len() as u32;
-            self.steps += 1;
+    /// Moves on to the next level if this one is complete, and checks whether the search is over.
+    fn before_expansion(&mut self) -> Option<SearchEnd> {
+        if self.next == self.next_level {
+            self.next_level = self.representatives.len() as u32;
+            self.depth += 1;
         }
-        if self.next as usize == self.rows.len() {
-            return Some(SearchEnd::All);
+        if self.next as usize == self.representatives.len() {
+            return Some(SearchEnd::Exhausted);
         }
-        (self.steps == self.bounds.steps).then_some(SearchEnd::Stopped(Limit::Steps))
+        (self.depth == self.bounds.steps).then_some(SearchEnd::Stopped(Limit::Steps))
     }
 
-    /// Tries one event in the next row.
-    fn try_event(&mut self, event: u32) -> Option<SearchEnd> {
-        self.state.copy_from_slice(self.rows.get(self.next));
-        let orbit_size = self.system.lead_on(&mut self.state, Event::of(event));
-        let (number, is_new) = self.rows.of(&self.state);
+    /// Applies an action to the head of the frontier, and adds the successor's representative if it is new.
+    fn visit_successor(&mut self, action: u32) -> Option<SearchEnd> {
+        self.successor
+            .copy_from_slice(self.representatives.get(self.next));
+        self.model
+            .apply(&mut self.successor, Action::decode(action));
+        let orbit_size = self.model.canonicalise(&mut self.successor);
+        let (id, is_new) = self.representatives.insert(&self.successor);
         if !is_new {
             return None;
         }
-        self.before.push(self.next);
+        self.parents.push(self.next);
         self.orbit_sizes.push(orbit_size);
         self.states = self.states.saturating_add(orbit_size.into());
-        let is_broken = self.system.is_broken(&self.state);
-        is_broken.then_some(SearchEnd::Broken(number))
+        let is_broken = self.model.is_broken(&self.successor);
+        is_broken.then_some(SearchEnd::Broken(id))
     }
 
-    /// Call this after the events of the next row.
-    fn finish(&mut self) -> Option<SearchEnd> {
-        self.visited = self
-            .visited
+    /// Removes the head of the frontier, and checks the limits on states and memory.
+    fn after_expansion(&mut self) -> Option<SearchEnd> {
+        self.expanded = self
+            .expanded
             .saturating_add(self.orbit_sizes[self.next as usize].into());
         self.next += 1;
         if self.states >= self.bounds.states {
@@ -174,25 +186,25 @@ impl<R: Replica> Breadth<R> {
         self.end
     }
 
-    /// How often it has begun again, counted from any number. Each time, its rows are other ones.
+    /// A number that grows with each restart. A restart invalidates the ids of all states.
     pub fn restarts(&self) -> usize {
-        self.apart.len()
+        self.asymmetric.len()
     }
 
-    /// Frees the memory of all rows but the start. Call it only when the search is not to go on.
-    pub fn forget(&mut self) {
-        let start = self.rows.get(0).to_vec();
-        self.rows = Rows::new(start.len());
-        self.rows.of(&start);
-        (self.before, self.orbit_sizes) = (Vec::new(), Vec::new());
+    /// Frees all states but the initial one. The search can't continue after this.
+    pub fn free_states(&mut self) {
+        let start = self.representatives.get(0).to_vec();
+        self.representatives = StateSet::new(start.len());
+        self.representatives.insert(&start);
+        (self.parents, self.orbit_sizes) = (Vec::new(), Vec::new());
     }
 
     /// How far it has got.
     pub fn progress(&self) -> Progress {
         Progress {
             states: self.states,
-            visited: self.visited,
-            steps: self.steps,
+            visited: self.expanded,
+            steps: self.depth,
             tried: self.tried,
             bytes: self.bytes(),
             is_over: self.end.is_some(),
@@ -201,58 +213,62 @@ impl<R: Replica> Breadth<R> {
 
     /// Its memory use in bytes, as an estimate.
     pub fn bytes(&self) -> usize {
-        let before = self.before.capacity() * size_of::<u32>();
-        self.rows.bytes() + before + self.orbit_sizes.capacity() + self.system.bytes()
+        let parents = self.parents.capacity() * size_of::<u32>();
+        self.representatives.bytes() + parents + self.orbit_sizes.capacity() + self.model.bytes()
     }
 
-    /// The run that leads to a row. `None` if the search had to begin again.
-    pub fn found(
+    /// Replays the path to a representative in the engine. Returns `None` if the search had to restart.
+    pub fn counterexample(
         &mut self,
-        row: u32,
+        id: u32,
         scenario: &Scenario,
-        sought: impl Into<SearchTarget>,
+        target: impl Into<SearchTarget>,
     ) -> Option<Found> {
-        let path = self.path_to(row)?;
-        Some(replay(scenario, &self.system, &path, sought, &self.bounds))
+        let path = self.path_to(id)?;
+        Some(replay(scenario, &self.model, &path, target, &self.bounds))
     }
 
-    /// All that happens on the way to a row. `None` if the search had to begin again.
-    pub fn path_to(&mut self, row: u32) -> Option<EventPath> {
-        let way = self.way_to(row);
-        // On the way it may have tried an event for the first time.
-        (!self.check_symmetry()).then(|| self.path_of(&way))
+    /// The path to a state in a representative's orbit. Returns `None` if the search had to restart.
+    pub fn path_to(&mut self, id: u32) -> Option<Path> {
+        let actions = self.actions_to(id);
+        // Finding the actions may have computed new transitions, and those may have refuted the symmetry.
+        (!self.restart_if_asymmetric()).then(|| self.path_of(&actions))
     }
 
-    /// All that happens with these events, from the start.
-    pub fn path_of(&mut self, way: &[Event]) -> EventPath {
-        EventPath {
-            steps: way.len() as u32,
-            entries: self.system.events_along(self.rows.get(0), way),
-        }
+    /// The path that these actions take from the initial state.
+    pub fn path_of(&mut self, actions: &[Action]) -> Path {
+        self.model.record_path(self.representatives.get(0), actions)
     }
 
-    /// The events that lead from the start to a row, or to a twin of it.
-    fn way_to(&mut self, mut row: u32) -> Vec<Event> {
-        let mut rows = Vec::new();
-        while row != 0 {
-            rows.push(row);
-            row = self.before[row as usize];
+    /// The actions that lead from the initial state into a representative's orbit.
+    ///
+    /// The chain of parents is not a path, because each link may include a permutation. So this follows real states,
+    /// and each time picks an action whose successor has the next representative as its canonical form.
+    fn actions_to(&mut self, mut id: u32) -> Vec<Action> {
+        let mut ancestors = Vec::new();
+        while id != 0 {
+            ancestors.push(id);
+            id = self.parents[id as usize];
         }
-        let mut state = self.rows.get(0).to_vec();
-        let (mut way, mut events) = (Vec::new(), Vec::new());
-        for row in rows.into_iter().rev() {
-            events.clear();
-            self.system.events(&state, &mut events);
-            let event = events.iter().map(|event| Event::of(*event)).find(|event| {
-                self.state.copy_from_slice(&state);
-                self.system.lead_on(&mut self.state, *event);
-                self.state == self.rows.get(row)
-            });
-            // A state has the same events as its twins, under other names.
-            let Some(event) = event else { break };
-            self.system.happen(&mut state, event);
-            way.push(event);
+        let mut state = self.representatives.get(0).to_vec();
+        let (mut actions, mut enabled) = (Vec::new(), Vec::new());
+        for id in ancestors.into_iter().rev() {
+            enabled.clear();
+            self.model.actions(&state, &mut enabled);
+            let action = enabled
+                .iter()
+                .map(|action| Action::decode(*action))
+                .find(|action| {
+                    self.successor.copy_from_slice(&state);
+                    self.model.apply(&mut self.successor, *action);
+                    self.model.canonicalise(&mut self.successor);
+                    self.successor == self.representatives.get(id)
+                });
+            // There always is one: a state enables the same actions as its representative, up to the permutation.
+            let Some(action) = action else { break };
+            self.model.apply(&mut state, action);
+            actions.push(action);
         }
-        way
+        actions
     }
 }

@@ -4,16 +4,16 @@ use std::error::Error;
 use std::fmt::{self, Display};
 
 use super::draws;
-use super::ledger::{self, LedgerChecker};
-use super::target::{Aim, SearchTarget};
+use super::history::{HistoryChecker, OPERATIONS_MAX};
+use super::target::{SearchTarget, TargetKind};
 use crate::primitives::ids::{Change, OpId};
 use crate::promise::{Promise, PromiseId};
 use crate::scenario::{ClientOperation, Does, Promotion, ProtocolKind, ReadPolicy, Scenario};
 
 /// The most ways to choose replicas for all steps together, if results are listed. The run of each result needs a seed
-/// that draws its choices, and it takes about so many tries to find one.
+/// that draws its choices, and it takes about that many tries to find one.
 const ROUTES_MAX: u64 = 100_000;
-/// The same for a game, which needs such a seed after each move.
+/// The limit for a game, which needs such a seed after each move.
 const GAME_ROUTES_MAX: u64 = 5_000;
 
 /// What a search looks for. A [`SearchTarget`] can also be any other promise.
@@ -54,8 +54,8 @@ pub struct Bounds {
 pub struct FaultBounds {
     /// Crashes. The replica can restart at any later time.
     pub crashes: u8,
-    /// Lost messages in ordered streams, where later messages wait for them. Other messages need no limit,
-    /// because they may stay on the wire for ever.
+    /// Lost messages in ordered channels, where later messages wait for them. Other messages need no limit,
+    /// because they may stay in flight for ever.
     pub lost: u8,
     /// Elections, in systems with one leader that a majority elects. A replica may start one at any time, as
     /// if it had not heard from its leader for too long.
@@ -109,69 +109,69 @@ impl Display for Refused {
 
 impl Error for Refused {}
 
-/// Refuses questions that the search can't answer.
+/// Rejects scenarios and targets that the search does not support.
 pub(super) fn check(
     scenario: &Scenario,
-    sought: impl Into<SearchTarget>,
+    target: impl Into<SearchTarget>,
     bounds: &Bounds,
 ) -> Result<(), Refused> {
-    let SearchTarget(aim) = sought.into();
-    let refuse = |why: String| Err(Refused(why));
+    let SearchTarget(kind) = target.into();
+    let reject = |why: String| Err(Refused(why));
     let options = scenario.first_options();
     let variants = [
         (options.chain, "chain"),
         (options.not_applying != 0, "not_applying"),
         (scenario.delivers_causally(), "causal_delivery"),
         (
-            options.last_to_arrive && aim != Aim::Results,
+            options.last_to_arrive && kind != TargetKind::Results,
             "last_to_arrive",
         ),
     ];
     if let Some((_, name)) = variants.iter().find(|(is_on, _)| *is_on) {
-        return refuse(format!(
+        return reject(format!(
             "a search can't have /protocol/{name}. A survey can try it under many seeds"
         ));
     }
-    let allowed = LedgerChecker::allowed(&scenario.structure);
+    let allowed = HistoryChecker::supported_promises(&scenario.structure);
     let has_one_log =
         scenario.structure.kind == ProtocolKind::SingleLeader && scenario.structure.partitions == 1;
-    if aim == Aim::TwoLeaders && !has_one_log {
-        return refuse(
+    if kind == TargetKind::TwoLeaders && !has_one_log {
+        return reject(
             "two leaders can only be searched for where one is meant to lead one log".to_owned(),
         );
     }
-    if let Aim::Broken(promise) = aim
+    if let TargetKind::Broken(promise) = kind
         && !allowed.contains(&promise)
     {
         let names: Vec<&str> = allowed.iter().map(|promise| promise.name()).collect();
         let (name, names) = (promise.name(), names.join(", "));
-        return refuse(format!(
+        return reject(format!(
             "{name} can't be searched for here; allowed: {names}"
         ));
     }
     if let ReadPolicy::LeaderAfterWrite { .. } | ReadPolicy::LagBudget { .. } =
         scenario.settings.reads
     {
-        return refuse(
+        return reject(
             "a search can't have reads that depend on how much time has passed".to_owned(),
         );
     }
     if scenario.settings.flush_us.is_some() && bounds.faults.crashes > 0 {
-        return refuse("a search can't have crashes together with flush_ms".to_owned());
+        return reject("a search can't have crashes together with flush_ms".to_owned());
     }
     let has_own_routes = |client: &_| {
         scenario.pool(*client).is_some() || !scenario.own_read_policies(*client).is_empty()
     };
     if let Some(client) = scenario.client_ids().find(has_own_routes) {
         let name = scenario.names.client(client);
-        return refuse(format!(
+        return reject(format!(
             "a search can't have a read_policy or a pool, and {name} has one"
         ));
     }
-    // The run that is found names the sender and the receiver of each message.
+    // A counterexample names the sender and the receiver of each message, so names must be unambiguous.
     let names = &scenario.names;
     if let Some(name) = names.clients.iter().find(|name| names.nodes.contains(name)) {
-        return refuse(format!(
+        return reject(format!(
             "a search can't have a client with the name of a node: give the client {name:?} another name"
         ));
     }
@@ -179,18 +179,18 @@ pub(super) fn check(
     for client in &scenario.clients {
         let Does::Steps(steps) = &client.does else {
             let name = &client.name;
-            return refuse(format!(
+            return reject(format!(
                 "{name} acts at random, and a search needs a list of steps"
             ));
         };
         if steps.iter().any(|step| step.act.idempotency_key.is_some()) {
-            return refuse("a search can't have steps with an idempotency_key".to_owned());
+            return reject("a search can't have steps with an idempotency_key".to_owned());
         }
         operations += steps.len();
     }
-    if operations > ledger::OPERATIONS {
-        let most = ledger::OPERATIONS;
-        return refuse(format!(
+    if operations > OPERATIONS_MAX {
+        let most = OPERATIONS_MAX;
+        return reject(format!(
             "{operations} steps are too many: at most {most} in all"
         ));
     }
@@ -198,25 +198,26 @@ pub(super) fn check(
     let elects =
         structure.kind == ProtocolKind::SingleLeader && structure.promotion == Promotion::Majority;
     if bounds.faults.elections > 0 && !elects {
-        return refuse("elections need one leader, and promotion by majority. With a failover manager, use --crashes and --timers-ms".to_owned());
+        return reject("elections need one leader, and promotion by majority. With a failover manager, use --crashes and --timers-ms".to_owned());
     }
     if bounds.faults.elections > 0 && bounds.time_us > 0 {
-        return refuse("either elections at any time, or timers: not both".to_owned());
+        return reject("either elections at any time, or timers: not both".to_owned());
     }
-    check_values(scenario, aim, bounds).map_err(Refused)
+    check_values(scenario, kind, bounds).map_err(Refused)
 }
 
-/// Refuses what a search can answer, but a game can't show.
-pub(super) fn check_game(level: &Scenario, bounds: &Bounds) -> Result<(), Refused> {
-    let routes = routes(level, bounds);
+/// Rejects what a search supports, but a game can't show.
+pub(super) fn check_game(scenario: &Scenario, bounds: &Bounds) -> Result<(), Refused> {
+    let routes = routes(scenario, bounds);
     if routes > GAME_ROUTES_MAX {
         return Err(Refused(format!(
             "the steps can choose their replicas in {routes} ways, and a puzzle allows {GAME_ROUTES_MAX}. Use fewer reads, or name their replicas with ask"
         )));
     }
-    match level.handovers().is_empty() {
-        true => Ok(()),
-        false => Err(Refused("a puzzle can't have steps with after".to_owned())),
+    if scenario.handovers().is_empty() {
+        Ok(())
+    } else {
+        Err(Refused("a puzzle can't have steps with after".to_owned()))
     }
 }
 
@@ -226,25 +227,26 @@ fn routes(scenario: &Scenario, bounds: &Bounds) -> u64 {
     (scenario.step_ops().map(choices)).fold(1, u64::saturating_mul)
 }
 
-/// Refuses scenarios whose values a question can't follow.
-fn check_values(scenario: &Scenario, aim: Aim, bounds: &Bounds) -> Result<(), String> {
-    let has = |is_it: fn(Change) -> bool| {
+/// Rejects scenarios with values that the history can't track for this target, or with too many routes to list results.
+fn check_values(scenario: &Scenario, kind: TargetKind, bounds: &Bounds) -> Result<(), String> {
+    let has_write = |predicate: fn(Change) -> bool| {
         let mut steps = scenario.client_ids().flat_map(|it| scenario.steps_of(it));
-        steps.any(|step| matches!(step.act.deed, ClientOperation::Write(_, it) if is_it(it)))
+        steps.any(|step| matches!(step.act.deed, ClientOperation::Write(_, it) if predicate(it)))
     };
-    let calls = has(|change| matches!(change, Change::Call(_)));
+    let calls = has_write(|change| matches!(change, Change::Call(_)));
     let routes = routes(scenario, bounds);
     let has_many_leaders = scenario.structure.kind == ProtocolKind::MultiLeader;
-    match aim {
-        Aim::Results if calls => Err(
+    match kind {
+        TargetKind::Results if calls => Err(
             "a list of results can't have a write with call: its value depends on time or chance"
                 .to_owned(),
         ),
-        Aim::Results if routes > ROUTES_MAX => Err(format!(
+        TargetKind::Results if routes > ROUTES_MAX => Err(format!(
             "the steps can choose their replicas in {routes} ways, and a list of results allows {ROUTES_MAX}. Use fewer reads, or name their replicas with ask"
         )),
-        Aim::Broken(PromiseId::Sequential)
-            if calls || has_many_leaders && has(|change| !matches!(change, Change::Set(_))) =>
+        TargetKind::Broken(PromiseId::Sequential)
+            if calls
+                || has_many_leaders && has_write(|change| !matches!(change, Change::Set(_))) =>
         {
             Err(
                 "sequential can't be searched for if each copy computes its own value from a write"

@@ -1,7 +1,7 @@
-//! Decides where clients' requests go when this is random: the search tries every replica.
+//! Turns the random routing of requests into nondeterministic choices, so that the search tries every replica.
 //!
-//! In a run, a draw depends only on the seed and on the operation. So whatever replicas the search has
-//! chosen, some seed draws the same ones.
+//! In the engine, a draw depends only on the seed and on the operation. So whichever replicas the search has chosen,
+//! there is a seed that draws the same ones, and a counterexample can be replayed with it.
 
 use super::Bounds;
 use crate::primitives::ids::{ClientId, NodeId, OpId, PartitionId, Place};
@@ -19,20 +19,22 @@ pub struct ForcedDraw {
 /// The partition under which clients draw the replica that they stick to.
 const STICKY: PartitionId = PartitionId(0xff);
 
-/// Whether the search covers only the draws of a single seed. That is so for waits before elections, for the copies
-/// that a coordinator asks, for a view with very many parts, and if it is open at which step a client begins to stick.
-pub fn has_one_seed(scenario: &Scenario, bounds: &Bounds) -> bool {
+/// Whether the search covers only the draws of a single seed. It does not enumerate election timeouts, the replicas
+/// that a coordinator asks, the routes of a read with more than 255 choices, or the sticky replica of a client that may
+/// skip its first step.
+pub fn depends_on_seed(scenario: &Scenario, bounds: &Bounds) -> bool {
     let may_skip_the_first = |client| match scenario.steps_of(client) {
         [first, _, ..] => first.when != When::default(),
         _ => false,
     };
-    follows_the_seed(scenario, bounds)
-        || (scenario.step_ops()).any(|op| ways(scenario, op) > u8::MAX.into())
+    replicas_draw(scenario, bounds)
+        || (scenario.step_ops()).any(|op| choice_count(scenario, op) > u8::MAX.into())
         || scenario.settings.reads == ReadPolicy::Sticky
             && scenario.client_ids().any(may_skip_the_first)
 }
 
-fn follows_the_seed(scenario: &Scenario, bounds: &Bounds) -> bool {
+/// Whether the replicas make random draws themselves. Then the seed is fixed, and the search can't vary it for routes.
+fn replicas_draw(scenario: &Scenario, bounds: &Bounds) -> bool {
     match scenario.structure.kind {
         ProtocolKind::SingleLeader => bounds.time_us > 0,
         ProtocolKind::Leaderless => scenario.settings.reads_sent_to == ReadsSentTo::R,
@@ -40,15 +42,17 @@ fn follows_the_seed(scenario: &Scenario, bounds: &Bounds) -> bool {
     }
 }
 
-/// How many choices a client's step has. Each is a number with one digit for each of its [draws](addresses).
+/// How many choices a client's step has. A choice is a number with one digit for each of the step's [draws](addresses),
+/// and each digit is a replica.
 pub fn choices(scenario: &Scenario, bounds: &Bounds, client: ClientId, number: u32) -> u8 {
-    match follows_the_seed(scenario, bounds) {
-        true => 1,
-        false => u8::try_from(ways(scenario, OpId { client, number })).unwrap_or(1),
+    if replicas_draw(scenario, bounds) {
+        1
+    } else {
+        u8::try_from(choice_count(scenario, OpId { client, number })).unwrap_or(1)
     }
 }
 
-fn ways(scenario: &Scenario, op: OpId) -> u32 {
+fn choice_count(scenario: &Scenario, op: OpId) -> u32 {
     u32::from(scenario.structure.nodes).saturating_pow(addresses(scenario, op).len() as u32)
 }
 
@@ -76,15 +80,17 @@ fn addresses(scenario: &Scenario, op: OpId) -> Vec<DrawAddress> {
     if number >= steps.len() || structure.proxy().is_some() {
         return Vec::new();
     }
-    let is_free = match structure.kind {
+    let is_random = match structure.kind {
         ProtocolKind::Leaderless => true,
         // A client chooses where it sticks at its first step, even if that goes to the leader.
         ProtocolKind::SingleLeader if policy == ReadPolicy::Sticky => (0..steps.len()).any(reads),
         _ => reads(number) && policy != ReadPolicy::Leader,
     };
     match policy {
-        ReadPolicy::Sticky if is_free && number == 0 => vec![sticky(op.client)],
-        _ if !is_free || policy == ReadPolicy::Sticky || scenario.route(op).is_some() => Vec::new(),
+        ReadPolicy::Sticky if is_random && number == 0 => vec![sticky_address(op.client)],
+        _ if !is_random || policy == ReadPolicy::Sticky || scenario.route(op).is_some() => {
+            Vec::new()
+        }
         _ => {
             let address = |partition| DrawAddress::choice(ClientChoice::Target, op, partition);
             partitions(scenario, op).into_iter().map(address).collect()
@@ -93,47 +99,63 @@ fn addresses(scenario: &Scenario, op: OpId) -> Vec<DrawAddress> {
 }
 
 /// The draws that make a step take one of its choices.
-pub fn wishes(scenario: &Scenario, client: ClientId, number: u32, mut pick: u8) -> Vec<ForcedDraw> {
+pub fn forced_draws(
+    scenario: &Scenario,
+    client: ClientId,
+    number: u32,
+    mut choice: u8,
+) -> Vec<ForcedDraw> {
     let (structure, settings) = (&scenario.structure, &scenario.settings);
     let region = structure.region_of(Place::Client(client));
     let allowed = routing::coordinators(region, 0, structure, settings);
-    let wish = |address| {
-        let digit = pick % structure.nodes;
-        pick /= structure.nodes;
-        // Instead of a replica that is not near, a client takes one that no wish can choose.
+    let force = |address| {
+        let digit = choice % structure.nodes;
+        choice /= structure.nodes;
+        // If the client may not use that replica, the choice falls back to the first one that it may use.
         let node = allowed.iter().find(|node| node.0 == digit);
         let pick = node.unwrap_or(&allowed[0]).0;
         ForcedDraw { address, pick }
     };
     let addresses = addresses(scenario, OpId { client, number });
-    addresses.into_iter().map(wish).collect()
+    addresses.into_iter().map(force).collect()
 }
 
 /// The replicas that a choice of a client's step goes to.
-pub fn chosen(scenario: &Scenario, client: ClientId, number: u32, pick: u8) -> Vec<NodeId> {
-    let wishes = wishes(scenario, client, number, pick);
-    wishes.iter().map(|wish| NodeId(wish.pick)).collect()
+pub fn chosen_replicas(
+    scenario: &Scenario,
+    client: ClientId,
+    number: u32,
+    choice: u8,
+) -> Vec<NodeId> {
+    let forced_draws = forced_draws(scenario, client, number, choice);
+    forced_draws
+        .iter()
+        .map(|forced| NodeId(forced.pick))
+        .collect()
 }
 
 /// The draw of this seed for the replica that a client sticks to.
-pub fn same_sticky(scenario: &Scenario, client: ClientId, seed: u64) -> ForcedDraw {
-    let (address, nodes) = (sticky(client), usize::from(scenario.structure.nodes));
+pub fn sticky_draw(scenario: &Scenario, client: ClientId, seed: u64) -> ForcedDraw {
+    let (address, nodes) = (
+        sticky_address(client),
+        usize::from(scenario.structure.nodes),
+    );
     let pick = Rng::new(seed).draw(address).pick(nodes) as u8;
     ForcedDraw { address, pick }
 }
 
-fn sticky(client: ClientId) -> DrawAddress {
+fn sticky_address(client: ClientId) -> DrawAddress {
     DrawAddress::choice(ClientChoice::Target, OpId { client, number: 0 }, STICKY)
 }
 
-/// The first seed whose draws fulfil all wishes.
-pub fn seed_for(scenario: &Scenario, wishes: &[ForcedDraw]) -> u64 {
+/// The first seed that produces all the forced draws.
+pub fn seed_for(scenario: &Scenario, forced_draws: &[ForcedDraw]) -> u64 {
     let nodes = usize::from(scenario.structure.nodes);
-    let grants = |seed: &u64| {
+    let produces_all = |seed: &u64| {
         let mut rng = Rng::new(*seed);
-        let mut wishes = wishes.iter();
-        wishes.all(|wish| rng.draw(wish.address).pick(nodes) == usize::from(wish.pick))
+        let mut forced_draws = forced_draws.iter();
+        forced_draws.all(|forced| rng.draw(forced.address).pick(nodes) == usize::from(forced.pick))
     };
     // There are a few choices between a few replicas, so about one seed in some thousand fits.
-    (0..100_000_000).find(grants).unwrap_or(0)
+    (0..100_000_000).find(produces_all).unwrap_or(0)
 }

@@ -1,56 +1,56 @@
-//! Small numbers instead of large values: two values are equal if and only if their numbers are.
+//! Interning: each distinct value is stored once and named by a small id. Two ids are equal if and only if their values
+//! are.
 //!
-//! A state of the search is a row of such numbers. So states are small and quick to compare. And what one
-//! replica does with one message is computed only once, even if it occurs in many states.
+//! A state is a vector of such ids, so it is small, and quick to hash and to compare. Ids also serve as the keys of
+//! memoised transitions.
 
 use std::fmt::{self, Debug, Write};
 use std::hash::Hasher;
 
 use siphasher::sip::SipHasher13;
 
-/// Different values, numbered from 0 in the order in which they were added.
+/// Distinct values, with ids from 0 in the order of insertion.
 #[derive(Debug)]
-pub struct Numbers<T> {
+pub struct Interner<T> {
     values: Vec<T>,
-    slots: Slots,
+    table: IdTable,
 }
 
-impl<T: Debug + PartialEq> Numbers<T> {
+impl<T: Debug + PartialEq> Interner<T> {
     /// An empty table.
     pub fn new() -> Self {
-        Numbers {
+        Interner {
             values: Vec::new(),
-            slots: Slots::default(),
+            table: IdTable::default(),
         }
     }
 
-    /// The number of a value. Adds the value if it is new. The hash of its `Debug` text only finds
+    /// The id of a value, which is added if it is new.
+    ///
+    /// The value is hashed by its `Debug` text, so that protocols need not implement `Hash`. The hash only finds
     /// candidates: the values themselves are compared.
-    pub fn of(&mut self, value: T) -> u32 {
+    pub fn intern(&mut self, value: T) -> u32 {
         let mut hash = TextHash(SipHasher13::new());
         // This writer never fails.
         let _ = write!(hash, "{value:?}");
         let hash = hash.0.finish();
         let values = &self.values;
-        match self
-            .slots
-            .find(hash, |number| values[number as usize] == value)
-        {
-            Some(number) => number,
+        match self.table.find(hash, |id| values[id as usize] == value) {
+            Some(id) => id,
             None => {
-                let number = self.values.len() as u32;
+                let id = self.values.len() as u32;
                 self.values.push(value);
-                self.slots.insert(hash, number);
-                number
+                self.table.insert(hash, id);
+                id
             }
         }
     }
 }
 
-impl<T> Numbers<T> {
-    /// The value with this number.
-    pub fn get(&self, number: u32) -> &T {
-        &self.values[number as usize]
+impl<T> Interner<T> {
+    /// The value with this id.
+    pub fn get(&self, id: u32) -> &T {
+        &self.values[id as usize]
     }
 
     /// How many values there are.
@@ -60,7 +60,7 @@ impl<T> Numbers<T> {
 
     /// Its memory use in bytes, without what the values own.
     pub fn bytes(&self) -> usize {
-        self.values.capacity() * size_of::<T>() + self.slots.bytes()
+        self.values.capacity() * size_of::<T>() + self.table.bytes()
     }
 }
 
@@ -73,103 +73,103 @@ impl Write for TextHash {
     }
 }
 
-/// Rows of the same length, numbered from 0 in the order in which they were added.
+/// A set of state vectors of one length, with ids from 0 in the order of insertion.
 #[derive(Debug)]
-pub struct Rows {
-    length: usize,
-    words: Vec<u32>,
-    slots: Slots,
+pub struct StateSet {
+    state_len: usize,
+    slots: Vec<u32>,
+    table: IdTable,
 }
 
-impl Rows {
-    /// An empty table for rows of `length` words.
-    pub fn new(length: usize) -> Self {
-        Rows {
-            length,
-            words: Vec::new(),
-            slots: Slots::default(),
+impl StateSet {
+    /// An empty set for states of this length.
+    pub fn new(state_len: usize) -> Self {
+        StateSet {
+            state_len,
+            slots: Vec::new(),
+            table: IdTable::default(),
         }
     }
 
-    /// The number of a row, and whether it is new. Adds the row if it is.
-    pub fn of(&mut self, row: &[u32]) -> (u32, bool) {
-        debug_assert_eq!(row.len(), self.length);
-        let hash = hash_of(row);
-        if let Some(number) = self.slots.find(hash, |number| self.get(number) == row) {
-            return (number, false);
+    /// Adds a state unless it is known. Returns its id, and whether it is new.
+    pub fn insert(&mut self, state: &[u32]) -> (u32, bool) {
+        debug_assert_eq!(state.len(), self.state_len);
+        let hash = hash_of(state);
+        if let Some(id) = self.table.find(hash, |id| self.get(id) == state) {
+            return (id, false);
         }
-        let number = self.len() as u32;
-        self.words.extend_from_slice(row);
-        self.slots.insert(hash, number);
-        (number, true)
+        let id = self.len() as u32;
+        self.slots.extend_from_slice(state);
+        self.table.insert(hash, id);
+        (id, true)
     }
 
-    /// The row with this number.
-    pub fn get(&self, number: u32) -> &[u32] {
-        &self.words[number as usize * self.length..][..self.length]
+    /// The state with this id.
+    pub fn get(&self, id: u32) -> &[u32] {
+        &self.slots[id as usize * self.state_len..][..self.state_len]
     }
 
-    /// The number of rows.
+    /// The number of states.
     pub fn len(&self) -> usize {
-        self.words.len() / self.length
+        self.slots.len() / self.state_len
     }
 
     /// Its memory use in bytes.
     pub fn bytes(&self) -> usize {
-        self.words.capacity() * size_of::<u32>() + self.slots.bytes()
+        self.slots.capacity() * size_of::<u32>() + self.table.bytes()
     }
 }
 
-/// Finds results that were already computed, by their input.
+/// The keys of a memo table. It maps each key to an index into a vector of results, which the caller keeps.
 #[derive(Debug)]
-pub struct Memo<const N: usize> {
+pub struct MemoIndex<const N: usize> {
     keys: Vec<[u32; N]>,
-    slots: Slots,
+    table: IdTable,
 }
 
-impl<const N: usize> Memo<N> {
+impl<const N: usize> MemoIndex<N> {
     /// An empty table.
     pub fn new() -> Self {
-        Memo {
+        MemoIndex {
             keys: Vec::new(),
-            slots: Slots::default(),
+            table: IdTable::default(),
         }
     }
 
-    /// The index of the result for this input.
+    /// The index of the result for this key.
     pub fn find(&self, key: &[u32; N]) -> Option<u32> {
-        let is_it = |place: u32| self.keys[place as usize] == *key;
-        self.slots.find(hash_of(key), is_it)
+        let matches = |index: u32| self.keys[index as usize] == *key;
+        self.table.find(hash_of(key), matches)
     }
 
-    /// The index for a new result with this input: the next free one.
+    /// Adds a key, and returns the next free index for its result.
     pub fn insert(&mut self, key: [u32; N]) -> u32 {
-        let place = self.keys.len() as u32;
-        self.slots.insert(hash_of(&key), place);
+        let index = self.keys.len() as u32;
+        self.table.insert(hash_of(&key), index);
         self.keys.push(key);
-        place
+        index
     }
 
     /// Its memory use in bytes.
     pub fn bytes(&self) -> usize {
-        self.keys.capacity() * size_of::<[u32; N]>() + self.slots.bytes()
+        self.keys.capacity() * size_of::<[u32; N]>() + self.table.bytes()
     }
 }
 
-/// The hash of some words, the same on every machine.
-pub fn hash_of(words: &[u32]) -> u64 {
+/// A fast hash (FxHash) that is the same on every machine.
+pub fn hash_of(values: &[u32]) -> u64 {
     let mix = |hash: u64, word: &u32| {
         (hash.rotate_left(5) ^ u64::from(*word)).wrapping_mul(0x517c_c1b7_2722_0a95)
     };
-    let hash = words.iter().fold(0, mix);
+    let hash = values.iter().fold(0, mix);
     // The low bits choose the slot, but the high bits are mixed better.
     hash ^ hash >> 32
 }
 
-/// A hash table of numbers. The values that they stand for are stored elsewhere.
+/// A hash table of ids with linear probing. The values that the ids stand for are stored elsewhere.
 #[derive(Debug, Default)]
-struct Slots {
-    /// Each slot has the kept half of the hash, and the number plus one; 0 means that the slot is free.
+struct IdTable {
+    /// The upper half of a slot is the [`tag`] of the hash, and the lower half is the id plus one. A free slot is 0.
     slots: Vec<u64>,
     used: usize,
 }
@@ -177,41 +177,41 @@ struct Slots {
 /// The [`tag`] is the upper half of a slot.
 const TAG_SHIFT: u32 = 32;
 
-impl Slots {
-    fn find(&self, hash: u64, is_it: impl Fn(u32) -> bool) -> Option<u32> {
+impl IdTable {
+    fn find(&self, hash: u64, matches: impl Fn(u32) -> bool) -> Option<u32> {
         if self.slots.is_empty() {
             return None;
         }
         let mask = self.slots.len() - 1;
-        let mut at = hash as usize & mask;
+        let mut index = hash as usize & mask;
         loop {
-            let slot = self.slots[at];
+            let slot = self.slots[index];
             if slot == 0 {
                 return None;
             }
-            let number = slot as u32 - 1;
-            if slot >> TAG_SHIFT == tag(hash) && is_it(number) {
-                return Some(number);
+            let id = slot as u32 - 1;
+            if slot >> TAG_SHIFT == tag(hash) && matches(id) {
+                return Some(id);
             }
-            at = (at + 1) & mask;
+            index = (index + 1) & mask;
         }
     }
 
-    fn insert(&mut self, hash: u64, number: u32) {
+    fn insert(&mut self, hash: u64, id: u32) {
         if (self.used + 1) * 4 > self.slots.len() * 3 {
             self.grow();
         }
-        self.put(tag(hash) << TAG_SHIFT | u64::from(number + 1), hash);
+        self.put(tag(hash) << TAG_SHIFT | u64::from(id + 1), hash);
         self.used += 1;
     }
 
     fn put(&mut self, slot: u64, hash: u64) {
         let mask = self.slots.len() - 1;
-        let mut at = hash as usize & mask;
-        while self.slots[at] != 0 {
-            at = (at + 1) & mask;
+        let mut index = hash as usize & mask;
+        while self.slots[index] != 0 {
+            index = (index + 1) & mask;
         }
-        self.slots[at] = slot;
+        self.slots[index] = slot;
     }
 
     fn grow(&mut self) {
@@ -237,17 +237,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn equal_values_have_one_number() {
-        let mut numbers = Numbers::new();
-        let mut rows = Rows::new(2);
+    fn equal_values_have_one_id() {
+        let mut interner = Interner::new();
+        let mut states = StateSet::new(2);
         for round in 0..2 {
             for value in 0..5_000_u32 {
-                assert_eq!(numbers.of(value.to_string()), value);
-                assert_eq!(rows.of(&[value / 70, value % 70]), (value, round == 0));
+                assert_eq!(interner.intern(value.to_string()), value);
+                assert_eq!(
+                    states.insert(&[value / 70, value % 70]),
+                    (value, round == 0)
+                );
             }
         }
-        assert_eq!((numbers.len(), rows.len()), (5_000, 5_000));
-        assert_eq!(numbers.get(77), "77");
-        assert_eq!(rows.get(77), [1, 7]);
+        assert_eq!((interner.len(), states.len()), (5_000, 5_000));
+        assert_eq!(interner.get(77), "77");
+        assert_eq!(states.get(77), [1, 7]);
     }
 }

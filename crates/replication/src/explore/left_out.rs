@@ -1,4 +1,4 @@
-//! What can happen in a scenario's runs, and not in its search. An answer is only about runs without all that.
+//! The behaviours of a scenario that the model leaves out. An answer covers only runs without them.
 
 use std::fmt::{self, Display};
 

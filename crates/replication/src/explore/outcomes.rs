@@ -1,16 +1,16 @@
-//! Which results are possible? Lists what the reads can return and what the copies can hold in the end.
+//! Lists all possible results: what the reads can return, and what the replicas can store in the end.
 
 use std::fmt::Debug;
 
-use super::bfs::{Breadth, SearchEnd};
+use super::abstraction::with_timer_substitutes;
+use super::bfs::{Bfs, SearchEnd};
 use super::bounds::check;
-use super::draws::has_one_seed;
+use super::draws::depends_on_seed;
 use super::interner::hash_of;
-use super::replay::{EventPath, replay_until};
+use super::model::{Action, Path};
+use super::replay::replay_with_check;
 use super::results::{FinalValue, Got, ReadResult};
-use super::searched::with_stand_ins;
-use super::system::Event;
-use super::target::{Aim, SearchTarget};
+use super::target::{SearchTarget, TargetKind};
 use super::{Bounds, Found, Limit, Progress, Refused, Summary};
 use crate::primitives::ids::{KeyId, Value};
 use crate::protocol::Replica;
@@ -20,10 +20,10 @@ use crate::protocol::single_leader::SingleLeader;
 use crate::run::Run;
 use crate::scenario::{ProtocolKind, Scenario};
 
-const RESULTS: SearchTarget = SearchTarget(Aim::Results);
+const RESULTS: SearchTarget = SearchTarget(TargetKind::Results);
 
-/// How many single runs are followed to their end when a search meets a limit.
-const WALKS: u32 = 200;
+/// How many random walks are made when a search is stopped early.
+const RANDOM_WALKS: u32 = 200;
 
 /// A search for all results of a scenario.
 ///
@@ -47,12 +47,12 @@ const WALKS: u32 = 200;
 /// ```
 #[derive(Debug)]
 pub struct OutcomeSearch {
-    lists: Lists,
+    lists: ResultLists,
     /// `None` once the search is over. That frees its memory.
-    lister: Option<Box<dyn Lister>>,
+    collector: Option<Box<dyn AnyCollector>>,
     progress: Progress,
     limit: Option<Limit>,
-    pub(super) has_seen_all: bool,
+    pub(super) is_exhausted: bool,
 }
 
 /// A result, and a run that has it.
@@ -67,7 +67,7 @@ pub struct Possible<T> {
 
 /// The results so far.
 #[derive(Debug)]
-struct Lists {
+struct ResultLists {
     scenario: Scenario,
     bounds: Bounds,
     reads: Vec<Possible<ReadResult>>,
@@ -86,19 +86,19 @@ impl OutcomeSearch {
     /// If the search can't answer this: see [`Refused`].
     pub fn new(scenario: &Scenario, bounds: Bounds) -> Result<Self, Refused> {
         check(scenario, RESULTS, &bounds)?;
-        let scenario = with_stand_ins(scenario, RESULTS, &bounds);
-        let lister = match scenario.structure.kind {
-            ProtocolKind::SingleLeader => lister::<SingleLeader>,
-            ProtocolKind::MultiLeader => lister::<MultiLeader>,
-            ProtocolKind::Leaderless => lister::<Leaderless>,
+        let scenario = with_timer_substitutes(scenario, RESULTS, &bounds);
+        let new_collector = match scenario.structure.kind {
+            ProtocolKind::SingleLeader => new_collector::<SingleLeader>,
+            ProtocolKind::MultiLeader => new_collector::<MultiLeader>,
+            ProtocolKind::Leaderless => new_collector::<Leaderless>,
         };
-        let lister = lister(&scenario, bounds);
+        let collector = new_collector(&scenario, bounds);
         Ok(OutcomeSearch {
-            progress: lister.progress(),
-            lister: Some(lister),
+            progress: collector.progress(),
+            collector: Some(collector),
             limit: None,
-            has_seen_all: false,
-            lists: Lists {
+            is_exhausted: false,
+            lists: ResultLists {
                 scenario,
                 bounds,
                 reads: Vec::new(),
@@ -110,13 +110,13 @@ impl OutcomeSearch {
 
     /// Explores up to `states` more states. A page can call this again and again, and draw in between.
     pub fn advance(&mut self, states: u32) -> Progress {
-        if let Some(lister) = &mut self.lister {
-            let end = lister.advance(states, &mut self.lists);
-            self.progress = lister.progress();
+        if let Some(collector) = &mut self.collector {
+            let end = collector.advance(states, &mut self.lists);
+            self.progress = collector.progress();
             match end {
                 _ if self.lists.is_full => self.stop_at(Limit::Memory),
                 Some(SearchEnd::Stopped(limit)) => self.stop_at(limit),
-                Some(_) => (self.lister, self.has_seen_all) = (None, true),
+                Some(_) => (self.collector, self.is_exhausted) = (None, true),
                 None => {}
             }
         }
@@ -125,17 +125,17 @@ impl OutcomeSearch {
 
     /// Ends the search, unless it is over.
     ///
-    /// A search tries short runs first, so it may not have seen the end of any. That is why it now follows some single
-    /// runs to their end, and lists their results too.
+    /// A breadth-first search tries short runs first, so it may not have seen the end of any. That is why it now makes
+    /// some random walks to the end of a run, and lists their results too.
     pub fn stop(&mut self) {
-        if let Some(mut lister) = self.lister.take() {
-            lister.walk(&mut self.lists);
+        if let Some(mut collector) = self.collector.take() {
+            collector.random_walks(&mut self.lists);
         }
     }
 
-    /// Does the same, as if it had reached this limit.
+    /// Like [`OutcomeSearch::stop`], and reports this limit as the reason.
     pub fn stop_at(&mut self, limit: Limit) {
-        if self.lister.is_some() {
+        if self.collector.is_some() {
             self.limit = Some(limit);
         }
         self.stop();
@@ -144,7 +144,7 @@ impl OutcomeSearch {
     /// The progress so far.
     pub fn progress(&self) -> Progress {
         Progress {
-            is_over: self.lister.is_none(),
+            is_over: self.collector.is_none(),
             ..self.progress
         }
     }
@@ -169,7 +169,7 @@ impl OutcomeSearch {
     /// Whether no other result is possible with the faults and timers of its bounds, and without what it
     /// [leaves out](super::LeftOut).
     pub fn is_complete(&self) -> bool {
-        self.has_seen_all && !has_one_seed(&self.lists.scenario, &self.lists.bounds)
+        self.is_exhausted && !depends_on_seed(&self.lists.scenario, &self.lists.bounds)
     }
 
     /// Whether the lists are complete, in words. It says exactly what was searched, and claims no more.
@@ -177,7 +177,7 @@ impl OutcomeSearch {
         self.summary().sentence()
     }
 
-    /// What the sentence is made of.
+    /// The data from which [`OutcomeSearch::sentence`] is written.
     #[doc(hidden)]
     pub fn summary(&self) -> Summary {
         let lists = &self.lists;
@@ -186,177 +186,192 @@ impl OutcomeSearch {
 }
 
 /// A part of a result.
-trait Part: PartialEq + Sized {
-    /// Its place in a list. The first value of a key comes first, because it is the oldest.
-    fn rank(&self, scenario: &Scenario) -> impl Ord;
+trait ResultPart: PartialEq + Sized {
+    /// The key by which results are sorted. The initial value of a key comes first, because it is the oldest.
+    fn sort_key(&self, scenario: &Scenario) -> impl Ord;
 
-    fn list(lists: &mut Lists) -> (&mut Vec<Possible<Self>>, &Scenario);
+    fn list(lists: &mut ResultLists) -> (&mut Vec<Possible<Self>>, &Scenario);
 }
 
-fn rank_of<'a>(values: &'a [Value], key: KeyId, scenario: &Scenario) -> (bool, &'a [Value]) {
+fn values_sort_key<'a>(
+    values: &'a [Value],
+    key: KeyId,
+    scenario: &Scenario,
+) -> (bool, &'a [Value]) {
     (values != [scenario.first_value(key)], values)
 }
 
-impl Part for ReadResult {
-    fn rank(&self, scenario: &Scenario) -> impl Ord {
+impl ResultPart for ReadResult {
+    fn sort_key(&self, scenario: &Scenario) -> impl Ord {
         match &self.got {
-            Got::Values(values) => Ok(rank_of(values, self.key, scenario)),
+            Got::Values(values) => Ok(values_sort_key(values, self.key, scenario)),
             other => Err(other),
         }
     }
 
-    fn list(lists: &mut Lists) -> (&mut Vec<Possible<Self>>, &Scenario) {
+    fn list(lists: &mut ResultLists) -> (&mut Vec<Possible<Self>>, &Scenario) {
         (&mut lists.reads, &lists.scenario)
     }
 }
 
-impl Part for FinalValue {
-    fn rank(&self, scenario: &Scenario) -> impl Ord {
+impl ResultPart for FinalValue {
+    fn sort_key(&self, scenario: &Scenario) -> impl Ord {
         let copies = self.copies.iter();
-        let copies = copies.map(|values| rank_of(values, self.key, scenario));
+        let copies = copies.map(|values| values_sort_key(values, self.key, scenario));
         (self.differs(), copies.collect::<Vec<_>>())
     }
 
-    fn list(lists: &mut Lists) -> (&mut Vec<Possible<Self>>, &Scenario) {
+    fn list(lists: &mut ResultLists) -> (&mut Vec<Possible<Self>>, &Scenario) {
         (&mut lists.finals, &lists.scenario)
     }
 }
 
-impl Lists {
+impl ResultLists {
     /// Adds a result with its run, unless it is known.
-    fn add<T: Part>(&mut self, result: Vec<T>, run: impl FnOnce(&[T], &Self) -> Option<Found>) {
+    fn add<T: ResultPart>(
+        &mut self,
+        result: Vec<T>,
+        run: impl FnOnce(&[T], &Self) -> Option<Found>,
+    ) {
         let (list, scenario) = T::list(self);
-        let Err(place) = list.binary_search_by(|known| {
-            let ranks = known.result.iter().map(|part| part.rank(scenario));
-            ranks.cmp(result.iter().map(|part| part.rank(scenario)))
+        let Err(index) = list.binary_search_by(|known| {
+            let keys = known.result.iter().map(|part| part.sort_key(scenario));
+            keys.cmp(result.iter().map(|part| part.sort_key(scenario)))
         }) else {
             return;
         };
         if list.len() == OutcomeSearch::MOST {
             self.is_full = true;
         } else if let Some(run) = run(&result, self) {
-            T::list(self).0.insert(place, Possible { result, run });
+            T::list(self).0.insert(index, Possible { result, run });
         }
     }
 }
 
-/// A search for the results of one protocol.
-trait Lister: Debug {
-    fn advance(&mut self, states: u32, lists: &mut Lists) -> Option<SearchEnd>;
-    /// Gives up the search, and follows some single runs.
-    fn walk(&mut self, lists: &mut Lists);
+/// A [`Collector`] whose protocol type is erased.
+trait AnyCollector: Debug {
+    fn advance(&mut self, states: u32, lists: &mut ResultLists) -> Option<SearchEnd>;
+    /// Abandons the search, and collects the results of some random walks. They are the same each time.
+    fn random_walks(&mut self, lists: &mut ResultLists);
     fn progress(&self) -> Progress;
 }
 
+/// A search that collects the results of every state that it discovers.
 #[derive(Debug)]
-struct Listing<R: Replica> {
-    breadth: Breadth<R>,
-    /// How many rows it has looked at, and how often the search had begun again by then.
-    looked: (u32, usize),
+struct Collector<R: Replica> {
+    bfs: Bfs<R>,
+    /// How many representatives have had their results collected.
+    collected: u32,
+    /// The value of [`Bfs::restarts`] to which `collected` refers.
+    restarts: usize,
 }
 
-/// How to reach a state.
+/// How a state was reached, so that a run to it can be written.
 #[derive(Clone, Copy)]
-enum Way<'a> {
-    Row(u32),
-    Events(&'a [Event]),
+enum Origin<'a> {
+    Representative(u32),
+    Actions(&'a [Action]),
 }
 
-fn lister<R: Replica + 'static>(scenario: &Scenario, bounds: Bounds) -> Box<dyn Lister> {
-    Box::new(Listing::<R> {
-        breadth: Breadth::new(scenario, RESULTS, bounds),
-        looked: (0, 0),
+fn new_collector<R: Replica + 'static>(
+    scenario: &Scenario,
+    bounds: Bounds,
+) -> Box<dyn AnyCollector> {
+    Box::new(Collector::<R> {
+        bfs: Bfs::new(scenario, RESULTS, bounds),
+        collected: 0,
+        restarts: 0,
     })
 }
 
-impl<R: Replica> Listing<R> {
+impl<R: Replica> Collector<R> {
     /// Adds the results of a state.
-    fn look(&mut self, state: &[u32], way: Way<'_>, lists: &mut Lists) {
-        let system = &self.breadth.system;
-        let (reads, finals) = (system.reads(state), system.finals(state));
-        let restarts = self.breadth.restarts();
+    fn collect_results(&mut self, state: &[u32], origin: Origin<'_>, lists: &mut ResultLists) {
+        let model = &self.bfs.model;
+        let (reads, finals) = (model.reads(state), model.finals(state));
+        let restarts = self.bfs.restarts();
         if let Some(reads) = reads.filter(|reads| !reads.is_empty()) {
             lists.add(reads, |reads, lists| {
-                let checker = self.breadth.system.checker().clone();
-                self.run(way, lists, &|run| checker.reads_in(run) == reads)
+                let checker = self.bfs.model.checker().clone();
+                self.witness(origin, lists, &|run| checker.reads_in(run) == reads)
             });
         }
-        if let Some(finals) = finals.filter(|_| self.breadth.restarts() == restarts) {
+        if let Some(finals) = finals.filter(|_| self.bfs.restarts() == restarts) {
             lists.add(finals, |finals, lists| {
                 let structure = &lists.scenario.structure;
-                let agrees = |run: &dyn Run| FinalValue::of(&run.nodes(), structure) == finals;
-                self.run(way, lists, &agrees)
+                let has_result = |run: &dyn Run| FinalValue::of(&run.nodes(), structure) == finals;
+                self.witness(origin, lists, &has_result)
             });
         }
     }
 
-    /// The run along a way. `None` if the search had to begin again.
-    fn run(
+    /// Replays the path to a state in the engine. Returns `None` if the search had to restart.
+    fn witness(
         &mut self,
-        way: Way<'_>,
-        lists: &Lists,
-        agrees: &dyn Fn(&dyn Run) -> bool,
+        origin: Origin<'_>,
+        lists: &ResultLists,
+        has_result: &dyn Fn(&dyn Run) -> bool,
     ) -> Option<Found> {
-        let path: EventPath = match way {
-            Way::Row(row) => self.breadth.path_to(row)?,
-            Way::Events(events) => self.breadth.path_of(events),
+        let path: Path = match origin {
+            Origin::Representative(id) => self.bfs.path_to(id)?,
+            Origin::Actions(actions) => self.bfs.path_of(actions),
         };
-        let (scenario, system) = (&lists.scenario, &self.breadth.system);
-        let found = replay_until(scenario, system, &path, RESULTS, &lists.bounds, agrees);
+        let (scenario, model) = (&lists.scenario, &self.bfs.model);
+        let found = replay_with_check(scenario, model, &path, RESULTS, &lists.bounds, has_result);
         Some(found)
     }
 
-    /// The next row that it has not looked at.
-    fn next_row(&mut self) -> Option<u32> {
-        let restarts = self.breadth.restarts();
-        if self.looked.1 != restarts {
-            self.looked = (0, restarts);
+    /// The next representative whose results have not been collected.
+    fn next_uncollected(&mut self) -> Option<u32> {
+        let restarts = self.bfs.restarts();
+        if self.restarts != restarts {
+            (self.collected, self.restarts) = (0, restarts);
         }
-        let row = self.looked.0;
-        let is_there = (row as usize) < self.breadth.rows.len();
-        self.looked.0 += u32::from(is_there);
-        is_there.then_some(row)
+        let id = self.collected;
+        let exists = (id as usize) < self.bfs.representatives.len();
+        self.collected += u32::from(exists);
+        exists.then_some(id)
     }
 }
 
-impl<R: Replica> Lister for Listing<R> {
-    fn advance(&mut self, states: u32, lists: &mut Lists) -> Option<SearchEnd> {
-        let mut state = vec![0; self.breadth.system.length()];
+impl<R: Replica> AnyCollector for Collector<R> {
+    fn advance(&mut self, states: u32, lists: &mut ResultLists) -> Option<SearchEnd> {
+        let mut state = vec![0; self.bfs.model.state_len()];
         for _ in 0..states {
-            if self.breadth.end().is_some() || lists.is_full {
+            if self.bfs.end().is_some() || lists.is_full {
                 break;
             }
-            self.breadth.advance(1);
-            while let Some(row) = self.next_row() {
-                state.copy_from_slice(self.breadth.rows.get(row));
-                self.look(&state, Way::Row(row), lists);
+            self.bfs.advance(1);
+            while let Some(id) = self.next_uncollected() {
+                state.copy_from_slice(self.bfs.representatives.get(id));
+                self.collect_results(&state, Origin::Representative(id), lists);
             }
         }
-        self.breadth.end()
+        self.bfs.end()
     }
 
-    fn walk(&mut self, lists: &mut Lists) {
-        self.breadth.forget();
-        let (mut way, mut events) = (Vec::new(), Vec::new());
-        for walk in 0..WALKS {
-            let mut state = self.breadth.rows.get(0).to_vec();
-            way.clear();
+    fn random_walks(&mut self, lists: &mut ResultLists) {
+        self.bfs.free_states();
+        let (mut actions, mut enabled) = (Vec::new(), Vec::new());
+        for walk in 0..RANDOM_WALKS {
+            let mut state = self.bfs.representatives.get(0).to_vec();
+            actions.clear();
             for step in 0..lists.bounds.steps {
-                events.clear();
-                self.breadth.system.events(&state, &mut events);
-                if events.is_empty() || lists.is_full {
+                enabled.clear();
+                self.bfs.model.actions(&state, &mut enabled);
+                if enabled.is_empty() || lists.is_full {
                     break;
                 }
-                let pick = hash_of(&[walk, step, walk]) % events.len() as u64;
-                let event = Event::of(events[pick as usize]);
-                self.breadth.system.happen(&mut state, event);
-                way.push(event);
-                self.look(&state, Way::Events(&way), lists);
+                let pick = hash_of(&[walk, step, walk]) % enabled.len() as u64;
+                let action = Action::decode(enabled[pick as usize]);
+                self.bfs.model.apply(&mut state, action);
+                actions.push(action);
+                self.collect_results(&state, Origin::Actions(&actions), lists);
             }
         }
     }
 
     fn progress(&self) -> Progress {
-        self.breadth.progress()
+        self.bfs.progress()
     }
 }

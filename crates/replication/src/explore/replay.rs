@@ -1,8 +1,8 @@
-//! Turns a path through the search into a scenario that anybody can run. The scenario contains the order of
-//! events, with times that a person can follow.
+//! Turns a path of the model into a scenario that anybody can run. The scenario fixes the order of events, with times
+//! that a person can follow.
 //!
-//! The ordinary engine runs it, and the ordinary monitors judge it. `Found::is_confirmed` tells whether they
-//! agree.
+//! The ordinary engine runs it, and the ordinary monitors check it. [`Found::is_confirmed`] tells whether they agree
+//! with the model.
 
 use std::sync::Arc;
 
@@ -10,9 +10,9 @@ use serde_json::{Value as Json, json};
 use text::language::in_english;
 
 use super::draws::{self, ForcedDraw};
-use super::parts::{Applying, Letter, Packet, take_oldest};
-use super::system::{Event, PastEvent, System};
-use super::target::Aim;
+use super::model::{Action, Model, Path, PathEntry};
+use super::process::{Envelope, LogPrefix, Payload, take_oldest};
+use super::target::TargetKind;
 use super::{Bounds, SearchTarget};
 use crate::primitives::ids::{ClientId, NodeId, OpId, Place};
 use crate::primitives::names::MessageKind;
@@ -35,7 +35,7 @@ pub struct Found {
     pub scenario: Arc<Scenario>,
     /// How many steps the run has in the search. The scenario's own run has 0.
     pub steps: u32,
-    /// When the run has reached what was sought.
+    /// When the run has reached the target.
     pub at: SimTime,
     /// Whether the ordinary engine and monitors agree. If not, the search has a bug.
     pub is_confirmed: bool,
@@ -43,38 +43,34 @@ pub struct Found {
     pub violation: Option<Violation>,
 }
 
-/// A path through the search.
-pub struct EventPath {
-    pub steps: u32,
-    pub entries: Vec<PastEvent>,
-}
-
 /// Writes a path as a scenario, and runs it.
 pub fn replay<R: Replica>(
     original: &Scenario,
-    system: &System<R>,
-    way: &EventPath,
-    sought: impl Into<SearchTarget>,
+    model: &Model<R>,
+    path: &Path,
+    target: impl Into<SearchTarget>,
     bounds: &Bounds,
 ) -> Found {
-    replay_until(original, system, way, sought.into(), bounds, &|_| true)
+    replay_with_check(original, model, path, target.into(), bounds, &|_| true)
 }
 
-/// The same. If results are listed, `agrees` says whether the run has the right one.
-pub fn replay_until<R: Replica>(
+/// Like [`replay`]. If the search lists results, `has_result` checks that the run has the expected one.
+pub fn replay_with_check<R: Replica>(
     original: &Scenario,
-    system: &System<R>,
-    way: &EventPath,
-    sought: SearchTarget,
+    model: &Model<R>,
+    path: &Path,
+    target: SearchTarget,
     bounds: &Bounds,
-    agrees: &dyn Fn(&dyn Run) -> bool,
+    has_result: &dyn Fn(&dyn Run) -> bool,
 ) -> Found {
     let try_gap = |gap_us| {
-        let mut plan = Plan::new(gap_us, bounds.time_us > 0, original);
-        way.entries.iter().for_each(|entry| plan.add(entry, system));
-        let scenario = plan.scenario(sought, bounds.seed);
-        let at = SimTime(plan.now_us);
-        run_it(Arc::new(scenario), at, way.steps, sought, agrees)
+        let mut schedule = Schedule::new(gap_us, bounds.time_us > 0, original);
+        path.entries
+            .iter()
+            .for_each(|entry| schedule.add(entry, model));
+        let scenario = schedule.scenario(target, bounds.seed);
+        let at = SimTime(schedule.now_us);
+        confirm(Arc::new(scenario), at, path.steps, target, has_result)
     };
     let mut found = GAPS_US.into_iter().map(try_gap);
     let confirmed = found.find(|found| found.is_confirmed);
@@ -84,7 +80,7 @@ pub fn replay_until<R: Replica>(
 /// The scenario's ordinary run under a seed, if that breaks a promise.
 pub fn own_run(scenario: &Scenario, promise: PromiseId, seed: u64) -> Option<Found> {
     let mut changes = vec![("/seed", seed.into())];
-    changes.extend(watching(scenario, promise).map(|watched| ("/watch", watched)));
+    changes.extend(watch_list_with(scenario, promise).map(|watched| ("/watch", watched)));
     let scenario = Arc::new(scenario.with_all(changes).ok()?);
     let mut run = run::open(Arc::clone(&scenario), seed);
     run.seek(SimTime(u64::MAX));
@@ -101,60 +97,62 @@ pub fn own_run(scenario: &Scenario, promise: PromiseId, seed: u64) -> Option<Fou
     })
 }
 
-/// The `watch` with which a scenario also judges this promise; `None` if it does so already.
-fn watching(scenario: &Scenario, promise: PromiseId) -> Option<Json> {
+/// The `watch` list with which a scenario also checks this promise, or `None` if it does so already.
+fn watch_list_with(scenario: &Scenario, promise: PromiseId) -> Option<Json> {
     let extra = scenario
         .promises()
         .filter(|other| other.standard().is_none());
     (!scenario.watches(promise)).then(|| extra.chain([promise]).map(PromiseId::name).collect())
 }
 
-/// A path that need not have reached anything, as a scenario.
-pub struct Unfinished {
+/// A path that may end before the target, as a scenario.
+pub struct PartialReplay {
     pub scenario: Scenario,
     /// When its last event happens.
     pub at: SimTime,
-    /// The messages that have not arrived by then, in the order of sending, each with its number in the search.
-    pub wire: Vec<(u32, Delivery)>,
+    /// The messages that have not arrived by then, in the order of sending, each with its id in the model.
+    pub in_flight: Vec<(u32, Delivery)>,
 }
 
 /// Writes a path as a scenario whose events follow so quickly that no timer fires between them.
-pub fn unfinished<R: Replica>(
+pub fn replay_partial<R: Replica>(
     original: &Scenario,
-    system: &System<R>,
-    way: &EventPath,
-    sought: SearchTarget,
+    model: &Model<R>,
+    path: &Path,
+    target: SearchTarget,
     bounds: &Bounds,
-) -> Unfinished {
-    let mut plan = Plan::new(100, false, original);
-    way.entries.iter().for_each(|entry| plan.add(entry, system));
-    Unfinished {
-        scenario: plan.scenario(sought, bounds.seed),
-        at: SimTime(plan.now_us),
-        wire: plan.wire,
+) -> PartialReplay {
+    let mut schedule = Schedule::new(100, false, original);
+    path.entries
+        .iter()
+        .for_each(|entry| schedule.add(entry, model));
+    PartialReplay {
+        scenario: schedule.scenario(target, bounds.seed),
+        at: SimTime(schedule.now_us),
+        in_flight: schedule.in_flight,
     }
 }
 
-fn run_it(
+fn confirm(
     scenario: Arc<Scenario>,
     at: SimTime,
     steps: u32,
-    sought: SearchTarget,
-    agrees: &dyn Fn(&dyn Run) -> bool,
+    target: SearchTarget,
+    has_result: &dyn Fn(&dyn Run) -> bool,
 ) -> Found {
     let mut run = run::open(Arc::clone(&scenario), scenario.seed);
     run.seek(at);
-    let (is_confirmed, violation) = match sought.0 {
-        Aim::Results => (agrees(&*run), None),
-        Aim::Broken(promise) => {
+    let (is_confirmed, violation) = match target.0 {
+        TargetKind::Results => (has_result(&*run), None),
+        TargetKind::Broken(promise) => {
             let mut violations = run.violations().iter();
             let violation = violations.find(|violation| promise == violation.promise);
             let is_broken = run.verdict_of(promise).state == State::Broken;
             (is_broken, violation.cloned())
         }
-        Aim::TwoLeaders => {
-            let leads = |node: &&NodeView| node.up && node.logs.iter().any(|log| log.serving);
-            (run.nodes().iter().filter(leads).count() > 1, None)
+        TargetKind::TwoLeaders => {
+            let is_serving = |node: &&NodeView| node.up && node.logs.iter().any(|log| log.serving);
+            (run.nodes().iter().filter(is_serving).count() > 1, None)
         }
     };
     Found {
@@ -166,146 +164,162 @@ fn run_it(
     }
 }
 
-/// The times of all events.
-struct Plan<'a> {
+/// Assigns a time in the run to each entry of a path.
+struct Schedule<'a> {
     original: &'a Scenario,
     names: &'a Names,
     /// The replicas that requests must go to.
-    wishes: Vec<ForcedDraw>,
+    forced_draws: Vec<ForcedDraw>,
     has_timers: bool,
     gap_us: u64,
     now_us: u64,
-    /// By place, and by when a timer fires in the search: when it fires in the run, in microseconds. In the run,
-    /// messages and steps take time. So what sets a timer happens later than in the search.
+    /// Maps a process and a deadline in the model to the time at which that timer fires in the run, in microseconds.
+    /// They differ because messages and steps take time in the run, so the timer is set later.
     timers: Ordered<(Place, u32), u64>,
-    /// The messages on the wire, in the order of sending.
-    wire: Vec<(u32, Delivery)>,
+    /// The messages in flight with their ids, in the order of sending.
+    in_flight: Vec<(u32, Delivery)>,
     deliveries: Vec<Json>,
+    /// How many messages of each kind each sender has sent to each receiver.
     sent: Ordered<(Place, Place, MessageKind), u32>,
     script: Vec<Json>,
-    /// When a replica began to apply something, and when it showed that, if it has. In microseconds.
-    applied: Vec<(u64, Option<u64>)>,
-    /// By replica: what it has not shown yet, with its place in `applied`.
-    applying: Ordered<NodeId, Ordered<Applying, usize>>,
-    /// By client: when it began each step, and when it was free for the next one.
-    clients: Vec<Client>,
-    /// By the step that waits for it: when a hand-over leaves, and whether it has failed.
-    handed: Ordered<OpId, (u64, bool)>,
+    /// Each time that a replica began to apply writes, in order.
+    applied: Vec<ApplyInterval>,
+    /// For each replica, the writes that it has not shown yet, with their index in `applied`.
+    applying: Ordered<NodeId, Ordered<LogPrefix, usize>>,
+    /// The times of each client's steps.
+    clients: Vec<ClientSchedule>,
+    /// For each step that waits for a hand-over: when that is sent, and whether it has failed.
+    handovers: Ordered<OpId, (u64, bool)>,
+}
+
+/// When a replica began to apply some writes, and when it showed them, if it has.
+struct ApplyInterval {
+    start_us: u64,
+    end_us: Option<u64>,
 }
 
 #[derive(Clone, Default)]
-struct Client {
+struct ClientSchedule {
+    /// How long it waited before each step so far.
     waits_ms: Vec<u64>,
-    free_us: u64,
+    /// When its last step ended.
+    ready_us: u64,
 }
 
-impl<'a> Plan<'a> {
+impl<'a> Schedule<'a> {
     fn new(gap_us: u64, has_timers: bool, scenario: &'a Scenario) -> Self {
-        Plan {
+        Schedule {
             original: scenario,
             names: &scenario.names,
-            wishes: Vec::new(),
+            forced_draws: Vec::new(),
             has_timers,
             gap_us,
             now_us: 0,
             timers: Ordered::default(),
-            wire: Vec::new(),
+            in_flight: Vec::new(),
             deliveries: Vec::new(),
             sent: Ordered::default(),
             script: Vec::new(),
             applied: Vec::new(),
             applying: Ordered::default(),
-            clients: vec![Client::default(); scenario.clients.len()],
-            handed: Ordered::default(),
+            clients: vec![ClientSchedule::default(); scenario.clients.len()],
+            handovers: Ordered::default(),
         }
     }
 
     /// When the wait of a client's next step begins, and whether a failed hand-over makes it skip the step at once.
     fn waits_from(&self, client: ClientId) -> (u64, bool) {
-        let plan = &self.clients[usize::from(client.0)];
-        let number = plan.waits_ms.len() as u32;
-        match self.handed.get(OpId { client, number }) {
-            Some((us, true)) => (plan.free_us.max(*us), true),
-            handed => handed.copied().unwrap_or((plan.free_us, false)),
+        let schedule = &self.clients[usize::from(client.0)];
+        let number = schedule.waits_ms.len() as u32;
+        match self.handovers.get(OpId { client, number }) {
+            Some((us, true)) => (schedule.ready_us.max(*us), true),
+            handovers => handovers.copied().unwrap_or((schedule.ready_us, false)),
         }
     }
 
-    fn add<R: Replica>(&mut self, entry: &PastEvent, system: &System<R>) {
-        let place = system.place_of(entry.event);
+    fn add<R: Replica>(&mut self, entry: &PathEntry, model: &Model<R>) {
+        let process = model.process_of(entry.action);
         let at_us = self.now_us + self.gap_us;
         let mut skipped_us = None;
-        let now_us = match entry.event {
-            Event::Start(_) => 0,
+        let now_us = match entry.action {
+            Action::Start(_) => 0,
             // A timer fires by itself, so it needs no gap.
-            Event::Timer(_) => self.fires_us(place, entry.at_us),
+            Action::FireTimer(_) => self.fires_us(process, entry.at_us),
             // Clients wait for whole milliseconds.
-            Event::Step(client, _) => {
-                let (free_us, skips) = self.waits_from(client);
-                skipped_us = skips.then_some(free_us);
-                free_us + (at_us - free_us).next_multiple_of(1000)
+            Action::BeginStep(client, _) => {
+                let (ready_us, skips) = self.waits_from(client);
+                skipped_us = skips.then_some(ready_us);
+                ready_us + (at_us - ready_us).next_multiple_of(1000)
             }
-            Event::Arrives(message) if self.ends(system.letter(message)).is_none() => self.now_us,
+            Action::Deliver(message) if self.endpoints(model.envelope(message)).is_none() => {
+                self.now_us
+            }
             _ => at_us,
         };
         self.now_us = self.now_us.max(now_us);
         for due in &entry.timers {
             let after_us = u64::from(due.saturating_sub(entry.at_us));
-            // If the place has set a timer for this time before, the later one of the two counts.
-            let fires_us = self.timers.or_insert((place, *due), 0);
+            // If the process has set a timer with this deadline before, the later of the two counts.
+            let fires_us = self.timers.or_insert((process, *due), 0);
             *fires_us = (*fires_us).max(now_us + after_us);
         }
-        match entry.event {
-            Event::Start(_) | Event::Timer(_) => {}
-            Event::Applies(node, partition) => {
-                if let Some(place) = take_oldest(self.applying_at(node), partition) {
-                    self.applied[place].1 = Some(self.now_us);
+        match entry.action {
+            Action::Start(_) | Action::FireTimer(_) => {}
+            Action::ApplyWrites(node, partition) => {
+                if let Some(index) = take_oldest(self.applying_at(node), partition) {
+                    self.applied[index].end_us = Some(self.now_us);
                 }
             }
-            Event::Arrives(message) => match &system.letter(message).packet {
-                Packet::HandOver(it) => self.handed.insert(it.to, (self.now_us, it.has_failed())),
-                _ => self.end(message, at(self.now_us)),
+            Action::Deliver(message) => match &model.envelope(message).payload {
+                Payload::HandOver(it) => {
+                    self.handovers.insert(it.to, (self.now_us, it.has_failed()))
+                }
+                _ => self.add_delivery(message, time_field(self.now_us)),
             },
-            Event::Lost(message) => self.end(message, json!({ "lost": true })),
-            Event::Step(id, pick) => {
-                let (free_us, _) = self.waits_from(id);
+            Action::Drop(message) => self.add_delivery(message, json!({ "lost": true })),
+            Action::BeginStep(id, choice) => {
+                let (ready_us, _) = self.waits_from(id);
                 let client = &mut self.clients[usize::from(id.0)];
                 let step = client.waits_ms.len() as u32;
-                if system.choices(id, step) > 1 {
-                    self.wishes
-                        .extend(draws::wishes(self.original, id, step, pick));
+                if model.choices(id, step) > 1 {
+                    self.forced_draws
+                        .extend(draws::forced_draws(self.original, id, step, choice));
                 }
-                client.waits_ms.push((self.now_us - free_us) / 1000);
+                client.waits_ms.push((self.now_us - ready_us) / 1000);
             }
-            Event::Crash(node) => {
+            Action::Crash(node) => {
                 self.applying.remove(node);
                 let node = &self.names.nodes[usize::from(node.0)];
                 self.script
-                    .push(with(json!({ "crash": node }), at(self.now_us)));
+                    .push(merged(json!({ "crash": node }), time_field(self.now_us)));
             }
-            Event::Stands(node) => {
+            Action::StartElection(node) => {
                 let node = &self.names.nodes[usize::from(node.0)];
                 let entry = json!({ "promote": node, "forced": true });
-                self.script.push(with(entry, at(self.now_us)));
+                self.script.push(merged(entry, time_field(self.now_us)));
             }
-            Event::Restart(node) => {
+            Action::Restart(node) => {
                 let node = &self.names.nodes[usize::from(node.0)];
                 self.script
-                    .push(with(json!({ "restart": node }), at(self.now_us)));
+                    .push(merged(json!({ "restart": node }), time_field(self.now_us)));
             }
         }
-        if let (Place::Node(node), Some(upto)) = (place, entry.applying) {
-            let place = self.applied.len();
-            self.applying_at(node).insert(upto, place);
-            self.applied.push((self.now_us, None));
+        if let (Place::Node(node), Some(prefix)) = (process, entry.applying) {
+            let index = self.applied.len();
+            self.applying_at(node).insert(prefix, index);
+            self.applied.push(ApplyInterval {
+                start_us: self.now_us,
+                end_us: None,
+            });
         }
-        if let Some(ClientId(client)) = entry.frees {
-            self.clients[usize::from(client)].free_us = skipped_us.unwrap_or(self.now_us);
+        if let Some(ClientId(client)) = entry.unblocks {
+            self.clients[usize::from(client)].ready_us = skipped_us.unwrap_or(self.now_us);
         }
         for message in &entry.sent {
-            let Some((from, to)) = self.ends(system.letter(*message)) else {
+            let Some((from, to)) = self.endpoints(model.envelope(*message)) else {
                 continue;
             };
-            let kind = system.kind_of(*message);
+            let kind = model.envelope(*message).kind();
             let number = self.sent.or_insert((from, to, kind), 0);
             *number += 1;
             let delivery = Delivery {
@@ -315,96 +329,119 @@ impl<'a> Plan<'a> {
                 number: *number,
                 arrives: None,
             };
-            self.wire.push((*message, delivery));
+            self.in_flight.push((*message, delivery));
         }
     }
 
-    fn applying_at(&mut self, node: NodeId) -> &mut Ordered<Applying, usize> {
+    fn applying_at(&mut self, node: NodeId) -> &mut Ordered<LogPrefix, usize> {
         self.applying.or_insert(node, Ordered::default())
     }
 
     /// The first `apply_ms`, and the entries of the script that change it whenever a replica begins to apply something.
     /// What the path does not apply is shown at `last_us`.
     fn apply_times(&self, last_us: u64) -> (Json, Vec<Json>) {
-        let ms = |(from_us, to_us): &(u64, Option<u64>)| match to_us.unwrap_or(last_us) - from_us {
+        let ms = |interval: &ApplyInterval| match interval.end_us.unwrap_or(last_us)
+            - interval.start_us
+        {
             us if us.is_multiple_of(1000) => json!(us / 1000),
             us => json!(us as f64 / 1000.0),
         };
         let later = self
             .applied
             .windows(2)
-            .filter(|two| ms(&two[0]) != ms(&two[1]));
-        let set = |it| with(json!({ "set": { "/protocol/apply_ms": ms(it) } }), at(it.0));
+            .filter(|pair| ms(&pair[0]) != ms(&pair[1]));
+        let set = |it: &ApplyInterval| {
+            merged(
+                json!({ "set": { "/protocol/apply_ms": ms(it) } }),
+                time_field(it.start_us),
+            )
+        };
         let first = self.applied.first().map_or(json!(0), ms);
-        (first, later.map(|two| set(&two[1])).collect())
+        (first, later.map(|pair| set(&pair[1])).collect())
     }
 
-    /// Between which places a message travels in the run. `None` if it stays within a client that coordinates, or
-    /// is a hand-over.
-    fn ends<M: Message>(&self, letter: &Letter<M>) -> Option<(Place, Place)> {
-        if !self.original.clients_coordinate() && !matches!(letter.packet, Packet::HandOver(_)) {
-            return Some((letter.from, letter.to));
+    /// The sender and the receiver of a message in the run. It is `None` for a hand-over, and for a message that stays
+    /// within a client that coordinates.
+    fn endpoints<M: Message>(&self, envelope: &Envelope<M>) -> Option<(Place, Place)> {
+        if !self.original.clients_coordinate() && !matches!(envelope.payload, Payload::HandOver(_))
+        {
+            return Some((envelope.from, envelope.to));
         }
-        let Packet::Peer(message) = &letter.packet else {
+        let Payload::Peer(message) = &envelope.payload else {
             return None;
         };
-        let end = |place: Place| match (place, message.carries().op) {
+        let end = |process: Place| match (process, message.carries().op) {
             (Place::Node(node), Some(op)) => self.original.place_of(node, op),
-            _ => place,
+            _ => process,
         };
-        Some((end(letter.from), end(letter.to)))
+        Some((end(envelope.from), end(envelope.to)))
     }
 
     /// When a timer fires in the run, in microseconds, if it fires at this time in the search.
-    fn fires_us(&self, place: Place, at_us: u32) -> u64 {
-        let timers = self.timers.iter().filter(|((of, _), _)| *of == place);
+    fn fires_us(&self, process: Place, at_us: u32) -> u64 {
+        let timers = self.timers.iter().filter(|((of, _), _)| *of == process);
         let due = timers.take_while(|((_, due), _)| *due <= at_us).last();
         due.map_or(at_us.into(), |(_, fires_us)| *fires_us)
     }
 
-    /// A message leaves the wire.
-    fn end(&mut self, message: u32, how: Json) {
-        let place = self.wire.iter().position(|(other, _)| *other == message);
-        if let Some(place) = place {
-            let (_, delivery) = self.wire.remove(place);
-            self.deliveries.push(with(self.entry(&delivery), how));
+    /// Removes a message from those in flight, and adds its arrival or loss to `deliveries`.
+    fn add_delivery(&mut self, message: u32, fate: Json) {
+        let index = self
+            .in_flight
+            .iter()
+            .position(|(other, _)| *other == message);
+        if let Some(index) = index {
+            let (_, delivery) = self.in_flight.remove(index);
+            self.deliveries
+                .push(merged(self.delivery_json(&delivery), fate));
         }
     }
 
     /// How `deliveries` names a message.
-    fn entry(&self, it: &Delivery) -> Json {
-        let (from, to) = in_english(|| (self.names.place(it.from), self.names.place(it.to)));
-        json!({ "message": it.message.name(), "from": from, "to": to, "number": it.number })
+    fn delivery_json(&self, delivery: &Delivery) -> Json {
+        let (from, to) = in_english(|| {
+            (
+                self.names.place(delivery.from),
+                self.names.place(delivery.to),
+            )
+        });
+        json!({ "message": delivery.message.name(), "from": from, "to": to, "number": delivery.number })
     }
 
-    fn scenario(&self, sought: SearchTarget, seed: u64) -> Scenario {
+    fn scenario(&self, target: SearchTarget, seed: u64) -> Scenario {
         let original = self.original;
-        let seed = match self.wishes[..] {
+        let seed = match self.forced_draws[..] {
             [] => seed,
-            _ => draws::seed_for(original, &self.wishes),
+            _ => draws::seed_for(original, &self.forced_draws),
         };
         let mut document = {
-            let mut untold = original.clone();
-            untold.remove_step_lines();
-            untold.document
+            let mut stripped = original.clone();
+            stripped.remove_step_lines();
+            stripped.document
         };
         let mut after_us = self.now_us;
         let mut deliveries = self.deliveries.clone();
         // Messages that did not matter arrive after everything else.
-        for (_, delivery) in &self.wire {
+        for (_, delivery) in &self.in_flight {
             after_us += self.gap_us;
-            deliveries.push(with(self.entry(delivery), at(after_us)));
+            deliveries.push(merged(self.delivery_json(delivery), time_field(after_us)));
         }
         after_us += self.gap_us;
         let clients = document.get_mut("clients").and_then(Json::as_array_mut);
-        for ((client, plan), id) in clients.into_iter().flatten().zip(&self.clients).zip(0..) {
+        for ((client, schedule), id) in clients.into_iter().flatten().zip(&self.clients).zip(0..) {
             let steps = client.get_mut("does").and_then(Json::as_array_mut);
             for (number, step) in steps.into_iter().flatten().enumerate() {
-                let next_ms = match number == plan.waits_ms.len() {
-                    true => (after_us - self.waits_from(ClientId(id)).0).div_ceil(1000),
-                    false => self.gap_us.div_ceil(1000),
+                let next_ms = if number == schedule.waits_ms.len() {
+                    (after_us - self.waits_from(ClientId(id)).0).div_ceil(1000)
+                } else {
+                    self.gap_us.div_ceil(1000)
                 };
-                step["wait_ms"] = plan.waits_ms.get(number).copied().unwrap_or(next_ms).into();
+                step["wait_ms"] = schedule
+                    .waits_ms
+                    .get(number)
+                    .copied()
+                    .unwrap_or(next_ms)
+                    .into();
             }
         }
         for field in ["goal", "puzzle", "narration", "backups"] {
@@ -416,13 +453,13 @@ impl<'a> Plan<'a> {
         let (apply_ms, apply_times) = self.apply_times(after_us);
         document["script"] = [self.script.clone(), apply_times].concat().into();
         document["deliveries"] = deliveries.into();
-        document["expect"] = match sought.promise() {
+        document["expect"] = match target.promise() {
             Some(promise) => json!({ "broken": [promise.name()] }),
             None => json!({}),
         };
-        if let Some(watched) = sought
+        if let Some(watched) = target
             .promise()
-            .and_then(|promise| watching(original, promise))
+            .and_then(|promise| watch_list_with(original, promise))
         {
             document["watch"] = watched;
         }
@@ -472,13 +509,14 @@ impl<'a> Plan<'a> {
             // Without timers, clients wait as long as it takes.
             network["client_timeout_ms"] = end_ms.into();
         }
-        // If the new times pass a limit, the scenario stays as it is. Its run then confirms nothing that it does not show.
+        // If the new times exceed a limit, the original scenario is used. It is confirmed only if its own run reaches
+        // the target.
         Scenario::from_document(document).unwrap_or_else(|_| original.clone())
     }
 }
 
 /// A moment as a field of the scenario.
-fn at(us: u64) -> Json {
+fn time_field(us: u64) -> Json {
     match us % 1000 {
         0 => json!({ "at_ms": us / 1000 }),
         _ => json!({ "at_us": us }),
@@ -486,7 +524,7 @@ fn at(us: u64) -> Json {
 }
 
 /// A JSON object with more fields.
-fn with(mut entry: Json, more: Json) -> Json {
+fn merged(mut entry: Json, more: Json) -> Json {
     if let (Some(entry), Json::Object(more)) = (entry.as_object_mut(), more) {
         entry.extend(more);
     }

@@ -65,7 +65,7 @@ impl FinalValue {
         self.texts(names).join(" ≠ ")
     }
 
-    /// The same for each entry of [`FinalValue::copies`].
+    /// The text of each entry of [`FinalValue::copies`].
     pub fn texts(&self, names: &Names) -> Vec<String> {
         let copies = self.copies.iter();
         copies.map(|copy| siblings_text(copy, names)).collect()
@@ -92,7 +92,7 @@ fn values_at(node: &NodeView, key: KeyId) -> Vec<Value> {
     sorted(held.map(|held| held.value))
 }
 
-/// Siblings have no order.
+/// Sorts siblings, which have no order of their own, so that equal sets compare equal.
 pub(super) fn sorted(values: impl Iterator<Item = Value>) -> Vec<Value> {
     let mut values: Vec<Value> = values.collect();
     values.sort();

@@ -1,14 +1,14 @@
-//! A search, for any protocol.
+//! The public search for a counterexample, for any protocol.
 
 use std::fmt::Debug;
 
-use super::bfs::{Breadth, SearchEnd};
+use super::abstraction::with_timer_substitutes;
+use super::bfs::{Bfs, SearchEnd};
 use super::bounds::check;
-use super::draws::has_one_seed;
-use super::ledger::{LedgerChecker, OF_ONE_KEY};
+use super::draws::depends_on_seed;
+use super::history::{HistoryChecker, SINGLE_KEY_PROMISES};
 use super::replay::own_run;
-use super::searched::with_stand_ins;
-use super::words::{Summary, harm_in};
+use super::summary::{Summary, violation_text};
 use super::{Bounds, Found, Limit, Refused, SearchTarget};
 use crate::promise::{Promise, PromiseId};
 use crate::protocol::Replica;
@@ -21,9 +21,9 @@ use crate::scenario::{ProtocolKind, Scenario};
 #[derive(Debug)]
 pub struct Search {
     scenario: Scenario,
-    sought: SearchTarget,
+    target: SearchTarget,
     bounds: Bounds,
-    seeker: Box<dyn Seeker>,
+    bfs: Box<dyn AnyBfs>,
     found: Option<Found>,
     /// The scenario's ordinary run, if that breaks the promise.
     own_run: Option<Found>,
@@ -64,14 +64,14 @@ pub enum Answer {
 impl Search {
     /// The promises that a search in this scenario can answer questions about.
     pub fn all_promises(scenario: &Scenario) -> Vec<PromiseId> {
-        LedgerChecker::allowed(&scenario.structure)
+        HistoryChecker::supported_promises(&scenario.structure)
     }
 
     /// Those of [`Search::all_promises`] that one key can break.
     pub fn promises(scenario: &Scenario) -> &'static [Promise] {
         let all = Search::all_promises(scenario);
         let is_allowed = |promise: &&Promise| all.contains(&(**promise).into());
-        &OF_ONE_KEY[..OF_ONE_KEY.iter().take_while(is_allowed).count()]
+        &SINGLE_KEY_PROMISES[..SINGLE_KEY_PROMISES.iter().take_while(is_allowed).count()]
     }
 
     /// A search that has seen only the start.
@@ -80,21 +80,21 @@ impl Search {
     /// If the search can't answer this: see [`Refused`].
     pub fn new(
         scenario: &Scenario,
-        sought: impl Into<SearchTarget>,
+        target: impl Into<SearchTarget>,
         bounds: Bounds,
     ) -> Result<Self, Refused> {
-        let sought = sought.into();
-        check(scenario, sought, &bounds)?;
-        let scenario = &with_stand_ins(scenario, sought, &bounds);
-        let seeker = match scenario.structure.kind {
-            ProtocolKind::SingleLeader => seeker::<SingleLeader>,
-            ProtocolKind::MultiLeader => seeker::<MultiLeader>,
-            ProtocolKind::Leaderless => seeker::<Leaderless>,
+        let target = target.into();
+        check(scenario, target, &bounds)?;
+        let scenario = &with_timer_substitutes(scenario, target, &bounds);
+        let new_bfs = match scenario.structure.kind {
+            ProtocolKind::SingleLeader => new_bfs::<SingleLeader>,
+            ProtocolKind::MultiLeader => new_bfs::<MultiLeader>,
+            ProtocolKind::Leaderless => new_bfs::<Leaderless>,
         };
         Ok(Search {
-            seeker: seeker(scenario, sought, bounds),
+            bfs: new_bfs(scenario, target, bounds),
             scenario: scenario.clone(),
-            sought,
+            target,
             bounds,
             found: None,
             own_run: None,
@@ -108,11 +108,11 @@ impl Search {
     /// As [`Search::new`].
     pub fn after_own_run(
         scenario: &Scenario,
-        sought: SearchTarget,
+        target: SearchTarget,
         bounds: Bounds,
     ) -> Result<Self, Refused> {
-        let mut search = Search::new(scenario, sought, bounds)?;
-        search.own_run = sought
+        let mut search = Search::new(scenario, target, bounds)?;
+        search.own_run = target
             .promise()
             .and_then(|promise| own_run(scenario, promise, bounds.seed));
         Ok(search)
@@ -120,31 +120,33 @@ impl Search {
 
     /// Explores up to `states` more states. A page can call this again and again, and draw in between.
     pub fn advance(&mut self, states: u32) -> Progress {
-        self.seeker.advance(states);
+        self.bfs.advance(states);
         if self.found.is_none() {
-            self.found = self.seeker.found(&self.scenario, self.sought);
+            self.found = self.bfs.counterexample(&self.scenario, self.target);
         }
         self.progress()
     }
 
     /// Ends the search as if it had reached this limit, unless it is over.
     pub fn stop_at(&mut self, limit: Limit) {
-        self.seeker.stop_at(limit);
+        self.bfs.stop_at(limit);
     }
 
     /// The progress so far.
     pub fn progress(&self) -> Progress {
-        self.seeker.progress()
+        self.bfs.progress()
     }
 
     /// The result so far.
     pub fn answer(&self) -> Answer {
-        match (self.seeker.end(), &self.found) {
+        match (self.bfs.end(), &self.found) {
             (Some(SearchEnd::Broken(_)), Some(found)) => Answer::Broken(found.clone()),
             (Some(_), _) if let Some(own) = &self.own_run => Answer::Broken(own.clone()),
-            (Some(SearchEnd::All), _) if has_one_seed(&self.scenario, &self.bounds) => Answer::Open,
-            (Some(SearchEnd::All), _) if self.seeker.is_tested() => Answer::Never,
-            (Some(SearchEnd::All), _) => Answer::Untested,
+            (Some(SearchEnd::Exhausted), _) if depends_on_seed(&self.scenario, &self.bounds) => {
+                Answer::Open
+            }
+            (Some(SearchEnd::Exhausted), _) if self.bfs.is_tested() => Answer::Never,
+            (Some(SearchEnd::Exhausted), _) => Answer::Untested,
             (Some(SearchEnd::Stopped(limit)), _) => Answer::Stopped(limit),
             _ => Answer::Open,
         }
@@ -155,7 +157,7 @@ impl Search {
         self.summary().sentence()
     }
 
-    /// What the sentence is made of.
+    /// The data from which [`Search::sentence`] is written.
     #[doc(hidden)]
     pub fn summary(&self) -> Summary {
         Summary::of_answer(
@@ -163,66 +165,66 @@ impl Search {
             &self.bounds,
             &self.answer(),
             &self.progress(),
-            self.harm(),
+            self.violation_sentence(),
         )
     }
 
-    /// What the monitor says about the run that was found.
-    fn harm(&self) -> Option<String> {
+    /// The monitor's description of the counterexample.
+    fn violation_sentence(&self) -> Option<String> {
         let (found, promise) = (
             self.found.as_ref().or(self.own_run.as_ref())?,
-            self.sought.promise()?,
+            self.target.promise()?,
         );
         if promise.standard().is_some() {
             return Some(found.violation.as_ref()?.sentence.clone());
         }
-        harm_in(&found.scenario, found.at, promise)
+        violation_text(&found.scenario, found.at, promise)
     }
 }
 
-/// A search for one protocol.
-trait Seeker: Debug {
+/// A [`Bfs`] whose protocol type is erased.
+trait AnyBfs: Debug {
     fn advance(&mut self, states: u32);
     fn stop_at(&mut self, limit: Limit);
     fn progress(&self) -> Progress;
     fn end(&self) -> Option<SearchEnd>;
     /// Whether some run tests the promise.
     fn is_tested(&self) -> bool;
-    fn found(&mut self, scenario: &Scenario, sought: SearchTarget) -> Option<Found>;
+    fn counterexample(&mut self, scenario: &Scenario, target: SearchTarget) -> Option<Found>;
 }
 
-fn seeker<R: Replica + 'static>(
+fn new_bfs<R: Replica + 'static>(
     scenario: &Scenario,
-    sought: SearchTarget,
+    target: SearchTarget,
     bounds: Bounds,
-) -> Box<dyn Seeker> {
-    Box::new(Breadth::<R>::new(scenario, sought, bounds))
+) -> Box<dyn AnyBfs> {
+    Box::new(Bfs::<R>::new(scenario, target, bounds))
 }
 
-impl<R: Replica> Seeker for Breadth<R> {
+impl<R: Replica> AnyBfs for Bfs<R> {
     fn advance(&mut self, states: u32) {
-        Breadth::advance(self, states);
+        Bfs::advance(self, states);
     }
 
     fn stop_at(&mut self, limit: Limit) {
-        Breadth::stop_at(self, limit);
+        Bfs::stop_at(self, limit);
     }
 
     fn progress(&self) -> Progress {
-        Breadth::progress(self)
+        Bfs::progress(self)
     }
 
     fn end(&self) -> Option<SearchEnd> {
-        Breadth::end(self)
+        Bfs::end(self)
     }
 
     fn is_tested(&self) -> bool {
-        self.system.is_tested()
+        self.model.is_tested()
     }
 
-    fn found(&mut self, scenario: &Scenario, sought: SearchTarget) -> Option<Found> {
-        match Breadth::end(self) {
-            Some(SearchEnd::Broken(row)) => Breadth::found(self, row, scenario, sought),
+    fn counterexample(&mut self, scenario: &Scenario, target: SearchTarget) -> Option<Found> {
+        match Bfs::end(self) {
+            Some(SearchEnd::Broken(id)) => Bfs::counterexample(self, id, scenario, target),
             _ => None,
         }
     }

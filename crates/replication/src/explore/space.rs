@@ -1,10 +1,10 @@
-//! The states and steps of a search, for other checkers that judge the search or are compared with it.
+//! The model without symmetry reduction, so that other model checkers can be compared with the search.
 
 use std::fmt::Debug;
 
+use super::abstraction::with_timer_substitutes;
 use super::bounds::check;
-use super::searched::with_stand_ins;
-use super::system::{Event, System};
+use super::model::{Action, Model};
 use super::{Bounds, Refused, SearchTarget};
 use crate::protocol::Replica;
 use crate::protocol::leaderless::Leaderless;
@@ -12,34 +12,35 @@ use crate::protocol::multi_leader::MultiLeader;
 use crate::protocol::single_leader::SingleLeader;
 use crate::scenario::{ProtocolKind, Scenario};
 
-/// All states that a search can reach. Each is a row of numbers, which have a meaning only within this
-/// `Space`.
+/// The state space of a search. A state is a vector of ids, and a step is the code of an action. Both have a meaning
+/// only within this `Space`.
 #[derive(Debug)]
 pub struct Space {
     start: Vec<u32>,
-    steps: Box<dyn Steps>,
+    model: Box<dyn AnyModel>,
 }
 
-trait Steps: Debug + Send {
-    fn steps(&self, state: &[u32], steps: &mut Vec<u32>);
-    fn take(&mut self, state: &mut [u32], step: u32);
+/// A [`Model`] whose protocol type is erased.
+trait AnyModel: Debug + Send {
+    fn actions(&self, state: &[u32], actions: &mut Vec<u32>);
+    fn apply(&mut self, state: &mut [u32], action: u32);
     fn is_broken(&self, state: &[u32]) -> bool;
 }
 
-impl<R: Replica + Send> Steps for System<R>
+impl<R: Replica + Send> AnyModel for Model<R>
 where
-    System<R>: Send,
+    Model<R>: Send,
 {
-    fn steps(&self, state: &[u32], steps: &mut Vec<u32>) {
-        self.events(state, steps);
+    fn actions(&self, state: &[u32], actions: &mut Vec<u32>) {
+        Model::actions(self, state, actions);
     }
 
-    fn take(&mut self, state: &mut [u32], step: u32) {
-        self.happen(state, Event::of(step));
+    fn apply(&mut self, state: &mut [u32], action: u32) {
+        Model::apply(self, state, Action::decode(action));
     }
 
     fn is_broken(&self, state: &[u32]) -> bool {
-        System::is_broken(self, state)
+        Model::is_broken(self, state)
     }
 }
 
@@ -50,30 +51,36 @@ impl Space {
     /// As [`Search::new`](super::Search::new).
     pub fn new(
         scenario: &Scenario,
-        sought: impl Into<SearchTarget>,
+        target: impl Into<SearchTarget>,
         bounds: Bounds,
     ) -> Result<Self, Refused> {
-        let sought = sought.into();
-        check(scenario, sought, &bounds)?;
-        let scenario = &with_stand_ins(scenario, sought, &bounds);
+        let target = target.into();
+        check(scenario, target, &bounds)?;
+        let scenario = &with_timer_substitutes(scenario, target, &bounds);
         Ok(match scenario.structure.kind {
-            ProtocolKind::SingleLeader => Self::of::<SingleLeader>(scenario, sought, bounds),
-            ProtocolKind::MultiLeader => Self::of::<MultiLeader>(scenario, sought, bounds),
-            ProtocolKind::Leaderless => Self::of::<Leaderless>(scenario, sought, bounds),
+            ProtocolKind::SingleLeader => {
+                Self::for_protocol::<SingleLeader>(scenario, target, bounds)
+            }
+            ProtocolKind::MultiLeader => {
+                Self::for_protocol::<MultiLeader>(scenario, target, bounds)
+            }
+            ProtocolKind::Leaderless => Self::for_protocol::<Leaderless>(scenario, target, bounds),
         })
     }
 
-    fn of<R: Replica + Send + 'static>(
+    fn for_protocol<R: Replica + Send + 'static>(
         scenario: &Scenario,
-        sought: SearchTarget,
+        target: SearchTarget,
         bounds: Bounds,
     ) -> Self
     where
-        System<R>: Send,
+        Model<R>: Send,
     {
-        let (system, start) = System::<R>::new(scenario, sought, bounds, None);
-        let steps = Box::new(system);
-        Space { start, steps }
+        let (model, start) = Model::<R>::new(scenario, target, bounds, None);
+        Space {
+            start,
+            model: Box::new(model),
+        }
     }
 
     /// The state at the start.
@@ -83,16 +90,16 @@ impl Space {
 
     /// Adds every step that is possible in a state.
     pub fn steps(&self, state: &[u32], steps: &mut Vec<u32>) {
-        self.steps.steps(state, steps);
+        self.model.actions(state, steps);
     }
 
     /// Changes a state to the one after a step.
     pub fn take(&mut self, state: &mut [u32], step: u32) {
-        self.steps.take(state, step);
+        self.model.apply(state, step);
     }
 
     /// Whether a state is what the search looks for.
     pub fn is_broken(&self, state: &[u32]) -> bool {
-        self.steps.is_broken(state)
+        self.model.is_broken(state)
     }
 }

@@ -1,158 +1,205 @@
-//! Places that are interchangeable: replicas, managers or clients that could swap their names, and everything
-//! would go on as before. States that differ only by such names are twins, and the search visits one of them.
+//! The symmetry group: the permutations of processes under which the model behaves the same.
 //!
-//! No rule says which places are interchangeable, because too much may depend on a replica's number: who leads
-//! first, who wins a tie, whom a coordinator asks. Instead, the search begins as if all places of a kind were.
-//! Whenever it computes what a part does, it also computes what the part's twins do, and compares. If they
-//! differ, two places are [apart](Symmetry::apart), and the search begins again. So what it has visited in the end
-//! proves that the names make no difference.
+//! Suppose that the followers B and C are interchangeable. Then these two states form one *orbit*, because the
+//! permutation that exchanges B and C turns each into the other:
+//!
+//! ```text
+//! A has x=1   B has x=1   C has x=0   in flight: A -> C
+//! A has x=1   B has x=0   C has x=1   in flight: A -> B
+//! ```
+//!
+//! The search stores and expands only one state of each orbit, its *representative*.
+//!
+//! **Symmetry is discovered, not declared.** Too much can depend on a replica's number: who leads first, who wins a
+//! tie, whom a coordinator asks. A wrong declaration would silently hide counterexamples. So the search optimistically
+//! assumes that all processes of one role are interchangeable. Whenever it computes a local transition, it also
+//! computes the permuted ones and compares the results. A mismatch yields an [asymmetric pair](Symmetry::asymmetry),
+//! and the search restarts with a smaller group.
+//!
+//! **No protocol has to know how to rename its state.** The same comparison fills the tables that permute interned ids:
+//! if `s` leads to `t`, and the image of `s` leads to `u`, then `u` is the image of `t`. A second, different image of
+//! `t` is a mismatch.
+//!
+//! **Why it is sound.** If a search ends without a mismatch, every permutation maps the initial state to itself,
+//! commutes with every transition that was taken, and preserves the verdict on every history. By induction, all states
+//! of an orbit are reachable at the same depth and have the same verdict.
+//!
+//! **Orbits are counted in full.** The size of an orbit is the number of permutations divided by the number of those
+//! that leave its representative unchanged (the orbit-stabiliser theorem). The search adds up these sizes, so it reports
+//! as many states as a search without reduction would.
 
-/// Two places that are not interchangeable, by their indexes in a state.
-pub type DistinctPlaces = (u8, u8);
+/// Two processes, by their indexes in the state vector. The lower index comes first.
+pub type ProcessPair = (u8, u8);
 
-/// The largest number of [swaps](Symmetry::len). It fits in a byte.
-const MOST: usize = 120;
+/// The index of the permutation that changes nothing.
+pub const IDENTITY: usize = 0;
 
-/// The ways to swap names, and what each of them makes of the numbers in a state.
+/// The largest size of the group: 5!, enough for five interchangeable replicas.
+///
+/// With `n` permutations, a new local transition costs `n` executions and about `n²` comparisons. Also, the index of a
+/// permutation and the size of an orbit are stored in a byte, and 6! would not fit.
+const PERMUTATIONS_MAX: usize = 120;
+
+/// Marks an image that has not been recorded yet.
+const UNKNOWN: u32 = u32::MAX;
+
+/// A group of permutations, and how each of them maps interned ids. A permutation is named by its index.
 #[derive(Debug)]
 pub struct Symmetry {
-    /// By swap and place: the place whose name it gets. The first swap changes nothing.
-    to: Vec<Vec<u8>>,
-    /// By swap and place: the place that gets its name.
-    from: Vec<Vec<u8>>,
-    /// By two swaps: the swap that does the second one first, and then the first one.
-    after: Vec<Vec<u8>>,
-    tables: [Vec<u32>; 5],
-    apart: Option<DistinctPlaces>,
+    /// `permutations[permutation][process]` is the process that `process` is mapped to.
+    permutations: Vec<Vec<u8>>,
+    /// The inverse of each permutation, in the same layout.
+    inverses: Vec<Vec<u8>>,
+    /// `compositions[second][first]` is the permutation that applies `first` and then `second`.
+    compositions: Vec<Vec<u8>>,
+    /// One table for each [`IdKind`], with a row for each id and a column for each permutation.
+    id_images: [Vec<u32>; 5],
+    asymmetry: Option<ProcessPair>,
 }
 
-/// What a number stands for.
+/// The interner that an id belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NumberKind {
-    Machine,
-    Session,
-    Letter,
-    News,
-    Ledger,
+pub enum IdKind {
+    NodeState,
+    ClientState,
+    Message,
+    Observations,
+    History,
 }
-
-/// A twin that is not known yet.
-const NONE: u32 = u32::MAX;
 
 impl Symmetry {
-    /// The swaps of places that have the same kind and are not apart.
-    pub fn new(kinds: &[u8], apart: &[DistinctPlaces]) -> Self {
-        let mut groups: Vec<Vec<u8>> = Vec::new();
-        let mut to = vec![(0..kinds.len() as u8).collect::<Vec<u8>>()];
-        for (place, kind) in (0_u8..).zip(kinds) {
-            let fits = |other: &u8| {
-                kinds[usize::from(*other)] == *kind && !apart.contains(&(*other, place))
-            };
-            let group = groups.iter().position(|group| group.iter().all(fits));
-            match group.filter(|group| to.len() * (groups[*group].len() + 1) <= MOST) {
-                Some(group) => {
-                    let before = to.clone();
-                    for other in &groups[group] {
-                        to.extend(before.iter().cloned().map(|mut swap| {
-                            swap.swap(usize::from(*other), usize::from(place));
-                            swap
-                        }));
-                    }
-                    groups[group].push(place);
-                }
-                None => groups.push(vec![place]),
-            }
-        }
-        // Swaps of two places come first, so that a difference is found for two of them.
-        to.sort_by_key(|swap| {
-            let moved = (0_u8..).zip(swap).filter(|(place, to)| place != *to);
-            moved.count()
-        });
-        let from = to.iter().map(|swap| {
-            let mut from = vec![0; swap.len()];
-            (0_u8..)
-                .zip(swap)
-                .for_each(|(place, to)| from[usize::from(*to)] = place);
-            from
-        });
-        let after = to.iter().map(|second| {
-            let both = |first: &Vec<u8>| {
-                let places = first.iter().map(|place| second[usize::from(*place)]);
-                let both: Vec<u8> = places.collect();
-                to.iter().position(|swap| *swap == both).unwrap_or(0) as u8
-            };
-            to.iter().map(both).collect()
-        });
+    /// The group that permutes processes with the same role, except for the `asymmetric` pairs.
+    pub fn new(roles: &[u8], asymmetric: &[ProcessPair]) -> Self {
+        let permutations = generate_group(roles, asymmetric);
         Symmetry {
-            from: from.collect(),
-            after: after.collect(),
-            to,
-            tables: Default::default(),
-            apart: None,
+            inverses: permutations.iter().map(|it| invert(it)).collect(),
+            compositions: composition_table(&permutations),
+            permutations,
+            id_images: Default::default(),
+            asymmetry: None,
         }
     }
 
-    /// How many swaps there are, with the one that changes nothing.
-    pub fn len(&self) -> usize {
-        match self.apart {
-            None => self.to.len(),
-            // The search begins again, so it is not worth more work.
+    /// How many permutations are in use, including the identity.
+    pub fn permutation_count(&self) -> usize {
+        match self.asymmetry {
+            None => self.permutations.len(),
+            // The tables are no longer reliable, and the search is about to restart.
             Some(_) => 1,
         }
     }
 
-    /// Two places that turned out not to be interchangeable.
-    pub fn apart(&self) -> Option<DistinctPlaces> {
-        self.apart
+    /// The first two processes that turned out not to be interchangeable.
+    pub fn asymmetry(&self) -> Option<ProcessPair> {
+        self.asymmetry
     }
 
-    /// The place whose name a place gets.
-    pub fn to(&self, swap: usize, place: usize) -> usize {
-        self.to[swap][place].into()
+    /// The process that a permutation maps `process` to.
+    pub fn image(&self, permutation: usize, process: usize) -> usize {
+        self.permutations[permutation][process].into()
     }
 
-    /// The place that gets the name of a place.
-    pub fn from(&self, swap: usize, place: usize) -> usize {
-        self.from[swap][place].into()
+    /// The process that a permutation maps to `process`.
+    pub fn preimage(&self, permutation: usize, process: usize) -> usize {
+        self.inverses[permutation][process].into()
     }
 
-    /// What a number becomes.
-    pub fn get(&self, of: NumberKind, swap: usize, number: u32) -> u32 {
-        match swap {
-            0 => number,
-            _ => self.tables[of as usize][number as usize * self.to.len() + swap],
+    /// The id that a permutation maps `id` to. It must have been [recorded](Self::record_image).
+    pub fn permute_id(&self, kind: IdKind, permutation: usize, id: u32) -> u32 {
+        if permutation == IDENTITY {
+            return id;
+        }
+        self.id_images[kind as usize][id as usize * self.permutations.len() + permutation]
+    }
+
+    /// The permutation that applies `first` and then `second`.
+    pub fn compose(&self, first: usize, second: usize) -> usize {
+        self.compositions[second][first].into()
+    }
+
+    /// Records that a permutation maps `id` to `image`. If another image is known already, that refutes the permutation.
+    pub fn record_image(&mut self, kind: IdKind, permutation: usize, id: u32, image: u32) {
+        let (table, columns) = (&mut self.id_images[kind as usize], self.permutations.len());
+        let index = id as usize * columns + permutation;
+        if table.len() <= index {
+            table.resize((id as usize + 1) * columns, UNKNOWN);
+        }
+        let known = std::mem::replace(&mut table[index], image);
+        if known != UNKNOWN && known != image {
+            self.refute(permutation);
         }
     }
 
-    /// The swap that does `first`, and then `second`.
-    pub fn both(&self, first: usize, second: usize) -> usize {
-        self.after[second][first].into()
-    }
-
-    /// Notes what a number becomes. It must always become the same one.
-    pub fn learn(&mut self, of: NumberKind, swap: usize, one: u32, other: u32) {
-        let (table, swaps) = (&mut self.tables[of as usize], self.to.len());
-        let at = one as usize * swaps + swap;
-        if table.len() <= at {
-            table.resize((one as usize + 1) * swaps, NONE);
-        }
-        let known = std::mem::replace(&mut table[at], other);
-        if known != NONE && known != other {
-            self.differ(swap);
-        }
-    }
-
-    /// Notes that a swap makes a difference.
-    pub fn differ(&mut self, swap: usize) {
-        let mut moved = (0_u8..).zip(&self.to[swap]);
-        let moved = moved.find(|(place, to)| place != *to);
-        let moved = moved.map(|(place, to)| (place, *to));
-        self.apart = self.apart.or(moved);
+    /// Records that a permutation is not a symmetry, and blames the first process that it moves and that process's image.
+    pub fn refute(&mut self, permutation: usize) {
+        let first_moved = moved_processes(&self.permutations[permutation]).next();
+        self.asymmetry = self.asymmetry.or(first_moved);
     }
 
     /// Its memory use in bytes.
     pub fn bytes(&self) -> usize {
-        let words = self.tables.iter().map(Vec::capacity).sum::<usize>();
-        words * size_of::<u32>()
+        let ids = self.id_images.iter().map(Vec::capacity).sum::<usize>();
+        ids * size_of::<u32>()
     }
+}
+
+/// Divides the processes into classes of interchangeable ones, and returns all permutations within those classes.
+///
+/// A process that would make the group too large gets a class of its own. That costs reduction, but not soundness.
+fn generate_group(roles: &[u8], asymmetric: &[ProcessPair]) -> Vec<Vec<u8>> {
+    let mut classes: Vec<Vec<u8>> = Vec::new();
+    let mut permutations = vec![(0..roles.len() as u8).collect::<Vec<u8>>()];
+    for (process, role) in (0_u8..).zip(roles) {
+        let is_interchangeable = |other: &u8| {
+            roles[usize::from(*other)] == *role && !asymmetric.contains(&(*other, process))
+        };
+        let has_room =
+            |class: &usize| permutations.len() * (classes[*class].len() + 1) <= PERMUTATIONS_MAX;
+        let class = (classes.iter()).position(|class| class.iter().all(is_interchangeable));
+        match class.filter(has_room) {
+            Some(class) => {
+                let subgroup = permutations.clone();
+                for other in &classes[class] {
+                    permutations.extend(subgroup.iter().cloned().map(|mut permutation| {
+                        permutation.swap(usize::from(*other), usize::from(process));
+                        permutation
+                    }));
+                }
+                classes[class].push(process);
+            }
+            None => classes.push(vec![process]),
+        }
+    }
+    // Transpositions are checked first, because a mismatch under one of them shows exactly which pair is to blame.
+    permutations.sort_by_key(|permutation| moved_processes(permutation).count());
+    permutations
+}
+
+/// Each process that a permutation moves, with its image.
+fn moved_processes(permutation: &[u8]) -> impl Iterator<Item = (u8, u8)> {
+    let pairs = (0_u8..).zip(permutation.iter().copied());
+    pairs.filter(|(process, image)| process != image)
+}
+
+fn invert(permutation: &[u8]) -> Vec<u8> {
+    let mut inverse = vec![0; permutation.len()];
+    for (process, image) in (0_u8..).zip(permutation) {
+        inverse[usize::from(*image)] = process;
+    }
+    inverse
+}
+
+fn composition_table(permutations: &[Vec<u8>]) -> Vec<Vec<u8>> {
+    let compose = |first: &[u8], second: &[u8]| {
+        let composed = Vec::from_iter(first.iter().map(|image| second[usize::from(*image)]));
+        let index = permutations.iter().position(|it| *it == composed);
+        index.unwrap_or(IDENTITY) as u8
+    };
+    let row = |second: &Vec<u8>| {
+        permutations
+            .iter()
+            .map(|first| compose(first, second))
+            .collect()
+    };
+    permutations.iter().map(row).collect()
 }

@@ -1,4 +1,5 @@
-//! A puzzle that is being played. Each move is a step of the search, and each position is a moment of an ordinary run.
+//! A puzzle that is being played. Each move is an action of the model, and each position is a moment of an ordinary
+//! run.
 
 mod outlook;
 mod rules;
@@ -7,14 +8,14 @@ mod tests;
 
 use std::fmt::{self, Debug};
 
-use super::draws::has_one_seed;
+use super::draws::depends_on_seed;
 use super::{Bounds, Refused};
 use crate::primitives::ids::{ClientId, KeyId, NodeId, PartitionId, Value};
 use crate::run::Run;
 use crate::scenario::{NodeList, Puzzle, Scenario};
 use crate::trace::Seq;
 pub use outlook::Outlook;
-use rules::{AnyRules, Turn};
+use rules::{AnyRules, Ply};
 
 /// What the player can do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,7 +25,7 @@ pub enum Move {
     Step {
         /// The client.
         client: ClientId,
-        /// The step's place in its list.
+        /// The index of the step in the client's list.
         step: usize,
         /// If it has a choice: the replica that it asks for each partition.
         asks: NodeList,
@@ -46,12 +47,12 @@ pub enum Move {
 /// How a value of a key is written.
 pub type ValueFormat<'a> = &'a dyn Fn(KeyId, Value) -> String;
 
-/// Where a game stands.
+/// The position of a game.
 #[non_exhaustive]
 pub struct GamePosition {
     /// A run in which the moves so far happen, with its cursor after the last one.
     pub run: Box<dyn Run>,
-    /// The messages that wait on their wires, the oldest first. Those that can no longer make a difference are left out.
+    /// The messages in flight, the oldest first. Those that can no longer have an effect are left out.
     pub waiting: Vec<Seq>,
     /// What the player can do now.
     pub moves: Vec<Move>,
@@ -64,8 +65,8 @@ pub struct GamePosition {
 impl GamePosition {
     /// The replicas that a step would send its request to. For a proxy, these are the replicas that the proxy asks.
     pub fn receivers(&self, step: Move) -> impl Iterator<Item = NodeId> {
-        let its = self.receivers.iter().filter(move |(of, _)| *of == step);
-        its.map(|(_, node)| *node)
+        let matching = self.receivers.iter().filter(move |(of, _)| *of == step);
+        matching.map(|(_, node)| *node)
     }
 }
 
@@ -93,11 +94,11 @@ pub struct Game {
     puzzle: Puzzle,
     rules: Box<dyn AnyRules>,
     /// The start.
-    first: Turn,
+    first: Ply,
     /// The position after each move.
-    later: Vec<(Move, Turn)>,
-    /// After how many moves the search that is under way begins.
-    searched: Option<usize>,
+    later: Vec<(Move, Ply)>,
+    /// The number of moves that lead to the position from which the current lookahead searches.
+    lookahead_root: Option<usize>,
 }
 
 impl Debug for Game {
@@ -111,18 +112,18 @@ impl Game {
     ///
     /// # Errors
     /// If the scenario is no puzzle, or if the search can't answer it.
-    pub fn new(level: &Scenario) -> Result<Self, Refused> {
-        let puzzle = level.puzzle().ok_or_else(Refused::no_puzzle)?;
-        let mut rules = rules::of(level, &puzzle)?;
+    pub fn new(scenario: &Scenario) -> Result<Self, Refused> {
+        let puzzle = scenario.puzzle().ok_or_else(Refused::no_puzzle)?;
+        let mut rules = rules::for_puzzle(scenario, &puzzle)?;
         let mut game = Game {
-            first: rules.turn(Vec::new()),
+            first: rules.ply(Vec::new()),
             later: Vec::new(),
-            searched: None,
+            lookahead_root: None,
             puzzle,
             rules,
         };
         // "It can't be done" must hold for all draws.
-        if has_one_seed(level, &Bounds::default()) {
+        if depends_on_seed(scenario, &Bounds::default()) {
             while game.look_ahead(u32::MAX) {}
             if let Outlook::Never { .. } = game.best() {
                 return Err(Refused::one_seed());
@@ -131,14 +132,14 @@ impl Game {
         Ok(game)
     }
 
-    /// What it asks for.
+    /// The puzzle that is being played.
     pub fn puzzle(&self) -> &Puzzle {
         &self.puzzle
     }
 
     /// Whether the requests of clients and the replies to them arrive by themselves, without a move.
     pub fn requests_arrive_at_once(&self) -> bool {
-        self.rules.is_direct()
+        self.rules.has_instant_requests()
     }
 
     /// Whether a follower shows a write only after a [`Move::Apply`].
@@ -146,17 +147,17 @@ impl Game {
         self.rules.applying_is_a_move()
     }
 
-    /// Where it stands.
+    /// The current position.
     pub fn position(&self) -> &GamePosition {
-        &self.turn().position
+        &self.ply().position
     }
 
-    /// Where it stood after the first `played` moves.
+    /// The position after the first `played` moves.
     ///
     /// # Panics
     /// If there were fewer.
     pub fn position_after(&self, played: usize) -> &GamePosition {
-        &self.turn_after(played).position
+        &self.ply_after(played).position
     }
 
     /// The moves so far.
@@ -166,22 +167,22 @@ impl Game {
 
     /// Makes a move. Returns whether it was possible.
     pub fn play(&mut self, chosen: Move) -> bool {
-        let Some(way) = self.turn().way_with(chosen) else {
+        let Some(actions) = self.ply().actions_with(chosen) else {
             return false;
         };
-        let mut turn = self.rules.turn(way);
-        // What can't be done can't be done later either.
+        let mut ply = self.rules.ply(actions);
+        // If a position can't be won, none of its successors can.
         if let never @ Outlook::Never { .. } = self.outlook() {
-            turn.outlook = never;
+            ply.outlook = never;
         }
-        self.later.push((chosen, turn));
+        self.later.push((chosen, ply));
         true
     }
 
     /// Takes back all moves but the first `kept`.
     pub fn go_back_to(&mut self, kept: usize) {
         self.later.truncate(kept);
-        self.searched = self.searched.filter(|played| *played <= kept);
+        self.lookahead_root = self.lookahead_root.filter(|played| *played <= kept);
     }
 
     /// Explores up to `states` more states: first from the start, then from the position. Returns whether there is more
@@ -192,48 +193,48 @@ impl Game {
             (_, Outlook::Open) => self.later.len(),
             _ => return false,
         };
-        let turn = match played.checked_sub(1) {
+        let ply = match played.checked_sub(1) {
             None => &mut self.first,
             Some(last) => &mut self.later[last].1,
         };
-        if self.searched.replace(played) != Some(played) {
-            self.rules.begin(turn);
+        if self.lookahead_root.replace(played) != Some(played) {
+            self.rules.begin_lookahead(ply);
         }
-        self.rules.advance(turn, states);
+        self.rules.advance(ply, states);
         self.best() == Outlook::Open || self.outlook() == Outlook::Open
     }
 
-    /// What the search knows of the start. So this has the best score.
+    /// The outlook from the start, which includes the best possible score.
     pub fn best(&self) -> Outlook {
         self.first.outlook
     }
 
-    /// What it knows of the position.
+    /// The outlook from the current position.
     pub fn outlook(&self) -> Outlook {
-        self.turn().outlook
+        self.ply().outlook
     }
 
     /// The first move of a shortest way to win from the position, once the search has found one.
     pub fn hint(&self) -> Option<Move> {
-        self.turn().hint
+        self.ply().hint
     }
 
     /// The moves so far as an ordinary scenario, if they break the promise.
     pub fn solution(&mut self) -> Option<Scenario> {
-        let way = self.position().is_won.then(|| self.turn().way.clone())?;
-        Some(self.rules.solution(&way))
+        let actions = self.position().is_won.then(|| self.ply().actions.clone())?;
+        Some(self.rules.solution(&actions))
     }
 
     /// What the search knows of the start, in words.
-    pub fn sentence(&self, shown: ValueFormat<'_>) -> String {
-        self.rules.sentence(&self.first, shown)
+    pub fn sentence(&self, format_value: ValueFormat<'_>) -> String {
+        self.rules.sentence(&self.first, format_value)
     }
 
-    fn turn(&self) -> &Turn {
-        self.turn_after(self.later.len())
+    fn ply(&self) -> &Ply {
+        self.ply_after(self.later.len())
     }
 
-    fn turn_after(&self, played: usize) -> &Turn {
+    fn ply_after(&self, played: usize) -> &Ply {
         let last = played.checked_sub(1);
         last.map_or(&self.first, |last| &self.later[last].1)
     }

@@ -1,10 +1,10 @@
 //! Whether a position can still be won, and by which move.
 //!
-//! This search begins in the middle of a game, where no two replicas are interchangeable any more. So it does without
-//! twins.
+//! This search begins in the middle of a game, where the moves so far have broken the symmetry between replicas. So it
+//! uses no symmetry reduction.
 
-use crate::explore::interner::Rows;
-use crate::explore::system::{Event, System};
+use crate::explore::interner::StateSet;
+use crate::explore::model::{Action, Model};
 use crate::explore::{Bounds, Got, Limit, ReadResult};
 use crate::protocol::Replica;
 
@@ -16,7 +16,7 @@ pub enum Outlook {
     Open,
     /// The promise can be broken.
     Wins {
-        /// With so many more moves, and not with fewer.
+        /// The least number of further moves that is needed.
         moves: u32,
     },
     /// No order of moves breaks the promise.
@@ -28,7 +28,7 @@ pub enum Outlook {
     Stopped {
         /// Which one.
         limit: Limit,
-        /// So many more moves are not enough.
+        /// This many more moves are not enough.
         moves: u32,
     },
 }
@@ -39,29 +39,39 @@ const RESULTS_MAX: usize = 4;
 /// A search from one position, breadth first.
 #[derive(Debug)]
 pub(super) struct Lookahead {
-    rows: Rows,
-    /// By row: the first event on the way to it, and the length of that way.
-    ways: Vec<(u32, u32)>,
-    /// The next row to explore.
+    visited: StateSet,
+    /// How each visited state was reached.
+    routes: Vec<Route>,
+    /// The head of the frontier: the next state to expand.
     next: u32,
+}
+
+/// A shortest path to a state, as far as a hint needs it.
+#[derive(Clone, Copy, Debug, Default)]
+struct Route {
+    /// The code of its first action.
+    first_action: u32,
+    /// Its length.
+    moves: u32,
 }
 
 impl Lookahead {
     pub fn new(state: &[u32]) -> Self {
-        let mut rows = Rows::new(state.len());
-        rows.of(state);
+        let mut visited = StateSet::new(state.len());
+        visited.insert(state);
         Lookahead {
-            rows,
-            ways: vec![(0, 0)],
+            visited,
+            routes: vec![Route::default()],
             next: 0,
         }
     }
 
-    /// All that the reads return together in the positions so far, if they get values. Empty if that is too much to list.
-    pub fn results<R: Replica>(&self, system: &System<R>) -> Vec<Vec<ReadResult>> {
+    /// The distinct results of the reads in the visited states, if all reads got values. It is empty if there are too
+    /// many to list.
+    pub fn results<R: Replica>(&self, model: &Model<R>) -> Vec<Vec<ReadResult>> {
         let has_values = |read: &ReadResult| matches!(read.got, Got::Values(_));
         let mut results = Vec::new();
-        let all = (0..self.rows.len() as u32).filter_map(|row| system.reads(self.rows.get(row)));
+        let all = (0..self.visited.len() as u32).filter_map(|id| model.reads(self.visited.get(id)));
         for reads in all.filter(|it| !it.is_empty() && it.iter().all(has_values)) {
             if !results.contains(&reads) {
                 results.push(reads);
@@ -73,18 +83,22 @@ impl Lookahead {
         results
     }
 
-    /// Explores up to `states` rows. If it finds a way to win, it also returns the first event of that.
+    /// Expands up to `states` states. If it finds a winning path, it also returns the first action of that path.
     pub fn advance<R: Replica>(
         &mut self,
-        system: &mut System<R>,
+        model: &mut Model<R>,
         bounds: &Bounds,
         states: u32,
-    ) -> (Outlook, Option<Event>) {
-        let (mut events, mut state) = (Vec::new(), self.rows.get(0).to_vec());
-        let bytes = system.bytes() + self.rows.bytes() + size_of_val(&self.ways[..]);
+    ) -> (Outlook, Option<Action>) {
+        let (mut actions, mut state) = (Vec::new(), self.visited.get(0).to_vec());
+        let bytes = model.bytes() + self.visited.bytes() + size_of_val(&self.routes[..]);
         for _ in 0..states {
-            let found = self.rows.len() as u32;
-            let Some(&(first, moves)) = self.ways.get(self.next as usize) else {
+            let found = self.visited.len() as u32;
+            let Some(&Route {
+                first_action,
+                moves,
+            }) = self.routes.get(self.next as usize)
+            else {
                 return (Outlook::Never { states: found }, None);
             };
             let limits = [
@@ -95,17 +109,22 @@ impl Lookahead {
             if let Some((_, limit)) = limits.into_iter().find(|(is_met, _)| *is_met) {
                 return (Outlook::Stopped { limit, moves }, None);
             }
-            events.clear();
-            system.events(self.rows.get(self.next), &mut events);
-            for &event in &events {
-                state.copy_from_slice(self.rows.get(self.next));
-                system.happen(&mut state, Event::of(event));
-                let (first, moves) = (if moves == 0 { event } else { first }, moves + 1);
-                if system.is_broken(&state) {
-                    return (Outlook::Wins { moves }, Some(Event::of(first)));
+            actions.clear();
+            model.actions(self.visited.get(self.next), &mut actions);
+            for &action in &actions {
+                state.copy_from_slice(self.visited.get(self.next));
+                model.apply(&mut state, Action::decode(action));
+                let (first_action, moves) =
+                    (if moves == 0 { action } else { first_action }, moves + 1);
+                if model.is_broken(&state) {
+                    return (Outlook::Wins { moves }, Some(Action::decode(first_action)));
                 }
-                if self.rows.of(&state).1 {
-                    self.ways.push((first, moves));
+                let (_, is_new) = self.visited.insert(&state);
+                if is_new {
+                    self.routes.push(Route {
+                        first_action,
+                        moves,
+                    });
                 }
             }
             self.next += 1;

@@ -6,11 +6,11 @@ use text::language::{in_english, sentences};
 
 use super::outlook::{Lookahead, Outlook};
 use super::{GamePosition, Move, ValueFormat};
+use crate::explore::abstraction::{applying_is_an_action, with_timer_substitutes};
 use crate::explore::bounds::{check, check_game};
-use crate::explore::replay::{EventPath, Unfinished, replay, unfinished};
-use crate::explore::searched::{applying_is_a_step, with_stand_ins};
-use crate::explore::system::{Event, PastEvent, System};
-use crate::explore::{Bounds, FaultBounds, ReadResult, Refused, SearchTarget, draws, words};
+use crate::explore::model::{Action, Model, Path, PathEntry};
+use crate::explore::replay::{PartialReplay, replay, replay_partial};
+use crate::explore::{Bounds, FaultBounds, ReadResult, Refused, SearchTarget, draws, summary};
 use crate::primitives::ids::{NodeId, Place};
 use crate::primitives::time::SimTime;
 use crate::protocol::Replica;
@@ -25,51 +25,56 @@ const STATES_MAX: u32 = 1_000_000;
 const BYTES_MAX: usize = 128 << 20;
 const MOVES_MAX: u32 = 100;
 
-/// A position, and what is known of it.
-pub(super) struct Turn {
+/// The game after some number of moves: the position, its state in the model, and what the lookahead knows about it.
+pub(super) struct Ply {
     pub position: GamePosition,
     pub outlook: Outlook,
     pub hint: Option<Move>,
     /// If it is the start, and can't be won: what the reads can return.
     results: Vec<Vec<ReadResult>>,
-    /// The events that lead to it.
-    pub way: Vec<Event>,
+    /// The actions that lead to it.
+    pub actions: Vec<Action>,
     state: Vec<u32>,
-    /// The event of each of the position's moves.
-    events: Vec<Event>,
+    /// The action of each of the position's moves.
+    move_actions: Vec<Action>,
 }
 
-impl Turn {
-    /// The events that lead to the position after a move, if that is possible.
-    pub fn way_with(&self, chosen: Move) -> Option<Vec<Event>> {
-        let place = self.position.moves.iter().position(|it| *it == chosen)?;
-        Some([&self.way[..], &[self.events[place]]].concat())
+impl Ply {
+    /// The actions that lead to the position after a move, if that is possible.
+    pub fn actions_with(&self, chosen: Move) -> Option<Vec<Action>> {
+        let index = self.position.moves.iter().position(|it| *it == chosen)?;
+        Some([&self.actions[..], &[self.move_actions[index]]].concat())
     }
 }
 
+/// [`Rules`] whose protocol type is erased.
 pub(super) trait AnyRules {
-    /// The position after some events.
-    fn turn(&mut self, way: Vec<Event>) -> Turn;
+    /// The position after some actions.
+    fn ply(&mut self, actions: Vec<Action>) -> Ply;
     /// Begins a search from a position.
-    fn begin(&mut self, turn: &Turn);
-    /// Continues it, and writes what it knows into that position.
-    fn advance(&mut self, turn: &mut Turn, states: u32);
-    fn solution(&mut self, way: &[Event]) -> Scenario;
-    fn sentence(&self, start: &Turn, shown: ValueFormat<'_>) -> String;
-    fn is_direct(&self) -> bool;
+    fn begin_lookahead(&mut self, ply: &Ply);
+    /// Continues the search, and stores its outlook and hint in `ply`.
+    fn advance(&mut self, ply: &mut Ply, states: u32);
+    fn solution(&mut self, actions: &[Action]) -> Scenario;
+    fn sentence(&self, start: &Ply, format_value: ValueFormat<'_>) -> String;
+    fn has_instant_requests(&self) -> bool;
     fn applying_is_a_move(&self) -> bool;
 }
 
+/// Translates between the moves of a game and the actions of its model.
 struct Rules<R: Replica> {
-    level: Scenario,
-    sought: SearchTarget,
+    scenario: Scenario,
+    target: SearchTarget,
     bounds: Bounds,
-    system: System<R>,
+    model: Model<R>,
     start: Vec<u32>,
     lookahead: Lookahead,
 }
 
-pub(super) fn of(level: &Scenario, puzzle: &Puzzle) -> Result<Box<dyn AnyRules>, Refused> {
+pub(super) fn for_puzzle(
+    scenario: &Scenario,
+    puzzle: &Puzzle,
+) -> Result<Box<dyn AnyRules>, Refused> {
     let bounds = Bounds {
         faults: FaultBounds {
             crashes: puzzle.crashes,
@@ -77,138 +82,146 @@ pub(super) fn of(level: &Scenario, puzzle: &Puzzle) -> Result<Box<dyn AnyRules>,
             elections: puzzle.elections,
         },
         time_us: 0,
-        seed: level.seed,
+        seed: scenario.seed,
         states: STATES_MAX,
         bytes: BYTES_MAX,
         steps: MOVES_MAX,
     };
-    let sought = SearchTarget::from(puzzle.promise);
-    check(level, sought, &bounds)?;
-    check_game(level, &bounds)?;
-    let level = &with_stand_ins(level, sought, &bounds);
-    let rules = match level.structure.kind {
+    let target = SearchTarget::from(puzzle.promise);
+    check(scenario, target, &bounds)?;
+    check_game(scenario, &bounds)?;
+    let scenario = &with_timer_substitutes(scenario, target, &bounds);
+    let rules = match scenario.structure.kind {
         ProtocolKind::SingleLeader => Rules::<SingleLeader>::boxed,
         ProtocolKind::MultiLeader => Rules::<MultiLeader>::boxed,
         ProtocolKind::Leaderless => Rules::<Leaderless>::boxed,
     };
-    Ok(rules(level, sought, bounds))
+    Ok(rules(scenario, target, bounds))
 }
 
 impl<R: Replica + 'static> Rules<R> {
-    fn boxed(level: &Scenario, sought: SearchTarget, bounds: Bounds) -> Box<dyn AnyRules> {
-        let (mut system, start) = System::<R>::new(level, sought, bounds, None);
-        system.elect_only_after_a_crash();
+    fn boxed(scenario: &Scenario, target: SearchTarget, bounds: Bounds) -> Box<dyn AnyRules> {
+        let (mut model, start) = Model::<R>::new(scenario, target, bounds, None);
+        model.elect_only_after_a_crash();
         Box::new(Rules {
-            level: level.clone(),
+            scenario: scenario.clone(),
             lookahead: Lookahead::new(&start),
-            sought,
+            target,
             bounds,
-            system,
+            model,
             start,
         })
     }
 
     /// Whether this is an election that changes nothing, as when the replica leads already.
-    fn is_idle(&mut self, state: &[u32], event: Event) -> bool {
-        let Event::Stands(node) = event else {
+    fn is_futile_election(&mut self, state: &[u32], action: Action) -> bool {
+        let Action::StartElection(node) = action else {
             return false;
         };
-        let (mut after, machine) = (state.to_vec(), usize::from(node.0));
-        self.system.happen(&mut after, event);
-        after[machine] == state[machine]
+        let (mut after, slot) = (state.to_vec(), usize::from(node.0));
+        self.model.apply(&mut after, action);
+        after[slot] == state[slot]
     }
 
-    /// The replicas that get the request of a step that follows `way`.
-    fn receivers(&mut self, way: &[Event], step: Event) -> Vec<NodeId> {
-        let entries = self.path(&[way, &[step]].concat()).entries;
-        let sent_to = |past: &PastEvent| {
-            let places = past.sent.iter().map(|it| self.system.letter(*it).to);
-            Vec::from_iter(places.filter_map(|place| match place {
+    /// The replicas that get the request of a step that follows `actions`.
+    fn receivers(&mut self, actions: &[Action], step: Action) -> Vec<NodeId> {
+        let entries = self.path(&[actions, &[step]].concat()).entries;
+        let sent_to = |entry: &PathEntry| {
+            let receivers = entry.sent.iter().map(|it| self.model.envelope(*it).to);
+            Vec::from_iter(receivers.filter_map(|receiver| match receiver {
                 Place::Node(node) => Some(node),
                 Place::Client(_) => None,
             }))
         };
-        // A proxy passes the request on with the next event.
-        let begun = entries.iter().rposition(|past| past.event == step);
-        let begun = begun.unwrap_or(entries.len());
-        let hops = usize::from(self.level.structure.proxy().is_some());
-        entries.get(begun + hops).map_or(Vec::new(), sent_to)
+        // A proxy passes the request on with the next action.
+        let step_index = entries.iter().rposition(|entry| entry.action == step);
+        let step_index = step_index.unwrap_or(entries.len());
+        let hops = usize::from(self.scenario.structure.proxy().is_some());
+        entries.get(step_index + hops).map_or(Vec::new(), sent_to)
     }
 
-    fn path(&mut self, way: &[Event]) -> EventPath {
-        EventPath {
-            steps: way.len() as u32,
-            entries: self.system.events_along(&self.start, way),
-        }
+    fn path(&mut self, actions: &[Action]) -> Path {
+        self.model.record_path(&self.start, actions)
     }
 }
 
 impl<R: Replica + 'static> AnyRules for Rules<R> {
-    fn turn(&mut self, way: Vec<Event>) -> Turn {
+    fn ply(&mut self, actions: Vec<Action>) -> Ply {
         let mut state = self.start.clone();
-        for event in &way {
-            self.system.happen(&mut state, *event);
+        for action in &actions {
+            self.model.apply(&mut state, *action);
         }
-        let path = self.path(&way);
-        let Unfinished { scenario, at, wire } =
-            unfinished(&self.level, &self.system, &path, self.sought, &self.bounds);
+        let path = self.path(&actions);
+        let PartialReplay {
+            scenario,
+            at,
+            in_flight: undelivered,
+        } = replay_partial(
+            &self.scenario,
+            &self.model,
+            &path,
+            self.target,
+            &self.bounds,
+        );
         let seed = scenario.seed;
         let mut run = run::open(Arc::new(scenario), seed);
         run.seek(at);
 
         // The search knows a message by its content, and the run by the record that sent it.
         let sent: Vec<_> = Delivery::of_each_sent(&run.records()[..run.happened()]).collect();
-        let mut on_wire = self.system.on_wire(&state).to_vec();
-        let waiting = wire.into_iter().filter_map(|(letter, delivery)| {
-            on_wire.swap_remove(on_wire.iter().position(|it| *it == letter)?);
+        let mut in_flight = self.model.in_flight(&state).to_vec();
+        let waiting = undelivered.into_iter().filter_map(|(message, delivery)| {
+            in_flight.swap_remove(in_flight.iter().position(|it| *it == message)?);
             let arrives = None::<SimTime>;
-            let is_it = |(_, it): &&(_, Delivery)| Delivery { arrives, ..*it } == delivery;
-            Some((letter, sent.iter().find(is_it)?.0))
+            let is_same_delivery =
+                |(_, it): &&(_, Delivery)| Delivery { arrives, ..*it } == delivery;
+            Some((message, sent.iter().find(is_same_delivery)?.0))
         });
         let waiting: Vec<_> = waiting.collect();
-        let seq = |letter| Some(waiting.iter().find(|(it, _)| *it == letter)?.1);
+        let seq = |message| Some(waiting.iter().find(|(it, _)| *it == message)?.1);
 
-        let is_won = self.system.is_broken(&state);
+        let is_won = self.model.is_broken(&state);
         let mut codes = Vec::new();
-        if !is_won && way.len() < MOVES_MAX as usize {
-            self.system.events(&state, &mut codes);
+        if !is_won && actions.len() < MOVES_MAX as usize {
+            self.model.actions(&state, &mut codes);
         }
-        codes.retain(|code| !self.is_idle(&state, Event::of(*code)));
-        let as_move = |event| match event {
-            Event::Step(client, pick) => {
-                let is_its = |it: &&Event| matches!(it, Event::Step(of, _) if *of == client);
-                let step = way.iter().filter(is_its).count();
-                let has_choice = self.system.choices(client, step as u32) > 1;
-                let chosen = draws::chosen(&self.level, client, step as u32, pick);
+        codes.retain(|code| !self.is_futile_election(&state, Action::decode(*code)));
+        let as_move = |action| match action {
+            Action::BeginStep(client, choice) => {
+                let is_by_client =
+                    |it: &&Action| matches!(it, Action::BeginStep(of, _) if *of == client);
+                let step = actions.iter().filter(is_by_client).count();
+                let has_choice = self.model.choices(client, step as u32) > 1;
+                let chosen = draws::chosen_replicas(&self.scenario, client, step as u32, choice);
                 let asks = chosen.into_iter().filter(|_| has_choice).collect();
                 Some(Move::Step { client, step, asks })
             }
-            Event::Arrives(letter) => seq(letter).map(Move::Deliver),
-            Event::Lost(letter) => seq(letter).map(Move::Cut),
-            Event::Applies(node, partition) => Some(Move::Apply(node, partition)),
-            Event::Crash(node) => Some(Move::Crash(node)),
-            Event::Restart(node) => Some(Move::Restart(node)),
-            Event::Stands(node) => Some(Move::Stand(node)),
-            Event::Start(_) | Event::Timer(_) => None,
+            Action::Deliver(message) => seq(message).map(Move::Deliver),
+            Action::Drop(message) => seq(message).map(Move::Cut),
+            Action::ApplyWrites(node, partition) => Some(Move::Apply(node, partition)),
+            Action::Crash(node) => Some(Move::Crash(node)),
+            Action::Restart(node) => Some(Move::Restart(node)),
+            Action::StartElection(node) => Some(Move::Stand(node)),
+            Action::Start(_) | Action::FireTimer(_) => None,
         };
-        let (mut events, mut moves) = (Vec::new(), Vec::new());
-        for event in codes.into_iter().map(Event::of) {
-            let its = as_move(event);
-            debug_assert!(its.is_some(), "the run does not have this message");
+        let (mut move_actions, mut moves) = (Vec::new(), Vec::new());
+        for action in codes.into_iter().map(Action::decode) {
+            let chosen_move = as_move(action);
+            debug_assert!(chosen_move.is_some(), "the run does not have this message");
             // Several choices of a step may lead to the same replica.
-            if let Some(its) = its.filter(|its| !moves.contains(its)) {
-                events.push(event);
-                moves.push(its);
+            if let Some(chosen_move) = chosen_move.filter(|it| !moves.contains(it)) {
+                move_actions.push(action);
+                moves.push(chosen_move);
             }
         }
         let mut receivers = Vec::new();
-        for (event, its) in events.iter().zip(&moves) {
-            if matches!(event, Event::Step(..)) {
-                let nodes = self.receivers(&way, *event);
-                receivers.extend(nodes.into_iter().map(|node| (*its, node)));
+        for (action, chosen_move) in move_actions.iter().zip(&moves) {
+            if matches!(action, Action::BeginStep(..)) {
+                let nodes = self.receivers(&actions, *action);
+                receivers.extend(nodes.into_iter().map(|node| (*chosen_move, node)));
             }
         }
-        Turn {
+        Ply {
             position: GamePosition {
                 run,
                 waiting: waiting.iter().map(|(_, seq)| *seq).collect(),
@@ -216,52 +229,60 @@ impl<R: Replica + 'static> AnyRules for Rules<R> {
                 is_won,
                 receivers,
             },
-            outlook: match is_won {
-                true => Outlook::Wins { moves: 0 },
-                false => Outlook::Open,
+            outlook: if is_won {
+                Outlook::Wins { moves: 0 }
+            } else {
+                Outlook::Open
             },
             hint: None,
             results: Vec::new(),
-            way,
+            actions,
             state,
-            events,
+            move_actions,
         }
     }
 
-    fn begin(&mut self, turn: &Turn) {
-        self.lookahead = Lookahead::new(&turn.state);
+    fn begin_lookahead(&mut self, ply: &Ply) {
+        self.lookahead = Lookahead::new(&ply.state);
     }
 
-    fn advance(&mut self, turn: &mut Turn, states: u32) {
+    fn advance(&mut self, ply: &mut Ply, states: u32) {
         let (outlook, first) = self
             .lookahead
-            .advance(&mut self.system, &self.bounds, states);
-        let place = turn.events.iter().position(|it| Some(*it) == first);
-        turn.hint = place.map(|place| turn.position.moves[place]);
-        turn.outlook = outlook;
-        if turn.way.is_empty() && matches!(outlook, Outlook::Never { .. }) {
-            turn.results = self.lookahead.results(&self.system);
+            .advance(&mut self.model, &self.bounds, states);
+        let index = ply.move_actions.iter().position(|it| Some(*it) == first);
+        ply.hint = index.map(|index| ply.position.moves[index]);
+        ply.outlook = outlook;
+        if ply.actions.is_empty() && matches!(outlook, Outlook::Never { .. }) {
+            ply.results = self.lookahead.results(&self.model);
         }
     }
 
-    fn solution(&mut self, way: &[Event]) -> Scenario {
-        let path = self.path(way);
-        let found =
-            in_english(|| replay(&self.level, &self.system, &path, self.sought, &self.bounds));
+    fn solution(&mut self, actions: &[Action]) -> Scenario {
+        let path = self.path(actions);
+        let found = in_english(|| {
+            replay(
+                &self.scenario,
+                &self.model,
+                &path,
+                self.target,
+                &self.bounds,
+            )
+        });
         Arc::unwrap_or_clone(found.scenario)
     }
 
-    fn sentence(&self, start: &Turn, shown: ValueFormat<'_>) -> String {
-        let found = words::of_outlook(start.outlook, self.system.is_tested());
-        let results = words::of_only_results(&start.results, &self.level, shown);
+    fn sentence(&self, start: &Ply, format_value: ValueFormat<'_>) -> String {
+        let found = summary::outlook_text(start.outlook, self.model.is_tested());
+        let results = summary::only_results_text(&start.results, &self.scenario, format_value);
         sentences(&[&found, results.trim_start()])
     }
 
-    fn is_direct(&self) -> bool {
-        self.system.is_direct()
+    fn has_instant_requests(&self) -> bool {
+        self.model.has_instant_requests()
     }
 
     fn applying_is_a_move(&self) -> bool {
-        applying_is_a_step(&self.level, &self.bounds)
+        applying_is_an_action(&self.scenario, &self.bounds)
     }
 }

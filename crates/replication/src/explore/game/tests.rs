@@ -64,7 +64,7 @@ fn hints_win_each_level_with_the_best_score_and_the_solution_is_an_ordinary_run(
 }
 
 #[test]
-fn the_search_with_twins_agrees_with_each_best_score() {
+fn the_search_with_symmetry_reduction_agrees_with_each_best_score() {
     for (name, level) in levels() {
         let (puzzle, best) = (level.puzzle().unwrap(), thought_through(&level).best());
         let bounds = Bounds {

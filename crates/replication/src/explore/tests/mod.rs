@@ -7,8 +7,8 @@ use crate::promise::Promise;
 use crate::protocol::defect::Defect;
 use crate::scenario::Scenario;
 
+mod against_stateright;
 mod confirmed;
-mod judges;
 mod outcomes;
 mod several_keys;
 mod surveys;

@@ -1,4 +1,4 @@
-//! Checks that it makes no difference whether the search visits one of several twins or all of them.
+//! Checks that symmetry reduction changes neither the number of states nor the length of a counterexample.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,7 @@ use serde_json::{Value as Json, json};
 use trials::{Random, exceeds, try_all};
 
 use super::{elections, leaderless, one_leader, write_and_two_reads};
-use crate::explore::bfs::Breadth;
+use crate::explore::bfs::Bfs;
 use crate::explore::{Answer, Bounds, FaultBounds, Search, Sought, Space};
 use crate::promise::Promise;
 use crate::protocol::Replica;
@@ -18,7 +18,7 @@ use crate::scenario::Scenario;
 const MOST: u32 = 2_000;
 
 /// The length of the shortest run, or how many states there are, when every state is visited.
-fn plain(mut space: Space) -> Result<u32, usize> {
+fn search_without_reduction(mut space: Space) -> Result<u32, usize> {
     let mut seen = BTreeSet::from([space.start().to_vec()]);
     let (mut now, mut steps) = (vec![space.start().to_vec()], Vec::new());
     for length in 1.. {
@@ -51,9 +51,12 @@ fn clients(random: &mut Random) -> Json {
     let mut left = random.between(1, 3);
     for name in ["Ann", "Bob", "Cyd"] {
         let steps = random.below(left + 1).max(u32::from(clients.is_empty()));
-        let does = (0..steps).map(|_| match random.percent(50) {
-            true => json!({ "read": ["x"] }),
-            false => json!({ "write": { "x": random.between(1, 3) } }),
+        let does = (0..steps).map(|_| {
+            if random.percent(50) {
+                json!({ "read": ["x"] })
+            } else {
+                json!({ "write": { "x": random.between(1, 3) } })
+            }
         });
         let does: Vec<Json> = does.collect();
         clients.push(json!({ "name": name, "does": does }));
@@ -113,7 +116,7 @@ fn scenario(random: &mut Random) -> Scenario {
 }
 
 #[test]
-fn one_of_several_twins_stands_for_all_of_them() {
+fn a_representative_stands_for_its_whole_orbit() {
     let (mut compared, mut broken) = (0, 0);
     try_all(40, |_, random| {
         let scenario = scenario(random);
@@ -144,7 +147,12 @@ fn one_of_several_twins_stands_for_all_of_them() {
             };
             compared += 1;
             let space = Space::new(&scenario, sought, bounds).unwrap();
-            assert_eq!(found, plain(space), "{sought:?} {}", scenario.to_text());
+            assert_eq!(
+                found,
+                search_without_reduction(space),
+                "{sought:?} {}",
+                scenario.to_text()
+            );
         }
     });
     assert!(
@@ -154,20 +162,21 @@ fn one_of_several_twins_stands_for_all_of_them() {
 }
 
 /// How many states each visited one stands for, on average.
-fn saved<R: Replica>(scenario: &Scenario, promise: Promise, bounds: Bounds) -> f64 {
-    let mut search = Breadth::<R>::new(scenario, Sought::Broken(promise), bounds);
+fn mean_orbit_size<R: Replica>(scenario: &Scenario, promise: Promise, bounds: Bounds) -> f64 {
+    let mut search = Bfs::<R>::new(scenario, Sought::Broken(promise), bounds);
     search.advance(u32::MAX);
-    f64::from(search.progress().states) / search.rows.len() as f64
+    f64::from(search.progress().states) / search.representatives.len() as f64
 }
 
 #[test]
 fn followers_and_copies_are_interchangeable() {
     let copies = leaderless(2, 2, "write_back");
-    let saved_copies = saved::<Leaderless>(&copies, Promise::Linearizable, Bounds::default());
+    let saved_copies =
+        mean_orbit_size::<Leaderless>(&copies, Promise::Linearizable, Bounds::default());
     assert!(saved_copies > 5.0, "{saved_copies}");
     let clients = write_and_two_reads();
     let followers = one_leader("quorum", clients);
     let promise = Promise::MonotonicReads;
-    let saved_followers = saved::<SingleLeader>(&followers, promise, elections(0));
+    let saved_followers = mean_orbit_size::<SingleLeader>(&followers, promise, elections(0));
     assert!(saved_followers > 1.4, "{saved_followers}");
 }

@@ -1,4 +1,4 @@
-//! Puts the answer into words.
+//! Describes the answer of a search as text.
 
 use std::sync::Arc;
 
@@ -7,7 +7,7 @@ use text::language::{is_translating, joined, listed, sentences};
 use text::number::grouped;
 use text::{tr, trn};
 
-use super::draws::has_one_seed;
+use super::draws::depends_on_seed;
 use super::game::{Outlook, ValueFormat};
 use super::{
     Answer, Bounds, FaultBounds, Got, LeftOut, Limit, OutcomeSearch, Progress, ReadResult,
@@ -17,11 +17,12 @@ use crate::promise::PromiseId;
 use crate::run;
 use crate::scenario::{ClientOperation, Does, Scenario};
 
-/// What a search has found, and what it covered. Another thread can put it into words, in its own language.
+/// What a search has found, and what it covered. It can be sent to another thread, which writes the text in its own
+/// language.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Summary {
-    end: End,
-    /// How many there are of each of [`COUNTED`].
+    end: Status,
+    /// The size of the scenario and of the bounds: one count for each noun in [`COUNTED`].
     counts: [u32; 6],
     /// The seed, if the search has only its draws.
     seed: Option<u64>,
@@ -30,9 +31,9 @@ pub struct Summary {
     states: u32,
     /// The steps of the run that was found, or else those of the longest runs that were all tried.
     steps: u32,
-    /// When the run that was found has reached what was sought.
+    /// When the run that was found has reached the target.
     at_us: u64,
-    /// What a monitor says about that run.
+    /// The monitor's description of the violation in that run. The name is part of the serialised form.
     harm: Option<String>,
     /// The limit at which the search stopped.
     limit: Option<Limit>,
@@ -40,9 +41,9 @@ pub struct Summary {
     is_confirmed: bool,
 }
 
-/// How far a search has come. The first six are of a search for one run, the others of a list of results.
+/// The status of a search. The first six belong to a search for a counterexample, the others to a list of results.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-enum End {
+enum Status {
     Broken,
     Never,
     Untested,
@@ -86,7 +87,7 @@ impl Summary {
         } = bounds.faults;
         let replicas = scenario.structure.nodes.into();
         Summary {
-            end: End::Open,
+            end: Status::Open,
             counts: [
                 replicas,
                 writes,
@@ -95,7 +96,7 @@ impl Summary {
                 lost.into(),
                 elections.into(),
             ],
-            seed: has_one_seed(scenario, bounds).then_some(bounds.seed),
+            seed: depends_on_seed(scenario, bounds).then_some(bounds.seed),
             timers_us: bounds.time_us,
             left_out: LeftOut::of(scenario, bounds),
             states: progress.states,
@@ -107,7 +108,7 @@ impl Summary {
         }
     }
 
-    /// `harm` is what a monitor says about the run that was found.
+    /// Summarises a search for a counterexample. `harm` is the monitor's description of the violation.
     pub(super) fn of_answer(
         scenario: &Scenario,
         bounds: &Bounds,
@@ -118,7 +119,7 @@ impl Summary {
         let open = Summary::new(scenario, bounds, progress);
         match answer {
             Answer::Broken(found) => Summary {
-                end: End::Broken,
+                end: Status::Broken,
                 steps: found.steps,
                 at_us: found.at.0,
                 harm,
@@ -126,27 +127,27 @@ impl Summary {
                 ..open
             },
             Answer::Never => Summary {
-                end: End::Never,
+                end: Status::Never,
                 ..open
             },
             Answer::Untested => Summary {
-                end: End::Untested,
+                end: Status::Untested,
                 ..open
             },
             Answer::Stopped(limit) => Summary {
-                end: End::Stopped,
+                end: Status::Stopped,
                 limit: Some(*limit),
                 ..open
             },
             Answer::Open if progress.is_over => Summary {
-                end: End::NotWithOneSeed,
+                end: Status::NotWithOneSeed,
                 ..open
             },
             Answer::Open => open,
         }
     }
 
-    /// Whether a list of results is complete. If it `is_full`, a result was left out.
+    /// Summarises a search for all results. `is_full` means that a result did not fit into its list.
     pub(super) fn of_outcomes(
         outcomes: &OutcomeSearch,
         scenario: &Scenario,
@@ -158,12 +159,12 @@ impl Summary {
         let mut runs = runs.chain(outcomes.finals().iter().map(|it| &it.run));
         Summary {
             end: match outcomes.limit() {
-                _ if !progress.is_over => End::Listing,
-                Some(_) if is_full => End::Full,
-                Some(_) => End::CutShort,
-                None if !outcomes.has_seen_all => End::CutShort,
-                None if outcomes.is_complete() => End::Complete,
-                None => End::OfOneSeed,
+                _ if !progress.is_over => Status::Listing,
+                Some(_) if is_full => Status::Full,
+                Some(_) => Status::CutShort,
+                None if !outcomes.is_exhausted => Status::CutShort,
+                None if outcomes.is_complete() => Status::Complete,
+                None => Status::OfOneSeed,
             },
             limit: outcomes.limit(),
             is_confirmed: runs.all(|run| run.is_confirmed),
@@ -171,18 +172,19 @@ impl Summary {
         }
     }
 
-    /// The same, with the words of the monitor in the language of this thread. `found` is the run that breaks the promise.
+    /// Translates the monitor's description into the language of this thread. `found` is the run that breaks the
+    /// promise.
     #[must_use]
     pub fn retold(mut self, found: &Arc<Scenario>, promise: PromiseId) -> Self {
         if is_translating() {
-            self.harm = harm_in(found, SimTime(self.at_us), promise).or(self.harm);
+            self.harm = violation_text(found, SimTime(self.at_us), promise).or(self.harm);
         }
         self
     }
 
     /// The answer in a few sentences.
     pub fn sentence(&self) -> String {
-        let (setup, states) = (self.within(), counted(self.states.into(), "state"));
+        let (setup, states) = (self.coverage(), counted(self.states.into(), "state"));
         let steps = counted(self.steps.into(), "step");
         let covered = tr!("Every run of up to {steps} was tried: {states}.");
         let limit = match self.limit {
@@ -192,90 +194,91 @@ impl Summary {
             None => "",
         };
         let (first, second) = match self.end {
-            End::Broken => return self.broken(&steps),
-            End::Never => (
+            Status::Broken => return self.counterexample_text(&steps),
+            Status::Never => (
                 tr!("No order of events breaks this with {setup}: {states}, all of them."),
                 self.left_out(),
             ),
-            End::Untested => (
+            Status::Untested => (
                 tr!("No order of events even tests this with {setup}: {states}, all of them."),
                 self.left_out(),
             ),
-            End::Stopped => (
+            Status::Stopped => (
                 tr!(
                     "Nothing found with {setup}, but the search stopped at {limit}. So it may still happen."
                 ),
                 covered,
             ),
-            End::Open => (tr!("Nothing found yet with {setup}."), covered),
-            End::NotWithOneSeed => (
+            Status::Open => (tr!("Nothing found yet with {setup}."), covered),
+            Status::NotWithOneSeed => (
                 tr!(
                     "Nothing found with {setup}: {states}. With another seed, it may still happen."
                 ),
                 self.left_out(),
             ),
-            End::Listing => (
+            Status::Listing => (
                 tr!("More results may follow with {setup}: {states} so far."),
                 String::new(),
             ),
-            End::Full => (
+            Status::Full => (
                 tr!(
                     "More results are possible with {setup}: a list has at most {results}.",
                     results = counted(OutcomeSearch::MOST as u64, "result")
                 ),
                 String::new(),
             ),
-            End::CutShort if self.limit.is_some() => (
+            Status::CutShort if self.limit.is_some() => (
                 tr!(
                     "More results may be possible with {setup}: the search stopped at {limit}, after {states}."
                 ),
                 String::new(),
             ),
-            End::CutShort => (
+            Status::CutShort => (
                 tr!(
                     "More results may be possible with {setup}: the search was stopped after {states}."
                 ),
                 String::new(),
             ),
-            End::Complete => (
+            Status::Complete => (
                 tr!("No other result is possible with {setup}: {states}, all of them."),
                 self.left_out(),
             ),
-            End::OfOneSeed => (
+            Status::OfOneSeed => (
                 tr!("These are all results with {setup}: {states}. Another seed may give more."),
                 self.left_out(),
             ),
         };
-        let doubt = match self.is_confirmed {
-            true => "",
-            false => tr!(
+        let warning = if self.is_confirmed {
+            ""
+        } else {
+            tr!(
                 "The ordinary engine does not confirm all of them. This is a mistake in Replicascope."
-            ),
+            )
         };
-        let faults = if self.begins_with_faults() {
+        let faults = if self.must_mention_script() {
             tr!("The search leaves out the crashes, cuts and other events that this file plans.")
         } else {
             ""
         };
-        sentences(&[faults, &first, &second, doubt])
+        sentences(&[faults, &first, &second, warning])
     }
 
     /// Whether the answer is that nothing was found, and the file has faults that were not tried.
-    fn begins_with_faults(&self) -> bool {
+    fn must_mention_script(&self) -> bool {
         matches!(
             self.end,
-            End::Never | End::Untested | End::Stopped | End::NotWithOneSeed
+            Status::Never | Status::Untested | Status::Stopped | Status::NotWithOneSeed
         ) && self.left_out.contains(&LeftOut::Script)
     }
 
-    fn broken(&self, steps: &str) -> String {
+    fn counterexample_text(&self, steps: &str) -> String {
         let can = match self.steps {
             0 => tr!("This can happen: the file’s own run shows it.").to_owned(),
             _ => tr!("This can happen. The shortest run has {steps}."),
         };
         match &self.harm {
             Some(harm) => sentences(&[&can, harm]),
-            // Only the command looks for two leaders.
+            // Only the CLI looks for two leaders, so this text needs no translation.
             None if self.is_confirmed => {
                 let at = self.at_us / 1000;
                 format!("{can} In its scenario, two leaders may say “done” at {at} ms.")
@@ -287,7 +290,7 @@ impl Summary {
     }
 
     /// What the search covered.
-    fn within(&self) -> String {
+    fn coverage(&self) -> String {
         let counts = self
             .counts
             .into_iter()
@@ -301,9 +304,9 @@ impl Summary {
         listed(&parts)
     }
 
-    /// What the answer says nothing about, in a sentence.
+    /// A sentence that lists what the search leaves out.
     fn left_out(&self) -> String {
-        let named = |what: &LeftOut| match self.timers_us / 1000 {
+        let describe = |what: &LeftOut| match self.timers_us / 1000 {
             ms @ 1.. if what.needs_timers() => {
                 tr!(context: "a search leaves out", "{what} after {ms} ms")
             }
@@ -312,15 +315,19 @@ impl Summary {
         let all = Vec::from_iter(
             self.left_out
                 .iter()
-                .filter(|what| **what != LeftOut::Script || !self.begins_with_faults())
-                .map(named),
+                .filter(|what| **what != LeftOut::Script || !self.must_mention_script())
+                .map(describe),
         );
         tr!("The search leaves out {things}.", things = listed(&all))
     }
 }
 
-/// What the monitor of a promise says about a run up to a moment.
-pub(super) fn harm_in(found: &Arc<Scenario>, at: SimTime, promise: PromiseId) -> Option<String> {
+/// The monitor's description of the first violation of a promise, in a run up to a moment.
+pub(super) fn violation_text(
+    found: &Arc<Scenario>,
+    at: SimTime,
+    promise: PromiseId,
+) -> Option<String> {
     let mut run = run::open(Arc::clone(found), found.seed);
     run.seek(at);
     let violation = run.all_violations().iter().find(|it| it.promise == promise);
@@ -328,7 +335,7 @@ pub(super) fn harm_in(found: &Arc<Scenario>, at: SimTime, promise: PromiseId) ->
 }
 
 /// What the search knows of a puzzle.
-pub fn of_outlook(outlook: Outlook, is_tested: bool) -> String {
+pub fn outlook_text(outlook: Outlook, is_tested: bool) -> String {
     match outlook {
         Outlook::Open => tr!("The search is not over.").to_owned(),
         Outlook::Wins { moves } => tr!(
@@ -337,9 +344,10 @@ pub fn of_outlook(outlook: Outlook, is_tested: bool) -> String {
         ),
         Outlook::Never { states } => {
             let positions = counted(states.into(), "position");
-            match is_tested {
-                true => tr!("The search tried all {positions}, and none breaks the promise."),
-                false => tr!("The search tried all {positions}, and none even tests the promise."),
+            if is_tested {
+                tr!("The search tried all {positions}, and none breaks the promise.")
+            } else {
+                tr!("The search tried all {positions}, and none even tests the promise.")
             }
         }
         Outlook::Stopped { moves, .. } => trn!(
@@ -351,22 +359,29 @@ pub fn of_outlook(outlook: Outlook, is_tested: bool) -> String {
     }
 }
 
-/// That reads can return nothing else, as a further sentence. Empty if there are no results.
-pub fn of_only_results(
+/// A further sentence that lists the only results that reads can return. It is empty if there are none.
+pub fn only_results_text(
     results: &[Vec<ReadResult>],
-    level: &Scenario,
-    shown: ValueFormat<'_>,
+    scenario: &Scenario,
+    format_value: ValueFormat<'_>,
 ) -> String {
     let Some(first) = results.first() else {
         return String::new();
     };
-    let mut readers = Vec::from_iter(first.iter().map(|read| level.names.client(read.op.client)));
+    let mut readers = Vec::from_iter(
+        first
+            .iter()
+            .map(|read| scenario.names.client(read.op.client)),
+    );
     readers.dedup();
     let value = |read: &ReadResult| {
         let Got::Values(values) = &read.got else {
-            return read.text(&level.names);
+            return read.text(&scenario.names);
         };
-        let values: Vec<_> = values.iter().map(|it| shown(read.key, *it)).collect();
+        let values: Vec<_> = values
+            .iter()
+            .map(|it| format_value(read.key, *it))
+            .collect();
         values.join(" | ")
     };
     let result = |reads: &Vec<ReadResult>| match &reads[..] {
@@ -375,13 +390,13 @@ pub fn of_only_results(
     };
     let results = Vec::from_iter(results.iter().map(result));
     let results = joined(&results, &|a, b| tr!("{a} or {b}"));
-    let said = trn!(
+    let sentence = trn!(
         readers.len(),
         "{who} can only read {results}.",
         "{who} can only read {results}.",
         who = listed(&readers)
     );
-    format!(" {said}")
+    format!(" {sentence}")
 }
 
 /// A number with its noun: "1 crash", "48,210 states".

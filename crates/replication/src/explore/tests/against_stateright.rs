@@ -1,4 +1,4 @@
-//! Stateright judges the search in two ways: with the same steps, and with a separate model of the same
+//! Compares the search with Stateright in two ways: on the same transitions, and on a separate model of the same
 //! system.
 
 use std::sync::Mutex;
@@ -11,15 +11,15 @@ use crate::promise::Promise;
 use crate::scenario::Scenario;
 
 /// Gives the steps of the search to another checker.
-struct Same(Mutex<Space>);
+struct SpaceModel(Mutex<Space>);
 
-impl Same {
+impl SpaceModel {
     fn new(scenario: &Scenario, promise: Promise, bounds: Bounds) -> Self {
-        Same(Mutex::new(Space::new(scenario, promise, bounds).unwrap()))
+        SpaceModel(Mutex::new(Space::new(scenario, promise, bounds).unwrap()))
     }
 }
 
-impl Model for Same {
+impl Model for SpaceModel {
     type State = Vec<u32>;
     type Action = u32;
 
@@ -38,9 +38,10 @@ impl Model for Same {
     }
 
     fn properties(&self) -> Vec<Property<Self>> {
-        vec![Property::always("kept", |same: &Same, state: &Vec<u32>| {
-            !same.0.lock().unwrap().is_broken(state)
-        })]
+        vec![Property::always(
+            "kept",
+            |model: &SpaceModel, state: &Vec<u32>| !model.0.lock().unwrap().is_broken(state),
+        )]
     }
 }
 
@@ -76,14 +77,14 @@ fn stateright_counts_the_same_states_and_finds_runs_of_the_same_length() {
     ];
     let mut found = 0;
     for (scenario, promise, bounds) in cases {
-        let judge = Same::new(&scenario, promise, bounds)
+        let checker = SpaceModel::new(&scenario, promise, bounds)
             .checker()
             .spawn_bfs()
             .join();
         let search = search(&scenario, promise, bounds);
-        match (search.answer(), judge.discovery("kept")) {
+        match (search.answer(), checker.discovery("kept")) {
             (Answer::Never, None) => {
-                let states = judge.unique_state_count();
+                let states = checker.unique_state_count();
                 assert_eq!(search.progress().states as usize, states);
             }
             (Answer::Broken(run), Some(path)) => {
@@ -227,17 +228,17 @@ impl Model for Quorum {
 
 #[test]
 fn a_model_written_without_it_has_the_same_states() {
-    let judged = |visits_all| Quorum { visits_all }.checker().spawn_bfs().join();
-    let judge = judged(true);
+    let checked = |visits_all| Quorum { visits_all }.checker().spawn_bfs().join();
+    let checker = checked(true);
     let scenario = leaderless(2, 2, "off");
     // No client reads its own write, so this search ends only when it has seen everything.
     let all = search(&scenario, Promise::ReadYourWrites, Bounds::default());
     assert_eq!(all.answer(), Answer::Untested);
-    assert_eq!(all.progress().states as usize, judge.unique_state_count());
+    assert_eq!(all.progress().states as usize, checker.unique_state_count());
     let Answer::Broken(run) = search(&scenario, Promise::Linearizable, Bounds::default()).answer()
     else {
         panic!("a read can go back");
     };
-    let path = judged(false).discovery("no going back").unwrap();
+    let path = checked(false).discovery("no going back").unwrap();
     assert_eq!(run.steps as usize, path.into_actions().len());
 }

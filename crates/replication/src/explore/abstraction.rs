@@ -1,7 +1,9 @@
-//! What the search changes in a scenario, because its own steps stand for it. Each change must keep every behaviour of
-//! the ordinary engine. What the search can't keep is [left out](super::LeftOut), and named.
+//! Abstracts a scenario for the model: delays and timers are replaced by nondeterministic actions.
+//!
+//! Each change must keep every behaviour of the ordinary engine. What the model can't keep is reported as [left
+//! out](super::LeftOut).
 
-use super::target::{Aim, SearchTarget};
+use super::target::{SearchTarget, TargetKind};
 use super::{Bounds, FaultBounds};
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::OpId;
@@ -10,24 +12,30 @@ use crate::scenario::{
     Scenario, Visible,
 };
 
-/// Followers that show only what is committed hear of a commit with a heartbeat, and without timers there is none. An
-/// announcement stands in for it, since the search lets that arrive at any later time.
+/// Replaces the options that rely on timers by ones that give the same behaviours without them.
+///
+/// Followers that show only what is committed learn of a commit from a heartbeat, and without timers there is none. An
+/// announcement replaces it, since the search lets that arrive at any later time.
 ///
 /// Two options only wait for a timer, and are turned off. Instead of `no_head_start`, a client can begin later. Instead of
 /// `catches_up`, the replica with the newer log can win. With faults and without timers, no member could be expelled, so
-/// any majority stands in for the members that are left.
-pub fn with_stand_ins(scenario: &Scenario, target: SearchTarget, bounds: &Bounds) -> Scenario {
-    let needs_them = scenario.structure.kind == ProtocolKind::SingleLeader
+/// any majority replaces the members that are left.
+pub fn with_timer_substitutes(
+    scenario: &Scenario,
+    target: SearchTarget,
+    bounds: &Bounds,
+) -> Scenario {
+    let needs_announcements = scenario.structure.kind == ProtocolKind::SingleLeader
         && scenario.settings.visible == Visible::OnCommit
         && bounds.time_us == 0
-        && (target.0 == Aim::Results || reads_at_followers(scenario));
+        && (target.0 == TargetKind::Results || reads_at_followers(scenario));
     let options = scenario.first_options();
-    let all = [
-        (needs_them, "/protocol/announce_commits", true),
+    let substitutes = [
+        (needs_announcements, "/protocol/announce_commits", true),
         (options.no_head_start, "/protocol/no_head_start", false),
         (options.catches_up, "/protocol/catches_up", false),
     ];
-    let changes = all.into_iter().filter(|(is_needed, ..)| *is_needed);
+    let changes = substitutes.into_iter().filter(|(is_needed, ..)| *is_needed);
     let mut changes = Vec::from_iter(changes.map(|(_, pointer, value)| (pointer, value.into())));
     if options.waits_for_members != MemberWait::Majority
         && bounds.faults != FaultBounds::default()
@@ -47,13 +55,13 @@ pub fn without_times(scenario: &Scenario, bounds: &Bounds) -> Scenario {
     let mut timeless = scenario.clone();
     for client in &mut timeless.clients {
         if let Does::Steps(steps) = &mut client.does {
-            // With 0, a client would begin its next step at the moment when it hears an answer.
+            // With 0, a client would begin its next step as soon as it gets a reply.
             steps.iter_mut().for_each(|step| step.wait_us = 1);
         }
     }
     let settings = &mut timeless.settings;
-    // With any time above 0, a follower sets a timer. The search lets that go off as a step of its own.
-    settings.apply_us = applying_is_a_step(scenario, bounds).into();
+    // With any time above 0, a follower sets a timer. The model fires that timer as an action of its own.
+    settings.apply_us = applying_is_an_action(scenario, bounds).into();
     settings.network.lag.unsent = Delay::Constant { ms: 0.0 };
     settings.network.lag.unapplied = Delay::Constant { ms: 0.0 };
     settings.network.lag.spikes = None;
@@ -66,13 +74,13 @@ pub fn without_times(scenario: &Scenario, bounds: &Bounds) -> Scenario {
     timeless
 }
 
-/// Whether a write that a follower has, and does not show yet, can make a difference. If nobody depends on what a
-/// follower has before it shows it, a late arrival has the same effect, and saves many states.
-pub fn applying_is_a_step(scenario: &Scenario, bounds: &Bounds) -> bool {
+/// Whether applying a write must be an action apart from receiving it. If nothing depends on what a follower has
+/// received but not applied, a late delivery has the same effect, and saves many states.
+pub fn applying_is_an_action(scenario: &Scenario, bounds: &Bounds) -> bool {
     let (structure, settings) = (&scenario.structure, &scenario.settings);
     let lag = &settings.network.lag;
     let is_long = |delay: &Delay| delay.seldom_more_us() > 0;
-    // If nothing says where the lag is, what would be unsent can lie in applying.
+    // If the scenario does not say where the lag arises, a lag in sending may also be a lag in applying.
     let takes_time = settings.apply_us > 0
         || is_long(&lag.unapplied)
         || is_long(&lag.unsent) && !lag.is_known
@@ -81,11 +89,11 @@ pub fn applying_is_a_step(scenario: &Scenario, bounds: &Bounds) -> bool {
         return takes_time && structure.conflicts == Conflicts::Refuse;
     }
     let may_fail_over = bounds.faults.elections > 0 || bounds.time_us > 0;
-    let is_counted = settings.ack != Ack::Async && settings.ack_when != AckWhen::Applied
+    let receipt_matters = settings.ack != Ack::Async && settings.ack_when != AckWhen::Applied
         || settings.visible == Visible::OnCommit
         || may_fail_over;
     let has_backlog = may_fail_over && scenario.first_options().backlog != Backlog::Instant;
-    takes_time && (is_counted && reads_at_followers(scenario) || has_backlog)
+    takes_time && (receipt_matters && reads_at_followers(scenario) || has_backlog)
 }
 
 fn reads_at_followers(scenario: &Scenario) -> bool {

@@ -1,0 +1,182 @@
+//! Checks the assumed [symmetry](crate::explore::symmetry) against each new transition, and thereby learns how the
+//! permutations map interned ids.
+
+use smallvec::SmallVec;
+
+use super::memo::LocalTransition;
+use super::{EMPTY_HISTORY, Model, NO_OBSERVATIONS};
+use crate::explore::process::Envelope;
+use crate::explore::symmetry::{IdKind, ProcessPair};
+use crate::primitives::ids::Place;
+use crate::protocol::Replica;
+
+/// The facts about a local state that decide which actions are enabled. A permutation must preserve them.
+#[derive(PartialEq)]
+enum Guards {
+    Node {
+        deadline_us: Option<u32>,
+        is_up: bool,
+        unapplied_partitions: u8,
+    },
+    Client {
+        deadline_us: Option<u32>,
+        choices: u8,
+    },
+}
+
+impl<R: Replica> Model<R> {
+    /// Two processes that turned out not to be interchangeable. If there are any, the search must restart.
+    pub fn asymmetry(&self) -> Option<ProcessPair> {
+        self.symmetry.asymmetry()
+    }
+
+    /// Records the base case: before the processes start, a permutation maps the local state of each process to that of
+    /// its image. Values that mention no process are mapped to themselves.
+    pub(super) fn record_initial_images(&mut self, state: &[u32]) {
+        for permutation in 0..self.symmetry.permutation_count() {
+            for process in 0..self.process_count() {
+                let image = state[self.symmetry.image(permutation, process)];
+                self.symmetry.record_image(
+                    self.id_kind(process),
+                    permutation,
+                    state[process],
+                    image,
+                );
+            }
+            for (kind, id) in [
+                (IdKind::ClientState, self.finished_client),
+                (IdKind::Observations, NO_OBSERVATIONS),
+                (IdKind::History, EMPTY_HISTORY),
+            ] {
+                self.symmetry.record_image(kind, permutation, id, id);
+            }
+        }
+    }
+
+    /// Checks that every permutation maps the initial state to itself. Otherwise, the states of an orbit might be
+    /// unreachable, or lie at different depths.
+    pub(super) fn check_initial_state(&mut self, state: &[u32]) {
+        for permutation in 1..self.symmetry.permutation_count() {
+            let is_fixed = |index| self.permuted_slot(state, permutation, index) == state[index];
+            if !(0..state.len()).all(is_fixed) {
+                self.symmetry.refute(permutation);
+                return;
+            }
+        }
+    }
+
+    /// Checks that every permutation commutes with a transition of `process` and with all its permuted versions.
+    /// `orbit` has the index of the memoised transition for each permutation.
+    pub(super) fn check_transition_orbit(&mut self, process: usize, orbit: &[u32]) {
+        for permutation in 1..self.symmetry.permutation_count() {
+            for member in 0..orbit.len() {
+                let original = self.transitions[orbit[member] as usize];
+                let image =
+                    self.transitions[orbit[self.symmetry.compose(member, permutation)] as usize];
+                let original_process = self.symmetry.image(member, process);
+                let image_process = self.symmetry.image(permutation, original_process);
+                let local_kind = self.id_kind(original_process);
+                for (kind, id, image_id) in [
+                    (local_kind, original.next_state, image.next_state),
+                    (
+                        IdKind::Observations,
+                        original.observations,
+                        image.observations,
+                    ),
+                ] {
+                    self.symmetry.record_image(kind, permutation, id, image_id);
+                }
+                let commutes = original.may_obsolete_messages == image.may_obsolete_messages
+                    && original.stored_values == image.stored_values
+                    && self.guards(original_process, original.next_state)
+                        == self.guards(image_process, image.next_state)
+                    && self.match_sent_messages(permutation, original, image);
+                if !commutes {
+                    self.symmetry.refute(permutation);
+                }
+                if self.asymmetry().is_some() {
+                    return;
+                }
+            }
+        }
+    }
+
+    /// Checks that every permutation preserves the verdict on a history. `orbit` has its id under each permutation.
+    pub(super) fn check_history_orbit(&mut self, orbit: &[u32]) {
+        for permutation in 1..self.symmetry.permutation_count() {
+            for member in 0..orbit.len() {
+                let original = orbit[member];
+                let image = orbit[self.symmetry.compose(member, permutation)];
+                self.symmetry
+                    .record_image(IdKind::History, permutation, original, image);
+                // A result names its clients and values, so only the same history has the same result.
+                let changes_result = self.checker.lists_results() && original != image;
+                let is_broken = |history: u32| self.history_is_broken[history as usize];
+                if changes_result || is_broken(original) != is_broken(image) {
+                    self.symmetry.refute(permutation);
+                }
+                if self.asymmetry().is_some() {
+                    return;
+                }
+            }
+        }
+    }
+
+    fn guards(&self, process: usize, local_state: u32) -> Guards {
+        if process < self.node_count {
+            let node = self.node_states.get(local_state);
+            Guards::Node {
+                deadline_us: node.next_deadline(),
+                is_up: node.replica.is_some(),
+                unapplied_partitions: node.unapplied_partitions(),
+            }
+        } else {
+            Guards::Client {
+                deadline_us: self.client_states.get(local_state).next_deadline(),
+                choices: self.enabled_choices(process, local_state),
+            }
+        }
+    }
+
+    /// Pairs each message of a transition with one of its image, and records the pairs. Returns whether all have a match.
+    ///
+    /// Messages between nodes go into the network, so only their order for each receiver matters. Messages from or to a
+    /// client may be delivered at once, so all of those must be in the same order.
+    fn match_sent_messages(
+        &mut self,
+        permutation: usize,
+        original: LocalTransition,
+        image: LocalTransition,
+    ) -> bool {
+        let is_between_nodes = |envelope: &Envelope<R::Message>| {
+            matches!(
+                (envelope.from, envelope.to),
+                (Place::Node(_), Place::Node(_))
+            )
+        };
+        let mut unmatched: SmallVec<[u32; 8]> = self.sent_pool[image.sent.range()].into();
+        for &message in &self.sent_pool[original.sent.range()] {
+            let envelope = self.envelope(message);
+            let receiver = self.permute_process(envelope.to, permutation);
+            let is_counterpart = |candidate: &u32| {
+                let candidate = self.envelope(*candidate);
+                if is_between_nodes(envelope) {
+                    candidate.to == receiver
+                } else {
+                    !is_between_nodes(candidate)
+                }
+            };
+            let Some(index) = unmatched.iter().position(is_counterpart) else {
+                return false;
+            };
+            let matched = unmatched.remove(index);
+            let counterpart = self.envelope(matched);
+            if counterpart.to != receiver || counterpart.kind() != envelope.kind() {
+                return false;
+            }
+            self.symmetry
+                .record_image(IdKind::Message, permutation, message, matched);
+        }
+        unmatched.is_empty()
+    }
+}
