@@ -2,7 +2,7 @@
 //! tried on the same run, with the same seed and the same interventions.
 //!
 //! The changes are data, in `fixes.json`, and each promise declares which of them it suggests. They guarantee nothing:
-//! some do not help on some runs, and it is useful to see that. [`trial`] runs a scenario to its end, and [`compare`] says what a change did.
+//! some do not help on some runs, and it is useful to see that. [`trial()`] runs a scenario to its end, and [`compare()`] says what a change did.
 //!
 //! One run proves little, because a change may keep the promise there by luck. So one judge puts each change through a list of trials:
 //! other seeds, clients that go on, and other timings. A [`FixSearch`], an [`Attempt`] at an exercise and the fix that the page

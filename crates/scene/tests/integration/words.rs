@@ -271,7 +271,7 @@ fn a_write_without_an_answer_that_stands_is_told_beside_the_last_that_was_acknow
         note("the-lost-done", 1_500),
         expect![[r#"
             40: #3, “done”, on 3 of 3 copies, but Alice got no answer
-            Only his payment has a name (an idempotency key)."#]],
+            Only his payment has a name (an idempotency key), so it counts once."#]],
     );
     check(
         note("statement-diverges", 4_000),

@@ -1,6 +1,8 @@
 //! The speed of the core: natively, with the `bench` example of its crate, and in the shipped wasm, with
 //! `web/bench/core.mjs`. Both use the same documents and print one line of JSON.
 
+use std::process::Command;
+
 use serde_json::Value;
 
 use super::Row;
@@ -13,16 +15,7 @@ use crate::{shell, tools};
 /// # Errors
 /// If one of the two fails.
 pub fn rows(project: &Project) -> Result<Vec<Row>, String> {
-    let mut native = project.command("cargo");
-    native.args([
-        "run",
-        "--quiet",
-        "--release",
-        "--package",
-        "replication",
-        "--example",
-        "bench",
-    ]);
+    let native = example(project, "bench");
     let mut wasm = project.command("node");
     wasm.arg("web/bench/core.mjs");
     if let Some(browser) = tools::browser(project) {
@@ -61,6 +54,14 @@ pub fn rows(project: &Project) -> Result<Vec<Row>, String> {
         rows.push(Row::new(&what, format!("{ratio:.2}"), "times as long"));
     }
     Ok(rows)
+}
+
+/// The command that runs one of the core's measuring examples.
+pub fn example(project: &Project, name: &str) -> Command {
+    let mut command = project.command("cargo");
+    command.args("run --quiet --release --package replication --features bench".split(' '));
+    command.args(["--example", name]);
+    command
 }
 
 /// The figures that a benchmark program prints in its last line.

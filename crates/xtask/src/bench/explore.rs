@@ -10,9 +10,7 @@ use crate::shell;
 /// # Errors
 /// If the example fails.
 pub fn rows(project: &Project) -> Result<Vec<Row>, String> {
-    let mut command = project.command("cargo");
-    command.args(["run", "--quiet", "--release"]);
-    command.args(["--package", "replication", "--example", "explore"]);
+    let command = core::example(project, "explore");
     let figures = core::figures(&shell::run(command, |_| {}))?;
     let states = core::number(&figures["states"])?;
     let row = |what: &str, field: &str| -> Result<Row, String> {

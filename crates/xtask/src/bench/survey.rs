@@ -192,9 +192,7 @@ fn best(turns: usize, measured: &[Seconds<'_>]) -> Result<Vec<f64>, String> {
 }
 
 fn monte_carlo_per_s(project: &Project) -> Result<f64, String> {
-    let mut command = project.command("cargo");
-    command.args(["run", "--quiet", "--release"]);
-    command.args(["--package", "replication", "--example", "survey"]);
+    let command = core::example(project, "survey");
     core::number(&core::figures(&shell::run(command, |_| {}))?)
 }
 

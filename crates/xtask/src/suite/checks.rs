@@ -128,7 +128,8 @@ pub fn format(project: &Project, hear: Hear) -> CheckResult {
 }
 
 pub fn lint(project: &Project, hear: Hear) -> CheckResult {
-    clippy(project, "--workspace --exclude web --all-targets", hear)
+    let all = "--workspace --exclude web --all-targets --features replication/bench";
+    clippy(project, all, hear)
 }
 
 /// This is a run of its own, because the feature `parts` would change the core for the other crates too.

@@ -13,8 +13,7 @@ use crate::scenario::Scenario;
 /// The shipped levels, by name.
 fn levels() -> Vec<(String, Scenario)> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../puzzles");
-    let levels = std::fs::read_dir(folder).unwrap().map(|file| {
-        let path = file.unwrap().path();
+    let levels = trials::files(folder).into_iter().map(|path| {
         let name = path.file_stem().unwrap().to_str().unwrap().to_owned();
         let level = Scenario::from_bytes(&std::fs::read(path).unwrap());
         (name.clone(), level.expect(&name))

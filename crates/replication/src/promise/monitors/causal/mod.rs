@@ -351,7 +351,7 @@ impl Declared for Causal {
         tested_by: "A read of a key, if the client knew of a write to that key.",
         details: &[
             "It includes a client’s own writes and what it saw. So whatever breaks `read_your_writes` or `monotonic_reads` breaks this promise too.",
-            "The store’s own order can contradict what happened before. Then a client may know of a correction and read the value that it corrects. This breaks `causal`, but not the other two, which only ask for a write or a newer one.",
+            "The store’s own order can contradict what happened before. Then a client may know of a correction and read the value that it corrects. This breaks `causal`. It breaks `read_your_writes` too only if the client has made the correction itself.",
             "A client that takes over from another one (`after`) knows of every write that the other knew of.",
             "The command `history` calls this promise `causal_convergent`.",
         ],
