@@ -169,7 +169,7 @@ impl Drag<'_> {
                     Some(self.remove_statement(event.span))
                 }
                 (
-                    Event::Write {
+                    Event::Delivery {
                         write,
                         replicas,
                         applies_to_all,

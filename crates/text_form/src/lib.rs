@@ -18,7 +18,7 @@
 //!    the client "Bob", the action of reading "x", the replica "Pune" and the expected reply. Names are still
 //!    strings.
 //! 2. `resolve` looks the names up in the symbol table, and lowers the statement to the IR. That has an event for
-//!    the first operation of client 1, which asks replica 2, and a step in Bob's script that has no time yet.
+//!    the first operation of client 1, which asks replica 2, and one of Bob's steps that has no time yet.
 //! 3. `schedule` runs the simulator to learn when Alice's write is over, and gives the step a time just after that.
 //!    It also holds back Alice's message to Pune, because her line does not list Pune.
 //! 4. `schedule` then verifies the line's claim, or assertion, against the final run. If Bob had read 1, the result

@@ -1,7 +1,5 @@
 //! The exported history of a run must get the same verdicts as the run itself.
 
-use std::fs;
-
 use crate::common::replicascope;
 use serde_json::Value as Json;
 

@@ -22,7 +22,8 @@
 //!
 //! **Why it is sound.** If a search ends without a mismatch, every permutation maps the initial state to itself,
 //! commutes with every transition that was taken, and preserves the verdict on every history. By induction, all states
-//! of an orbit are reachable at the same depth and have the same verdict.
+//! of an orbit are reachable at the same depth and have the same verdict. One thing is assumed and not checked: that a
+//! protocol's hints about obsolete messages (`Replica::ignores`, `Replica::asks_in_vain`) treat permuted states alike.
 //!
 //! **Orbits are counted in full.** The size of an orbit is the number of permutations divided by the number of those
 //! that leave its representative unchanged (the orbit-stabiliser theorem). The search adds up these sizes, so it reports
@@ -193,7 +194,7 @@ fn composition_table(permutations: &[Vec<u8>]) -> Vec<Vec<u8>> {
     let compose = |first: &[u8], second: &[u8]| {
         let composed = Vec::from_iter(first.iter().map(|image| second[usize::from(*image)]));
         let index = permutations.iter().position(|it| *it == composed);
-        index.unwrap_or(IDENTITY) as u8
+        index.expect("a group is closed under composition") as u8
     };
     let row = |second: &Vec<u8>| {
         permutations

@@ -1,7 +1,7 @@
 //! WebAssembly gets the same code as this machine.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 #[test]
 fn no_code_depends_on_the_target() {

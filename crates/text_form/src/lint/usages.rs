@@ -148,7 +148,7 @@ impl Collector<'_> {
                 self.visit_endpoint(client);
                 self.visit_gets(gets);
             }
-            Statement::Region(_, visit_endpoints) | Statement::Node(visit_endpoints, _) => {
+            Statement::Region(_, visit_endpoints) | Statement::Fault(visit_endpoints, _) => {
                 self.visit_endpoints(visit_endpoints)
             }
             Statement::Has(replicas, held) => {
@@ -169,7 +169,7 @@ impl Collector<'_> {
                 .iter()
                 .chain(other)
                 .for_each(|end| self.visit_endpoints(end)),
-            Statement::Write {
+            Statement::Delivery {
                 which, replicas, ..
             } => {
                 which

@@ -39,7 +39,7 @@ pub(crate) enum Statement {
     /// What a client gets for its last operation.
     Gets(Ident, Gets),
     /// A fault or a recovery of some nodes: "Oslo crashes".
-    Node(IdentList, Fault),
+    Fault(IdentList, Fault),
     /// Asserts which values some replicas hold for some keys.
     Has(IdentList, Vec<(Ident, Spanned<Vec<Json>>)>),
     Cut {
@@ -51,7 +51,7 @@ pub(crate) enum Statement {
     /// Waits for a number of ms, or without one until nothing changes any more.
     Wait(Option<Spanned<u64>>),
     /// Says where an earlier write arrives or is lost: "x = 1 reaches Pune".
-    Write {
+    Delivery {
         which: WriteReference,
         fate: Fate,
         /// `None` means all replicas that no other line names for this write.

@@ -56,7 +56,7 @@ pub(crate) fn fault_with_duration(text: &str, line_number: usize) -> Option<Diag
     let parse_one = |text: &str| Some(statements(text).ok()?.pop()?.value);
     let ending = match parse_one(&text[line.span.start..for_span.start])? {
         Statement::Cut { .. } => "heal".to_owned(),
-        Statement::Node(nodes, fault) => {
+        Statement::Fault(nodes, fault) => {
             let verb = match fault {
                 Fault::Crash | Fault::LoseDisk => keywords::RESTARTS,
                 Fault::Pause => keywords::RESUMES,

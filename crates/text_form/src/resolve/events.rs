@@ -48,7 +48,7 @@ impl Program {
                 Event::Operation(self.lower_operation(operation, span)?)
             }
             Statement::Gets(client, gets) => return self.lower_gets(client, gets),
-            Statement::Node(nodes, fault) => {
+            Statement::Fault(nodes, fault) => {
                 for node in &nodes.value {
                     let event = self.lower_fault(node, *fault, span)?;
                     self.events.push(Spanned { value: event, span });
@@ -98,7 +98,7 @@ impl Program {
                 }
                 return Ok(());
             }
-            Statement::Write {
+            Statement::Delivery {
                 which,
                 fate,
                 replicas,

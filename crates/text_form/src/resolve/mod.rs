@@ -61,7 +61,7 @@ pub(crate) enum Event {
     /// An entry of the script, by its index.
     Scripted(usize),
     /// An earlier write arrives at some replicas, or is lost. `write` is the index of that write's event.
-    Write {
+    Delivery {
         write: usize,
         fate: Fate,
         replicas: ReplicaList,

@@ -82,7 +82,7 @@ pub(super) fn declare(
     let fails_over = |statement: &Spanned<Statement>| {
         matches!(
             statement.value,
-            Statement::Wait(_) | Statement::Node(_, Fault::TakeOver)
+            Statement::Wait(_) | Statement::Fault(_, Fault::TakeOver)
         )
     };
     let settings = Settings::of(statements, system)?;

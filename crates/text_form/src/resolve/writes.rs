@@ -52,7 +52,7 @@ impl Program {
                 )));
             }
         }
-        Ok(Some(Event::Write {
+        Ok(Some(Event::Delivery {
             write,
             fate,
             replicas,
@@ -195,7 +195,7 @@ impl Program {
             .enumerate()
             .filter_map(move |(index, event)| match &event.value {
                 Event::Operation(operation) if index == write => operation.reaching.as_ref(),
-                Event::Write {
+                Event::Delivery {
                     write: of,
                     replicas,
                     ..

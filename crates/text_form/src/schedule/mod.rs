@@ -48,6 +48,8 @@ const PAUSE_MS: u64 = 20;
 const QUIET_MS: u64 = 10;
 /// The longest that a line takes, unless it waits.
 const LINE_MS: u64 = 2_000;
+/// The time limit of a trial run. It ends before the events that are not scheduled yet.
+const TRIAL_END_MS: u64 = UNSCHEDULED_MS - 1;
 /// How long the run goes on after its last event.
 const AFTER_MS: u64 = 40;
 /// The most trace records that all trial runs of a text may produce together.
@@ -100,7 +102,7 @@ pub(crate) fn schedule_counting_work(
 ) -> Result<Schedule, Diagnostic> {
     // A saved text must keep its run, so events wait for timers only if that makes more of the text true.
     let without_timers = schedule_pass(program, work, false)?;
-    if !timers::may_matter(program, without_timers.run.scenario()) {
+    if !timers::has_protocol_timers(program, without_timers.run.scenario()) {
         return Ok(without_timers);
     }
     let first_failure = |schedule: &Schedule| {
@@ -137,14 +139,14 @@ fn schedule_pass(
                 .push((which.clone(), arrival_for(*fate, index)));
         }
     }
-    let mut run = scheduler.open_run(UNSCHEDULED_MS - 1)?;
+    let mut run = scheduler.open_run(TRIAL_END_MS)?;
     scheduler.is_raft = run.scenario().first_options().raft_election;
     let (mut now_ms, mut ends) = (0, Vec::new());
     for (index, event) in program.events.iter().enumerate() {
         now_ms = match &event.value {
             // These change nothing in the run.
             Event::Has { .. }
-            | Event::Write {
+            | Event::Delivery {
                 fate: Fate::Lost | Fate::Never,
                 ..
             }
@@ -302,7 +304,7 @@ impl Scheduler<'_> {
         let (write, replicas) = match &self.program.events[event].value {
             _ if self.program.system != System::Leaderless => return None,
             Event::Operation(operation) => (event, operation.reaching.as_ref()?),
-            Event::Write {
+            Event::Delivery {
                 write, replicas, ..
             } => (*write, replicas),
             _ => return None,
@@ -339,7 +341,7 @@ impl Scheduler<'_> {
         };
         let replicas = match self.program.events.get(event + 1).map(|next| &next.value) {
             Some(Event::Operation(operation)) => operation.reaching.as_ref(),
-            Some(Event::Write {
+            Some(Event::Delivery {
                 fate: Fate::Arrives,
                 replicas,
                 ..
@@ -429,7 +431,7 @@ impl Scheduler<'_> {
                 LINE_MS
             };
         loop {
-            let mut run = self.open_run(UNSCHEDULED_MS - 1)?;
+            let mut run = self.open_run(TRIAL_END_MS)?;
             run.seek(at_ms(until_ms));
             *self.work += run.records().len();
             if *self.work > WORK_MAX
@@ -453,7 +455,7 @@ impl Scheduler<'_> {
                 0
             };
             let event_end_ms = quiet_ms(run.records(), changed_ms.max(start_ms));
-            // What is sent later may not be sent at all, once the next line has its time.
+            // Later messages are left to the next event, which can change or prevent them.
             let is_new = |message: &&SentMessage| {
                 message.at <= at_ms(event_end_ms)
                     && self.held.iter().all(|(id, _)| *id != message.id)
@@ -485,7 +487,7 @@ impl Scheduler<'_> {
         let is_hint = message.id.kind == MessageKind::Hint;
         let mut events = self.program.events.iter().enumerate();
         let explicit = events.find_map(|(index, event)| match &event.value {
-            Event::Write {
+            Event::Delivery {
                 write: other,
                 fate,
                 replicas,
@@ -530,7 +532,7 @@ impl Scheduler<'_> {
                 .collect();
         }
         if matches!(document["limits"], Json::Null | Json::Object(_)) {
-            let (limits, is_trial) = (&mut document["limits"], end_ms == UNSCHEDULED_MS - 1);
+            let (limits, is_trial) = (&mut document["limits"], end_ms == TRIAL_END_MS);
             limits["time_ms"] = limits["time_ms"].as_u64().unwrap_or(0).max(end_ms).into();
             if is_trial {
                 limits["records"] = RECORDS_MAX.into();

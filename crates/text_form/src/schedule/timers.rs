@@ -1,17 +1,19 @@
-//! Lines that take effect only when a timer goes off. MongoDB's winner of an election first waits for newer logs, and
-//! Galera holds a write until a crashed member is expelled. Nothing is recorded meanwhile, so such a line seems to be over.
+//! Finds the end of an event that takes effect only when a protocol's timer fires.
+//!
+//! The scheduler ends an event when the trace goes quiet. But nothing is recorded while a timer runs, as when MongoDB's new
+//! leader waits for newer logs. So this module simulates further, and looks for the effect that the line describes.
 
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use replication::trace::{Kind, Outcome};
 
-use super::{LINE_MS, Scheduler, TraceIndex, at_ms};
+use super::{LINE_MS, Scheduler, TRIAL_END_MS, TraceIndex, at_ms};
 use crate::diagnostic::Diagnostic;
 use crate::parse::{Fate, Reply};
-use crate::resolve::{Event, Program, ReplicaList, UNSCHEDULED_MS};
+use crate::resolve::{Event, Program, ReplicaList};
 
 /// Whether the scenario can have such timers. The default settings of the text form have none.
-pub(super) fn may_matter(program: &Program, scenario: &Scenario) -> bool {
+pub(super) fn has_protocol_timers(program: &Program, scenario: &Scenario) -> bool {
     let options = scenario.first_options();
     program.document.get("preset").is_some()
         || options.catches_up
@@ -25,18 +27,18 @@ impl Scheduler<'_> {
         if !self.awaits_timers {
             return Ok(None);
         }
-        let mut run = self.open_run(UNSCHEDULED_MS - 1)?;
+        let mut run = self.open_run(TRIAL_END_MS)?;
         // Most effects come soon, and a long wait has many heartbeats.
         let effect = [LINE_MS, self.program.wait_ms].into_iter().find_map(|ms| {
             run.seek(at_ms(self.starts[event] + ms));
-            self.effect(event, &TraceIndex::of(self.program, run.as_ref()))
+            self.effect_time(event, &TraceIndex::of(self.program, run.as_ref()))
         });
         *self.work += run.records().len();
         Ok(effect.map(|at| at.0 / 1000))
     }
 
     /// When an event has done what its line says. `None` if it has not yet.
-    fn effect(&self, event: usize, trace: &TraceIndex<'_>) -> Option<SimTime> {
+    fn effect_time(&self, event: usize, trace: &TraceIndex<'_>) -> Option<SimTime> {
         let start = at_ms(self.starts[event]);
         let has_reached = |write: usize, replicas: &ReplicaList| {
             let mut replicas = replicas.value.iter();
@@ -59,7 +61,7 @@ impl Scheduler<'_> {
                     _ => None,
                 })
             }
-            Event::Write {
+            Event::Delivery {
                 write,
                 fate: Fate::Arrives,
                 replicas,

@@ -118,7 +118,7 @@ impl<'a> Verifier<'a> {
                     self.verify_arrival(event, replica, Fate::Arrives, event)
                 })
             }
-            Event::Write {
+            Event::Delivery {
                 write,
                 replicas,
                 applies_to_all: true,
@@ -139,7 +139,7 @@ impl<'a> Verifier<'a> {
                     )))
                 }
             }
-            Event::Write {
+            Event::Delivery {
                 write,
                 fate,
                 replicas,

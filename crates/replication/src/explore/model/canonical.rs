@@ -84,12 +84,13 @@ impl<R: Replica> Model<R> {
             Action::Restart(id) => Action::Restart(node(id)),
             Action::StartElection(id) => Action::StartElection(node(id)),
             Action::BeginStep(_, choice) => {
-                // A choice is a number whose digits are replicas, so each digit is permuted.
+                // `choice` encodes the replicas that the step picks, as the digits of a number in base `nodes`.
+                // Each digit is permuted.
                 let base = u32::from(self.environment.scenario.structure.nodes);
-                let choices = u32::from(self.enabled_choices(key.process, key.local_state));
+                let choice_count = u32::from(self.enabled_choices(key.process, key.local_state));
                 let weights = successors(Some(1), |weight| Some(weight * base));
                 let digit = |weight| node(NodeId((u32::from(choice) / weight % base) as u8)).0;
-                let weights = weights.take_while(|weight| *weight < choices);
+                let weights = weights.take_while(|weight| *weight < choice_count);
                 let choice = weights.map(|weight| digit(weight) * weight as u8).sum();
                 Action::BeginStep(self.client_at(image), choice)
             }

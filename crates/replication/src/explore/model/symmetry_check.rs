@@ -109,7 +109,7 @@ impl<R: Replica> Model<R> {
                 let image = orbit[self.symmetry.compose(member, permutation)];
                 self.symmetry
                     .record_image(IdKind::History, permutation, original, image);
-                // A result names its clients and values, so only the same history has the same result.
+                // `OutcomeSearch` lists which client read which value, so it must tell permuted histories apart.
                 let changes_result = self.checker.lists_results() && original != image;
                 let is_broken = |history: u32| self.history_is_broken[history as usize];
                 if changes_result || is_broken(original) != is_broken(image) {

@@ -61,8 +61,8 @@ pub enum Refutation {
 }
 
 /// How a goal is missed, and what shows it.
-pub(super) type Miss = (AttemptOutcome, Option<Refutation>);
-/// A result, or the task that it waits for.
+pub(super) type GoalFailure = (AttemptOutcome, Option<Refutation>);
+/// A result or, as `Err`, the task that has to run first. So `?` suspends a computation, which starts again after that task.
 pub(super) type Pending<T> = Result<T, Task>;
 
 /// How well a scenario does, the worst first.
@@ -75,7 +75,7 @@ enum Grade {
 }
 
 impl Grade {
-    fn of(miss: Option<&Miss>) -> Grade {
+    fn of(miss: Option<&GoalFailure>) -> Grade {
         match miss {
             None => Grade::Holds,
             Some((_, Some(Refutation::OtherTiming { .. } | Refutation::MoreJitter { .. }))) => {
@@ -117,7 +117,7 @@ impl Grader {
     }
 
     /// How a scenario misses the goal; `None` if it reaches it.
-    pub fn miss(&mut self, scenario: &Arc<Scenario>) -> Pending<Option<Miss>> {
+    pub fn miss(&mut self, scenario: &Arc<Scenario>) -> Pending<Option<GoalFailure>> {
         let flaw = self.flaw(scenario)?;
         let grade = Grade::of(flaw.as_ref());
         while matches!(grade, Grade::Unavailable | Grade::Luck) && self.best <= grade {
@@ -136,7 +136,7 @@ impl Grader {
     }
 
     /// Looks for a seed that misses the goal. A visitor can open that run, so it is the best refutation.
-    pub fn counterexample(&mut self, scenario: &Arc<Scenario>) -> Pending<Option<Miss>> {
+    pub fn counterexample(&mut self, scenario: &Arc<Scenario>) -> Pending<Option<GoalFailure>> {
         let case = self.judge.add(Arc::clone(scenario));
         let next = self.judge.next_task(case, None, Depth::Seeds);
         let seeds = self.judge.cases[case].trials.seeds();
@@ -162,17 +162,18 @@ impl Grader {
     }
 
     /// The worst that can be said of a scenario, whether or not an alternative does better.
-    fn flaw(&mut self, scenario: &Arc<Scenario>) -> Pending<Option<Miss>> {
+    fn flaw(&mut self, scenario: &Arc<Scenario>) -> Pending<Option<GoalFailure>> {
         if let Some(Gap { w, r, promise }) = overlap::gap(scenario, &self.goal) {
-            let unseen = promise.map_or(AttemptOutcome::Stale { reads: 0, seed: 0 }, |promise| {
-                AttemptOutcome::Broken {
-                    promise,
-                    runs: 0,
-                    seed: 0,
-                }
-            });
+            let by_theory =
+                promise.map_or(AttemptOutcome::Stale { reads: 0, seed: 0 }, |promise| {
+                    AttemptOutcome::Broken {
+                        promise,
+                        runs: 0,
+                        seed: 0,
+                    }
+                });
             return Ok(Some((
-                unseen,
+                by_theory,
                 Some(Refutation::NoOverlap {
                     w,
                     r,
@@ -203,7 +204,7 @@ impl Grader {
         &mut self,
         scenario: &Arc<Scenario>,
         promise: Option<Promise>,
-    ) -> Pending<Option<Miss>> {
+    ) -> Pending<Option<GoalFailure>> {
         let (case, harm): (_, Harm) = (
             self.judge.add(Arc::clone(scenario)),
             promise.map(Into::into),

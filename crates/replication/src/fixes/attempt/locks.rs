@@ -34,9 +34,9 @@ const OVERRULED: [(&str, &str); 4] = [
     ("/protocol/r", "/protocol/read_quorum"),
 ];
 
-/// The places of an exercise that must stay as they are.
+/// The fields of an exercise that must stay as they are.
 ///
-/// For each place, the nearest pointer around it decides. If a pointer is both locked and open, it is locked.
+/// For each field, the nearest listed pointer around it decides. If a pointer is both locked and open, it is locked.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(not(feature = "internals"), doc(hidden))]
 pub struct Locks {
@@ -67,41 +67,45 @@ impl Locks {
         Some(Locks { locked, open })
     }
 
-    /// Whether a change of these places, all at once, may change a locked one.
-    pub fn forbid(&self, places: &[String]) -> bool {
-        let holds_a_lock = |place: &String| self.locked.iter().any(|it| is_inside(it, place));
-        places.iter().any(holds_a_lock) || !self.among(places).is_empty()
+    /// Whether a change of these fields, all at once, may change a locked one.
+    pub fn forbid(&self, pointers: &[String]) -> bool {
+        let holds_a_lock = |pointer: &String| self.locked.iter().any(|it| is_inside(it, pointer));
+        pointers.iter().any(holds_a_lock) || !self.among(pointers).is_empty()
     }
 
     /// The first locked pointer that leads to nothing in the exercise, so that it is probably a mistake.
     pub fn unknown(&self, exercise: &Scenario) -> Option<&str> {
         let mut locked = self.locked.iter().map(String::as_str);
-        locked.find(|place| {
-            exercise.document.pointer(place).is_none()
-                && !fields::reference().any(|row| row.field.pointer == *place)
+        locked.find(|pointer| {
+            exercise.document.pointer(pointer).is_none()
+                && !fields::reference().any(|row| row.field.pointer == *pointer)
         })
     }
 
-    /// The places where a scenario differs from the exercise although they are locked.
+    /// The fields where a scenario differs from the exercise although they are locked.
     pub fn changed(&self, exercise: &Scenario, tried: &Scenario) -> Vec<String> {
-        let settled = |it: &Scenario| from_the_start(it).unwrap_or_else(|_| it.clone());
-        let (exercise, mut tried) = (&settled(exercise), settled(tried));
+        let normalised = |it: &Scenario| from_the_start(it).unwrap_or_else(|_| it.clone());
+        let (exercise, mut tried) = (&normalised(exercise), normalised(tried));
         let [before, after] = comparable(exercise, &tried).map(|it| self.without_open_sets(it));
         let mut changed = differences(&before, &after, "");
-        // A change of a whole list or object may change a locked place inside it.
-        for place in &self.locked {
-            let is_replaced = changed.iter().any(|around| is_inside(place, around));
-            if is_replaced && !changed.contains(place) {
-                changed.extend(differences(at(&before, place), at(&after, place), place));
+        // A change of a whole list or object may change a locked field inside it.
+        for pointer in &self.locked {
+            let is_replaced = changed.iter().any(|around| is_inside(pointer, around));
+            if is_replaced && !changed.contains(pointer) {
+                changed.extend(differences(
+                    at(&before, pointer),
+                    at(&after, pointer),
+                    pointer,
+                ));
             }
         }
         let mut locked = self.among(&changed);
         // With a real system's timeouts, the page makes a run longer, so that its failover fits.
         if exercise.first_options().long_timeouts && tried.limits.time > exercise.limits.time {
-            locked.retain(|place| place != "/limits/time_ms");
+            locked.retain(|pointer| pointer != "/limits/time_ms");
         }
         // A default that is written out is no change. Neither is a setting of a mode that is not in use.
-        locked.retain(|place| match put_back(exercise, &tried, place) {
+        locked.retain(|pointer| match put_back(exercise, &tried, pointer) {
             Some(back) if !differs(&back, &tried) => {
                 tried = back;
                 false
@@ -111,21 +115,21 @@ impl Locks {
         locked
     }
 
-    /// Which of these places are locked, if they change together.
+    /// Which of these fields are locked, if they change together.
     fn among(&self, changed: &[String]) -> Vec<String> {
         let mut wider = self.clone();
         for (first, second) in FOLLOWS {
-            if changed.iter().any(|place| place == first) && !self.is_locked(first) {
+            if changed.iter().any(|pointer| pointer == first) && !self.is_locked(first) {
                 wider.open.push(second.to_owned());
             }
         }
-        let locked = changed.iter().filter(|place| wider.is_locked(place));
+        let locked = changed.iter().filter(|pointer| wider.is_locked(pointer));
         locked.cloned().collect()
     }
 
-    fn is_locked(&self, place: &str) -> bool {
+    fn is_locked(&self, pointer: &str) -> bool {
         let nearest = |pointers: &[String]| {
-            let around = pointers.iter().filter(|around| is_inside(place, around));
+            let around = pointers.iter().filter(|around| is_inside(pointer, around));
             around.map(String::len).max()
         };
         nearest(&self.locked) >= nearest(&self.open)
@@ -136,7 +140,7 @@ impl Locks {
         if let Some(script) = document["script"].as_array_mut() {
             let sets = script.iter_mut().filter_map(|entry| entry.get_mut("set"));
             for set in sets.filter_map(Json::as_object_mut) {
-                set.retain(|place, _| self.forbid(std::slice::from_ref(place)));
+                set.retain(|pointer, _| self.forbid(std::slice::from_ref(pointer)));
             }
             script.retain(|entry| entry["set"] != json!({}));
         }
@@ -144,16 +148,16 @@ impl Locks {
     }
 }
 
-/// The places where two values differ, as deep inside as they can be named. `place` is the JSON pointer of both.
+/// The fields where two values differ, as deep inside as they can be named. `pointer` is the JSON pointer of both.
 #[cfg_attr(not(feature = "internals"), doc(hidden))]
-pub fn differences(before: &Json, after: &Json, place: &str) -> Vec<String> {
+pub fn differences(before: &Json, after: &Json, pointer: &str) -> Vec<String> {
     // `true` and `null` stand for an object with its defaults, or for none.
     let may_be_object = |it: &Json| it.is_object() || it.is_null() || *it == true;
     let inside = |name: &str, before, after| {
         differences(
             before,
             after,
-            &format!("{place}/{}", pointer::escaped(name)),
+            &format!("{pointer}/{}", pointer::escaped(name)),
         )
     };
     match (before, after) {
@@ -171,11 +175,11 @@ pub fn differences(before: &Json, after: &Json, place: &str) -> Vec<String> {
             let found = names.flat_map(|name| inside(name, &before[name], &after[name]));
             let found: Vec<String> = found.collect();
             match found.is_empty() && !(before.is_object() && after.is_object()) {
-                true => vec![place.to_owned()],
+                true => vec![pointer.to_owned()],
                 false => found,
             }
         }
-        _ => vec![place.to_owned()],
+        _ => vec![pointer.to_owned()],
     }
 }
 
@@ -204,23 +208,23 @@ pub(super) fn comparable(exercise: &Scenario, tried: &Scenario) -> [Json; 2] {
 }
 
 /// A try with one setting as the exercise has it; `None` if that is no setting, or does not fit.
-fn put_back(exercise: &Scenario, tried: &Scenario, place: &str) -> Option<Scenario> {
-    SETTINGS.iter().find(|part| is_inside(place, part))?;
+fn put_back(exercise: &Scenario, tried: &Scenario, pointer: &str) -> Option<Scenario> {
+    SETTINGS.iter().find(|part| is_inside(pointer, part))?;
     let mut document = tried.document.clone();
-    match exercise.document.pointer(place) {
-        Some(value) => pointer::put(&mut document, place, value.clone()).ok()?,
-        None => pointer::remove(&mut document, place),
+    match exercise.document.pointer(pointer) {
+        Some(value) => pointer::put(&mut document, pointer, value.clone()).ok()?,
+        None => pointer::remove(&mut document, pointer),
     }
-    let is_back = at(&document, place) == at(&exercise.document, place);
+    let is_back = at(&document, pointer) == at(&exercise.document, pointer);
     Scenario::from_document(document).ok().filter(|_| is_back)
 }
 
-fn at<'a>(document: &'a Json, place: &str) -> &'a Json {
-    document.pointer(place).unwrap_or(&Json::Null)
+fn at<'a>(document: &'a Json, pointer: &str) -> &'a Json {
+    document.pointer(pointer).unwrap_or(&Json::Null)
 }
 
-/// Whether a place is the other one, or inside it.
-pub(super) fn is_inside(place: &str, around: &str) -> bool {
-    let rest = place.strip_prefix(around);
+/// Whether a field is the other one, or inside it.
+pub(super) fn is_inside(pointer: &str, around: &str) -> bool {
+    let rest = pointer.strip_prefix(around);
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }

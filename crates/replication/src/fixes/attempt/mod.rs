@@ -1,7 +1,7 @@
-//! An attempt at an exercise: tries whether a scenario reaches its goal.
+//! Grades a student's attempt at an exercise: whether the scenario, with their settings, reaches its goal.
 //!
-//! Like a [`Search`](super::FixSearch), an [`Attempt`] does not run anything itself. It gives the next [`Task`],
-//! and takes the results. A lower setting is judged exactly as the visitor's own, so the two verdicts always fit together.
+//! Like a [`FixSearch`](super::FixSearch), an [`Attempt`] does not run anything itself. It gives the next [`Task`], and takes
+//! the results. If the goal asks for the lowest value of a setting, the same grader also tries that value minus one.
 
 mod grader;
 mod locks;
@@ -19,22 +19,22 @@ use super::{Task, TaskResult};
 use crate::promise::Promise;
 use crate::scenario::{Scenario, ScenarioError};
 pub use grader::Refutation;
-use grader::{Grader, Miss, Pending, failure};
+use grader::{GoalFailure, Grader, Pending, failure};
 pub use locks::{Locks, differences};
 pub use solve::{Unsolved, solve, solve_with_flaw};
 
 /// Runs of one scenario under many seeds, compared with its goal if it has one.
 pub struct Attempt {
     scenario: Arc<Scenario>,
-    /// With its settings from the start on.
-    settled: Arc<Scenario>,
+    /// The scenario with the settings that were changed during the run moved to its start.
+    normalised: Arc<Scenario>,
     /// The runs that were asked for, and how many these are.
     sample: Sample,
     seeds: u64,
     grader: Option<Grader>,
     /// How many runs the grader has had.
     graded_runs: usize,
-    result: Pending<Option<Miss>>,
+    result: Pending<Option<GoalFailure>>,
     settings: Vec<(String, Json)>,
     locked: Vec<String>,
 }
@@ -72,50 +72,50 @@ impl Attempt {
     ///
     /// `seeds` is the number of seeds to try. With `None`, the goal decides.
     pub fn new(scenario: &Arc<Scenario>, seeds: Option<u32>) -> Self {
-        let settled = from_the_start(scenario).map_or_else(|_| Arc::clone(scenario), Arc::new);
-        Self::running(&Arc::clone(&settled), scenario, settled, seeds)
+        let normalised = from_the_start(scenario).map_or_else(|_| Arc::clone(scenario), Arc::new);
+        Self::start(&Arc::clone(&normalised), scenario, normalised, seeds)
     }
 
     /// The same for a scenario that a visitor has made from an exercise. If it has changed what the exercise has
     /// [`locked`](Attempt::locked), its runs are only counted, and it has no outcome.
     pub fn at(exercise: &Scenario, scenario: &Arc<Scenario>, seeds: Option<u32>) -> Self {
-        let mut settled = from_the_start(scenario).unwrap_or_else(|_| Scenario::clone(scenario));
-        let seeds = seeds.or(settled.goal.as_ref().map(|goal| goal.seeds));
-        let [before, after] = locks::comparable(exercise, &settled);
+        let mut normalised = from_the_start(scenario).unwrap_or_else(|_| Scenario::clone(scenario));
+        let seeds = seeds.or(normalised.goal.as_ref().map(|goal| goal.seeds));
+        let [before, after] = locks::comparable(exercise, &normalised);
         let named = open::named(exercise).into_iter().map(str::to_owned);
-        let places = named.chain(differences(&before, &after, ""));
-        let with_value = |place: String| (place.clone(), open::value_at(&settled, &place));
-        // A map has each place once.
-        let settings = Vec::from_iter(places.map(with_value).collect::<Map<String, Json>>());
+        let pointers = named.chain(differences(&before, &after, ""));
+        let with_value = |pointer: String| (pointer.clone(), open::value_at(&normalised, &pointer));
+        // A map has each field once.
+        let settings = Vec::from_iter(pointers.map(with_value).collect::<Map<String, Json>>());
         let mut locked = Vec::new();
         if let Some(locks) = Locks::of(exercise).filter(|_| scenario.goal.is_some()) {
             locked = locks.changed(exercise, scenario);
             let change = match locked.is_empty() {
-                // The verdict depends on the knobs, and an address can name others.
-                true => settled.with("/knobs", exercise.knobs.clone().into()),
-                false => settled.with("/goal", Json::Null),
+                // The grader takes its alternatives from `knobs`, which a URL can override.
+                true => normalised.with("/knobs", exercise.knobs.clone().into()),
+                false => normalised.with("/goal", Json::Null),
             };
-            settled = change.unwrap_or(settled);
+            normalised = change.unwrap_or(normalised);
         }
         Attempt {
             settings,
             locked,
-            ..Self::running(
+            ..Self::start(
                 &Arc::new(exercise.clone()),
                 scenario,
-                Arc::new(settled),
+                Arc::new(normalised),
                 seeds,
             )
         }
     }
 
-    fn running(
+    fn start(
         exercise: &Arc<Scenario>,
         scenario: &Arc<Scenario>,
-        settled: Arc<Scenario>,
+        normalised: Arc<Scenario>,
         seeds: Option<u32>,
     ) -> Self {
-        let goal = settled.goal.as_ref();
+        let goal = normalised.goal.as_ref();
         let mut attempt = Attempt {
             scenario: Arc::clone(scenario),
             sample: Sample::default(),
@@ -123,7 +123,7 @@ impl Attempt {
             grader: goal.map(|goal| Grader::new(exercise, goal)),
             graded_runs: 0,
             result: Ok(None),
-            settled,
+            normalised,
             settings: Vec::new(),
             locked: Vec::new(),
         };
@@ -132,9 +132,9 @@ impl Attempt {
     }
 
     /// First the runs that were asked for, then the grader, and then each setting that should be as low as possible.
-    fn evaluate(&mut self) -> Pending<Option<Miss>> {
+    fn evaluate(&mut self) -> Pending<Option<GoalFailure>> {
         let (scenario, seeds) = (
-            &self.settled,
+            &self.normalised,
             self.sample.next_seeds(self.seeds, u64::MAX) as u32,
         );
         if seeds > 0 {
@@ -151,9 +151,11 @@ impl Attempt {
             return Ok(Some((failure, None)));
         }
         match grader.miss(scenario)? {
-            Some((unseen, why @ Some(Refutation::NoOverlap { .. }))) => {
+            Some((by_theory, why @ Some(Refutation::NoOverlap { .. }))) => {
                 return Ok(Some((
-                    grader.counterexample(scenario)?.map_or(unseen, |it| it.0),
+                    grader
+                        .counterexample(scenario)?
+                        .map_or(by_theory, |it| it.0),
                     why,
                 )));
             }
@@ -193,12 +195,12 @@ impl Attempt {
     }
 
     /// For an attempt [`at`](Attempt::at) an exercise: the values of the settings that it asks for, and of all other
-    /// places that differ from it, by JSON pointer.
+    /// fields that differ from it, by JSON pointer.
     pub fn settings(&self) -> &[(String, Json)] {
         &self.settings
     }
 
-    /// For an attempt [`at`](Attempt::at) an exercise: the JSON pointers of the locked places that differ from it.
+    /// For an attempt [`at`](Attempt::at) an exercise: the JSON pointers of the locked fields that differ from it.
     pub fn locked(&self) -> &[String] {
         &self.locked
     }
@@ -211,7 +213,7 @@ impl Attempt {
     /// How many runs were made or turned out not to be needed, and about how many may be needed.
     pub fn runs(&self) -> (usize, usize) {
         let graded = self
-            .settled
+            .normalised
             .goal
             .as_ref()
             .map_or(0, |goal| 1 + goal.least.len());
@@ -242,7 +244,7 @@ impl Attempt {
         self.result = self.evaluate();
     }
 
-    /// How it ended; `None` before the end, if there is no goal, or if a locked place differs.
+    /// How it ended; `None` before the end, if there is no goal, or if a locked field differs.
     /// If there is a [`refutation`](Attempt::refutation), the numbers are about the runs that it names.
     pub fn outcome(&self) -> Option<AttemptOutcome> {
         Some(self.result.clone().ok()??.0).filter(|_| self.locked.is_empty())

@@ -32,14 +32,14 @@ impl OpenSettings {
     fn inside(exercise: &Scenario, pointers: &[&str]) -> Self {
         let locks = Locks::of(exercise);
         let mut open: Vec<(String, Vec<Json>)> = Vec::new();
-        for pointer in pointers {
-            for (place, mut values) in settings_inside(exercise, pointer) {
-                let now = value_at(exercise, &place);
+        for parent in pointers {
+            for (pointer, mut values) in settings_inside(exercise, parent) {
+                let now = value_at(exercise, &pointer);
                 values.retain(|value| *value != now);
-                let is_locked = |locks: &Locks| locks.forbid(std::slice::from_ref(&place));
-                let is_new = open.iter().all(|(other, _)| *other != place);
+                let is_locked = |locks: &Locks| locks.forbid(std::slice::from_ref(&pointer));
+                let is_new = open.iter().all(|(other, _)| *other != pointer);
                 if is_new && !values.is_empty() && !locks.as_ref().is_some_and(is_locked) {
-                    open.push((place, values));
+                    open.push((pointer, values));
                 }
             }
         }
@@ -47,8 +47,8 @@ impl OpenSettings {
     }
 
     /// Their JSON pointers.
-    pub fn places(&self) -> Vec<String> {
-        self.0.iter().map(|(place, _)| place.clone()).collect()
+    pub fn pointers(&self) -> Vec<String> {
+        self.0.iter().map(|(pointer, _)| pointer.clone()).collect()
     }
 
     /// The first `most` ways to change them. Those with fewer changes come first.
@@ -57,8 +57,8 @@ impl OpenSettings {
         let mut ways: Vec<(Changes, usize)> = vec![(Vec::new(), 0)];
         let mut next = 0;
         while let Some((way, first)) = ways.get(next).filter(|_| ways.len() <= most).cloned() {
-            for (number, (place, values)) in self.0.iter().enumerate().skip(first) {
-                let with = |value: &Json| [&*way, &[(place.clone(), value.clone())]].concat();
+            for (number, (pointer, values)) in self.0.iter().enumerate().skip(first) {
+                let with = |value: &Json| [&*way, &[(pointer.clone(), value.clone())]].concat();
                 ways.extend(values.iter().map(|value| (with(value), number + 1)));
             }
             next += 1;
@@ -72,7 +72,7 @@ impl OpenSettings {
 pub(super) fn changed(exercise: &Scenario, changes: &mut Changes) -> Option<Scenario> {
     // As on the page, more copies bring their nodes along.
     let number = |field: &Field| {
-        let change = changes.iter().find(|(place, _)| place == field.pointer);
+        let change = changes.iter().find(|(pointer, _)| pointer == field.pointer);
         change.and_then(|(_, value)| value.as_u64())
     };
     if let (Some(copies), None) = (number(&fields::COPIES), number(&fields::NODES))
@@ -83,17 +83,17 @@ pub(super) fn changed(exercise: &Scenario, changes: &mut Changes) -> Option<Scen
     exercise.with_throughout(changes).ok()
 }
 
-/// The places that an exercise asks visitors to change.
+/// The fields that an exercise asks visitors to change.
 pub(super) fn named(exercise: &Scenario) -> Vec<&str> {
     let least = exercise.goal.iter().flat_map(|goal| &goal.least);
     least.chain(&exercise.knobs).map(String::as_str).collect()
 }
 
 /// The value at a JSON pointer, or its default if the document leaves it out; `null` if it has none.
-pub(super) fn value_at(scenario: &Scenario, place: &str) -> Json {
+pub(super) fn value_at(scenario: &Scenario, pointer: &str) -> Json {
     let document = &scenario.document;
-    let field = fields::settings().find(|field| field.pointer == place);
-    match (place, document.pointer(place), field) {
+    let field = fields::settings().find(|field| field.pointer == pointer);
+    match (pointer, document.pointer(pointer), field) {
         ("/protocol/w", ..) => scenario.settings.w.into(),
         ("/protocol/r", ..) => scenario.settings.r.into(),
         (_, Some(written), _) if !written.is_null() => written.clone(),
@@ -128,13 +128,13 @@ fn values_of(field: &Field) -> Vec<Json> {
     let steps = field.unit.steps();
     match knob.map(|(_, knob)| (knob.control, knob.off)) {
         Some((Control::Absent, _)) => Vec::new(),
-        Some((Control::Slider(places), off)) => {
-            let value = |place: &u64| match place {
+        Some((Control::Slider(positions), off)) => {
+            let value = |position: &u64| match position {
                 0 if !off.is_empty() => Json::Null,
-                _ if place.is_multiple_of(steps) => json!(place / steps),
-                _ => json!(*place as f64 / steps as f64),
+                _ if position.is_multiple_of(steps) => json!(position / steps),
+                _ => json!(*position as f64 / steps as f64),
             };
-            places.iter().map(value).collect()
+            positions.iter().map(value).collect()
         }
         _ => values_in(field.form),
     }

@@ -41,8 +41,8 @@ pub fn solve(exercise: &Scenario) -> Result<Vec<(String, Json)>, Unsolved> {
 /// If it finds none.
 pub fn solve_with_flaw(exercise: &Scenario) -> Result<(Changes, Option<Refutation>), Unsolved> {
     let (named, all) = (OpenSettings::named(exercise), OpenSettings::all(exercise));
-    let places = named.places();
-    let is_further = |way: &Changes| way.iter().any(|(place, _)| !places.contains(place));
+    let pointers = named.pointers();
+    let is_further = |way: &Changes| way.iter().any(|(pointer, _)| !pointers.contains(pointer));
     let mut ways = named.ways(LIMIT.0 + 1);
     let further = all.ways(LIMIT.0 + 1 + ways.len());
     ways.extend(further.into_iter().filter(is_further));
@@ -71,7 +71,7 @@ pub fn solve_with_flaw(exercise: &Scenario) -> Result<(Changes, Option<Refutatio
         }
     }
     Err(Unsolved {
-        open: all.places(),
+        open: all.pointers(),
         tried: solver.tried,
         is_complete,
     })
@@ -118,14 +118,14 @@ impl Solver<'_> {
         let least = self.exercise.goal.iter().flat_map(|goal| &goal.least);
         loop {
             let before = best.changes.clone();
-            for place in least.clone() {
-                let mut works = whole_at(&best.scenario, place).unwrap_or(0);
+            for pointer in least.clone() {
+                let mut works = whole_at(&best.scenario, pointer).unwrap_or(0);
                 // The first try is one lower, because that mostly fails. Then the range is halved.
                 let (mut lowest, mut next) = (0, works.saturating_sub(1));
                 while lowest < works {
                     let mut changes = best.changes.clone();
-                    changes.retain(|(other, _)| other != place);
-                    changes.push((place.clone(), next.into()));
+                    changes.retain(|(other, _)| other != pointer);
+                    changes.push((pointer.clone(), next.into()));
                     match self.accepted(changes) {
                         Some(lower) => (best, works) = (lower, next),
                         None => lowest = next + 1,

@@ -22,7 +22,7 @@
 //!
 //! With causal delivery, an update may have to wait before it is taken: see `causal.rs`.
 //!
-//! If conflicting writes are refused, none of this is used: see `certified.rs`.
+//! If conflicting writes are refused, none of this is used: see `certified/`.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

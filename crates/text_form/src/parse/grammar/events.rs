@@ -25,7 +25,7 @@ pub(super) fn node_event(input: &mut Input<'_>) -> ParseResult<Statement> {
     fillers(input);
     let plural = [(CRASH, Fault::Crash), (RESTART, Fault::Restart)];
     if let Some((_, fault)) = plural.into_iter().find(|(word, _)| eat(input, word)) {
-        return Ok(Statement::Node(nodes, fault));
+        return Ok(Statement::Fault(nodes, fault));
     }
     let faults = [
         (CRASHES, Fault::Crash),
@@ -40,7 +40,7 @@ pub(super) fn node_event(input: &mut Input<'_>) -> ParseResult<Statement> {
         (FAST_CLOCK, Fault::FastClock),
     ];
     if let Ok(fault) = longest_keyword(input, faults) {
-        return Ok(Statement::Node(nodes, fault));
+        return Ok(Statement::Fault(nodes, fault));
     }
     if !eat(input, HAVE) {
         expect_keyword(input, HAS)?;
@@ -251,7 +251,7 @@ pub(super) fn arrival(input: &mut Input<'_>) -> ParseResult<Statement> {
     } else {
         to
     };
-    Ok(Statement::Write {
+    Ok(Statement::Delivery {
         which,
         fate,
         replicas,
