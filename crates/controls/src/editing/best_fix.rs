@@ -137,8 +137,10 @@ mod tests {
                     let tried = search.tried();
                     let same = tried.iter().find(|tried| tried.fix.id == fix.id);
                     let finding = same.map(|tried| tried.finding);
+                    // These two can change as more runs come in.
+                    let is_open = |it| matches!(it, Finding::Unproven | Finding::Untested);
                     match search.next_task() {
-                        Some(task) if finding.is_none_or(|it| it == Finding::Unproven) => {
+                        Some(task) if finding.is_none_or(is_open) => {
                             search.take(task.run());
                         }
                         _ => break finding,

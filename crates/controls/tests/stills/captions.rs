@@ -142,7 +142,19 @@ fn is_about(headline: &str, victim: &Actor, (run, index): (&dyn Run, &SceneIndex
 #[test]
 fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
     let (mut wrong, mut red, mut claimed, mut lines) = (Vec::new(), 0, 0, 0);
-    for (name, scenario) in trials::sweep(scenarios()) {
+    let mut all = scenarios();
+    // A visitor's change replaces the author's captions with generated ones.
+    let narrated = all
+        .iter()
+        .filter(|(_, it)| it.is_narrated() && !playground::is_round(it));
+    let changed = narrated.map(|(name, it)| {
+        (
+            format!("{name}, untold"),
+            controls::edits::untold(it).unwrap(),
+        )
+    });
+    all.extend(Vec::from_iter(changed));
+    for (name, scenario) in trials::sweep(all) {
         let (seed, start) = (scenario.seed, playground::start_of(&scenario));
         let simulation = Simulation::of(run::open(Arc::new(scenario), seed));
         simulation.look_ahead(&|| 0.0);

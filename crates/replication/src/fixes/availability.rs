@@ -121,6 +121,11 @@ impl Availability {
 }
 
 impl Faults {
+    /// Whether there have been faults, and all have been repaired.
+    pub fn are_over(self) -> bool {
+        self.have_begun && self.down | self.cut_off == 0
+    }
+
     /// That writes stop under these faults, as a clause.
     pub fn stop_writes(self, scenario: &Scenario) -> String {
         let [down, cut_off] = [self.down, self.cut_off].map(|set| {
@@ -134,7 +139,7 @@ impl Faults {
             (1, _) if scenario.structure.nodes == 2 => {
                 tr!("writes wait while the other replica is down").to_owned()
             }
-            (0, 0) if self.have_begun => tr!("writes stop, also after the fault").to_owned(),
+            _ if self.are_over() => tr!("writes stop, also after the fault").to_owned(),
             (0, 0) => tr!("writes get no answer in time").to_owned(),
             (0, count) => trn!(
                 count,

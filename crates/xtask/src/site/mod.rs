@@ -147,7 +147,7 @@ fn until(path: &str) -> Until {
     match path {
         "figure.css" => Until::Asked,
         // A browser loads it, but does not wait for it.
-        "print.css" => Until::Played,
+        _ if path.starts_with("print-") => Until::Played,
         _ if path.contains('/') && !path.ends_with("/parts.js") => Until::Asked,
         _ if path.ends_with(".html") || path.ends_with(".css") => Until::Seen,
         _ => Until::Played,

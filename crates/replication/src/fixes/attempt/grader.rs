@@ -11,7 +11,7 @@ use text::{tr, trn};
 use super::AttemptOutcome;
 use super::open::{self, Changes, OpenSettings};
 use super::overlap::{self, Gap};
-use crate::fixes::availability::{READS, WRITES};
+use crate::fixes::availability::{Faults, READS, WRITES};
 use crate::fixes::judge::{Depth, Judge};
 use crate::fixes::sample::Harm;
 use crate::fixes::trials::Budget;
@@ -235,6 +235,9 @@ impl Grader {
                     .availability()
                     .is_none_or(|[_, it]| it.outages(kind).next().is_some())
         };
+        // To wait for a replica that stays down is a price, and no flaw.
+        let never_recovers =
+            judgement.ends_writes() && judgement.outage().is_some_and(Faults::are_over);
         let untested = |why| Some((AttemptOutcome::Untested(promise), why));
         Ok(match judgement.recurrence().filter(|_| needs_trials) {
             _ if judgement.own_effect() == FixEffect::Broken => Some((
@@ -249,7 +252,7 @@ impl Grader {
                 return self.counterexample(scenario);
             }
             None if !judgement.is_tested() || judgement.has_stopped() => untested(None),
-            _ if is_out(WRITES) || judgement.ends_writes() => untested(Some(Refutation::NoWrites)),
+            _ if is_out(WRITES) || never_recovers => untested(Some(Refutation::NoWrites)),
             _ if is_out(READS) => untested(Some(Refutation::NoReads)),
             Some((timing, runs, _)) => {
                 let why = timing
