@@ -1,4 +1,5 @@
-//! Searches for changes that keep a promise: it gives each candidate to the [`Judge`]. If none is a complete cure, it tries pairs.
+//! Searches for changes that keep a promise: it gives each candidate to the [`Judge`]. If none is a complete and cheap cure,
+//! it tries pairs.
 
 use std::sync::Arc;
 
@@ -256,8 +257,13 @@ impl FixSearch {
     /// Adds the next pair of changes that do not hold alone. With too few seeds, no pair could hold either.
     fn add_pair(&mut self) {
         if self.pairs.is_none() {
-            let is_needed = self.before_seeds().tried as usize >= SEEDS
-                && !(0..self.singles).any(|it| self.is_complete_cure(it));
+            // Without a real system only the cost decides, and a pair may make fewer requests fail.
+            let is_enough = |number| {
+                self.is_complete_cure(number)
+                    && (self.has_real_system() || self.extra_cost(number).failures == [0; 2])
+            };
+            let is_needed =
+                self.before_seeds().tried as usize >= SEEDS && !(0..self.singles).any(is_enough);
             let mut halves = Vec::new();
             for (number, candidate) in self.candidates.iter().enumerate() {
                 let (finding, mut fix) = (self.judgement(number).finding(), candidate.fix.clone());

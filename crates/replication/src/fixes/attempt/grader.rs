@@ -60,6 +60,15 @@ pub enum Refutation {
     NoReads,
 }
 
+impl Refutation {
+    fn of_timing(timing: Timing, scenario: &Scenario) -> Self {
+        match timing.more_jitter(scenario) {
+            Some(jitter) => Refutation::MoreJitter { jitter },
+            None => Refutation::OtherTiming { timing },
+        }
+    }
+}
+
 /// How a goal is missed, and what shows it.
 pub(super) type GoalFailure = (AttemptOutcome, Option<Refutation>);
 /// A result or, as `Err`, the task that has to run first. So `?` suspends a computation, which starts again after that task.
@@ -155,10 +164,19 @@ impl Grader {
 
     /// The timing in which a solution fails, if it is only the best that the exercise allows.
     pub fn luck(&mut self, solution: &Arc<Scenario>) -> Option<Refutation> {
-        self.flaw(solution)
-            .ok()?
-            .filter(|it| Grade::of(Some(it)) == Grade::Luck)?
-            .1
+        let flaw = self.flaw(solution).ok()??;
+        match Grade::of(Some(&flaw)) {
+            Grade::Luck => flaw.1,
+            // That flaw is the worse one, but the solution can be luck as well.
+            Grade::Unavailable => {
+                let case = self.judge.add(Arc::clone(solution));
+                let mut harms = self.goal.keep.iter().map(|promise| Some((*promise).into()));
+                let (timing, ..) =
+                    harms.find_map(|it| self.judge.judgement(case, it).recurrence())?;
+                Some(Refutation::of_timing(timing, solution))
+            }
+            Grade::Fails | Grade::Holds => None,
+        }
     }
 
     /// The worst that can be said of a scenario, whether or not an alternative does better.
@@ -255,11 +273,7 @@ impl Grader {
             _ if is_out(WRITES) || never_recovers => untested(Some(Refutation::NoWrites)),
             _ if is_out(READS) => untested(Some(Refutation::NoReads)),
             Some((timing, runs, _)) => {
-                let why = timing
-                    .more_jitter(scenario)
-                    .map_or(Refutation::OtherTiming { timing }, |jitter| {
-                        Refutation::MoreJitter { jitter }
-                    });
+                let why = Refutation::of_timing(timing, scenario);
                 failure(runs, &self.goal, 0).map(|it| (it, Some(why)))
             }
             None => None,
