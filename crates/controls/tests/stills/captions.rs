@@ -40,7 +40,10 @@ fn names(text: &str, words: &str) -> bool {
         let (before, after) = (&text[..at], &text[at + words.len()..]);
         let goes_on = after.starts_with(char::is_alphanumeric)
             || after.trim_start().starts_with(char::is_numeric);
-        !goes_on && !before.ends_with(|sign: char| sign.is_alphanumeric() || sign == '+')
+        let is_removal = before.ends_with("− ");
+        !goes_on
+            && !is_removal
+            && !before.ends_with(|sign: char| sign.is_alphanumeric() || sign == '+')
     })
 }
 
@@ -105,12 +108,13 @@ fn is_about(headline: &str, victim: &Actor, (run, index): (&dyn Run, &SceneIndex
             && reader == who
             && has(screen, violation.promise.name())
     };
-    let violation = run
-        .all_violations()
-        .iter()
-        .rfind(is_theirs)
+    // If one answer is wrong for several keys, the screen shows the first.
+    let time_of = |violation: &AnyViolation| run.records()[violation.at.index()].at;
+    let theirs = run.all_violations().iter().filter(is_theirs);
+    let violation = theirs
+        .min_by_key(|it| std::cmp::Reverse(time_of(it)))
         .expect("a red screen has a violation");
-    let at = run.records()[violation.at.index()].at;
+    let at = time_of(violation);
     // In the text form, a `say` follows its line by a millisecond.
     let lines = scene::told_lines(run, index)
         .into_iter()
