@@ -82,8 +82,8 @@ test('an address opens an example of a course, and a “yes” draws its order',
   await axe();
   await page.getByText('Examples from courses').click();
   await page.getByRole('link', { name: 'Causal, but not sequential' }).click();
-  await expect(page.locator('.verdicts .state').first()).toHaveText('needs times');
-  expect((await verdicts(page)).slice(0, 3)).toEqual(['unknown', 'no', 'yes']);
+  await expect(page.locator('.verdicts .state').first()).toHaveText('broken');
+  expect((await verdicts(page)).slice(0, 3)).toEqual(['no', 'no', 'yes']);
   await page.goto('./#history=no-such-example');
   await expect(page.getByRole('alert')).toContainText('no example has this name');
 });

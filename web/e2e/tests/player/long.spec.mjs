@@ -9,9 +9,15 @@ const LONG = {
   limits: { time_ms: 3_600_000, records: 2_000_000 },
 };
 
+// The slowed tab must not pass to another test.
+test.use({ cold: true });
+
 test('while a long run is made, the page answers, and the visitor can stop it', async ({ page }) => {
   test.slow();
   await open(page);
+  // A fast machine would finish the run before the second Stop.
+  const session = await page.context().newCDPSession(page);
+  await session.send('Emulation.setCPUThrottlingRate', { rate: 3 });
   await load(page, LONG);
   const running = page.locator('.making');
   await expect(running).toHaveText(/^Running… \d+ %/);
