@@ -108,12 +108,12 @@ async function figure(html, isExercise) {
     element.removeAttribute('story');
     element.setAttribute('src', 'story.json');
   }
-  // Of the other stories, only their list stays.
+  // The other stories and their list are left out.
   const catalogues = [tag, tag.split('-')[0]].map((name) => `${name}.json`);
-  const isSpare = (name) => isPageOnly(name) || name === NOTICES || (/\.(json|svg)$/.test(name) && !['index.json', ...catalogues].includes(name));
+  const isSpare = (name) => isPageOnly(name) || name === NOTICES || (/\.(json|svg)$/.test(name) && !catalogues.includes(name));
   let page = (await read('replicascope.html')).replace(PACKED_FILE, (file, name) => (isSpare(name) ? '' : file));
-  // A package has no Share, and so does not need this script.
-  page = page.replace(/<script type="text\/plain" id="scorm\/save\.js">[\s\S]*?<\/script>/, '');
+  // A package has no Share and no gallery, and so needs neither their scripts nor their styles.
+  page = page.replace(/<script type="text\/plain" id="(scorm\/save|picture)\.js">[\s\S]*?<\/script>|<style id="gallery\.css">[\s\S]*?<\/style>/g, '');
   const packed = [...page.matchAll(PACKED_FILE)];
   const programs = packed.filter(([, name]) => name.endsWith('.wasm')).map(([, , content]) => content);
   for (const [, , content] of packed.filter(([, name]) => catalogues.includes(name))) {

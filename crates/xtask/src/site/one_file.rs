@@ -59,7 +59,7 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
     let gallery = dist.join("gallery");
     let _ = write!(
         body,
-        "<style>{}</style>",
+        "<style id=\"gallery.css\">{}</style>",
         read(&gallery.join("gallery.css"))?
     );
     // The pages of `docs/` are not in it, so neither are the links to them. Nor is the script of the element.

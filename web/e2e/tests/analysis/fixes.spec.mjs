@@ -69,6 +69,7 @@ test.describe('where the promise of the opening story is broken', () => {
     const at_us = await now_us(page);
     await search(page);
     const rows = await rowsOf(page);
+    await page.getByText(/^\d+ more that help$/).click();
     for (const name of ['Read from the leader', 'Wait for a majority', 'Carry a session token']) {
       await fix(page, name).getByRole('button', { name: /^Try/ }).click();
       await expect(storyTitle(page)).toHaveText(`The double transfer · ${name}`);

@@ -131,7 +131,7 @@ test('a promise that the second run breaks is lit there, and told', { tag: '@rar
   const lost = '“Done”, but the new leader does not have it.';
   await expect(second.locator('.bad').first()).toBeVisible();
   // The story's own sentence is said there, too.
-  await expect(second.locator('.says')).toContainText('it does not have the payment');
+  await expect(second.locator('.says')).toContainText('does not have Alice’s payment');
   await expect(first.locator('.bad')).toHaveCount(0);
   await expect(page.locator('[role=status][aria-live=polite]').last()).toContainText(`Paused. In the second run: ${lost}`);
 });

@@ -170,7 +170,7 @@ test('the text does not move when a figure loads', { tag: ['@rare', '@desk', '@p
   const before = await heights();
   await expect(page.locator('.live').last().locator('iframe')).toHaveCount(0);
   const loaded = await figures(page);
-  await expect(loaded[6].getByRole('button', { name: 'Check my settings' })).toBeVisible();
+  await expect(loaded[7].getByRole('button', { name: 'Check my settings' })).toBeVisible();
   for (const [at, figure] of loaded.entries()) {
     const place = page.locator('.live').nth(at);
     await place.scrollIntoViewIfNeeded();
