@@ -101,9 +101,9 @@ pub struct Compiled {
     /// An ordinary scenario. Its run satisfies the text, unless `unmet` is set.
     pub scenario: Scenario,
     /// For each line with an event: its number from 1, and when the event is over.
-    pub moments: Vec<(usize, SimTime)>,
-    /// The moment of its still picture: its last `say`, or else the end of its last line.
-    pub still: SimTime,
+    pub line_ends: Vec<(usize, SimTime)>,
+    /// The time that a static picture of it shows: its last `say`, or else the end of its last line.
+    pub picture_at: SimTime,
     /// The first line that its run contradicts.
     pub unmet: Option<Diagnostic>,
     /// What kind of line that is.
@@ -148,11 +148,12 @@ pub fn is_text_form(text: &str) -> bool {
 /// # Errors
 /// The first line that can't be read, or that the protocol can't make true.
 pub fn read(text: &str) -> Result<Compiled, Diagnostic> {
-    let mut figure = read_playable(text)?;
-    figure.unmet.take().map_or(Ok(figure), Err)
+    let mut compiled = read_playable(text)?;
+    compiled.unmet.take().map_or(Ok(compiled), Err)
 }
 
-/// Compiles a text that may have been published. It plays even if a correction of the engine has made a line false.
+/// Like [`read`], but a false assertion is no error: it is returned in [`Compiled::unmet`]. So a published text still
+/// plays after a correction of the engine.
 ///
 /// # Errors
 /// The first line that can't be read or run.
@@ -178,11 +179,11 @@ fn compile(text: &str) -> Result<Compiled, Diagnostic> {
         ),
     };
     let last_say = (0..program.events.len()).rfind(|event| program.is_say(*event));
-    let still = last_say.map_or(schedule.ends[program.events.len() - 1], |say| {
+    let picture_at = last_say.map_or(schedule.ends[program.events.len() - 1], |say| {
         schedule.starts[say]
     });
     let lines = program.events.iter().map(|event| event.span.line);
-    // As in a file, a name that nobody can see becomes its code points.
+    // Reading it from bytes, like a file, replaces a name made of invisible characters by its code points.
     let scenario = Scenario::from_bytes(schedule.run.scenario().document.to_string().as_bytes());
     Ok(Compiled {
         scenario: scenario.map_err(|error| program.locate_error(&error))?,
@@ -190,9 +191,9 @@ fn compile(text: &str) -> Result<Compiled, Diagnostic> {
         unmet,
         truth,
         run_warnings: schedule::run_warnings(&program, &schedule),
-        moments: lines.zip(schedule.ends).collect(),
+        line_ends: lines.zip(schedule.ends).collect(),
         source_map: program.source_map,
-        still,
+        picture_at,
     })
 }
 
@@ -217,8 +218,8 @@ pub fn true_part(text: &str) -> Option<Scenario> {
             }
         })?;
         let last = program.events.len() - 1;
-        let event = schedule::verify(&program, &schedule)
-            .map_or_else(|false_line| false_line.event, |()| last);
+        let event =
+            schedule::verify(&program, &schedule).map_or_else(|failure| failure.event, |()| last);
         let mut document = schedule.run.scenario().document.clone();
         if let Some(end) = schedule.ends.get(event) {
             document["limits"]["time_ms"] = (end.0 / 1000).max(1).into();

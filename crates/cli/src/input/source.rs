@@ -47,7 +47,7 @@ impl ScenarioFile {
 
     /// The moment of its still picture, if it is in the text form.
     pub fn still(&self) -> Option<SimTime> {
-        self.figure.as_ref().map(|figure| figure.still)
+        self.figure.as_ref().map(|figure| figure.picture_at)
     }
 
     /// Says what may be wrong with its scenario, which options may have changed. Call it before the runs, which can take long.

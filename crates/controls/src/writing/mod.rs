@@ -92,7 +92,7 @@ pub(crate) fn read_with_figure(text: &str) -> Result<(Scenario, Option<Compiled>
 pub fn still_of(text: &str, shown: &Scenario) -> Option<SimTime> {
     let figure = is_text_form(text).then(|| text_form::read_playable(text).ok())??;
     (figure.scenario.seed == shown.seed && !differs(&figure.scenario, shown))
-        .then_some(figure.still)
+        .then_some(figure.picture_at)
 }
 
 /// The false line of a text, or else its first name that looks like a mistake, as a sentence.
@@ -174,14 +174,14 @@ impl Written {
         let (mut moments, mut start, mut at) = (Vec::new(), 0, SimTime::ZERO);
         for (place, line) in text.split('\n').enumerate() {
             // A line in which nothing happens shows how things stand after the lines above it.
-            let own = figure.moments.iter().find(|(line, _)| *line == place + 1);
+            let own = figure.line_ends.iter().find(|(line, _)| *line == place + 1);
             at = own.map_or(at, |(_, at)| *at);
             moments.push((start..start + line.len(), NamedMoment::At(at)));
             start += line.len() + 1;
         }
         Ok(Written {
             scenario: Arc::new(figure.scenario.clone()),
-            otherwise: NamedMoment::At(figure.still),
+            otherwise: NamedMoment::At(figure.picture_at),
             figure: Some(figure),
             moments: moments.into(),
         })

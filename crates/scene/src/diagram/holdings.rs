@@ -437,7 +437,7 @@ mod tests {
             let figure = text_form::read(&text).unwrap();
             let (mut run, mut index) = (run::open(Arc::new(figure.scenario), 1), SceneIndex::new());
             for at in figure
-                .moments
+                .line_ends
                 .iter()
                 .map(|(_, at)| *at)
                 .chain([SimTime(u64::MAX)])

@@ -138,7 +138,7 @@ impl Collector<'_> {
                     .chain(&operation.after)
                     .for_each(|ident| self.visit_endpoint(ident));
                 operation
-                    .from
+                    .read_from
                     .iter()
                     .chain(&operation.reaching)
                     .for_each(|idents| self.visit_endpoints(idents));

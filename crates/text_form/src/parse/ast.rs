@@ -113,9 +113,13 @@ pub(crate) enum Setting {
 pub(crate) struct Operation {
     pub client: Ident,
     pub action: ClientAction,
+    /// The replica to which the client sends its request.
     pub via: Option<Ident>,
-    pub from: Option<IdentList>,
+    /// The replicas after `from`, which a read asks.
+    pub read_from: Option<IdentList>,
+    /// The replicas that a write reaches at once. Its messages to the others are held back.
     pub reaching: Option<IdentList>,
+    /// The idempotency key.
     pub id: Option<Ident>,
     /// The client in "after hearing from": this operation causally follows that client's last one.
     pub after: Option<Ident>,
@@ -136,8 +140,9 @@ pub(crate) enum ClientAction {
         /// The field of the scenario's step: `write`, `add`, `insert` or `remove`.
         field: &'static str,
         key: Ident,
-        /// A formula is an object, as in the scenario. If it could also be a string, as "x-1" could, the object has
-        /// that string in `text`, and name resolution decides.
+        /// A formula is an object, as in the scenario: "x + 1" is `{ "saw": "x", "plus": 1 }`, where `saw` names the key
+        /// whose last read value is the operand. If it could also be a string, as "x-1" could, the object has that
+        /// string in `text`, and name resolution decides.
         value: Json,
     },
     /// Without keys, it reads those of the last operation.
@@ -175,5 +180,5 @@ pub(crate) enum Fate {
     /// It is lost, but the protocol may send it again.
     Lost,
     /// It is lost, and the line asserts that it does not arrive in any other way.
-    Never,
+    NeverReaches,
 }

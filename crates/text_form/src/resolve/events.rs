@@ -1,4 +1,7 @@
 //! Lowers each statement to events and to fields of the scenario.
+//!
+//! An operation becomes a step in its client's list `does`. A fault or a `say` becomes an entry of the scenario's
+//! `script`. Deliveries, assertions and waits become only events: the scheduler turns them into times.
 
 use replication::primitives::ids::OpId;
 use serde_json::{Value as Json, json};
@@ -305,6 +308,7 @@ impl Program {
             ClientAction::Change { field, key, value } => {
                 let value = &self.resolve_expression(value);
                 let mut stored = value.clone();
+                // The operand of a formula is the value that the client last read of the key in `saw`.
                 if let Some(source) = value["saw"].as_str() {
                     let source = self.symbols.resolve_key(&Ident {
                         value: source.to_owned(),
@@ -339,13 +343,13 @@ impl Program {
             .as_ref()
             .map(|via| self.symbols.resolve_replica(via))
             .transpose()?;
-        let from = parsed
-            .from
+        let read_from = parsed
+            .read_from
             .as_ref()
-            .map(|from| self.symbols.resolve_replicas(from))
+            .map(|replicas| self.symbols.resolve_replicas(replicas))
             .transpose()?;
         // With many leaders, a client is placed in the region of the first leader that it uses.
-        let first = via.or(from.as_ref().map(|from| from.value[0].value));
+        let first = via.or(read_from.as_ref().map(|replicas| replicas.value[0].value));
         let client_entry = &mut self.document["clients"][usize::from(client.0)];
         if self.system == System::ManyLeaders
             && let Some(first) = first
@@ -365,8 +369,8 @@ impl Program {
         if let Some(via) = via {
             step["via"] = self.symbols.replica_name(via).into();
         }
-        if let Some(from) = &from {
-            step["ask"] = from
+        if let Some(replicas) = &read_from {
+            step["ask"] = replicas
                 .value
                 .iter()
                 .map(|replica| self.symbols.replica_name(replica.value))
@@ -404,9 +408,9 @@ impl Program {
             keys,
             change,
             is_routed: first.is_some(),
-            asked: from
+            read_from: read_from
                 .iter()
-                .flat_map(|from| &from.value)
+                .flat_map(|replicas| &replicas.value)
                 .map(|replica| replica.value)
                 .collect(),
             reaching,

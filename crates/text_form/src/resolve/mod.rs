@@ -58,7 +58,7 @@ pub(crate) struct Program {
 /// A step of the figure. One statement may give several events, or none.
 pub(crate) enum Event {
     Operation(Operation),
-    /// An entry of the script, by its index.
+    /// A fault, a recovery or a `say`: the index of its entry in the scenario's `script`.
     Scripted(usize),
     /// An earlier write arrives at some replicas, or is lost. `write` is the index of that write's event.
     Delivery {
@@ -93,11 +93,13 @@ pub(crate) struct Operation {
     pub change: Option<(&'static str, Json)>,
     /// Whether its line says to which replicas it goes.
     pub is_routed: bool,
-    /// The replicas that its line names after `from`.
-    pub asked: Vec<NodeId>,
+    /// The replicas after `from`, which a read asks.
+    pub read_from: Vec<NodeId>,
+    /// The replicas that a write reaches at once. Its messages to the others are held back.
     pub reaching: Option<ReplicaList>,
     /// The client in "after hearing from".
     pub predecessor: Option<ClientId>,
+    /// The reply that its line asserts.
     pub gets: Option<Spanned<Reply>>,
 }
 

@@ -151,13 +151,13 @@ impl<'a> Settings<'a> {
         let reads = statements
             .iter()
             .filter_map(|statement| match &statement.value {
-                Statement::Operation(operation) => operation.from.as_ref(),
+                Statement::Operation(operation) => operation.read_from.as_ref(),
                 _ => None,
             });
         let smallest_read = reads.min_by_key(|from| from.value.len());
         let is_unrouted_read = |statement: &Spanned<Statement>| match &statement.value {
             Statement::Operation(operation) => {
-                matches!(operation.action, ClientAction::Read(_)) && operation.from.is_none()
+                matches!(operation.action, ClientAction::Read(_)) && operation.read_from.is_none()
             }
             _ => false,
         };

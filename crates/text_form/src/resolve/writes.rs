@@ -140,10 +140,10 @@ impl Program {
         let Some(text) = value.get("text") else {
             return value.clone();
         };
-        let key = value["saw"]
+        let operand_key = value["saw"]
             .as_str()
             .and_then(|key| super::symbols::position(&self.symbols.keys, key));
-        let is_numeric = key.is_some_and(|key| {
+        let is_numeric = operand_key.is_some_and(|key| {
             let key = &self.symbols.keys[key];
             let changes = (0..self.events.len()).filter_map(|event| self.operation(event));
             let mut changes = changes
@@ -153,7 +153,7 @@ impl Program {
                 || changes.any(|(_, operand)| operand.is_number() || operand.is_object())
         });
         // A hyphen is common in strings, but a plus or times sign after the name of a key always means a formula.
-        let has_operator = key.is_some()
+        let has_operator = operand_key.is_some()
             && text
                 .as_str()
                 .is_some_and(|text| text.contains(['+', '*', '×']));

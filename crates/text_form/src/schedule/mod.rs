@@ -5,9 +5,9 @@
 //!
 //! 1. starts the event shortly after the previous one has ended,
 //! 2. simulates the scenario so far, from time 0,
-//! 3. looks for messages that the text delays or loses, pins their delivery, and simulates again until there are no
-//!    new ones, and
-//! 4. ends the event when the run falls quiet.
+//! 3. looks for messages that the text delays or loses, [`pins`] their delivery, and simulates again until there are
+//!    no new ones, and
+//! 4. ends the event at [`quiescence`].
 //!
 //! A message that a later line delivers stays in flight until that line has a time. The result is an ordinary
 //! scenario, which plays without this crate. Since the work is quadratic in the number of events, [`WORK_MAX`]
@@ -18,6 +18,8 @@
 
 mod arithmetic;
 mod explain;
+mod pins;
+mod quiescence;
 mod timeout;
 mod timers;
 mod trace_index;
@@ -27,16 +29,17 @@ mod warnings;
 
 use std::sync::Arc;
 
-use replication::primitives::ids::ClientId;
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
 use replication::run::{self, Run};
-use replication::trace::{Kind, MessageKind, Record};
-use serde_json::{Value as Json, json};
+use replication::trace::{Kind, MessageKind};
+use serde_json::Value as Json;
 
 use crate::diagnostic::Diagnostic;
 use crate::parse::{Fate, Reply, System};
-use crate::resolve::{Event, MessageId, Operation, Program, ReplicaList, UNSCHEDULED_MS};
+use crate::resolve::{Event, MessageId, Operation, Program, UNSCHEDULED_MS};
+use pins::Pin;
+use quiescence::{last_change_ms, last_end_ms, quiet_ms};
 pub(crate) use timeout::{longer_timeouts, with_timeout_as_cause};
 pub(crate) use trace_index::{SentMessage, TraceIndex};
 pub(crate) use verify::{FailedAssertion, check_overflow, verify};
@@ -44,8 +47,6 @@ pub(crate) use warnings::run_warnings;
 
 /// The pause between two lines, in ms.
 const PAUSE_MS: u64 = 20;
-/// An event has ended when nothing is recorded or in flight for this long.
-const QUIET_MS: u64 = 10;
 /// The longest that a line takes, unless it waits.
 const LINE_MS: u64 = 2_000;
 /// The time limit of a trial run. It ends before the events that are not scheduled yet.
@@ -67,21 +68,13 @@ pub(crate) struct Schedule {
     pub ends: Vec<SimTime>,
 }
 
-/// When a message arrives.
-#[derive(Clone, Copy, PartialEq)]
-enum Arrival {
-    /// At the start of this event. The index after the last event means the end of the text.
-    With(usize),
-    Never,
-}
-
 struct Scheduler<'a> {
     program: &'a Program,
     document: Json,
     /// The start times, in ms, of the events that are scheduled so far.
     starts: Vec<u64>,
     /// The messages whose delivery the text fixes. They become the scenario's `deliveries`.
-    held: Vec<(MessageId, Arrival)>,
+    pins: Vec<(MessageId, Pin)>,
     /// The records that all trial runs have made.
     work: &'a mut usize,
     /// Whether replicas vote as in Raft.
@@ -107,7 +100,9 @@ pub(crate) fn schedule_counting_work(
     }
     let first_failure = |schedule: &Schedule| {
         let FailedAssertion { event, error } = verify(program, schedule).err()?;
-        Some((event == program.events.len(), error.line))
+        // Ordered by how much of the text is true: a false `expect` beats a false event, and a later line an earlier one.
+        let is_expect = event == program.events.len();
+        Some((is_expect, error.line))
     };
     let Some(failure) = first_failure(&without_timers) else {
         return Ok(without_timers);
@@ -127,16 +122,14 @@ fn schedule_pass(
         program,
         document: program.document.clone(),
         starts: Vec::new(),
-        held: Vec::new(),
+        pins: Vec::new(),
         work,
         is_raft: false,
         awaits_timers,
     };
     for (index, event) in program.events.iter().enumerate() {
         if let Event::Message { which, fate, .. } = &event.value {
-            scheduler
-                .held
-                .push((which.clone(), arrival_for(*fate, index)));
+            scheduler.pins.push((which.clone(), Pin::of(*fate, index)));
         }
     }
     let mut run = scheduler.open_run(TRIAL_END_MS)?;
@@ -144,10 +137,10 @@ fn schedule_pass(
     let (mut now_ms, mut ends) = (0, Vec::new());
     for (index, event) in program.events.iter().enumerate() {
         now_ms = match &event.value {
-            // These change nothing in the run.
+            // These take no time. A loss is pinned when its message is sent.
             Event::Has { .. }
             | Event::Delivery {
-                fate: Fate::Lost | Fate::Never,
+                fate: Fate::Lost | Fate::NeverReaches,
                 ..
             }
             | Event::Message {
@@ -199,14 +192,6 @@ fn schedule_pass(
     })
 }
 
-fn arrival_for(fate: Fate, event: usize) -> Arrival {
-    if fate == Fate::Arrives {
-        Arrival::With(event)
-    } else {
-        Arrival::Never
-    }
-}
-
 fn at_ms(ms: u64) -> SimTime {
     SimTime(ms * 1000)
 }
@@ -240,7 +225,7 @@ impl Scheduler<'_> {
                 }
                 script[entry]["at_ms"] = start_ms.into();
                 if let Some(node) = script[entry]["crash"].as_str().map(str::to_owned) {
-                    self.drop_unsent(&node, start_ms, run);
+                    self.drop_held_back(&node, start_ms, run);
                 }
             }
             _ => {}
@@ -329,67 +314,6 @@ impl Scheduler<'_> {
         (is_takeover && self.is_raft).then_some(entry)
     }
 
-    /// In Raft, the first entry of a new leader decides later elections. So if the line after `takes over` says which replicas
-    /// a write reaches, that entry is lost on its way to the others.
-    fn loses_first_append(&self, message: &SentMessage) -> bool {
-        let started_count = self.starts.partition_point(|ms| at_ms(*ms) <= message.at);
-        let takeover = (0..started_count)
-            .rev()
-            .find_map(|event| Some((event, self.raft_takeover(event)?)));
-        let Some((event, entry)) = takeover else {
-            return false;
-        };
-        let replicas = match self.program.events.get(event + 1).map(|next| &next.value) {
-            Some(Event::Operation(operation)) => operation.reaching.as_ref(),
-            Some(Event::Delivery {
-                fate: Fate::Arrives,
-                replicas,
-                ..
-            }) => Some(replicas),
-            _ => None,
-        };
-        let MessageId { kind, from, to, .. } = &message.id;
-        let is_named = |replicas: &ReplicaList| {
-            replicas
-                .value
-                .iter()
-                .any(|replica| self.program.symbols.replica_name(replica.value) == to)
-        };
-        started_count <= event + 2
-            && *kind == MessageKind::Append
-            && self.document["script"][entry]["promote"] == **from
-            && replicas.is_some_and(|replicas| !is_named(replicas))
-    }
-
-    /// Drops the messages of a crashing node that are still held back, unless a later line delivers one on that
-    /// link.
-    fn drop_unsent(&mut self, node: &str, ms: u64, run: &dyn Run) {
-        let (trace, last) = (TraceIndex::of(self.program, run), self.program.events.len());
-        let is_awaited = |to: &str| {
-            let is_later = |arrival: Arrival| matches!(arrival, Arrival::With(event) if (self.starts.len()..last).contains(&event));
-            self.held
-                .iter()
-                .any(|(id, arrival)| id.from == node && id.to == to && is_later(*arrival))
-        };
-        let is_dropped = |message: &SentMessage| {
-            trace
-                .delivery_record(message.seq)
-                .is_some_and(|record| record.kind == Kind::Dropped)
-        };
-        let waiting = trace
-            .messages
-            .iter()
-            .filter(|message| message.is_held() && message.at < at_ms(ms) && !is_dropped(message));
-        let unsent = waiting
-            .map(|message| &message.id)
-            .filter(|id| id.from == node && !is_awaited(&id.to));
-        let drops = unsent.map(|id| json!({ "at_ms": ms, "drop": { "from": id.from, "to": id.to, "message": id.kind.name() } }));
-        let drops: Vec<Json> = drops.collect();
-        if let Some(script) = self.document["script"].as_array_mut() {
-            script.extend(drops);
-        }
-    }
-
     /// Releases all messages that are still held back, and returns the time at which the run can end.
     fn finish(&mut self, now_ms: u64) -> Result<u64, Diagnostic> {
         self.starts.push(now_ms);
@@ -458,12 +382,13 @@ impl Scheduler<'_> {
             // Later messages are left to the next event, which can change or prevent them.
             let is_new = |message: &&SentMessage| {
                 message.at <= at_ms(event_end_ms)
-                    && self.held.iter().all(|(id, _)| *id != message.id)
+                    && self.pins.iter().all(|(id, _)| *id != message.id)
             };
-            let mut new =
-                trace.messages.iter().filter(is_new).filter_map(|message| {
-                    Some((message, self.prescribed_arrival(message, &trace)?))
-                });
+            let mut new = trace
+                .messages
+                .iter()
+                .filter(is_new)
+                .filter_map(|message| Some((message, self.pin_for(message, &trace)?)));
             let Some(first) = new.next() else {
                 return Ok((run, event_end_ms));
             };
@@ -472,63 +397,20 @@ impl Scheduler<'_> {
                 .into_iter()
                 .chain(new.take_while(|(message, _)| message.at == first.0.at));
             let simultaneous: Vec<_> = simultaneous
-                .map(|(message, arrival)| (message.id.clone(), arrival))
+                .map(|(message, pin)| (message.id.clone(), pin))
                 .collect();
-            self.held.extend(simultaneous);
+            self.pins.extend(simultaneous);
         }
-    }
-
-    /// The delivery that the text prescribes for a message, or `None` if the message may arrive normally.
-    fn prescribed_arrival(&self, message: &SentMessage, trace: &TraceIndex<'_>) -> Option<Arrival> {
-        let Some((write, replica)) = message.replicated_write else {
-            return self.loses_first_append(message).then_some(Arrival::Never);
-        };
-        // A hint is held back only by a line that names its receiver.
-        let is_hint = message.id.kind == MessageKind::Hint;
-        let mut events = self.program.events.iter().enumerate();
-        let explicit = events.find_map(|(index, event)| match &event.value {
-            Event::Delivery {
-                write: other,
-                fate,
-                replicas,
-                applies_to_all,
-            } if *other == write
-                && !(is_hint && *applies_to_all)
-                && replicas.value.iter().any(|named| named.value == replica) =>
-            {
-                Some(arrival_for(*fate, index))
-            }
-            _ => None,
-        });
-        let arrival = explicit.or_else(|| {
-            let reaching = self.program.operation(write)?.reaching.as_ref()?;
-            // A new leader brings all replicas up to date.
-            let waits = !is_hint
-                && reaching.value.iter().all(|named| named.value != replica)
-                && !trace.has_new_leader(at_ms(self.starts[write])..=message.at);
-            waits.then_some(Arrival::With(self.program.events.len()))
-        })?;
-        let applies = match arrival {
-            Arrival::With(event) => self
-                .starts
-                .get(event)
-                .is_none_or(|ms| message.at < at_ms(*ms)),
-            Arrival::Never => trace
-                .messages_carrying(write, replica)
-                .next()
-                .is_some_and(|first| first.id == message.id),
-        };
-        applies.then_some(arrival)
     }
 
     /// Opens a run of the scenario as it is scheduled so far.
     fn open_run(&self, end_ms: u64) -> Result<Box<dyn Run>, Diagnostic> {
         let mut document = self.document.clone();
-        if !self.held.is_empty() {
+        if !self.pins.is_empty() {
             document["deliveries"] = self
-                .held
+                .pins
                 .iter()
-                .map(|(message, arrival)| self.delivery(message, *arrival))
+                .map(|(message, pin)| self.delivery_entry(message, *pin))
                 .collect();
         }
         if matches!(document["limits"], Json::Null | Json::Object(_)) {
@@ -542,86 +424,4 @@ impl Scheduler<'_> {
         let seed = scenario.seed;
         Ok(run::open(Arc::new(scenario), seed))
     }
-
-    fn delivery(&self, message: &MessageId, arrival: Arrival) -> Json {
-        let mut entry = json!({ "message": message.kind.name(), "from": message.from, "to": message.to, "number": message.number });
-        match arrival {
-            Arrival::With(event) => {
-                entry["at_ms"] = self
-                    .starts
-                    .get(event)
-                    .copied()
-                    .unwrap_or(UNSCHEDULED_MS)
-                    .into()
-            }
-            Arrival::Never => entry["lost"] = true.into(),
-        }
-        entry
-    }
-}
-
-/// When the last operation of the selected clients ends, or 0. The run advances to `latest` only if one is still
-/// busy.
-fn last_end_ms(run: &mut dyn Run, latest: SimTime, is_selected: impl Fn(ClientId) -> bool) -> u64 {
-    if run
-        .clients()
-        .iter()
-        .any(|client| is_selected(client.id) && client.busy.is_some())
-    {
-        run.seek(latest.max(run.now()));
-    }
-    let mut records = run.records().iter();
-    let last = records
-        .rfind(|record| matches!(record.kind, Kind::Ended { op, .. } if is_selected(op.client)));
-    last.map_or(0, |record| record.at.0 / 1000)
-}
-
-/// The first moment from `from_ms` on after which nothing happens for a while.
-fn quiet_ms(records: &[Record], from_ms: u64) -> u64 {
-    let mut until = at_ms(from_ms);
-    for record in records
-        .iter()
-        .skip_while(|record| record.at < at_ms(from_ms))
-    {
-        if record.at > until.after_us(QUIET_MS * 1000) {
-            break;
-        }
-        let busy_until = match record.kind {
-            Kind::Sent {
-                arrives: Some(at), ..
-            } if at < at_ms(UNSCHEDULED_MS) => at,
-            Kind::Sent {
-                arrives: None,
-                flight_us,
-                ..
-            } => record.at.after_us(flight_us / 2),
-            _ => record.at,
-        };
-        until = until.max(busy_until);
-    }
-    until.0.div_ceil(1000).min(from_ms + LINE_MS)
-}
-
-/// When a replica, a role or an operation last changed.
-fn last_change_ms(records: &[Record]) -> u64 {
-    let is_change = |record: &&Record| {
-        matches!(
-            record.kind,
-            Kind::Ended { .. }
-                | Kind::Applied { .. }
-                | Kind::Stored { .. }
-                | Kind::Promoted { .. }
-                | Kind::TombstoneGone { .. }
-                | Kind::HintGone { .. }
-                | Kind::LeaseLost { .. }
-                | Kind::SteppedDown { .. }
-                | Kind::Standby { .. }
-                | Kind::InSync { .. }
-                | Kind::FellBack { .. }
-        )
-    };
-    records
-        .iter()
-        .rfind(is_change)
-        .map_or(0, |record| record.at.0 / 1000)
 }

@@ -30,7 +30,7 @@ pub(crate) struct SentMessage {
 
 impl SentMessage {
     /// Whether it is held back for an event that is not scheduled yet, or is queued behind a message that is.
-    pub fn is_held(&self) -> bool {
+    pub fn is_held_back(&self) -> bool {
         self.arrives.is_some_and(|at| at.0 >= UNSCHEDULED_MS * 1000)
     }
 }

@@ -61,7 +61,7 @@ pub(crate) fn verify(program: &Program, schedule: &Schedule) -> Result<(), Faile
             })
         });
     // A result may stand on a later line than its operation.
-    if let Some(first) = failures.min_by_key(|false_line| false_line.error.line) {
+    if let Some(first) = failures.min_by_key(|failure| failure.error.line) {
         return Err(first);
     }
     let verdicts = program
@@ -190,7 +190,7 @@ impl<'a> Verifier<'a> {
                 "{what} can't reach {name} here{}",
                 because(self.why_undelivered(first.filter(|message| message.at <= end), end))
             ),
-            (Fate::Never, Some(at)) => format!(
+            (Fate::NeverReaches, Some(at)) => format!(
                 "{what} does reach {name}, {}. Unlike “{}”, this line says that it never does",
                 self.describe_time(at),
                 keywords::LOST_ON_THE_WAY[0]

@@ -347,7 +347,7 @@ impl Failure<'_> {
             .map(|event| &event.value)
         {
             Some(Event::Has { replica: named, .. }) => *named == replica,
-            Some(Event::Operation(operation)) => operation.asked.contains(&replica),
+            Some(Event::Operation(operation)) => operation.read_from.contains(&replica),
             _ => false,
         }
     }

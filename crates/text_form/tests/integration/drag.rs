@@ -16,7 +16,7 @@ fn moved(text: &str, (kind, nth): (MessageKind, usize), line: Option<usize>) -> 
         .filter(|it| matches!(it.kind, Kind::Sent { message, .. } if message == kind));
     let at = line.map(|line| {
         figure
-            .moments
+            .line_ends
             .iter()
             .find(|it| it.0 == line)
             .expect("an event")

@@ -70,10 +70,10 @@ fn version_1_gives_the_golden_scenarios() {
 
 #[test]
 fn each_line_is_over_before_the_next_one() {
-    let moments = text_form::read(text_form::EXAMPLE).unwrap().moments;
+    let line_ends = text_form::read(text_form::EXAMPLE).unwrap().line_ends;
     assert_eq!(
-        moments.iter().map(|(line, _)| *line).collect::<Vec<_>>(),
+        line_ends.iter().map(|(line, _)| *line).collect::<Vec<_>>(),
         [6, 7, 9, 10]
     );
-    assert!(moments.is_sorted_by(|one, next| one.1 < next.1));
+    assert!(line_ends.is_sorted_by(|one, next| one.1 < next.1));
 }

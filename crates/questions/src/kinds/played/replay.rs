@@ -29,7 +29,7 @@ impl TaleRun {
         let (text, ends) = tale.text();
         let compiled = text_form::read(&text).ok()?;
         let over = ends.iter().map(|end| {
-            let last = compiled.moments.iter().rfind(|(line, _)| line <= end);
+            let last = compiled.line_ends.iter().rfind(|(line, _)| line <= end);
             last.map(|(_, over)| *over)
         });
         let (over, seed) = (over.collect::<Option<_>>()?, compiled.scenario.seed);

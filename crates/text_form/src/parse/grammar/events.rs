@@ -228,7 +228,7 @@ fn duration(input: &mut Input<'_>) -> ParseResult<u64> {
 }
 
 /// Where a write arrives, or is lost.
-pub(super) fn arrival(input: &mut Input<'_>) -> ParseResult<Statement> {
+pub(super) fn delivery(input: &mut Input<'_>) -> ParseResult<Statement> {
     let which = alt((write_by_noun, write_by_key)).parse_next(input)?;
     let to = if eat(input, &["to"]) {
         Some(names(input)?)
@@ -238,7 +238,7 @@ pub(super) fn arrival(input: &mut Input<'_>) -> ParseResult<Statement> {
     fillers(input);
     let fates = [
         (REACHES, (Fate::Arrives, true)),
-        (NEVER_REACHES, (Fate::Never, true)),
+        (NEVER_REACHES, (Fate::NeverReaches, true)),
         (LOST_ON_THE_WAY, (Fate::Lost, true)),
         (IS_LOST, (Fate::Lost, false)),
     ];

@@ -39,12 +39,12 @@ pub(crate) fn parse_line(line: Line<'_>) -> ParsedLine {
         input: &tokens,
         state: &state,
     };
-    // A key may be called "title".
-    let is_arrival = lookahead(&tokens, |input| {
-        terminated(events::arrival, end).parse_next(input)
+    // A line that begins with a keyword such as "title" is prose, unless that word is a key: "title = 1 reaches Oslo".
+    let is_delivery = lookahead(&tokens, |input| {
+        terminated(events::delivery, end).parse_next(input)
     })
     .is_some();
-    if !is_arrival && let Ok(statement) = longest_keyword(&mut input, PROSE_RULES) {
+    if !is_delivery && let Ok(statement) = longest_keyword(&mut input, PROSE_RULES) {
         let text = text_after(line, tokens[0].span);
         let span = tokens[0].span.to(text.span);
         return ParsedLine {
@@ -178,10 +178,10 @@ const KEYWORD_RULES: [Rule; 9] = [
     setup::expect,
     setup::version,
 ];
-/// The rules for lines that begin with a name or a key. The first two also apply if that looks like a command.
-const SUBJECT_RULES: [Rule; 6] = [
-    events::message,
-    events::arrival,
+/// The rules for lines about a message or a write. They also apply if a key looks like a command: "start = 1 is lost".
+const DELIVERY_RULES: [Rule; 2] = [events::message, events::delivery];
+/// The rules for lines that begin with the name of a client or a node.
+const SUBJECT_RULES: [Rule; 4] = [
     operations::operation,
     events::node_event,
     events::cut_off,
@@ -219,7 +219,11 @@ fn statement(input: &mut Input<'_>) -> ParseResult<Statement> {
             .iter()
             .any(|verb| starts_with_keyword(&tokens[index..], verb))
     });
-    let found = first_match(&SUBJECT_RULES[..if is_command { 2 } else { SUBJECT_RULES.len() }]);
+    let found = if is_command {
+        first_match(&DELIVERY_RULES)
+    } else {
+        first_match(&[&DELIVERY_RULES[..], &SUBJECT_RULES].concat())
+    };
     if found.is_err()
         && !keyword_state.keywords.is_empty()
         && (is_command || !has_verb || keyword_state.keywords.len() > 1)

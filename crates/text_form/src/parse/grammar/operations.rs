@@ -40,7 +40,7 @@ pub(super) fn operation(input: &mut Input<'_>) -> ParseResult<Statement> {
         client: client.clone(),
         action,
         via: None,
-        from: None,
+        read_from: None,
         reaching: None,
         id: None,
         after: None,
@@ -53,19 +53,19 @@ pub(super) fn operation(input: &mut Input<'_>) -> ParseResult<Statement> {
             ..new(ClientAction::Read(keys))
         }),
         asks.map(|(from, keys)| Operation {
-            from: Some(from),
+            read_from: Some(from),
             ..new(ClientAction::Read(keys.unwrap_or_default()))
         }),
     ))
     .parse_next(input)?;
     let is_read = matches!(operation.action, ClientAction::Read(_));
     // The clauses may come in any order, each at most once.
-    while !is_read && clause(input, &mut operation.reaching, to_several)
+    while !is_read && clause(input, &mut operation.reaching, to_replica_list)
         || clause(input, &mut operation.via, |input| {
             preceded(keyword(VIA), name).parse_next(input)
         })
         || is_read
-            && clause(input, &mut operation.from, |input| {
+            && clause(input, &mut operation.read_from, |input| {
                 preceded(keyword(FROM), names).parse_next(input)
             })
         || !is_read
@@ -103,8 +103,8 @@ fn clause<'a, T>(
     slot.is_some()
 }
 
-/// "to Oslo, Lima" says which replicas a write reaches. With one name, "to" is "via".
-fn to_several(input: &mut Input<'_>) -> ParseResult<IdentList> {
+/// "to Oslo, Lima" is a synonym of "reaching Oslo, Lima". This fails for a single name, since "to Oslo" means "via Oslo".
+fn to_replica_list(input: &mut Input<'_>) -> ParseResult<IdentList> {
     let several = |input: &mut Input<'_>| preceded(keyword(&["to"]), names).parse_next(input);
     lookahead(input.input, several)
         .filter(|names| names.value.len() > 1)

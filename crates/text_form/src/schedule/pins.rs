@@ -1,0 +1,157 @@
+//! Decides which messages are held back or lost.
+//!
+//! A text speaks of writes ("x = 1 reaches Pune"), but a scenario can only fix the delivery of a single message. So each
+//! message of a trial run is matched against the text. If a line is about it, it gets a [`Pin`], which becomes an entry
+//! of the scenario's `deliveries`.
+
+use replication::run::Run;
+use replication::trace::{Kind, MessageKind};
+use serde_json::{Value as Json, json};
+
+use super::{Scheduler, SentMessage, TraceIndex, at_ms};
+use crate::parse::Fate;
+use crate::resolve::{Event, MessageId, ReplicaList, UNSCHEDULED_MS};
+
+/// The delivery that the text prescribes for a message.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Pin {
+    /// It arrives when the event with this index starts.
+    AtEvent(usize),
+    /// No line delivers it, so it stays in flight until the last event is over.
+    AtEnd,
+    Lost,
+}
+
+impl Pin {
+    /// The pin for a message to which `event` gives this fate.
+    pub fn of(fate: Fate, event: usize) -> Pin {
+        match fate {
+            Fate::Arrives => Pin::AtEvent(event),
+            Fate::Lost | Fate::NeverReaches => Pin::Lost,
+        }
+    }
+}
+
+impl Scheduler<'_> {
+    /// The delivery that the text prescribes for a message, or `None` if the message may arrive normally.
+    pub(super) fn pin_for(&self, message: &SentMessage, trace: &TraceIndex<'_>) -> Option<Pin> {
+        let Some((write, replica)) = message.replicated_write else {
+            return self.loses_first_append(message).then_some(Pin::Lost);
+        };
+        // A hint is held back only by a line that names its receiver.
+        let is_hint = message.id.kind == MessageKind::Hint;
+        let mut events = self.program.events.iter().enumerate();
+        let explicit = events.find_map(|(index, event)| match &event.value {
+            Event::Delivery {
+                write: other,
+                fate,
+                replicas,
+                applies_to_all,
+            } if *other == write
+                && !(is_hint && *applies_to_all)
+                && replicas.value.iter().any(|named| named.value == replica) =>
+            {
+                Some(Pin::of(*fate, index))
+            }
+            _ => None,
+        });
+        let pin = explicit.or_else(|| {
+            let reaching = self.program.operation(write)?.reaching.as_ref()?;
+            // A new leader brings all replicas up to date.
+            let waits = !is_hint
+                && reaching.value.iter().all(|named| named.value != replica)
+                && !trace.has_new_leader(at_ms(self.starts[write])..=message.at);
+            waits.then_some(Pin::AtEnd)
+        })?;
+        let applies = if pin == Pin::Lost {
+            // Only the first attempt is lost. The protocol may send the write again.
+            let first = trace.messages_carrying(write, replica).next();
+            first.is_some_and(|first| first.id == message.id)
+        } else {
+            // A message can't arrive before it is sent.
+            self.arrival_ms(pin).is_none_or(|ms| message.at < at_ms(ms))
+        };
+        applies.then_some(pin)
+    }
+
+    /// In Raft, the first entry of a new leader decides later elections. So if the line after `takes over` says which replicas
+    /// a write reaches, that entry is lost on its way to the others.
+    fn loses_first_append(&self, message: &SentMessage) -> bool {
+        let started_count = self.starts.partition_point(|ms| at_ms(*ms) <= message.at);
+        let takeover = (0..started_count)
+            .rev()
+            .find_map(|event| Some((event, self.raft_takeover(event)?)));
+        let Some((event, entry)) = takeover else {
+            return false;
+        };
+        let replicas = match self.program.events.get(event + 1).map(|next| &next.value) {
+            Some(Event::Operation(operation)) => operation.reaching.as_ref(),
+            Some(Event::Delivery {
+                fate: Fate::Arrives,
+                replicas,
+                ..
+            }) => Some(replicas),
+            _ => None,
+        };
+        let MessageId { kind, from, to, .. } = &message.id;
+        let is_named = |replicas: &ReplicaList| {
+            replicas
+                .value
+                .iter()
+                .any(|replica| self.program.symbols.replica_name(replica.value) == to)
+        };
+        started_count <= event + 2
+            && *kind == MessageKind::Append
+            && self.document["script"][entry]["promote"] == **from
+            && replicas.is_some_and(|replicas| !is_named(replicas))
+    }
+
+    /// Drops the messages of a crashing node that are still held back, unless a later line delivers one on that
+    /// link.
+    pub(super) fn drop_held_back(&mut self, node: &str, ms: u64, run: &dyn Run) {
+        let trace = TraceIndex::of(self.program, run);
+        let is_awaited = |to: &str| {
+            let is_later =
+                |pin: Pin| matches!(pin, Pin::AtEvent(event) if event >= self.starts.len());
+            self.pins
+                .iter()
+                .any(|(id, pin)| id.from == node && id.to == to && is_later(*pin))
+        };
+        let is_dropped = |message: &SentMessage| {
+            trace
+                .delivery_record(message.seq)
+                .is_some_and(|record| record.kind == Kind::Dropped)
+        };
+        let waiting = trace.messages.iter().filter(|message| {
+            message.is_held_back() && message.at < at_ms(ms) && !is_dropped(message)
+        });
+        let abandoned = waiting
+            .map(|message| &message.id)
+            .filter(|id| id.from == node && !is_awaited(&id.to));
+        let drops = abandoned.map(|id| json!({ "at_ms": ms, "drop": { "from": id.from, "to": id.to, "message": id.kind.name() } }));
+        let drops: Vec<Json> = drops.collect();
+        if let Some(script) = self.document["script"].as_array_mut() {
+            script.extend(drops);
+        }
+    }
+
+    /// The entry of the scenario's `deliveries` for a pinned message.
+    pub(super) fn delivery_entry(&self, message: &MessageId, pin: Pin) -> Json {
+        let mut entry = json!({ "message": message.kind.name(), "from": message.from, "to": message.to, "number": message.number });
+        if pin == Pin::Lost {
+            entry["lost"] = true.into();
+        } else {
+            entry["at_ms"] = self.arrival_ms(pin).unwrap_or(UNSCHEDULED_MS).into();
+        }
+        entry
+    }
+
+    /// When a pinned message arrives, in ms. `None` if it is lost, or if that moment is not scheduled yet.
+    fn arrival_ms(&self, pin: Pin) -> Option<u64> {
+        match pin {
+            Pin::AtEvent(event) => self.starts.get(event).copied(),
+            Pin::AtEnd => self.starts.get(self.program.events.len()).copied(),
+            Pin::Lost => None,
+        }
+    }
+}
