@@ -34,7 +34,7 @@ pub struct Bfs<R: Replica> {
     next_level: u32,
     /// The distance of `next` from the initial state.
     depth: u32,
-    /// How many transitions it has tried, whether or not they led to a new state.
+    /// How many transitions a search without symmetry reduction would have tried, whether or not they led to a new state.
     tried: u64,
     end: Option<SearchEnd>,
     /// Buffers that are reused for each state.
@@ -264,7 +264,8 @@ impl<R: Replica> Bfs<R> {
                     self.model.canonicalise(&mut self.successor);
                     self.successor == self.representatives.get(id)
                 });
-            // There always is one: a state enables the same actions as its representative, up to the permutation.
+            // A state enables the same actions as its representative, up to the permutation. So one is found, unless
+            // these very transitions refute the symmetry. Then the caller discards the path, and the search restarts.
             let Some(action) = action else { break };
             self.model.apply(&mut state, action);
             actions.push(action);

@@ -34,9 +34,9 @@ pub struct Search {
 pub struct Progress {
     /// How many different states it has found.
     pub states: u32,
-    /// How many of them it has explored. The search is over when it has explored all.
+    /// How many of them it has expanded. The search is over when it has expanded all.
     pub visited: u32,
-    /// It has tried every run with up to this many steps.
+    /// The depth: it has tried every run with up to this many steps (transitions).
     pub steps: u32,
     /// How many steps it has tried, whether or not they led to a new state.
     pub tried: u64,

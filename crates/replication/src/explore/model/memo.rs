@@ -3,6 +3,9 @@
 //! What a process does depends only on its local state, the action and the time. The same combination occurs in very
 //! many global states, so the protocol's code runs once for it, and the result is looked up from then on. This is the
 //! main reason why the search is fast.
+//!
+//! A miss fills the table for the transition's whole orbit, that is, for its image under every permutation of the
+//! [symmetry group](crate::explore::symmetry). Comparing these results is what checks the symmetry.
 
 use std::ops::Range;
 
@@ -51,7 +54,7 @@ pub(super) struct LocalTransition {
     pub applying: Option<LogPrefix>,
     /// What it adds to the history.
     pub observations: u32,
-    /// Whether messages in flight may have become obsolete, because a replica crashed or entered another stage.
+    /// Whether messages in flight may have become obsolete, because a replica crashed or its [`Replica::stage`] changed.
     pub may_obsolete_messages: bool,
     /// The values that a replica stores after the action, if the search lists results. Otherwise it is 0.
     pub stored_values: u32,

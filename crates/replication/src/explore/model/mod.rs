@@ -66,7 +66,7 @@ pub struct Model<R: Replica> {
     histories: Interner<History>,
     /// For each history, whether it breaks the promise.
     history_is_broken: Vec<bool>,
-    /// Whether any history so far has tested the promise.
+    /// Whether the promise has applied to any history so far. If not, it holds only vacuously.
     is_tested: bool,
     stored_values: Interner<Vec<FinalValue>>,
 
@@ -142,17 +142,17 @@ impl<R: Replica> Model<R> {
         let mut client_states = Interner::new();
         let finished_client = client_states.intern(ClientState::Finished);
         // The three roles are replicas, other nodes (such as failover managers), and clients.
-        let (replicas, extras) = (usize::from(structure.nodes), structure.extras().count());
+        let (replicas, other_nodes) = (usize::from(structure.nodes), structure.extras().count());
         let mut roles = vec![0; replicas];
-        roles.resize(replicas + extras, 1);
-        roles.resize(replicas + extras + scenario.clients.len(), 2);
+        roles.resize(replicas + other_nodes, 1);
+        roles.resize(replicas + other_nodes + scenario.clients.len(), 2);
         if asymmetric.is_none() {
             // If each process has a role of its own, the identity is the only permutation.
             roles = (0..roles.len() as u8).collect();
         }
         let mut model = Model {
             symmetry: Symmetry::new(&roles, asymmetric.unwrap_or_default()),
-            node_count: replicas + extras,
+            node_count: replicas + other_nodes,
             crashable_count: scenario.real_nodes().count() as u8,
             client_count: scenario.clients.len(),
             has_timestamps: structure.kind != ProtocolKind::SingleLeader,
@@ -229,7 +229,7 @@ impl<R: Replica> Model<R> {
         self.history_is_broken[state[self.slot(Slot::History)] as usize]
     }
 
-    /// Whether some run has tested the promise.
+    /// Whether the promise has applied to some run, so that it does not hold vacuously.
     pub fn is_tested(&self) -> bool {
         self.is_tested
     }

@@ -66,14 +66,16 @@ impl<R: Replica> Model<R> {
     }
 
     /// Checks that every permutation commutes with a transition of `process` and with all its permuted versions.
-    /// `orbit` has the index of the memoised transition for each permutation.
+    ///
+    /// `orbit[p]` is the index of that transition under permutation `p`. So the image of `orbit[base]` under
+    /// `permutation` must be the entry for the composition of the two.
     pub(super) fn check_transition_orbit(&mut self, process: usize, orbit: &[u32]) {
         for permutation in 1..self.symmetry.permutation_count() {
-            for member in 0..orbit.len() {
-                let original = self.transitions[orbit[member] as usize];
+            for base in 0..orbit.len() {
+                let original = self.transitions[orbit[base] as usize];
                 let image =
-                    self.transitions[orbit[self.symmetry.compose(member, permutation)] as usize];
-                let original_process = self.symmetry.image(member, process);
+                    self.transitions[orbit[self.symmetry.compose(base, permutation)] as usize];
+                let original_process = self.symmetry.image(base, process);
                 let image_process = self.symmetry.image(permutation, original_process);
                 let local_kind = self.id_kind(original_process);
                 for (kind, id, image_id) in [
@@ -101,12 +103,12 @@ impl<R: Replica> Model<R> {
         }
     }
 
-    /// Checks that every permutation preserves the verdict on a history. `orbit` has its id under each permutation.
+    /// Checks that every permutation preserves the verdict on a history. `orbit[p]` is its id under permutation `p`.
     pub(super) fn check_history_orbit(&mut self, orbit: &[u32]) {
         for permutation in 1..self.symmetry.permutation_count() {
-            for member in 0..orbit.len() {
-                let original = orbit[member];
-                let image = orbit[self.symmetry.compose(member, permutation)];
+            for base in 0..orbit.len() {
+                let original = orbit[base];
+                let image = orbit[self.symmetry.compose(base, permutation)];
                 self.symmetry
                     .record_image(IdKind::History, permutation, original, image);
                 // `OutcomeSearch` lists which client read which value, so it must tell permuted histories apart.
