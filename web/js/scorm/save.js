@@ -108,9 +108,9 @@ async function figure(html, isExercise) {
     element.removeAttribute('story');
     element.setAttribute('src', 'story.json');
   }
-  // The other stories and their list are left out.
+  // Of the packed files, a figure loads only its program and its catalogue.
   const catalogues = [tag, tag.split('-')[0]].map((name) => `${name}.json`);
-  const isSpare = (name) => isPageOnly(name) || name === NOTICES || (/\.(json|svg)$/.test(name) && !catalogues.includes(name));
+  const isSpare = (name) => isPageOnly(name) || !(name.endsWith('.wasm') || catalogues.includes(name));
   let page = (await read('replicascope.html')).replace(PACKED_FILE, (file, name) => (isSpare(name) ? '' : file));
   // A package has no Share and no gallery, and so needs neither their scripts nor their styles.
   page = page.replace(/<script type="text\/plain" id="(scorm\/save|picture)\.js">[\s\S]*?<\/script>|<style id="gallery\.css">[\s\S]*?<\/style>/g, '');

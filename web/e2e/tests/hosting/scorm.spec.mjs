@@ -292,15 +292,16 @@ test('if a file is missing, Share names it and saves nothing', { tag: '@rare' },
 });
 
 test('a package is in the language in which it was saved, and still fits', { tag: '@rare' }, async ({ page, upload }) => {
-  await page.goto('./#double-transfer?lang=es');
-  await expect(page.locator('.play')).toHaveText('Iniciar');
-  const option = page.locator('dialog option', { hasText: /figura.*SCORM 1\.2/i });
+  // The Chinese catalogue is the largest.
+  await page.goto('./#double-transfer?lang=zh');
+  await expect(page.locator('.play')).toHaveText('播放');
+  const option = page.locator('dialog option', { hasText: /插图.*SCORM 1\.2/ });
   await page.locator('.ways .share-it').click();
   const name = await option.textContent();
   await page.keyboard.press('Escape');
   const { inner } = await upload(name);
-  await expect(inner.locator('h1')).toHaveText('La transferencia doble');
-  await expect(inner.locator('.play')).toHaveText('Iniciar');
-  await expect(inner.locator('.scene').first()).toContainText('no espera a nadie');
-  await expect(inner.locator('.caption h2')).toContainText(/^Alice .* cuenta/);
+  await expect(inner.locator('h1')).toHaveText('重复转账');
+  await expect(inner.locator('.play')).toHaveText('播放');
+  await expect(inner.locator('.scene').first()).toContainText('不等任何人');
+  await expect(inner.locator('.caption h2')).toContainText(/^Alice 往账户存入/);
 });
