@@ -16,7 +16,7 @@ const TURNS = 3;
 
 const site = await serve();
 const browser = await chromium.launch({ executablePath: executablePath(), args: ARGUMENTS });
-const figures = { slider: await slider(1), slower: await slider(SLOWER), rates: await rates(), table: await table(), map: await map(), languages: await languages(), before: await against(process.env.BEFORE_SITE) };
+const figures = { slider: await slider(1), slower: await slider(SLOWER), live: await slider(SLOWER, live), rates: await rates(), table: await table(), map: await map(), languages: await languages(), before: await against(process.env.BEFORE_SITE) };
 await browser.close();
 await site.close();
 console.log(JSON.stringify(figures));
@@ -108,8 +108,8 @@ async function slowed(rate, url = site.url, open = paused) {
   return drags(page);
 }
 
-async function slider(rate) {
-  const times_ms = await slowed(rate);
+async function slider(rate, open = paused) {
+  const times_ms = await slowed(rate, site.url, open);
   return { p50_ms: rank(times_ms, 50), p95_ms: rank(times_ms, 95) };
 }
 

@@ -13,6 +13,7 @@ pub fn sliders(project: &Project) -> Result<Vec<Row>, String> {
         ("slider to picture, 5 copies, p50", "slider", "p50_ms", "ms"),
         ("slider to picture, 5 copies, p95", "slider", "p95_ms", "ms"),
         ("the same, 6 times slower, p95", "slower", "p95_ms", "ms"),
+        ("the same in live traffic, p95", "live", "p95_ms", "ms"),
         (
             "live traffic: slider to first rates",
             "rates",
