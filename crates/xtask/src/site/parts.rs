@@ -77,8 +77,18 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
     posters::write(dist)?;
     styles::join(dist)?;
     scorm::write(project, dist)?;
+    // Only now, because the step above reads the loader as the splitter wrote it.
+    minify(project, &folder.join("parts.js"))?;
     one_file::write(project, dist, &script)?;
     offline::write(project, dist)
+}
+
+fn minify(project: &Project, script: &Path) -> Result<(), String> {
+    let mut esbuild = project.command("esbuild");
+    esbuild.args(["--minify", "--allow-overwrite", "--log-level=warning"]);
+    esbuild.arg(format!("--outfile={}", script.display()));
+    esbuild.arg(script);
+    run(esbuild)
 }
 
 /// Makes the parts smaller, on all cores. The largest ones go first, so that no core is left alone with one at the end.
