@@ -45,15 +45,13 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
     let script = script(dist)?;
     let folder = dist.join(script.trim_end_matches(".js"));
     let parts = project.target().join("wasm-bindgen/release/parts");
-    let mut start_part = project.command("esbuild");
-    start_part.args(["--minify", "--log-level=error", "web/js/page/part.js"]);
-    let start_part =
-        shell::ask(&mut start_part).ok_or("esbuild could not read web/js/page/part.js")?;
+    let start_part = project.root().join("web/js/page/part.js");
+    let start_part = fs::read_to_string(&start_part)
+        .map_err(|error| format!("{}: {error}", start_part.display()))?;
     write(&folder, &parts, dist, &script, &start_part)?;
     shrink_all(project, wasm_in(&folder)?)?;
     // Trunk's own minifier fails on the page's script.
-    let mut small = project.command("esbuild");
-    small.args(["--minify", "--allow-overwrite", "--log-level=warning"]);
+    let mut small = minifier(project, dist);
     small.arg("--define:globalThis.IS_BUILT=true");
     let program = dist.join(script.replace(".js", "_bg.wasm"));
     let program =
@@ -62,7 +60,6 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
         "--define:globalThis.PROGRAM_BYTES={}",
         program.len()
     ));
-    small.arg(format!("--outdir={}", dist.display()));
     let scripts = [
         &script,
         "boot.js",
@@ -78,17 +75,19 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
     styles::join(dist)?;
     scorm::write(project, dist)?;
     // Only now, because the step above reads the loader as the splitter wrote it.
-    minify(project, &folder.join("parts.js"))?;
+    let mut small = minifier(project, &folder);
+    small.arg(folder.join("parts.js"));
+    run(small)?;
     one_file::write(project, dist, &script)?;
     offline::write(project, dist)
 }
 
-fn minify(project: &Project, script: &Path) -> Result<(), String> {
+/// A command that minifies in place the scripts of `folder` that are added as arguments.
+fn minifier(project: &Project, folder: &Path) -> Command {
     let mut esbuild = project.command("esbuild");
     esbuild.args(["--minify", "--allow-overwrite", "--log-level=warning"]);
-    esbuild.arg(format!("--outfile={}", script.display()));
-    esbuild.arg(script);
-    run(esbuild)
+    esbuild.arg(format!("--outdir={}", folder.display()));
+    esbuild
 }
 
 /// Makes the parts smaller, on all cores. The largest ones go first, so that no core is left alone with one at the end.
