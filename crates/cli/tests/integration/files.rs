@@ -157,9 +157,14 @@ fn a_site_gets_stories_in_either_form() {
         "lag.json",
         "// Week 1\n{ version: 1, title: 'Slow', preset: 'postgresql', clients: [{ name: 'A', does: [{ read: ['x'] }] }], }",
     );
+    // Windows has no file with a question mark in its name.
+    let with_sign = match cfg!(windows) {
+        true => "why#.replicascope",
+        false => "why?.replicascope",
+    };
     for (name, text, cause) in [
         ("index.replicascope", FIGURE, "this name is not allowed"),
-        ("why?.replicascope", FIGURE, "this name is not allowed"),
+        (with_sign, FIGURE, "this name is not allowed"),
         ("history.replicascope", FIGURE, "a page of the site has it"),
         ("compare.replicascope", FIGURE, "a page of the site has it"),
         ("mine.txt", FIGURE, "another of these files has it"),

@@ -1,5 +1,7 @@
 //! `replicascope fixes`: what it prints, and whether a run with each fix gives the same.
 
+use std::fs::File;
+
 use crate::common::{Given, replicascope};
 use serde_json::Value as Json;
 
@@ -158,15 +160,15 @@ fn another_seed_is_another_run() {
 
 #[test]
 fn bad_input_is_one_sentence_and_nothing_else() {
+    // Each system has its own words for this.
+    let not_found = File::open("nowhere.json").unwrap_err();
+    let missing = format!("replicascope: nowhere.json: {not_found}\n");
     for (arguments, error) in [
         (
             vec![],
             "replicascope: fixes needs a FILE, as in `replicascope fixes double-transfer`\n",
         ),
-        (
-            vec!["nowhere.json"],
-            "replicascope: nowhere.json: No such file or directory (os error 2)\n",
-        ),
+        (vec!["nowhere.json"], missing.as_str()),
         (
             vec![TRANSFER, "--seed", "x"],
             "replicascope: --seed: \"x\" is not allowed: a whole number from 0 to 9007199254740991\n",

@@ -68,7 +68,9 @@ impl Files {
     fn with(name: &str, test: &str) -> Self {
         let folder = format!("{}/{test}-{}", env!("CARGO_TARGET_TMPDIR"), process::id());
         fs::create_dir_all(&folder).expect("a folder");
-        let own = if cfg!(unix) { name } else { "file" };
+        // In a file's name, macOS refuses U+FFFF, and Windows refuses control characters, quotes and angle brackets.
+        let takes_any_name = cfg!(target_os = "linux");
+        let own = if takes_any_name { name } else { "file" };
         let stem = format!("{folder}/{}", own.replace('\0', ""));
         let files = Files { folder, stem };
         let write = |kind, text: String| fs::write(files.path(kind), text).expect("a file");
