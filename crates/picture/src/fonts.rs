@@ -75,7 +75,10 @@ impl Fonts {
             system.load_system_fonts();
             system
         });
-        let fitting = system.faces().filter(|face| has(system, face, character));
+        // This font of macOS has a box for every character. It would hide both a real glyph and the lack of one.
+        let is_real = |face: &&FaceInfo| !face.post_script_name.contains("LastResort");
+        let real = system.faces().filter(is_real);
+        let fitting = real.filter(|face| has(system, face, character));
         let plainest = fitting.min_by_key(|face| {
             let name = &face.post_script_name;
             let boldness = face.weight.0.abs_diff(400);
@@ -135,6 +138,23 @@ mod tests {
             let lines =
                 lines.filter(|line| !line.trim_start().starts_with("//") && line.contains('"'));
             all.extend(lines.flat_map(str::chars));
+        }
+    }
+
+    #[test]
+    fn a_font_of_last_resort_is_not_taken() {
+        for (name, taken) in [("Other", 1), ("LastResort", 0)] {
+            let mut face = Fonts::new().options.fontdb.faces().next().unwrap().clone();
+            face.post_script_name = name.to_owned();
+            let mut system = Database::new();
+            system.push_face_info(face);
+            let mut fonts = Fonts {
+                options: Options::default(),
+                system: Some(system),
+                ..Fonts::new()
+            };
+            fonts.seek('a');
+            assert_eq!(fonts.options.fontdb.len(), taken, "{name}");
         }
     }
 
