@@ -53,3 +53,15 @@ impl Published {
         format!("{} {}", self.version, self.field("name"))
     }
 }
+
+/// Compares a text with what a release gave. Unlike a snapshot, `cargo xtask fix` can't make this pass.
+///
+/// # Panics
+/// At the first line that differs.
+#[track_caller]
+pub fn assert_released(now: &str, released: &str) {
+    for (number, (now, released)) in (1..).zip(now.lines().zip(released.lines())) {
+        assert_eq!(now, released, "line {number} differs from the release");
+    }
+    assert_eq!(now.len(), released.len(), "lines were added or removed");
+}

@@ -19,7 +19,7 @@ use proptest::prelude::any;
 use proptest::strategy::Strategy;
 use proptest::test_runner::{Config, RngAlgorithm, TestError, TestRng, TestRunner};
 
-pub use corpus::Published;
+pub use corpus::{Published, assert_released};
 pub use files::files;
 pub use sweep::{exceeds, is_rare, sweep};
 

@@ -2,7 +2,6 @@
 
 use std::fmt::Write;
 
-use expect_test::expect_file;
 use questions::{
     ClassPlan, ClassSeed, Question, QuestionAddress, QuestionKind, QuestionSeries, QuestionVersion,
     SEED_MAX,
@@ -49,12 +48,18 @@ fn golden(version: QuestionVersion) -> String {
 
 #[test]
 fn a_seed_of_version_1_gives_the_same_question_for_ever() {
-    expect_file!["../golden/version-1.txt"].assert_eq(&golden(QuestionVersion::One));
+    trials::assert_released(
+        &golden(QuestionVersion::One),
+        include_str!("../golden/version-1.txt"),
+    );
 }
 
 #[test]
 fn a_seed_of_version_2_gives_the_same_question_for_ever() {
-    expect_file!["../golden/version-2.txt"].assert_eq(&golden(QuestionVersion::Two));
+    trials::assert_released(
+        &golden(QuestionVersion::Two),
+        include_str!("../golden/version-2.txt"),
+    );
 }
 
 #[test]
@@ -63,7 +68,10 @@ fn a_seed_of_version_3_gives_the_same_question_for_ever() {
     let failovers = [0, 1, 2, 95].map(|seed| (QuestionKind::Failover, seed));
     let all = usual.into_iter().chain(failovers);
     let lines = all.map(|(kind, seed)| line(&with_facts(QuestionVersion::Three, kind, seed)));
-    expect_file!["../golden/version-3.txt"].assert_eq(&String::from_iter(lines));
+    trials::assert_released(
+        &String::from_iter(lines),
+        include_str!("../golden/version-3.txt"),
+    );
 }
 
 #[test]

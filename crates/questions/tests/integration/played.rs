@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-use expect_test::expect_file;
 use questions::files::{Key, moodle, sheet};
 use questions::{ClassPlan, Question, QuestionKind, QuestionVersion, Witness};
 use serde_json::Value as Json;
@@ -345,7 +344,10 @@ fn a_seed_gives_the_same_question_for_ever() {
     // With these, every way to ask is in the file.
     let all = first.chain([(QuestionKind::Failover, 95), (QuestionKind::CatchUp, 4)]);
     let lines = all.map(|(kind, seed)| golden::line(&with_facts(QuestionVersion::Two, kind, seed)));
-    expect_file!["../golden/played.txt"].assert_eq(&String::from_iter(lines));
+    trials::assert_released(
+        &String::from_iter(lines),
+        include_str!("../golden/played.txt"),
+    );
 }
 
 /// A blind guess is right in one of four questions.

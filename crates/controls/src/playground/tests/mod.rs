@@ -166,19 +166,23 @@ fn a_round_that_was_saved_as_a_file_gives_its_value() {
     );
 }
 
-/// Each line has the parameters of a link, and the fingerprint of its run or its error. A run must never change.
+/// Each line has the parameters of a released link, and the fingerprint of its run. No tool writes that file.
 #[test]
 fn links_keep_their_runs() {
-    let line = |line: &str| {
-        let parts = line.split(' ').next().unwrap();
-        format!(
-            "{parts} {}\n",
-            linked(parts).map_or_else(|why| why, |value| fingerprint(value.run().records()))
-        )
-    };
-    expect_test::expect_file!["links.txt"].assert_eq(&String::from_iter(
-        include_str!("links.txt").lines().map(line),
-    ));
+    for line in include_str!("links.txt").lines() {
+        let (parameters, released) = line.split_once(' ').unwrap();
+        let run = linked(parameters).unwrap().run();
+        assert_eq!(fingerprint(run.records()), released, "{parameters}");
+    }
+}
+
+#[test]
+fn a_bad_parameter_is_refused_with_what_is_allowed() {
+    let refusals = include_str!("refused-links.txt").lines().map(|line| {
+        let parameters = line.split(' ').next().unwrap();
+        format!("{parameters} {}\n", linked(parameters).unwrap_err())
+    });
+    expect_test::expect_file!["refused-links.txt"].assert_eq(&String::from_iter(refusals));
 }
 
 #[test]
