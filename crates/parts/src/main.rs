@@ -5,6 +5,8 @@
 
 mod bind;
 mod shrink;
+#[cfg(feature = "split")]
+mod split;
 
 use std::env;
 use std::error::Error;

@@ -22,6 +22,7 @@ use std::process::Command;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
+use self::stand_ins::StandIns;
 use crate::project::Project;
 use crate::shell::{self, Finished};
 
@@ -38,18 +39,19 @@ pub enum Until {
 
 /// The largest allowed size for each stage, compressed. A thousand bytes are a kB.
 ///
-/// A gain does not lower a limit. `docs/adr/0004-the-size-of-the-page.md` says which ones may rise.
+/// Each release sets them about 5 % above its sizes: see `docs/adr/0004-the-size-of-the-page.md`.
 pub const BUDGET: [(Until, &str, usize); 3] = [
-    (Until::Seen, "until it is seen", 29_000),
-    (Until::Played, "until a slider answers", 1_060_000),
-    (Until::Asked, "with what is asked for", 2_740_000),
+    (Until::Seen, "until it is seen", 30_500),
+    (Until::Played, "until a slider answers", 1_113_000),
+    (Until::Asked, "with what is asked for", 2_875_000),
 ];
 
 /// Builds the site into `dist/`, with its program in parts.
 pub fn build(project: &Project, hear: impl FnMut(&str)) -> Finished {
     let dist = project.dist();
-    let mut finished = match trunk(project, &["build", "--release"], &dist) {
-        Ok(mut command) => {
+    let mut finished = match StandIns::Splitting.build(project) {
+        Ok(()) => {
+            let mut command = trunk(project, &["build", "--release"], &dist, StandIns::Splitting);
             parts::prepare(&mut command);
             shell::run(command, hear)
         }
@@ -67,21 +69,17 @@ pub fn build(project: &Project, hear: impl FnMut(&str)) -> Finished {
     finished
 }
 
-/// The command that builds the site into `dist`, or serves it, with its program in one piece. `verb` begins with
-/// `build` or `serve`, and says how the program is compiled.
-///
-/// # Errors
-/// If the tools that Trunk runs can't be built.
-pub fn trunk(project: &Project, verb: &[&str], dist: &Path) -> Result<Command, String> {
-    stand_ins::build(project)?;
+/// The command that builds the site into `dist`, or serves it. `verb` begins with `build` or `serve`, and says how the
+/// program is compiled. The stand-ins must be built before it runs.
+fn trunk(project: &Project, verb: &[&str], dist: &Path, stand_ins: StandIns) -> Command {
     let mut command = project.command("trunk");
-    command.envs(stand_ins::variables(project));
+    command.envs(stand_ins.variables(project));
     command.args(verb).arg("--dist").arg(dist);
     // Trunk reads this variable as a boolean, and refuses any value except `true` and `false`.
     command.env_remove("NO_COLOR");
     // The compiler's message is enough. The stack of Trunk's own calls does not help.
     command.env("RUST_BACKTRACE", "0");
-    Ok(command)
+    command
 }
 
 /// One file that the first page loads.

@@ -1,6 +1,6 @@
 //! The page's program in parts. The first part is the playground, and the others are loaded later.
 //!
-//! Trunk does not know about parts. So [`prepare`] tells the stand-in for wasm-bindgen to split the program. Then
+//! Trunk does not know about parts. So the stand-in for wasm-bindgen splits the program that [`prepare`] asks for. Then
 //! [`finish`] copies the parts into a folder of the site that is named after the build. Parts of two builds don't fit
 //! together, and a cache might mix them.
 
@@ -9,7 +9,8 @@ use std::process::Command;
 use std::sync::Mutex;
 use std::{fs, thread};
 
-use super::{offline, one_file, posters, scorm, stand_ins, styles};
+use super::stand_ins::StandIns;
+use super::{offline, one_file, posters, scorm, styles};
 use crate::project::{Project, cargo_home};
 use crate::shell;
 
@@ -26,7 +27,7 @@ const PASSES: &str =
 
 /// Changes a command of Trunk so that it builds the page in parts.
 pub fn prepare(trunk: &mut Command) {
-    trunk.args(["--features", "parts"]).env("IN_PARTS", "1");
+    trunk.args(["--features", "parts"]);
     // The relocations show which part needs what.
     let relocations = "-Clink-arg=--emit-relocs";
     // If the program panics, it names its source files. This removes their folder on this machine.
@@ -95,7 +96,7 @@ fn shrink_all(project: &Project, mut parts: Vec<PathBuf>) -> Result<(), String> 
     parts.sort_by_cached_key(|part| fs::metadata(part).map_or(0, |file| file.len()));
     let parts = Mutex::new(parts);
     let next = || parts.lock().expect("no thread panics").pop();
-    let variables = stand_ins::variables(project);
+    let variables = StandIns::Splitting.variables(project);
     let shrink = |part: PathBuf| {
         let mut small = project.command("wasm-opt");
         small.envs(variables.clone()).args(PASSES.split(' '));

@@ -2,7 +2,9 @@
 
 use std::net::{Ipv4Addr, TcpListener};
 use std::process::{Command, ExitCode};
+use std::thread;
 
+use super::stand_ins::StandIns;
 use crate::project::Project;
 use crate::{install, site, tools};
 
@@ -21,15 +23,36 @@ const FOLDER: &str = "site";
 /// built.
 pub fn serve(project: &Project, port: u16, is_fast: bool) -> Result<ExitCode, String> {
     let port = free(port)?;
-    install::require(project, tools::FOR_THE_PAGE)?;
+    // The compiler needs the first. Only a person can install the second, and should hear so at once.
+    install::require(project, &[&tools::WASM, &tools::NODE])?;
 
     println!("building the page (some minutes the first time, less than one after a change)");
     println!("then it is at http://127.0.0.1:{port}/ and follows your changes; Ctrl-C stops it");
     let profile = if is_fast { "serve-fast" } else { "serve" };
+    thread::scope(|scope| {
+        let tools = scope.spawn(|| {
+            install::require(project, tools::FOR_THE_PAGE)?;
+            StandIns::Plain.build(project)
+        });
+        compile_page(project, profile);
+        tools.join().expect("no installation panics")
+    })?;
     let verb = ["serve", "--cargo-profile", profile];
-    let mut trunk = site::trunk(project, &verb, &project.target().join(FOLDER))?;
+    let mut trunk = site::trunk(
+        project,
+        &verb,
+        &project.target().join(FOLDER),
+        StandIns::Plain,
+    );
     trunk.args(["--address", "127.0.0.1", "--port", &port.to_string()]);
     become_server(trunk)
+}
+
+// Compiles the page as Trunk will, which then finds it done. After an error, Trunk reports that again and waits for a change.
+fn compile_page(project: &Project, profile: &str) {
+    let mut cargo = project.command("cargo");
+    cargo.args(["build", "--package", "web", "--profile", profile]);
+    let _ = cargo.args(["--target", tools::WASM.name]).status();
 }
 
 // The port, or a free one if it is 0.
@@ -54,6 +77,9 @@ fn become_server(mut trunk: Command) -> Result<ExitCode, String> {
 
 #[cfg(not(unix))]
 fn become_server(mut trunk: Command) -> Result<ExitCode, String> {
+    // Trunk's hook may build this program again. Windows can't replace a running program, but can rename it.
+    let _ = std::env::current_exe()
+        .and_then(|running| std::fs::rename(&running, running.with_extension("serving")));
     match trunk.status() {
         Ok(status) if status.success() => Ok(ExitCode::SUCCESS),
         Ok(_) => Err("the page could not be built or served".to_owned()),
