@@ -17,8 +17,9 @@ const THIRD: &str = include_str!("presets-of-bf5733b5.txt");
 const FOURTH: &str = include_str!("presets-of-eb24540b.txt");
 const FIFTH: &str = include_str!("presets-of-1f9b7b2a.txt");
 const SIXTH: &str = include_str!("presets-of-12d1c424.txt");
+const SEVENTH: &str = include_str!("presets-of-ee7c15ca.txt");
 
-/// The presets whose runs in 12d1c424 were wrong, with their fingerprints since the correction. The changelog names each
+/// The presets whose runs in ee7c15ca were wrong, with their fingerprints since the correction. The changelog names each
 /// correction. A preset is here only if its correction shows in these scenarios.
 const CORRECTED: &[&str] = &[];
 
@@ -89,8 +90,13 @@ fn the_sixth_edition_gives_the_runs_of_12d1c424() {
 }
 
 #[test]
+fn the_seventh_edition_gives_the_runs_of_ee7c15ca() {
+    assert_eq!(changed(SEVENTH, "@7"), [""; 0]);
+}
+
+#[test]
 fn a_bare_name_changes_only_to_correct_a_wrong_result() {
-    assert_eq!(changed(SIXTH, ""), CORRECTED, "see CONTRIBUTING.md");
+    assert_eq!(changed(SEVENTH, ""), CORRECTED, "see CONTRIBUTING.md");
 }
 
 #[test]
