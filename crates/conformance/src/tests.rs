@@ -14,6 +14,7 @@ use crate::page;
 static TABLES: LazyLock<Vec<ComparisonTable>> = LazyLock::new(|| ComparisonTable::all().unwrap());
 
 #[test]
+#[ignore = "slow"]
 fn each_preset_predicts_what_was_measured_or_the_miss_is_listed() {
     for (_, system) in SYSTEMS {
         assert!(TABLES.iter().any(|it| it.system == system), "{system}");
@@ -23,12 +24,14 @@ fn each_preset_predicts_what_was_measured_or_the_miss_is_listed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_page_shows_what_was_measured() {
     expect_file![files::whole(files::PAGE)].assert_eq(&page::page(&TABLES));
     expect_file![files::whole(files::RESULTS)].assert_eq(&page::results(&TABLES));
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_presets_that_say_they_were_measured_are_those_that_were() {
     expect_file![files::whole(files::MEASURED_PRESETS)].assert_eq(&page::measured_presets(&TABLES));
 }

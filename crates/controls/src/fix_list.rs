@@ -226,6 +226,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn while_results_come_in_rows_are_only_added_at_the_end() {
         let (_, mut job) = open(shipped::one("double-transfer"));
         let (mut before, mut changes) = (Vec::new(), 0);

@@ -178,7 +178,7 @@ mod tests {
 
     #[test]
     #[ignore = "it takes minutes"]
-    fn no_committed_entry_is_lost_in_100_000_seeds() {
+    fn weekly_no_committed_entry_is_lost_in_100_000_seeds() {
         let with_raft = |seed| {
             let mut document = draw::document(seed);
             if document["protocol"]["promotion"] != "majority" {

@@ -34,6 +34,8 @@ pub fn sweep<T>(cases: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
     let list = Path::new(env!("CARGO_MANIFEST_DIR")).join("found.txt");
     // On Windows, the compiler names a file with backslashes.
     let file = Location::caller().file().replace('\\', "/");
+    // That package builds tests which lie in the folders of other crates.
+    let file = file.replace("crates/tests/../", "crates/");
     Sweep::new(cases, *SAMPLE, found::Cases { list, file })
 }
 

@@ -4,23 +4,26 @@ use std::process::ExitCode;
 
 use crate::project::Project;
 use crate::tools::{CLIPPY, RUSTFMT, WASM};
-use crate::{install, shell, version};
+use crate::{install, shell, suite, version};
 
 /// The repairs, in this order. Formatting comes last, because the others write code.
-const REPAIRS: &[(&str, &str)] = &[
+const REPAIRS: &[(&str, &str, &[&str])] = &[
     (
         "lints of the crates",
         "clippy --fix --allow-dirty --allow-staged --allow-no-vcs --workspace --exclude web --all-targets",
+        &[],
     ),
     (
         "lints of the page",
         "clippy --fix --allow-dirty --allow-staged --allow-no-vcs --package web --features parts --target wasm32-unknown-unknown",
+        &[],
     ),
     (
         "recorded outputs (read the difference before you keep it)",
-        "test --tests --no-fail-fast -- --quiet",
+        "test --tests --no-fail-fast -- --quiet --include-ignored",
+        &suite::SKIP_RARE,
     ),
-    ("formatting", "fmt --all"),
+    ("formatting", "fmt --all", &[]),
 ];
 
 /// Applies every repair, even if an earlier one failed.
@@ -34,11 +37,11 @@ pub fn fix(project: &Project) -> Result<ExitCode, String> {
     );
     version::copy(project)?;
     let mut code = ExitCode::SUCCESS;
-    for (what, arguments) in REPAIRS {
+    for (what, arguments, filters) in REPAIRS {
         println!("{what}");
         let mut command = project.command("cargo");
         // If these variables are set, tests write their recorded output instead of comparing it.
-        command.args(arguments.split(' '));
+        command.args(arguments.split(' ')).args(*filters);
         command.env("UPDATE", "1").env("UPDATE_EXPECT", "1");
         let finished = shell::run(command, |_| {});
         if !finished.ok {

@@ -35,8 +35,8 @@ cargo xtask COMMAND
 
   serve [--port N]    build the page and serve it at http://127.0.0.1:8080/
                         --fast optimises it, for surveys and searches; each build then takes longer
-  test                run the checks that every change must pass: cargo test, the lints, the site and the browsers
-                        --quick runs those for everyday work, without the site and the browsers
+  test                run the checks that every change must pass: cargo test, the slow tests, the lints, the site and the browsers
+                        --quick runs those for everyday work, without the slow tests, the site and the browsers
                         --all adds every case of each sweep, and the rare platforms
                         --list names the steps, --only NAME runs one, --skip NAME leaves one out
                         --verbose shows all output

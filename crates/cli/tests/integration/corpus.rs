@@ -134,6 +134,7 @@ fn keys(output: &str) -> Vec<Json> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_false_event_fails_check_but_is_drawn_and_no_ancient_edition_hides_it() {
     let picture = format!("{}/false-event.svg", env!("CARGO_TARGET_TMPDIR"));
     for lines in [

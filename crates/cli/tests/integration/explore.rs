@@ -38,6 +38,7 @@ fn the_run_that_it_writes_breaks_the_promise_in_the_ordinary_engine() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_can_t_happen_is_said_with_its_bounds() {
     let arguments = [
         "explore",

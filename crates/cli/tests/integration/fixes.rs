@@ -18,6 +18,7 @@ fn json(arguments: &[&str]) -> Json {
 const TRANSFER: &str = "scenarios/double-transfer.json";
 
 #[test]
+#[ignore = "slow"]
 fn the_double_transfer_is_fixed_from_the_leader_and_its_money_by_a_key() {
     let given = fixes(&[TRANSFER, "--promise", "read_your_writes"]);
     assert_eq!((given.exit, given.stderr.as_str()), (Some(0), ""));
@@ -47,6 +48,7 @@ fn the_double_transfer_is_fixed_from_the_leader_and_its_money_by_a_key() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_is_said_of_a_fix_is_what_the_run_with_it_gives() {
     let given = json(&["fixes", TRANSFER]);
     let mut checked = 0;
@@ -83,8 +85,8 @@ fn what_is_said_of_a_fix_is_what_the_run_with_it_gives() {
 
 /// A majority has Alice's payment on disk, but the replica that she reads from may not show it yet.
 #[test]
-#[ignore = "long: two whole searches for fixes"]
-fn what_helps_by_luck_is_called_luck_and_counted_as_run_counts_it() {
+#[ignore = "two whole searches for fixes"]
+fn weekly_what_helps_by_luck_is_called_luck_and_counted_as_run_counts_it() {
     let promise = "read_your_writes";
     let given = json(&["fixes", TRANSFER, "--promise", promise]);
     let all = given["tried"][promise].as_array().expect("a list");
@@ -134,8 +136,8 @@ fn the_scenario_can_be_changed_first() {
 }
 
 #[test]
-#[ignore = "long: three whole searches for fixes"]
-fn another_seed_is_another_run() {
+#[ignore = "three whole searches for fixes"]
+fn weekly_another_seed_is_another_run() {
     let own = json(&["fixes", TRANSFER, "--promise", "read_your_writes"]);
     let same = json(&[
         "fixes",
@@ -208,6 +210,7 @@ fn the_preset_of_the_file_names_the_system_although_another_has_the_same_setting
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_fix_names_the_real_setting() {
     let arguments = [
         TRANSFER,

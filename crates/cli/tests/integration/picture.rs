@@ -204,7 +204,7 @@ fn the_same_command_gives_the_same_gif() {
 
 #[test]
 #[ignore = "it takes minutes"]
-fn the_gif_of_each_story_is_small() {
+fn weekly_the_gif_of_each_story_is_small() {
     let folder = Folder::new("all");
     let mut too_large = Vec::new();
     for story in trials::files(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios")) {

@@ -167,6 +167,7 @@ fn counts_without(document: &str, promises: &[&str]) -> Json {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_percentile_has_no_upper_end_until_there_are_enough_values() {
     let high = |seeds| {
         let text = printed(&["survey", STORY, "--seeds", seeds, "--json"]);

@@ -126,6 +126,7 @@ fn a_survey_shows_its_progress_and_removes_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn fixes_show_their_progress_and_remove_it() {
     let line = "fixes double-transfer --promise read_your_writes > /dev/null";
     let output = on_terminal(80, "", line);

@@ -176,6 +176,7 @@ fn each_command_is_tried_here() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_name_begins_a_line_or_controls_the_terminal() {
     for (number, (name, shown)) in NAMES.into_iter().enumerate() {
         let files = Files::with(name, "people");

@@ -97,6 +97,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn the_whole_search_finds_nothing_better_than_the_offered_fix() {
         let stories = [
             ("double-transfer", Promise::ReadYourWrites),
@@ -123,7 +124,7 @@ mod tests {
 
     #[test]
     #[ignore = "it takes minutes"]
-    fn no_story_offers_a_fix_that_the_whole_search_calls_luck() {
+    fn weekly_no_story_offers_a_fix_that_the_whole_search_calls_luck() {
         let mut lucky = Vec::new();
         for (story, scenario) in shipped::all() {
             let mut search = FixSearch::new(&scenario, scenario.seed, Promise::ReadYourWrites);

@@ -448,6 +448,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn the_change_that_a_story_advises_is_no_luck() {
         let mut ends = Vec::new();
         for (name, changes) in [

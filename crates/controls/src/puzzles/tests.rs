@@ -95,6 +95,7 @@ fn no_level_is_solved_without_a_move() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn in_random_games_each_move_has_a_piece_that_covers_no_other_and_no_text() {
     for (level, size) in LEVELS.iter().flat_map(|it| SIZES.map(|size| (it, size))) {
         let mut session = session(level);

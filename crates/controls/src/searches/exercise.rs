@@ -213,7 +213,11 @@ mod tests {
 
     /// The task on the page, and the result at the end.
     fn words(w: u32, goal: Json) -> (String, String) {
-        let changes = [("/goal", goal), ("/protocol/w", json!(w))];
+        let changes = [
+            ("/goal", goal),
+            ("/protocol/w", json!(w)),
+            ("/limits/time_ms", json!(1_000)),
+        ];
         let scenario = shipped::one("quorum-no-overlap").with_all(changes);
         let scenario: Arc<Scenario> = Arc::new(scenario.unwrap());
         let run = run::open(Arc::clone(&scenario), 0);
@@ -259,8 +263,8 @@ mod tests {
 
     /// A solved exercise may still have red marks. They must not sound as if its goal were missed.
     #[test]
-    #[ignore = "long: it solves every exercise"]
-    fn no_headline_of_a_solved_exercise_contradicts_its_task() {
+    #[ignore = "it solves every exercise"]
+    fn weekly_no_headline_of_a_solved_exercise_contradicts_its_task() {
         let exercises = shipped::all().into_iter().filter_map(|(name, scenario)| {
             let goal = scenario.goal.clone()?;
             Some((name, scenario, goal))
@@ -317,6 +321,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn what_could_be_lower_is_named() {
         let goal =
             json!({ "stale_reads": 1000000, "seeds": 3, "least": ["/protocol/w"], "answer": {} });

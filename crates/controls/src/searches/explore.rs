@@ -367,8 +367,8 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "long: two searches for each promise"]
-    fn each_promise_gets_an_answer() {
+    #[ignore = "two searches for each promise"]
+    fn weekly_each_promise_gets_an_answer() {
         let one = shipped::one("quorum-no-overlap");
         let two = one.with_all([("/protocol/w", 2.into()), ("/protocol/r", 2.into())]);
         let [one, two] = [&*one, &two.expect("they may be set")].map(|scenario| {

@@ -98,6 +98,7 @@ fn challenges() -> Vec<Figure> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_the_listed_settings_solve_a_challenge() {
     let (challenges, mut cases) = (challenges(), Vec::new());
     for challenge in &challenges {
@@ -119,6 +120,7 @@ fn only_the_listed_settings_solve_a_challenge() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_time_limit_that_happens_to_suffice_and_a_system_that_answers_nobody_solve_nothing() {
     let mut judged = 0;
     for challenge in challenges() {

@@ -1,5 +1,7 @@
 //! The links, embed codes and stored stories of the releases open, and give their runs.
 
+use std::collections::BTreeMap;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use replication::primitives::time::SimTime;
@@ -118,8 +120,19 @@ fn addresses(story: &Published) -> Vec<Address> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_story_opens_and_gives_its_run_under_its_edition() {
     let mut older = Vec::new();
+    // Most texts are the same in several releases, and reading one takes many runs.
+    let mut known = BTreeMap::new();
+    let mut open = |story: &Published, address: &Address, text: &str| {
+        let parameters = Address {
+            story: StorySource::default(),
+            ..address.clone()
+        };
+        let entry = known.entry((parameters.to_string(), text.to_owned()));
+        Rc::clone(entry.or_insert_with(|| Rc::new(open(story, address, text))))
+    };
     for story in Published::all("story") {
         for address in addresses(&story) {
             let mut saved = open(&story, &address, text_of(&address));

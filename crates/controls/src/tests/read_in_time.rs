@@ -46,6 +46,7 @@ fn said(scenario: &Arc<Scenario>) -> Vec<(String, f64)> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn none_is_skipped_and_each_stays_as_long_as_it_takes_to_read() {
     let mut sentences = 0;
     let mut wrong = Vec::new();

@@ -163,6 +163,7 @@ pub(super) fn do_anything(visitor: &mut Visitor, random: &mut Random, presets: &
 }
 
 #[test]
+#[ignore = "slow"]
 fn after_any_clicks_buttons_equal_their_runs_nothing_goes_silently_and_the_address_opens_the_same()
 {
     let presets = presets();

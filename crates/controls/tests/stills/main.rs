@@ -261,6 +261,7 @@ const CHECKS: &[Check] = &[
 ];
 
 #[test]
+#[ignore = "slow"]
 fn the_stage_is_clear_at_any_moment() {
     let mut stills = 0;
     let mut exceptions = vec![Vec::new(); CHECKS.len()];

@@ -45,6 +45,7 @@ fn repeated_values_swaps_and_unknown_outcomes_are_decided_too() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn histories_by_coarse_clocks_are_decided_too() {
     for units in [10, 50, 1000] {
         let coarse = |history| by_coarse_clock(history, units);
@@ -87,8 +88,8 @@ fn proofs_without_time_are_short_if_all_values_differ() {
 
 /// The search for a short proof runs out of steps here, and must end then.
 #[test]
-#[ignore = "long: 200,000 operations"]
-fn one_very_old_read_after_many_operations_is_found() {
+#[ignore = "200,000 operations"]
+fn weekly_one_very_old_read_after_many_operations_is_found() {
     let mut table = String::from("session,op,key,value,invoke,return\n");
     let mut newest = [0; 7];
     for at in 0..200_000 {

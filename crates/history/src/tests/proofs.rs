@@ -166,6 +166,7 @@ impl Counts {
 const SEEDS: u64 = 4;
 
 #[test]
+#[ignore = "slow"]
 fn a_proof_of_any_fault_has_few_lines_and_they_prove_it_alone() {
     let mut counts = Counts::default();
     let sizes = [30, 100, 300];
@@ -200,6 +201,7 @@ fn a_proof_of_any_fault_has_few_lines_and_they_prove_it_alone() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_proof_of_a_random_history_has_few_lines_and_they_prove_it_alone() {
     let mut counts = Counts::default();
     for case in 0..SEEDS * 9 {
@@ -283,6 +285,7 @@ fn a_proof_that_a_history_is_not_sequential_may_need_any_number_of_lines() {
 
 /// Each session sees what the one before wrote, and the last one still sees what the first one had replaced.
 #[test]
+#[ignore = "slow"]
 fn a_proof_that_a_history_is_not_causal_may_need_any_number_of_lines() {
     for sessions in 2..20 {
         let mut steps = vec![(0, true, 0, 1), (0, true, 0, 2), (0, true, 1, 1)];

@@ -178,6 +178,7 @@ fn models(all: &[Operation]) -> [bool; 3] {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_key_of_a_history_follows_from_all_orders_and_each_proof_holds() {
     for (question, facts) in of_all_versions(QuestionKind::Consistency) {
         let all = Vec::<Operation>::deserialize(&facts["operations"]).unwrap();

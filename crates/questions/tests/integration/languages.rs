@@ -13,6 +13,7 @@ impl Translations for OneWord {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_language_changes_no_facts_keys_or_proofs() {
     let fixed = |question: Question| {
         let each = question.choices.into_iter().map(|it| it.evidence);

@@ -339,6 +339,7 @@ fn the_run_of_a_reason_opens_without_a_question_about_its_names() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_seed_gives_the_same_question_for_ever() {
     let first = kinds().flat_map(|kind| (0..4).map(move |seed| (kind, seed)));
     // With these, every way to ask is in the file.
@@ -377,6 +378,7 @@ fn no_habit_or_position_is_right_in_a_third_of_the_questions() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn most_stories_of_a_kind_differ() {
     for kind in kinds() {
         let stories = Vec::from_iter(

@@ -17,6 +17,7 @@ const GUARANTEES: [&str; 4] = [
 ];
 
 #[test]
+#[ignore = "slow"]
 fn the_engine_confirms_the_runs() {
     let mut played = BTreeSet::new();
     for question in trials::sweep(0..SEEDS)

@@ -117,6 +117,7 @@ fn pool() -> Scenario {
 }
 
 #[test]
+#[ignore = "slow"]
 fn logged_out_just_after_logging_in_until_that_one_read_goes_to_the_leader() {
     let login = scenario(
         json!({ "policy": "leader_after_write", "window_ms": 20 }),
@@ -129,6 +130,7 @@ fn logged_out_just_after_logging_in_until_that_one_read_goes_to_the_leader() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_worker_misses_the_new_row_and_three_cures_hold() {
     let run = breaking(&job(), Promise::Causal);
     let said = sentence(run.as_ref(), Promise::Causal);
@@ -141,6 +143,7 @@ fn a_worker_misses_the_new_row_and_three_cures_hold() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cache_is_filled_with_a_deleted_item_and_keeps_it() {
     let cache = scenario(
         json!({ "policy": "leader_after_write", "window_ms": 2000 }),

@@ -143,7 +143,7 @@ fn folder() -> PathBuf {
 
 #[test]
 #[ignore = "it takes minutes"]
-fn what_holds_in_a_shipped_story_holds_under_other_seeds_and_timings() {
+fn weekly_what_holds_in_a_shipped_story_holds_under_other_seeds_and_timings() {
     let paths = trials::files(folder());
     let [next, held, wrong] = [0; 3].map(AtomicUsize::new);
     let work = || {
@@ -168,8 +168,8 @@ fn what_holds_in_a_shipped_story_holds_under_other_seeds_and_timings() {
 }
 
 #[test]
-#[ignore = "long: a whole search for fixes, with 1,000 runs of each"]
-fn what_holds_in_a_small_story_holds_under_other_seeds_and_timings() {
+#[ignore = "a whole search for fixes, with 1,000 runs of each"]
+fn weekly_what_holds_in_a_small_story_holds_under_other_seeds_and_timings() {
     for name in trials::sweep([
         "contacted-repair-is-not-enough",
         "highest-version",
@@ -220,8 +220,8 @@ fn ids<'a>(all: &'a [Tried<'a>]) -> Vec<&'a str> {
 }
 
 #[test]
-#[ignore = "long: a whole search for fixes, with 1,000 runs of each"]
-fn after_a_failover_reads_from_the_leader_help_by_luck_alone() {
+#[ignore = "a whole search for fixes, with 1,000 runs of each"]
+fn weekly_after_a_failover_reads_from_the_leader_help_by_luck_alone() {
     let scenario = token_over_a_failover(&json!([{ "at_ms": 500, "crash": "leader" }]));
     let search = search_from_the_first_broken(&scenario);
     let all = search.tried();
@@ -248,8 +248,8 @@ fn after_a_failover_reads_from_the_leader_help_by_luck_alone() {
 /// Only one follower has a write that a majority acknowledged, and it can't be reached when the next
 /// leader is chosen.
 #[test]
-#[ignore = "long: a whole search for fixes, with 1,000 runs of each"]
-fn a_majority_that_acknowledges_needs_a_majority_that_elects() {
+#[ignore = "a whole search for fixes, with 1,000 runs of each"]
+fn weekly_a_majority_that_acknowledges_needs_a_majority_that_elects() {
     let scenario = token_over_a_failover(&json!([
         { "at_ms": 300, "cut": "F2", "from": "L" },
         { "at_ms": 500, "crash": "leader" },
@@ -277,6 +277,7 @@ fn a_majority_that_acknowledges_needs_a_majority_that_elects() {
 
 /// A change that can't be tried under enough seeds does not count as holding.
 #[test]
+#[ignore = "slow"]
 fn a_large_run_is_tried_on_few_seeds_and_gets_no_tick() {
     let scenario = token_over_a_failover(&json!([]));
     let changes = [
@@ -329,8 +330,8 @@ fn lucky(scenario: &Scenario, search: &FixSearch, id: &str) -> String {
 }
 
 #[test]
-#[ignore = "long: a whole search for fixes, with 1,000 runs of each"]
-fn a_client_that_gives_up_first_and_a_write_during_the_outage_cure_nothing() {
+#[ignore = "a whole search for fixes, with 1,000 runs of each"]
+fn weekly_a_client_that_gives_up_first_and_a_write_during_the_outage_cure_nothing() {
     let text = include_str!("../cures/old-master.json");
     let (scenario, search) = incident(text, &[], Promise::NoAckedWriteLost);
     assert_eq!(
@@ -356,6 +357,7 @@ fn a_client_that_gives_up_first_and_a_write_during_the_outage_cure_nothing() {
 
 /// Ten times the clients' timeout is still less than the leader's, and twice the wait still ends in the outage.
 #[test]
+#[ignore = "slow"]
 fn the_other_timings_reach_beyond_the_timeouts_of_the_fix() {
     let changes = [
         ("/network/client_timeout_ms", json!(300)),
@@ -371,6 +373,7 @@ fn the_other_timings_reach_beyond_the_timeouts_of_the_fix() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_timer_that_seldom_loses_its_race_with_the_story_is_luck() {
     let text = include_str!("../../../../scenarios/trap-read-during-write.json");
     let (scenario, search) = incident(text, &[], Promise::MonotonicReads);
@@ -378,6 +381,7 @@ fn a_timer_that_seldom_loses_its_race_with_the_story_is_luck() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_window_after_a_write_is_longer_than_the_lag() {
     let text = include_str!("../cures/login.json");
     for lag_ms in [200, 3_000] {
@@ -401,6 +405,7 @@ fn a_window_after_a_write_is_longer_than_the_lag() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_the_read_that_was_stale_goes_to_the_leader() {
     for (text, promise, read, step) in [
         (
@@ -438,6 +443,7 @@ fn only_the_read_that_was_stale_goes_to_the_leader() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_the_real_system_does_not_have_is_marked_and_comes_later() {
     let text = include_str!("../cures/sync-secondary.json");
     let (_, search) = incident(text, &[], Promise::ReadYourWrites);

@@ -287,6 +287,7 @@ fn a_solution_is_found_among_the_open_settings_or_there_is_none() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_solution_between_the_steps_of_a_scale_is_as_low_as_it_can_be() {
     let wait = "/clients/0/does/2/wait_ms";
     let goal = json!({ "keep": ["read_your_writes"], "seeds": 1, "least": [wait], "locked": true });
@@ -325,6 +326,7 @@ fn without_an_answer_a_rare_failure_counts_if_other_settings_survive_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_read_that_passes_by_an_isolated_primary_solves_nothing() {
     let exercise = changed(include_str!("../exercises/isolated-primary.json"), &[]);
     let solution = solve(&exercise).expect("writes can wait for a follower");

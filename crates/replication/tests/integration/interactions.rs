@@ -21,7 +21,10 @@ use replication::trace::{Action, Kept, Kind, MessageKind, Outcome, Record};
 
 #[test]
 fn every_script_prints_what_it_says() {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/interactions");
+    let folder = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../replication/tests/interactions"
+    );
     let files = trials::files(folder);
     assert!(files.len() >= 5, "scripts are missing");
     let update = std::env::var_os("UPDATE").is_some();

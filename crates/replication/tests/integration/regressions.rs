@@ -14,7 +14,10 @@ use replication::scenario::Scenario;
 
 #[test]
 fn every_seed_that_was_kept_gives_its_verdicts() {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/regressions");
+    let folder = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../replication/tests/regressions"
+    );
     let mut files = 0;
     for path in trials::files(folder) {
         let name = path.display();

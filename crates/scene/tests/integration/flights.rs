@@ -26,6 +26,7 @@ fn close(a: Point, b: Point) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_chip_is_where_its_record_says() {
     for (name, scenario) in shipped() {
         let mut watched = Watched::of(scenario);
@@ -70,6 +71,7 @@ fn a_chip_is_where_its_record_says() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_is_sent_soon_is_known_before() {
     let (mut ahead, mut missing) = (0, Vec::new());
     for (name, scenario) in shipped() {
@@ -176,6 +178,7 @@ fn no_chip_covers_a_copy_at_its_ends_where_there_is_room() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_chip_leaves_the_stage() {
     let stories = shipped().into_iter();
     let stories = stories.map(|(name, scenario)| (name, Watched::of(scenario)));

@@ -26,6 +26,7 @@ fn look(watched: &Watched, (width, height): (f64, f64)) -> Stage {
 }
 
 #[test]
+#[ignore = "slow"]
 fn everything_written_can_be_read_in_every_shipped_scenario() {
     for (name, scenario) in shipped() {
         let mut watched = Watched::of(scenario);

@@ -54,6 +54,7 @@ fn a_dropped_message_gets_a_line() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_message_of_each_figure_can_be_dropped_or_gets_a_reason() {
     let (mut dropped, mut refused) = (0, 0);
     for (name, text) in trials::sweep(known()) {

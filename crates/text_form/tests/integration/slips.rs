@@ -31,6 +31,7 @@ fn mistyped(word: &str, random: &mut Random) -> Option<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn after_a_stray_word_a_typing_mistake_or_a_list_mark_the_run_is_the_same_or_its_line_has_a_message()
  {
     let run = |scenario: &_| fingerprint(played(scenario, 1).records());

@@ -63,6 +63,7 @@ static OFFERS: LazyLock<[Option<Suggestion>; DRAFTS.len()]> =
     LazyLock::new(|| DRAFTS.map(|lines| suggest(&lines.replace("; ", "\n"))));
 
 #[test]
+#[ignore = "slow"]
 fn the_smallest_edits_are_offered() {
     let mut all = String::new();
     for (lines, offer) in DRAFTS.into_iter().zip(OFFERS.clone()) {
@@ -132,6 +133,7 @@ fn true_texts() -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn whatever_one_thing_a_figure_lacks_an_offered_edit_makes_it_run() {
     let drafts = true_texts()
         .into_iter()
@@ -146,6 +148,7 @@ fn whatever_one_thing_a_figure_lacks_an_offered_edit_makes_it_run() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn however_much_a_figure_lacks_no_offer_is_refused_at_the_same_line() {
     let (texts, mut offers) = (true_texts(), 0);
     try_all(150, |_, random| {

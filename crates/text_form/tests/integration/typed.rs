@@ -10,6 +10,7 @@ fn run(text: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn letter_case_spaces_quotation_marks_and_line_ends_make_no_difference() {
     let ways: [fn(&str) -> String; 10] = [
         str::to_uppercase,

@@ -13,6 +13,10 @@ use crate::{snap, swarm};
 
 /// What the tests that need gettext have in their names.
 const WITH_GETTEXT: &str = "::with_gettext_";
+/// What the tests that only `--all` runs have in their names.
+const WEEKLY: &str = "::weekly_";
+/// The options that skip both. Every other ignored test is in the slow tier, so that none can be forgotten.
+pub const SKIP_RARE: [&str; 4] = ["--skip", WEEKLY, "--skip", WITH_GETTEXT];
 
 /// A function that gets each line of output as soon as it comes.
 pub type Hear<'a> = &'a mut dyn FnMut(&str);
@@ -80,6 +84,11 @@ pub fn crates(project: &Project, hear: Hear) -> CheckResult {
     cargo_test(cargo_command(project, "test"), &[], hear)
 }
 
+pub fn slow(project: &Project, hear: Hear) -> CheckResult {
+    let options = [&["--ignored"][..], &SKIP_RARE].concat();
+    cargo_test(cargo_command(project, "test --tests"), &options, hear)
+}
+
 /// It names no package, because shared crates would then get other features, and be built again.
 pub fn gettext(project: &Project, hear: Hear) -> CheckResult {
     cargo_test(
@@ -89,25 +98,35 @@ pub fn gettext(project: &Project, hear: Hear) -> CheckResult {
     )
 }
 
-/// Every case of each sweep of these packages, and their tests that are too long for `cargo test`.
-pub fn sweeps(project: &Project, packages: &str, hear: Hear) -> CheckResult {
-    let mut command = cargo_command(project, &format!("test --tests {packages}"));
-    command.env("SAMPLE", "all");
-    cargo_test(
-        command,
-        &["--include-ignored", "--skip", WITH_GETTEXT],
-        hear,
-    )
+/// Every case of each sweep, and the tests of all tiers. Each selection has the options of Cargo that choose some test programs.
+pub fn sweeps(project: &Project, selections: &[&str], hear: Hear) -> CheckResult {
+    together(selections.iter().map(|selection| {
+        let mut command = cargo_command(project, &format!("test {selection}"));
+        // With twenty times the cases, it pays to optimise the tests too.
+        command.args(["--config", "profile.dev.package.tests.opt-level=1"]);
+        command.env("SAMPLE", "all");
+        cargo_test(
+            command,
+            &["--include-ignored", "--skip", WITH_GETTEXT],
+            hear,
+        )
+    }))
 }
 
 /// Each of the two crates is tested alone. Together they would need other features, and another build of what they use.
 pub fn own_commands(project: &Project, hear: Hear) -> CheckResult {
     let xtask = cargo_test(cargo_command(project, "test --package xtask"), &[], hear);
     let parts = cargo_test(stand_ins::cargo(project, "test"), &[], hear);
+    together([xtask, parts])
+}
+
+/// The results of several runs of tests as one.
+fn together(results: impl IntoIterator<Item = CheckResult>) -> CheckResult {
+    let results = Vec::from_iter(results);
     CheckResult {
-        counts: xtask.counts + parts.counts,
+        counts: results.iter().map(|result| result.counts).sum(),
         note: String::new(),
-        output: xtask.output + &parts.output,
+        output: results.iter().map(|result| &*result.output).collect(),
         warns: false,
     }
 }

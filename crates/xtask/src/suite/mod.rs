@@ -13,6 +13,7 @@ use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use self::checks::CheckResult;
+pub use self::checks::SKIP_RARE;
 use self::counts::TestCounts;
 pub use self::steps::Tier;
 use self::steps::{REMOVED, RENAMED, STEPS, TestStep};

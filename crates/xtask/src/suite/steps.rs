@@ -216,6 +216,18 @@ pub const STEPS: &[TestStep] = &[
         usual_s: 45,
         check: checks::swarm,
     },
+    // It comes late, to use the core that the site leaves idle while it is linked.
+    TestStep {
+        name: "slow",
+        what: "the tests that cargo test skips as slow pass",
+        needs: &["build"],
+        tools: &[],
+        holds: Holds::Nothing,
+        tier: Tier::Ordinary,
+        job: "native",
+        usual_s: 300,
+        check: checks::slow,
+    },
     TestStep {
         name: "size",
         what: "what the first page loads keeps to its budget",
@@ -324,7 +336,16 @@ pub const STEPS: &[TestStep] = &[
         tier: Tier::All,
         job: "native",
         usual_s: 1200,
-        check: |project, hear| checks::sweeps(project, "--package replication", hear),
+        check: |project, hear| {
+            checks::sweeps(
+                project,
+                &[
+                    "--package replication --tests",
+                    "--package tests --test replication-*",
+                ],
+                hear,
+            )
+        },
     },
     TestStep {
         name: "sweeps-history",
@@ -335,7 +356,7 @@ pub const STEPS: &[TestStep] = &[
         tier: Tier::All,
         job: "native",
         usual_s: 160,
-        check: |project, hear| checks::sweeps(project, "--package history", hear),
+        check: |project, hear| checks::sweeps(project, &["--package tests --test history-*"], hear),
     },
     TestStep {
         name: "sweeps-rest",
@@ -349,7 +370,10 @@ pub const STEPS: &[TestStep] = &[
         check: |project, hear| {
             checks::sweeps(
                 project,
-                "--workspace --exclude replication --exclude history --exclude web --exclude xtask --exclude parts",
+                &[
+                    "--tests --workspace --exclude replication --exclude tests --exclude web --exclude xtask --exclude parts",
+                    "--package tests --test scene-* --test questions-*",
+                ],
                 hear,
             )
         },

@@ -73,6 +73,7 @@ fn check(value: &Playground) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_preset_is_in_force_and_has_its_w() {
     for preset in presets() {
         let value = Playground::default().with_preset(&preset).unwrap();
@@ -92,6 +93,7 @@ fn each_preset_is_in_force_and_has_its_w() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn so_have_random_settings() {
     let choices = json!({
         "/reads/policy": ["leader", "sticky", "nearest", "session_token", "leader_after_write"],

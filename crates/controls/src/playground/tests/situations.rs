@@ -36,6 +36,7 @@ fn worst(playground: &Playground, scene: PlaygroundScene, seeds: u32) -> Verdict
 
 /// The usual table, and then each preset's column, over 20 seeds.
 #[test]
+#[ignore = "slow"]
 fn a_preset_changes_one_column_and_a_click_plays_the_result_of_its_cell() {
     let (usual, mut cache) = (ModeTable::of(&Playground::default()), RateCache::default());
     measure(&Playground::default(), PAYMENT_SEEDS, &mut cache);

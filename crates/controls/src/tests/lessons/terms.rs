@@ -102,6 +102,7 @@ fn printed(figure: &Figure) -> BTreeSet<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_term_that_a_figure_or_a_lamp_prints_is_taught_by_then() {
     let (mut taught, mut wrong) = (Terms::new(), Vec::new());
     for chapter in chapters() {
@@ -134,6 +135,7 @@ fn asked(question: &Question) -> BTreeSet<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_term_that_practice_prints_is_taught_by_the_end_of_its_chapter() {
     let (mut taught, mut kinds, mut cases) = (Terms::new(), Vec::new(), Vec::new());
     for (chapter, practice) in chapters().iter().zip(LessonChapter::all()) {

@@ -193,6 +193,7 @@ fn the_descent_finds_nearly_every_order_and_the_frontier_denies_none() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_history_like_those_of_jepsen_takes_few_steps_for_each_operation() {
     let mut history = stored(1, like_jepsen(2_000, 0));
     let verdict = |history: &History, each: u64| {

@@ -36,6 +36,7 @@ fn files(count: usize, of: fn(usize) -> (usize, usize)) -> impl Iterator<Item = 
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_format_is_counted_before_it_is_read() {
     for (files, said) in [
         (files(LINES_MAX + 1, |_| (0, 0)), "2,000,001 operations"),

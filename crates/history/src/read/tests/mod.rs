@@ -118,8 +118,8 @@ fn bad_input_names_line_field_value_and_what_is_allowed() {
 }
 
 #[test]
-#[ignore = "long: two million operations"]
-fn the_operations_have_a_limit() {
+#[ignore = "two million operations"]
+fn weekly_the_operations_have_a_limit() {
     let lines = format!("{WRITE}\n").repeat(LINES_MAX + 1);
     assert_eq!(
         error_of(&lines),

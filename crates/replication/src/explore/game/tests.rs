@@ -90,6 +90,7 @@ fn the_search_with_symmetry_reduction_agrees_with_each_best_score() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn in_random_games_the_run_shows_what_the_search_has() {
     for (name, level) in levels() {
         let mut game = Game::new(&level).unwrap();
@@ -144,6 +145,7 @@ fn with_crashes_an_election_needs_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_search_at_its_limit_says_what_it_knows() {
     let large = level("puzzle-overlap").with_all([
         ("/protocol/nodes", json!(12)),

@@ -115,6 +115,7 @@ fn a_majority_never_loses_what_a_majority_has() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_session_token_can_lose_what_only_one_leader_had() {
     let clients = json!([
         { "name": "Alice", "does": [{ "write": { "x": 1 } }, { "read": ["x"] }, { "read": ["x"] }] },

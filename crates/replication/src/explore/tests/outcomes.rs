@@ -413,7 +413,7 @@ fn a_few_thousand_runs_have_no_other_result() {
 
 #[test]
 #[ignore = "it takes minutes"]
-fn a_hundred_thousand_seeds_have_no_other_result() {
+fn weekly_a_hundred_thousand_seeds_have_no_other_result() {
     no_run_has_another_result(100_000);
 }
 

@@ -318,6 +318,7 @@ mod tests {
             ("/goal", goal),
             ("/protocol/w", json!(w)),
             ("/protocol/r", json!(r)),
+            ("/limits/time_ms", json!(1_000)),
         ];
         Arc::new(
             scenario

@@ -320,6 +320,7 @@ pub fn disturbed_runs() -> Vec<Scenario> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_violation_of_a_run_is_proved_by_its_evidence_and_told_from_it() {
     use Promise::*;
     let groups: [(Vec<Scenario>, &[Promise]); 9] = [
@@ -500,6 +501,7 @@ fn the_verdict_of_a_moment_does_not_depend_on_what_came_after() {
 /// In a log, the newest acknowledged entry is on the fewest disks. The monitor assumes that it is enough to
 /// look at this entry, and this test checks that.
 #[test]
+#[ignore = "slow"]
 fn a_run_is_at_risk_exactly_while_some_acknowledged_write_is() {
     let mut moments = [0; 2];
     for scenario in one_leader_runs()

@@ -113,6 +113,7 @@ fn with_further_operations(scenario: &Scenario, random: &mut Random) -> Arc<Scen
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_fix_that_holds_without_a_remark_holds_after_further_reads_and_writes() {
     let (mut wrong, mut held) = (Vec::new(), 0);
     for number in trials::sweep(0..60_u64) {

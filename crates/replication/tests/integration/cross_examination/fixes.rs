@@ -69,6 +69,7 @@ fn in_system(preset: &str) -> Scenario {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_fix_changes_only_what_it_names() {
     let (mut wrong, mut fixes) = (Vec::new(), 0);
     let all = Vec::from_iter(PromiseId::all());

@@ -71,8 +71,8 @@ fn contradictions(name: &str, story: &Arc<Scenario>, promise: Promise) -> Vec<St
 }
 
 #[test]
-#[ignore = "long: it grades fixes of every story"]
-fn they_agree_on_the_shipped_stories() {
+#[ignore = "it grades fixes of every story"]
+fn weekly_they_agree_on_the_shipped_stories() {
     let mut wrong = Vec::new();
     for (name, story) in trials::sweep(shipped()) {
         let asked = story
@@ -91,6 +91,7 @@ fn they_agree_on_the_shipped_stories() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn they_agree_on_random_stories() {
     let wrong = trials::sweep(0..30_u64).flat_map(|number| {
         let promise = PROMISES[number as usize % PROMISES.len()];

@@ -249,13 +249,14 @@ fn no_seed_of_a_shipped_scenario_contradicts_its_search() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_seed_of_a_small_scenario_contradicts_its_search() {
     examine_small(0..60);
 }
 
 #[test]
 #[ignore = "it takes minutes"]
-fn no_seed_of_thousands_of_small_scenarios_contradicts_its_search() {
+fn weekly_no_seed_of_thousands_of_small_scenarios_contradicts_its_search() {
     examine_small(60..5_000);
 }
 
@@ -278,6 +279,7 @@ fn examine_small(numbers: Range<u64>) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_seed_of_a_preset_contradicts_its_search() {
     let mut held = Held::default();
     // The second name is also a replica's, in one kind of system or another.

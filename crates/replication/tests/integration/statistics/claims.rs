@@ -75,6 +75,7 @@ fn the_same_crash_loses_nothing_under_quorum_and_something_under_async() {
 /// Clients are busy, a leader crashes in the middle of their work, and messages are lost. Still, a majority
 /// forgets nothing.
 #[test]
+#[ignore = "slow"]
 fn quorum_loses_nothing_whatever_crashes() {
     let document = json!({ "version": 1, "title": "crashes",
         "protocol": { "kind": "single_leader", "nodes": 5, "partitions": 2, "ack": { "mode": "quorum" } },
@@ -103,6 +104,7 @@ fn quorum_loses_nothing_whatever_crashes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn overlapping_quorums_find_every_write_that_was_done_before() {
     let quorums = |w: u8, r: u8| {
         set(

@@ -109,6 +109,7 @@ fn with_very_few_runs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn with_few_operations_in_each_run() {
     let bounded = check(double_transfer(), Asked::all(), 100);
     assert_eq!(bounded["latency Reads None 0.5"], SURVEYS);
@@ -117,7 +118,7 @@ fn with_few_operations_in_each_run() {
 
 #[test]
 #[ignore = "a figure from all of its runs: a sample would not do"]
-fn with_the_usual_number_of_seeds() {
+fn weekly_with_the_usual_number_of_seeds() {
     let bounded = check(double_transfer(), latencies(), 1000);
     assert!(bounded["latency Reads None 0.99"] > SURVEYS * 9 / 10);
     assert_eq!(bounded["latency Reads None 0.999"], 0);
@@ -129,7 +130,7 @@ fn busy(name: &str, region: &str) -> serde_json::Value {
 
 #[test]
 #[ignore = "a figure from all of its runs: a sample would not do"]
-fn with_many_operations_that_share_slow_spells_and_a_failover() {
+fn weekly_with_many_operations_that_share_slow_spells_and_a_failover() {
     let scenario = Scenario::from_document(json!({
         "version": 1, "title": "T", "regions": [{ "name": "East", "nodes": 2 }, { "name": "West" }],
         "protocol": { "kind": "single_leader" }, "reads": { "policy": "any" },
@@ -142,7 +143,7 @@ fn with_many_operations_that_share_slow_spells_and_a_failover() {
 
 #[test]
 #[ignore = "a figure from all of its runs: a sample would not do"]
-fn with_conflicts() {
+fn weekly_with_conflicts() {
     let scenario = Scenario::from_document(json!({
         "version": 1, "title": "T", "regions": [{ "name": "East" }, { "name": "West" }],
         "protocol": { "kind": "multi_leader" },

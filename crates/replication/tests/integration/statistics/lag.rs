@@ -54,6 +54,7 @@ fn lost(lag_ms: u64, split: &Json, timeout_ms: u64) -> u32 {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_crash_loses_what_was_not_sent_and_nothing_else_whenever_the_failover_comes() {
     let unsent = json!({ "unsent": 1 });
     let unapplied = json!({ "unapplied": 1 });
@@ -136,8 +137,8 @@ fn longer_than(ms: f64) -> f64 {
 }
 
 #[test]
-#[ignore = "long: a figure from 10,000 runs"]
-fn how_often_ones_own_write_is_missing_is_a_matter_of_lag_and_not_of_load() {
+#[ignore = "a figure from 10,000 runs"]
+fn weekly_how_often_ones_own_write_is_missing_is_a_matter_of_lag_and_not_of_load() {
     const SEEDS: u64 = 10_000;
     for others_per_s in trials::sweep([0, 32]) {
         let scenario = one_who_looks(others_per_s);
@@ -257,6 +258,7 @@ fn now_and_then_the_lag_rises_as_far_as_the_scenario_says() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_crash_loses_much_more_often_if_all_followers_are_late_at_once() {
     let large_losses = |together: bool| {
         let spikes = json!({ "to_ms": 5000, "every_ms": 20_000, "together": together });

@@ -125,6 +125,7 @@ fn baseline<const N: usize>(w: usize, r: usize, means_ms: [f64; 4], after_ms: f6
 }
 
 #[test]
+#[ignore = "slow"]
 fn other_quorums_are_as_stale_as_in_a_plain_monte_carlo_routine() {
     let means_ms = [40.0, 5.0, 10.0, 20.0];
     for (nodes, w, r, truth) in trials::sweep([

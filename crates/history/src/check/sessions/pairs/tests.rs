@@ -132,6 +132,7 @@ fn compare(has_one_primary: bool) -> [[u32; 2]; 4] {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_guarantees_agree_with_their_definitions_across_keys() {
     let counts = compare(false);
     assert!(
