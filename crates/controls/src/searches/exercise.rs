@@ -213,11 +213,7 @@ mod tests {
 
     /// The task on the page, and the result at the end.
     fn words(w: u32, goal: Json) -> (String, String) {
-        let changes = [
-            ("/goal", goal),
-            ("/protocol/w", json!(w)),
-            ("/limits/time_ms", json!(1_000)),
-        ];
+        let changes = [("/goal", goal), ("/protocol/w", json!(w))];
         let scenario = shipped::one("quorum-no-overlap").with_all(changes);
         let scenario: Arc<Scenario> = Arc::new(scenario.unwrap());
         let run = run::open(Arc::clone(&scenario), 0);
