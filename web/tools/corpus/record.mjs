@@ -9,7 +9,7 @@ import { chromium, expect } from '@playwright/test';
 import { choose, drawFrames, editor, openEditor, openInPlayer, paste, typed } from '../../e2e/helpers.mjs';
 import { ARGUMENTS, executablePath } from '../chromium.mjs';
 import { serve } from '../server.mjs';
-import { COMMANDS, CORRECTED, PLAYGROUND, SITUATIONS, storiesOf } from './cases.mjs';
+import { COMMANDS, CORRECTED, LIVE, PLAYGROUND, SITUATIONS, storiesOf } from './cases.mjs';
 
 const [tree, program, out] = process.argv.slice(2);
 const scratch = mkdtempSync(join(tmpdir(), 'corpus-'));
@@ -73,7 +73,7 @@ async function fingerprintAt(/** @type {string} */ address) {
 /** @param {import('./cases.mjs').Move[]} moves */
 async function play(moves, parameters = 'at=broken') {
   await visit(`${site.url}#playground?${parameters}`);
-  await page.locator('.lamp.lit').waitFor();
+  if (parameters.includes('at=broken')) await page.locator('.lamp.lit').waitFor();
   for (const move of moves) {
     await move(page);
     await drawFrames(page);
@@ -94,6 +94,10 @@ for (const [name, moves] of Object.entries(PLAYGROUND)) records.push({ kind: 'pl
 await visit(`${site.url}#playground?at=broken`);
 if (await page.getByRole('group', { name: 'What if' }).count()) {
   for (const [name, moves] of Object.entries(SITUATIONS)) records.push({ kind: 'playground', name, ...(await play(moves, 'mode=async&at=broken')) });
+}
+await visit(`${site.url}#playground?at=broken`);
+if (await page.getByRole('button', { name: 'Live traffic' }).count()) {
+  for (const [name, parameters, moves] of LIVE) records.push({ kind: 'playground', name: `live, ${name}`, ...(await play(moves, `whatif=live&${parameters}&at=12000`)) });
 }
 for (const [name, wordings] of [...readJson('presets.json').flatMap(storiesOf), ...CORRECTED]) {
   // Unlike `run`, `check` and Write accept no text that needs an older edition.

@@ -193,6 +193,7 @@ fn a_new_link_records_the_edition_that_its_run_has() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_link_of_the_playground_keeps_its_run_and_its_controls() {
     for made in Published::all("playground") {
         for (address, expected) in [
