@@ -107,8 +107,11 @@ fn keys_and_pictures_can_be_made_again_and_surveys_merged() {
                         .iter()
                         .any(|it| it["promise"] == promise)
                 };
-                assert_eq!(has("monotonic_reads"), old["counting"] == now["counting"]);
-                assert_eq!(has("read_your_writes"), command.version != "1.0.0");
+                assert_eq!(
+                    has("monotonic_reads"),
+                    old["counting"]["version"].as_u64() >= Some(3)
+                );
+                assert_eq!(has("read_your_writes"), old["counting"] == now["counting"]);
                 assert!(has("consistent_prefix"));
             }
             _ => assert_eq!(printed(&arguments, input).trim(), picture),

@@ -70,6 +70,29 @@ fn shards_merged_in_any_order_give_what_one_command_gives() {
 /// A leader crashes soon after a write. A follower takes over, which may not have the write yet.
 const SCENARIO: &str = include_str!("../survey-scenario.json");
 
+/// This scenario breaks read-your-writes only by the definition of version 5.
+#[test]
+fn two_definitions_of_read_your_writes_are_not_added_up() {
+    let shard = |seeds| {
+        printed(&[
+            "survey",
+            "crates/cli/tests/slow-leader.json",
+            "--seeds",
+            seeds,
+            "--json",
+        ])
+    };
+    let mut older: Json = shard("0..5").parse().unwrap();
+    older["surveys"][0]["counting"]["version"] = json!(3);
+    let newer = Kept::new("counting", &shard("5..10"));
+    let merged = replicascope(&["merge", "-", newer.name()], older.to_string().as_bytes());
+    assert_eq!(merged.exit, Some(0), "{merged:?}");
+    assert!(
+        merged.stderr.contains("read_your_writes is left out"),
+        "{merged:?}"
+    );
+}
+
 /// The format is documented in `docs/reference/figures.md`. To write the file again: `UPDATE_EXPECT=1`.
 #[test]
 fn the_json_is_as_it_was() {
@@ -147,7 +170,12 @@ fn a_saved_survey_can_be_merged_with_new_runs_of_its_scenario() {
         counts_without(&given.stdout, &[]),
         counts_without(
             &survey("0..90"),
-            &["read_your_writes", "monotonic_reads", "no_acked_write_lost"]
+            &[
+                "read_your_writes",
+                "monotonic_reads",
+                "no_acked_write_lost",
+                "no_silent_overwrite"
+            ]
         )
     );
 }

@@ -1,12 +1,12 @@
 //! By which rules the monitors counted a survey. Releases can give the same runs, and still count a promise differently.
 
-use replication::promise::{Promise, can_lose_updates};
-use replication::scenario::{Conflicts, Intervention, ProtocolKind, Scenario};
+use replication::promise::Promise;
 use serde::{Deserialize, Serialize};
 
 use super::basis::Basis;
 
 /// Each version of the rules, with a promise whose counts it has changed. Version 1 is that of 1.0.0, 2 of 1.1.0, and 3 of 1.2.0.
+/// 1.3.0 counted by version 5, but recorded 3 or 4 for many scenarios.
 const CHANGES: [(u32, Promise); 6] = [
     (2, Promise::ReadYourWrites),
     (2, Promise::MonotonicReads),
@@ -18,8 +18,6 @@ const CHANGES: [(u32, Promise); 6] = [
 const VERSION: u32 = CHANGES[CHANGES.len() - 1].0;
 /// Since this version, the recovery point is that of one failure, and a write in flight is not lost.
 const LOSSES_CHANGED: u32 = 3;
-/// Since this one, a lost update at one coordinator counts.
-const UPDATES_CHANGED: u32 = 4;
 
 /// The rules of one survey.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -35,25 +33,12 @@ pub struct Counting {
 }
 
 impl Counting {
-    const CURRENT: Counting = Counting {
+    /// That of a new survey.
+    pub const CURRENT: Counting = Counting {
         version: VERSION,
         left_out: Vec::new(),
         mixes_losses: false,
     };
-
-    /// That of a new survey: the oldest version that counts its scenario as today's rules do, so that more parts merge whole.
-    pub fn of(scenario: &Scenario) -> Self {
-        Counting {
-            version: if can_misorder_writes(scenario) {
-                VERSION
-            } else if can_lose_updates(scenario) {
-                UPDATES_CHANGED
-            } else {
-                LOSSES_CHANGED
-            },
-            ..Counting::CURRENT
-        }
-    }
 
     /// That of a part which does not name its rules. Only 1.1.0 wrote a basis and no rules.
     pub fn unnamed(basis: &Basis) -> Self {
@@ -109,20 +94,6 @@ impl Counting {
         });
         promises.chain(losses)
     }
-}
-
-/// Whether a write can be ordered before a value that its client had read: by a wrong clock, a replaced leader, or the number of edits.
-fn can_misorder_writes(scenario: &Scenario) -> bool {
-    let structure = &scenario.structure;
-    structure.conflicts == Conflicts::HighestVersion
-        || scenario.script.iter().any(|entry| match entry.does {
-            Intervention::Skew { .. } => true,
-            Intervention::Cut { .. }
-            | Intervention::Pause(_)
-            | Intervention::Restart(_)
-            | Intervention::Promote { .. } => structure.kind == ProtocolKind::SingleLeader,
-            _ => false,
-        })
 }
 
 #[cfg(test)]

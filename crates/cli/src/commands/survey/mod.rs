@@ -141,7 +141,7 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
         let complaint = reached.as_ref().and_then(Reached::complaint);
         complaints.extend(complaint.map(|complaint| format!("{file}: {complaint}")));
         surveys.push(OfFile {
-            counting: Counting::of(&scenario),
+            counting: Counting::CURRENT,
             basis: Basis::of(&scenario),
             not_shown: NotShown::of(&scenario, &survey, &warnings),
             file,
