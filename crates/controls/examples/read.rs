@@ -5,9 +5,9 @@ use std::error::Error;
 use std::sync::Arc;
 use std::{env, fs};
 
-use controls::playback::simulation::Simulation;
-use controls::playback::violations::most_telling;
 use controls::store::Stopped;
+use playback::simulation::Simulation;
+use playback::violations::most_telling;
 use replication::primitives::time::SimTime;
 use replication::run;
 use replication::scenario::Scenario;

@@ -3,22 +3,24 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use playback::episode::{Finished, time_of};
+use playback::episode::{START, is_legacy_round};
+use playback::lamps::violation_of;
+use playback::simulation::Simulation;
+use playback::violations::violation_at_cursor;
+use playground::live::WARM_UP;
+use playground::{
+    ACTIONS_MAX, Action, Activity, ExtraSource, Mode, Parameter, Playground, PlaygroundScene,
+    scene_name, start_of,
+};
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
+use replication::scenario::Scenario;
 use replication::trace::Kind;
 use serde_json::Value as Json;
 use text::language::sentences;
 use text::tr;
 
-use crate::playback::episode::{Finished, time_of};
-use crate::playback::lamps::violation_of;
-use crate::playback::simulation::Simulation;
-use crate::playback::violations::lit_here;
-use crate::playground::live::WARM_UP;
-use crate::playground::{
-    ACTIONS_MAX, ExtraSource, Mode, Parameter, Playground, PlaygroundScene, START, scene_name,
-    start_of,
-};
 use crate::store::{HeldEvent, Intent, NewRun, Open, PageState, PanelTab, Replay, RoundStart};
 use crate::texts::bidi::as_written;
 
@@ -38,8 +40,8 @@ pub enum Click {
     Adjust(Playground, Option<Rc<str>>),
     /// Plays the episode with a fix or without it. The timeline compares it with the previous run.
     Try(Playground),
-    /// Adds script entries at the cursor, and plays on.
-    Act(Vec<Json>),
+    /// Adds actions at the cursor, and plays on.
+    Act(Vec<Action>),
     /// Plays a violation of a promise in a mode. If the mode has none, opens a dialog that offers another mode.
     Lamp(PromiseId, Mode),
     /// Plays the episode again.
@@ -48,6 +50,14 @@ pub enum Click {
     Replay(usize),
     /// Lets time run. After a result or a replay, live traffic follows.
     GoOn,
+}
+
+impl Click {
+    /// The click for script entries of this round. The stage and its dialogs make such entries, as they do for a story.
+    pub fn of_entries(round: &Scenario, entries: &[Json]) -> Click {
+        let action = |entry| Action::of_round_entry(round, as_written(entry));
+        Click::Act(entries.iter().map(action).collect())
+    }
 }
 
 /// The result of a click.
@@ -86,21 +96,20 @@ struct Current<'a> {
 
 impl Current<'_> {
     fn apply(&self, click: Click) -> Transition {
+        use Activity::{Live, Payment};
         let (playground, old_mode) = (self.playground, self.playground.setup.mode);
-        match click {
-            Click::Mode(mode) if playground.is_live() => {
-                self.keep_moment(playground.in_mode(mode), None, None)
-            }
-            Click::Try(next) if playground.is_live() => self.keep_moment(next, None, None),
-            Click::Scene(PlaygroundScene::Live, _) if playground.is_live() => self.go_on(),
-            Click::Lamp(promise, _) if playground.is_live() => {
+        match (click, playground.activity()) {
+            (Click::Mode(mode), Live) => self.keep_moment(playground.in_mode(mode), None, None),
+            (Click::Try(next), Live) => self.keep_moment(next, None, None),
+            (Click::GoOn | Click::Scene(PlaygroundScene::Live, _), Live) => self.resume_traffic(),
+            (Click::Lamp(promise, _), Live) => {
                 match self.state.run.with(|run, _| violation_of(run, promise)) {
                     Some(violation) => self.replay(violation),
                     None => self.keep_run(Intent::Panel(Some(PanelTab::Why))),
                 }
             }
-            Click::Replay(violation) => self.replay(violation),
-            Click::Mode(mode) => {
+            (Click::Replay(violation), _) => self.replay(violation),
+            (Click::Mode(mode), Payment(_)) => {
                 let labels = (mode != old_mode).then(|| [mode.name(), old_mode.name()]);
                 self.play_episode(
                     playground.in_mode(mode).with_worst_seed(&self.state.rates),
@@ -108,7 +117,7 @@ impl Current<'_> {
                     None,
                 )
             }
-            Click::Scene(scene, mode) => self.play_episode(
+            (Click::Scene(scene, mode), _) => self.play_episode(
                 playground
                     .in_scene(scene)
                     .in_mode(mode)
@@ -116,29 +125,31 @@ impl Current<'_> {
                 None,
                 None,
             ),
-            Click::Slide(parameter, position) => {
+            (Click::Slide(parameter, position), _) => {
                 let next = playground.with_slider(parameter, position);
                 let notice = (parameter == Parameter::Read && next.setup.mode != old_mode).then(|| tr!("With a leader, a read asks one copy. So raising R switches to Leaderless.").to_owned());
                 self.keep_moment(next, Some(parameter.name().into()), notice)
             }
-            Click::Adjust(next, slider) => self.keep_moment(next, slider, None),
-            Click::Try(next) => {
+            (Click::Adjust(next, slider), _) => self.keep_moment(next, slider, None),
+            (Click::Try(next), Payment(_)) => {
                 let labels = [
                     tr!(context: "the run after a change", "Now"),
                     tr!(context: "the run before a change", "Before"),
                 ];
                 self.play_episode(next.with_replayable_actions(), Some(labels), None)
             }
-            Click::Act(entries) => self.add_actions(&entries),
-            Click::Lamp(promise, mode) => match playground.in_mode(mode).breaking(promise) {
-                Some(violating) => {
-                    let notice = playground.changes_for(&violating);
-                    self.play_episode(violating, None, notice)
+            (Click::Act(actions), _) => self.add_actions(actions),
+            (Click::Lamp(promise, mode), Payment(_)) => {
+                match playground.in_mode(mode).breaking(promise) {
+                    Some(violating) => {
+                        let notice = playground.changes_for(&violating);
+                        self.play_episode(violating, None, notice)
+                    }
+                    None => self.keep_run(Intent::Show(Open::Lamp(promise))),
                 }
-                None => self.keep_run(Intent::Show(Open::Lamp(promise))),
-            },
-            Click::Again => self.again(),
-            Click::GoOn => self.go_on(),
+            }
+            (Click::Again, _) => self.again(),
+            (Click::GoOn, Payment(_)) => self.resume_film(),
         }
     }
 
@@ -151,14 +162,16 @@ impl Current<'_> {
         }
     }
 
-    fn go_on(&self) -> Transition {
+    fn resume_traffic(&self) -> Transition {
+        next_round(self.state).unwrap_or_else(|| Transition {
+            state: self.state.after(Intent::Play(None)),
+            cursor: self.state.traffic_time(),
+        })
+    }
+
+    /// After its result, live traffic follows.
+    fn resume_film(&self) -> Transition {
         let state = self.state;
-        if self.playground.is_live() {
-            return next_round(state).unwrap_or_else(|| Transition {
-                state: state.after(Intent::Play(None)),
-                cursor: state.traffic_time(),
-            });
-        }
         if !is_at_result(&state.run) {
             return self.keep_run(if state.can_tour() {
                 Intent::PlayOn
@@ -228,7 +241,7 @@ impl Current<'_> {
             notice,
             RoundStart::Holds(HeldEvent { anchor, slider }),
         );
-        if self.playground.is_live() {
+        if self.playground.activity() == Activity::Live {
             // The violation that was being replayed is gone with its run.
             if self.state.replay.is_some() {
                 state = state.after(Intent::PlayOn);
@@ -241,7 +254,7 @@ impl Current<'_> {
         let mut cursor = state.run.with(|run, _| anchor.find(run)).unwrap_or(START);
         if !state.playback.is_playing() {
             state.run.seek(cursor);
-            state.focus = state.run.with(|run, _| lit_here(run));
+            state.focus = state.run.with(|run, _| violation_at_cursor(run));
         } else if let Some(episode) = state.run.episode() {
             // The player stops only at a result that is still ahead.
             cursor = cursor.min(SimTime(episode.end.0 - 1));
@@ -249,14 +262,11 @@ impl Current<'_> {
         Transition { state, cursor }
     }
 
-    /// Adds script entries at the cursor, and plays on from there.
-    fn add_actions(&self, entries: &[Json]) -> Transition {
+    /// Adds actions at the cursor, and plays on from there.
+    fn add_actions(&self, actions: Vec<Action>) -> Transition {
         let (mut next, mut last_trigger) = (self.playground.clone(), None);
-        for entry in entries {
-            let (extended, trigger) = self
-                .state
-                .run
-                .with(|run, _| next.with_action(run, as_written(entry)));
+        for action in actions {
+            let (extended, trigger) = self.state.run.with(|run, _| next.with_action(run, action));
             (next, last_trigger) = (extended, Some(trigger));
         }
         if next.actions.len() > ACTIONS_MAX {
@@ -287,8 +297,8 @@ impl Current<'_> {
     /// The state with the run of `next`, simulated to its end.
     fn open_round(&self, next: Playground, notice: Option<String>, start: RoundStart) -> PageState {
         let (scenario, previous) = (Arc::new(next.scenario()), self.playground);
-        let name = if next.scene != previous.scene {
-            scene_name(next.scene).to_owned()
+        let name = if next.scene() != previous.scene() {
+            scene_name(next.scene()).to_owned()
         } else if next.actions.len() > previous.actions.len() {
             tr!("Your actions: {count}", count = next.actions.len())
         } else {
@@ -321,8 +331,7 @@ fn at_episode_start(state: PageState) -> Transition {
 
 /// Whether a round has nothing more to show. One of 1.0 or 1.1 goes on after its episode.
 pub fn is_at_result(simulation: &Simulation) -> bool {
-    let is_released =
-        simulation.with(|run, _| PlaygroundScene::of_released(run.scenario()).is_some());
+    let is_released = simulation.with(|run, _| is_legacy_round(run.scenario()));
     simulation.over().is_some()
         || !is_released
             && simulation

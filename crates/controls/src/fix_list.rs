@@ -3,14 +3,14 @@
 //! A list is about the run that its search was made for. It stays while the visitor is in that run, with or without one of
 //! the fixes.
 
+use playground::Playground;
 use replication::fixes::{Finding, RealSystem};
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use scene::FixRow;
 
 use crate::editing::presets::best_known;
-use crate::edits::{self, Edited, untold};
-use crate::playground::Playground;
+use crate::next_run::{self, Edited, untold};
 use crate::searches::fixes::{Job, WorkProgress};
 use crate::store::PageState;
 
@@ -133,17 +133,17 @@ impl Job {
     /// If the fix does not fit the scenario.
     pub fn trying(&self, store: &PageState, now: SimTime, number: usize) -> Edited {
         let plain = self.without_fix(store);
-        edits::run_with(&plain, now, self.work().fix(number))
+        next_run::run_with(&plain, now, self.work().fix(number))
     }
 
     /// The run without any of the fixes. If the visitor has been in it, this goes back there.
     pub fn taking_back(&self, store: &PageState, now: SimTime) -> Option<Edited> {
         let mut branches = store.branches.all().iter();
         match branches.find(|branch| self.is_about(&branch.scenario, branch.seed)) {
-            Some(own) => edits::go_to(store, now, own.id).map(Ok),
+            Some(own) => next_run::go_to(store, now, own.id).map(Ok),
             _ => {
                 let plain = Scenario::clone(&self.without_fix(store).scenario);
-                Some(edits::adjust(store, now, Ok(plain)))
+                Some(next_run::adjust(store, now, Ok(plain)))
             }
         }
     }
@@ -177,13 +177,13 @@ fn words(row: &FixRow) -> usize {
 mod tests {
     use std::sync::Arc;
 
+    use playground::opening;
     use replication::fixes::FixSearch;
     use replication::promise::Promise;
+    use trials::shipped;
 
     use super::*;
     use crate::clicks::Click;
-    use crate::playground::opening;
-    use crate::tests::shipped;
     use crate::tests::visitor::Visitor;
 
     const NOW: SimTime = SimTime::ZERO;
@@ -266,7 +266,10 @@ mod tests {
         for number in 0..job.work().of() {
             store = after(&store, job.trying(&store, NOW, number));
             assert_eq!(job.in_force(&store), Some(InForce::Fix(number)));
-            let alone = after(&story, edits::run_with(&story, NOW, job.work().fix(number)));
+            let alone = after(
+                &story,
+                next_run::run_with(&story, NOW, job.work().fix(number)),
+            );
             assert_eq!(store.scenario.document, alone.scenario.document);
         }
         let back = after(&store, job.taking_back(&store, NOW).unwrap());
@@ -276,10 +279,10 @@ mod tests {
     #[test]
     fn the_list_is_not_about_another_seed_or_other_settings() {
         let (store, job) = tried(shipped::one("double-transfer"));
-        let reseeded = after(&store, edits::reseed(&store, NOW, "77"));
+        let reseeded = after(&store, next_run::reseed(&store, NOW, "77"));
         assert_eq!(job.in_force(&reseeded), None);
         let slower = store.scenario.with("/network/client_ms", 77.into());
-        let slower = after(&store, edits::adjust(&store, NOW, slower));
+        let slower = after(&store, next_run::adjust(&store, NOW, slower));
         assert_eq!(job.in_force(&slower), None);
     }
 

@@ -1,4 +1,4 @@
-//! What the page decides without a browser: what each control changes, how time runs, and which run is the current one.
+//! What the page decides without a browser: what each control changes, and which run is the current one.
 //!
 //! It has no side effects: a scenario, a run or a time goes in, and a changed scenario or plain data comes out. The
 //! page draws the controls and passes on what visitors do with them.
@@ -7,14 +7,12 @@
 
 pub mod clicks;
 pub mod editing;
-pub mod edits;
 pub mod fix_list;
 pub mod judged;
 pub mod knobs;
 pub mod links;
+pub mod next_run;
 pub mod notice;
-pub mod playback;
-pub mod playground;
 pub mod puzzles;
 pub mod searches;
 pub mod settings_tab;

@@ -65,14 +65,14 @@ pub fn is_found(query: &str, texts: &[&str]) -> bool {
 mod tests {
     use std::sync::Arc;
 
+    use playground::{Mode, Playground, Setup, opening};
     use replication::primitives::time::SimTime;
     use serde_json::json;
+    use trials::shipped;
 
     use super::*;
-    use crate::edits;
     use crate::knobs::KnobLine;
-    use crate::playground::{Mode, Playground, Setup, opening};
-    use crate::tests::shipped;
+    use crate::next_run;
 
     fn store_of(scenario: Scenario) -> PageState {
         PageState::open(Arc::new(scenario), 1, "".into())
@@ -119,7 +119,7 @@ mod tests {
             let is_shape = |line: &&KnobLine| matches!(line.knob.id(), Some("chain" | "regions"));
             for line in lines.iter().filter(|line| !is_shape(line)) {
                 for change in line.knob.changes() {
-                    if let Ok(edit) = edits::change(&store, SimTime::ZERO, change) {
+                    if let Ok(edit) = next_run::change(&store, SimTime::ZERO, change) {
                         // With many leaders, the run waits for more if conflicts are refused. The choice of W stays.
                         let after = store.after(edit.action).playground().unwrap().setup;
                         assert_eq!(after, Setup::of(&store.scenario), "{:?}", line.knob.id());

@@ -120,8 +120,9 @@ fn to_its_end(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
 mod tests {
     use std::cell::Cell;
 
+    use trials::shipped;
+
     use super::*;
-    use crate::tests::shipped;
 
     fn under(seed: u64) -> RunSpec {
         RunSpec::new(&shipped::one("double-transfer"), seed)

@@ -8,10 +8,11 @@ use std::fmt::Write;
 use std::path::Path;
 use std::sync::Arc;
 
-use controls::playback::lamps::ALWAYS;
-use controls::playback::simulation::Simulation;
-use controls::playback::violations::most_telling;
-use controls::playground::{self, Mode, Parameter, SITUATIONS, START, Setup, scene_name};
+use playback::episode::START;
+use playback::lamps::ALWAYS;
+use playback::simulation::Simulation;
+use playback::violations::most_telling;
+use playground::{Mode, Parameter, Setup, Situation, scene_name};
 use replication::run;
 use replication::scenario::Scenario;
 use scene::export::film::{Film, film};
@@ -101,7 +102,12 @@ fn toolbar(setup: Setup) -> String {
     }
     out += "</div>\n<button type=\"button\" class=\"to-live\" aria-pressed=\"false\">Live traffic</button>\n<div class=\"what-if\" role=\"group\" aria-label=\"What if\"><b>What if</b>\n";
     let mut options = String::new();
-    for (place, name) in SITUATIONS.map(scene_name).into_iter().enumerate() {
+    for (place, name) in Situation::ALL
+        .map(Situation::scene)
+        .map(scene_name)
+        .into_iter()
+        .enumerate()
+    {
         let _ = writeln!(
             out,
             "<button type=\"button\" aria-pressed=\"{}\">{name}</button>",

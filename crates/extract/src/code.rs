@@ -8,9 +8,11 @@ use scene::language::CatalogueEntry;
 use crate::{files_in, read};
 
 /// The code that the page and its build are made of.
-const FOLDERS: [&str; 7] = [
+const FOLDERS: [&str; 9] = [
     "web/src",
     "crates/controls/src",
+    "crates/playback/src",
+    "crates/playground/src",
     "crates/scene/src",
     "crates/replication/src",
     "crates/questions/src",

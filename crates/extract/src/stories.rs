@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use controls::links::address::{self, Address};
-use controls::playground::{self, Mode, Parameter, Playground, PlaygroundScene, Setup};
+use playground::{Mode, Parameter, Playground, PlaygroundScene, Setup};
 use replication::scenario::Scenario;
 use scene::language::{CatalogueEntry, names_of};
 use text::language::{STORY, STORY_TITLE};

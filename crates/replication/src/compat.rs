@@ -114,7 +114,7 @@ pub(crate) mod fixes {
 
     use std::sync::Arc;
 
-    use crate::fixes::trials::{Budget, Trials};
+    use crate::fixes::schedule::{Budget, Trials};
     use crate::fixes::{Sample, Task, Timing};
     use crate::promise::{Causes, PromiseId};
     use crate::scenario::Scenario;

@@ -24,7 +24,23 @@ pub fn is_guaranteed(scenario: &Scenario, promise: PromiseId, client: ClientId) 
             ProtocolKind::MultiLeader => premises.with_many_leaders(promise),
             ProtocolKind::Leaderless => premises.without_leader(promise),
         });
-    is_kept && !beyond_the_model(scenario).contains(&promise)
+    is_kept
+        && survives_handovers(scenario, promise, client)
+        && !beyond_the_model(scenario).contains(&promise)
+}
+
+/// In a hand-over, one client tells another what it has done. That adds nothing to the session of a client who is never told
+/// anything. It does order their writes, and a single leader's log keeps that order.
+fn survives_handovers(scenario: &Scenario, promise: PromiseId, client: ClientId) -> bool {
+    let mut told = scenario
+        .step_ops()
+        .filter(|op| scenario.handover(*op).is_some());
+    let is_about_own_reads = match promise {
+        PromiseId::ReadYourWrites | PromiseId::MonotonicReads => true,
+        PromiseId::ConsistentPrefix => scenario.structure.kind == ProtocolKind::SingleLeader,
+        _ => false,
+    };
+    told.all(|op| is_about_own_reads && op.client != client)
 }
 
 /// How many replicas have every acknowledged write while nothing fails. That is W, unless a leader may tire of waiting.
@@ -122,7 +138,10 @@ impl<'a> Premises<'a> {
             is_pinned && is_leaderless && fields::R.written(&scenario.document).is_none();
         let is_plain = !scenario.is_chain()
             && acts.iter().all(|(_, act)| act.quorum.is_none())
-            && !scenario.applications().contains(&true)
+            && !scenario
+                .client_ids()
+                .any(|client| scenario.has_own_routing(client))
+            && scenario.step_ops().all(|op| scenario.formula(op).is_none())
             && !route_is_quorum
             && (settings.upgraded, options.not_applying) == (0, 0)
             && options.winner != Winner::LastToArrive

@@ -1,8 +1,11 @@
 //! What a moment of a run looks like: shapes, labels and sentences, without a screen.
 //!
-//! Pure: a run, its cursor and a size go in, and plain data comes out. The page draws it, a terminal prints it, and
+//! A run, its cursor and a size go in, and plain data comes out. The page draws it, a terminal prints it, and
 //! tests compare it. Keep a [`SceneIndex`] for each run, and call [`SceneIndex::update`] after each `seek`. Then ask
 //! for the [`stage`](stage::stage), the [`flights`] or sentences.
+//!
+//! [`SceneOptions`] says what is drawn. The only hidden state is the thread's [`language`], with the translations of the
+//! story that was opened last.
 //!
 //! While time runs, the page asks for the stage six to seven times a second, and more often for the
 //! [`position`] of each message.
@@ -21,6 +24,7 @@ pub mod language;
 mod layout;
 pub mod messages;
 pub mod narration;
+pub mod options;
 pub mod phrases;
 pub mod picture;
 pub mod quantity;
@@ -45,6 +49,7 @@ pub use narration::compare::{Course, OutcomeRow, RunSummary, course, outcome_row
 pub use narration::fixes::{BeforeAfter, FixRow, fix_rows};
 pub use narration::reading_time::reading_ms;
 pub use narration::text_alternative::{text_alternative, true_values};
+pub use options::SceneOptions;
 pub use phrases::events::{event_words, foremost_event, log_words};
 pub use phrases::promises::{plain_words, unsure_promises, unsure_words};
 pub use phrases::settings::{
@@ -57,13 +62,12 @@ pub use query::indexes::index::{EarlierWait, SceneIndex};
 pub use query::replicas::discards::{DiscardedWrite, discarded_writes};
 pub use query::requests::trip::Trip;
 pub use query::story::beats::{
-    all_lines, beats, beats_of_both, first_breaks, first_of, is_about, is_told, own_promises,
-    own_violation, subjects_of, told_breaks, told_lines, told_steps,
+    BEAT_US, all_lines, beats, beats_of_both, first_breaks, first_of, is_about, is_told,
+    own_promises, own_violation, subjects_of, told_breaks, told_lines, told_steps,
 };
 pub use query::story::focus::stale_answers;
-pub use query::story::harm::{fresh_harm, harm_on_screen};
+pub use query::story::harm::{PICTURED, fresh_harm, harm_on_screen};
 pub use query::story::role_names::stage_names;
-pub use query::story::round::{BEAT_US, PICTURED, is_live, is_round};
 pub use records::is_quiet;
 pub use stage::backups::{BackupRow, BackupStrip, backup_strip};
 pub use stage::{Stage, draws_proxy, stage};

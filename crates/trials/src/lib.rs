@@ -8,6 +8,7 @@
 mod corpus;
 mod files;
 mod found;
+pub mod shipped;
 mod sweep;
 
 use std::cell::{Cell, RefCell};

@@ -1,7 +1,6 @@
 //! Lets time go on by itself after it has stopped. The playground does that until the visitor touches it. A
 //! told story stops at each new sentence, and visitors can choose that it continues after enough time to read it.
 
-use controls::playground;
 use controls::store::Intent;
 use gloo_timers::callback::Interval;
 use text::tr;

@@ -12,13 +12,10 @@
 
 use std::cell::{Cell, RefCell};
 
-use controls::editing::best_fix::best_fix;
 use controls::links::address::{Address, SavedStory, in_editor, open_saved};
-use controls::playground::{Playground, live};
-use replication::fixes::Fix;
-use replication::promise::PromiseId;
+use playground::{Harm, Playground, Remedy};
 use replication::run::Run;
-use replication::scenario::Scenario;
+use scene::SceneIndex;
 use scene::picture::geometry::Rect;
 use text::address::Page;
 use text::tr;
@@ -173,10 +170,8 @@ pub struct CommonFunctions {
     draw: fn(AppContext, &LateView) -> Html,
     /// Opens the page or the run in the address.
     pub open: fn(&AppContext),
-    /// The change to offer for a promise that a run breaks.
-    pub best_fix: fn(&Scenario, &dyn Run, PromiseId) -> Option<Fix>,
-    /// The same in live traffic.
-    pub live_fix: fn(&Playground, &dyn Run, PromiseId) -> Option<Fix>,
+    /// Chooses the change that **Try** offers.
+    pub offer: fn(Option<&Playground>, &dyn Run, &SceneIndex, Harm) -> Option<Remedy>,
 }
 
 /// What [`Later::Tools`] offers besides.
@@ -205,8 +200,7 @@ static COMMON: CommonFunctions = CommonFunctions {
         _ => html! { <Translator {app}/> },
     },
     open: opening::open,
-    best_fix,
-    live_fix: live::fix_for,
+    offer: playground::offer,
 };
 
 #[cfg_attr(feature = "parts", wasm_split(common, fallible))]

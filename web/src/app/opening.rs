@@ -3,13 +3,13 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use controls::edits::Edit;
 use controls::judged::EXAMPLE_NAMES;
 use controls::links::address::{self, Address, LinkedMoment, Opened, Play, StorySource};
 use controls::links::host::HostEvent;
 use controls::links::visit::{Visit, VisitTarget};
-use controls::playground::{self, Playground};
+use controls::next_run::Edit;
 use controls::writing;
+use playground::Playground;
 use replication::scenario::Scenario;
 use text::address::{HISTORY_EXAMPLE, PLAYGROUND, Theme};
 use text::language::{in_english, sentences};

@@ -1,6 +1,6 @@
 //! The player. It holds the page's state, and moves the cursor of the open run outside the virtual DOM.
 //!
-//! [`controls::playback::simulation`] finds the moments worth seeing, and [`controls::playback::clock`] decides how the cursor moves. This
+//! [`playback::simulation`] finds the moments worth seeing, and [`playback::clock`] decides how the cursor moves. This
 //! module adds the browser's frames and timeouts. While time runs, the player moves the cursor at each turn, paints,
 //! and lets Yew draw the parts of the page whose turn it is. If the messages can't move by themselves until the next
 //! turn, the cursor moves with each frame. If time stands still, or nobody can see the page, nothing runs at all.
@@ -11,16 +11,16 @@ use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
 use controls::clicks::{self, Transition};
-pub use controls::playback::clock::Pace;
-use controls::playback::clock::{Clock, STEP_MS};
-use controls::playback::own_promises::with_other_promises;
-use controls::playback::render_scheduler::{Drawer, Part, Turns};
-use controls::playback::simulation::Simulation;
-use controls::playback::speed::Speed;
-use controls::playback::stage_changes::next_change;
 use controls::texts::bidi::for_screen;
 use gloo_render::request_animation_frame;
 use gloo_timers::callback::Timeout;
+pub use playback::clock::Pace;
+use playback::clock::{Clock, STEP_MS};
+use playback::own_promises::with_other_promises;
+use playback::render_scheduler::{Drawer, Part, Turns};
+use playback::simulation::Simulation;
+use playback::speed::Speed;
+use playback::stage_changes::next_change;
 use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::scenario::Scenario;

@@ -6,9 +6,9 @@ use std::hint::black_box;
 use std::sync::Arc;
 use std::time::Duration;
 
-use controls::playback::simulation::Simulation;
-use controls::playback::violations::most_telling;
-use controls::playground::{self, START};
+use playback::episode::START;
+use playback::simulation::Simulation;
+use playback::violations::most_telling;
 use replication::primitives::time::SimTime;
 use replication::run;
 use scene::export::film::SLOWDOWN;

@@ -8,7 +8,6 @@ use std::cell::{Cell, RefCell};
 
 use controls::links::address::Address;
 use controls::links::visit;
-use controls::playground;
 use text::address::{self, Fragment};
 
 use crate::app::context::AppContext;

@@ -1,9 +1,8 @@
 //! The table of all modes in all situations. A click on a cell plays a run with its result.
 
 use controls::clicks::Click;
-use controls::playground::{
-    Column, ModeTable, PAYMENT_SEEDS, PlaygroundScene, SITUATIONS, scene_name, scene_question,
-};
+use playground::payment::{Column, ModeTable, SEEDS as PAYMENT_SEEDS};
+use playground::{Situation, scene_name};
 use scene::quantity::wait_words;
 use text::tr;
 use yew::prelude::*;
@@ -58,10 +57,10 @@ fn by_situation(app: &AppContext, table: &ModeTable) -> Html {
                     <th scope="row">{ tr!("Alice waits") }<small>{ tr!("until she hears “done”") }</small></th>
                     for column in &table.columns { <td>{ wait(app, table, column) }</td> }
                 </tr>
-                for scene in SITUATIONS {
+                for situation in Situation::ALL {
                     <tr>
-                        <th scope="row">{ scene_name(scene) }<small>{ scene_question(scene) }</small></th>
-                        for column in &table.columns { { cell(app, column, scene) } }
+                        <th scope="row">{ scene_name(situation.scene()) }<small>{ situation.question() }</small></th>
+                        for column in &table.columns { { cell(app, column, situation) } }
                     </tr>
                 }
             </tbody>
@@ -72,14 +71,14 @@ fn by_situation(app: &AppContext, table: &ModeTable) -> Html {
 fn by_mode(app: &AppContext, table: &ModeTable) -> Html {
     html! {
         <>
-            <thead><tr><td></td>for scene in SITUATIONS { <th scope="col">{ scene_name(scene) }</th> }</tr></thead>
+            <thead><tr><td></td>for situation in Situation::ALL { <th scope="col">{ scene_name(situation.scene()) }</th> }</tr></thead>
             <tbody>
                 for column in &table.columns {
                     // The name of a preset is too long for the first column.
                     if column.is_preset { <tr aria-hidden="true"><th colspan="6">{ &column.name }</th></tr> }
                     <tr>
                         <th scope="row"><div class={column.is_preset.then_some("unseen")}>{ &column.name }</div>{ wait(app, table, column) }</th>
-                        for scene in SITUATIONS { { cell(app, column, scene) } }
+                        for situation in Situation::ALL { { cell(app, column, situation) } }
                     </tr>
                 }
             </tbody>
@@ -106,16 +105,16 @@ fn wait(app: &AppContext, table: &ModeTable, column: &Column) -> Html {
     }
 }
 
-fn cell(app: &AppContext, column: &Column, scene: PlaygroundScene) -> Html {
-    let Some((summary, note)) = column.cell(scene, &app.store().rates) else {
+fn cell(app: &AppContext, column: &Column, situation: Situation) -> Html {
+    let Some((summary, note)) = column.cell(situation, &app.store().rates) else {
         // If it is measured, all its runs have reached a limit.
-        return html! { <td>{ column.rates(scene, &app.store().rates).map(|_| "–") }</td> };
+        return html! { <td>{ column.rates(situation, &app.store().rates).map(|_| "–") }</td> };
     };
     let mode = column.playground.setup.mode;
     let onclick = app.callback(move |app| {
         // The table makes room for the stage, so the player gets the focus.
         platform::focus_on(".play");
-        app.click(Click::Scene(scene, mode));
+        app.click(Click::Scene(situation.scene(), mode));
     });
     html! { <td><button type="button" class={summary.tone} title={summary.description()} {onclick}><i aria-hidden="true">{ summary.sign }</i>{ " " }{ &summary.words }{ " " }<small>{ note }</small></button></td> }
 }

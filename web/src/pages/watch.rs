@@ -3,7 +3,6 @@
 use controls::store::Intent;
 use std::sync::Arc;
 
-use controls::playground;
 use gloo_timers::callback::Timeout;
 use scene::language::ENGLISH;
 use text::address::Page;

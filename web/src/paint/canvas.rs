@@ -7,10 +7,10 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-pub use controls::playback::paint_plan::Look;
-use controls::playback::paint_plan::PaintPlan;
 use gloo_timers::callback::Timeout;
 use js_sys::{Array, Float64Array, Object, Reflect};
+pub use playback::paint_plan::Look;
+use playback::paint_plan::PaintPlan;
 use scene::Flight;
 use serde_json::Value;
 use wasm_bindgen::JsCast;

@@ -25,7 +25,7 @@ use web_sys::{HtmlCanvasElement, SvggElement};
 use crate::app::player::{Again, Pace};
 use canvas::Canvas;
 pub use canvas::Surroundings;
-pub use controls::playback::paint_plan::number;
+pub use playback::paint_plan::number;
 pub use shape::shapes;
 use svg::{Drawn, Layer};
 

@@ -108,7 +108,7 @@ pub fn frames(app: &AppContext, has_words: bool) -> String {
     let shots = motion(&mut still, span, has_words && !app.is_exam);
     let look = PictureStyle {
         has_words,
-        is_exam: app.is_exam,
+        hides_verdicts: app.is_exam,
         ..PictureStyle::default()
     };
     let mut frames = Frames::new(still, &shots, look);
@@ -128,7 +128,7 @@ fn slide(app: &AppContext, has_words: bool) -> Result<String, JsValue> {
         subject: Subject::Diagram(view),
         size: Some(SLIDE),
         has_words,
-        is_exam: app.is_exam,
+        hides_verdicts: app.is_exam,
     };
     let shot = rest(&mut still, now, false);
     let mut frames = Frames::new(still, &[shot], look);

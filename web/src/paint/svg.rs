@@ -3,7 +3,7 @@
 
 use std::borrow::Cow;
 
-use controls::playback::paint_plan::number;
+use playback::paint_plan::number;
 use scene::picture::geometry::Point;
 use scene::picture::glyphs;
 use scene::{Flight, Form, LossMark, Shape};

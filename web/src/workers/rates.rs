@@ -4,9 +4,9 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use controls::links::address::Address;
-use controls::playground::{Playground, PlaygroundScene, Rates, SITUATIONS};
 use controls::store::{Intent, RunPicture};
 use gloo_timers::callback::Timeout;
+use playground::{Batch, Playground, Rates, Situation};
 use yew::prelude::*;
 
 use super::requests::MeasureRates;
@@ -22,14 +22,14 @@ const IDLE_MS: u32 = 3_000;
 struct Measuring {
     app: AppContext,
     /// Its rows of the table of all modes.
-    rows: &'static [PlaygroundScene],
+    rows: &'static [Situation],
     /// Whether it also measures what the modes' buttons and the lanes show.
     is_main: bool,
     worker: RefCell<Option<Worker>>,
     /// Whether a worker could not be started, or has failed.
     lacks_worker: Cell<bool>,
     /// The batch whose result is due, and the timer that makes it if no worker does.
-    pending: RefCell<Option<(Playground, Option<Timeout>)>>,
+    pending: RefCell<Option<(Batch, Option<Timeout>)>>,
     on_result: Callback<Option<Rates>>,
 }
 
@@ -38,13 +38,13 @@ struct Measuring {
 #[component]
 pub fn Measurer(props: &AppProps) -> Html {
     // Two workers share the table. Its first row is usually known from the buttons.
-    use_measuring(&props.app, &SITUATIONS[..3], true);
-    use_measuring(&props.app, &SITUATIONS[3..], false);
+    use_measuring(&props.app, &Situation::ALL[..3], true);
+    use_measuring(&props.app, &Situation::ALL[3..], false);
     Html::default()
 }
 
 #[hook]
-fn use_measuring(app: &AppContext, rows: &'static [PlaygroundScene], is_main: bool) {
+fn use_measuring(app: &AppContext, rows: &'static [Situation], is_main: bool) {
     let measuring = use_memo((), |()| Measuring::new(app.clone(), rows, is_main));
     let store = app.store();
     use_effect_with((store.revision, store.rates.batches), move |_| {
@@ -63,7 +63,7 @@ fn use_measuring(app: &AppContext, rows: &'static [PlaygroundScene], is_main: bo
 }
 
 impl Measuring {
-    fn new(app: AppContext, rows: &'static [PlaygroundScene], is_main: bool) -> Rc<Self> {
+    fn new(app: AppContext, rows: &'static [Situation], is_main: bool) -> Rc<Self> {
         Rc::<Self>::new_cyclic(|this| {
             let this = this.clone();
             let on_result = Callback::from(move |rates| {
@@ -86,7 +86,7 @@ impl Measuring {
     fn store(&self, rates: Option<Rates>) {
         match self.pending.take().zip(rates) {
             // Storing it would render the page once more under the moving finger.
-            Some(((batch, _), _)) if self.has_slid_past(&batch) => {}
+            Some(((batch, _), _)) if self.has_slid_past(&batch.settings) => {}
             Some(((batch, _), rates)) => self.app.dispatch(Intent::Measured(batch, rates.into())),
             None => {
                 self.worker.take();
@@ -122,7 +122,7 @@ impl Measuring {
             if store.picture == RunPicture::AllModes {
                 self.rows
                     .iter()
-                    .find_map(|scene| store.rates.next_batch(&playground.in_scene(*scene)))
+                    .find_map(|row| store.rates.next_batch(&playground.payment_in(*row)))
             } else {
                 self.is_main.then(|| store.rates.next_batch(playground))?
             }
@@ -134,18 +134,18 @@ impl Measuring {
             self.lacks_worker.set(worker.is_none());
             self.worker.replace(worker);
         }
-        let request = MeasureRates(Address::of_playground(&batch).to_string());
+        let request = MeasureRates(
+            Address::of_playground(&batch.settings).to_string(),
+            [batch.seeds.start, batch.seeds.end],
+        );
         let is_sent = self
             .worker
             .borrow()
             .as_ref()
             .is_some_and(|worker| worker.send(&request).is_ok());
         let (on_result, own) = (self.on_result.clone(), batch.clone());
-        let timer = (!is_sent).then(|| {
-            Timeout::new(BREAK_MS, move || {
-                on_result.emit(Some(Rates::of_batch(&own)))
-            })
-        });
+        let timer =
+            (!is_sent).then(|| Timeout::new(BREAK_MS, move || on_result.emit(Some(own.measure()))));
         self.pending.replace(Some((batch, timer)));
     }
 }

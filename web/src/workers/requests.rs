@@ -9,11 +9,11 @@ use std::ops::Range;
 use ::exports::Format;
 use controls::judged::{self, Judged};
 use controls::links::address::Address;
-use controls::playground::Rates;
 use controls::searches::explore::{SearchReport, Searcher};
 use controls::searches::results::{Listed, Lister};
 use controls::worker_api::{RunSpec, SeekTimes, Throughput};
 use js_sys::Uint8Array;
+use playground::{Batch, Rates};
 use replication::fixes::TaskResult;
 use replication::primitives::time::SimTime;
 use replication::run;
@@ -77,16 +77,22 @@ impl WorkerRequest for RunTrial {
     }
 }
 
-/// Measures a batch of runs of the playground with this address.
+/// Runs the playground with this address under these seeds.
 #[derive(Serialize, Deserialize)]
-pub struct MeasureRates(pub String);
+pub struct MeasureRates(pub String, pub [u32; 2]);
 
 impl WorkerRequest for MeasureRates {
     const NAME: &str = "rates";
     type Response = Rates;
 
     fn answer(self) -> Result<Rates, String> {
-        Ok(Rates::of_batch(&Address::read(&self.0)?.to_playground()?))
+        let MeasureRates(address, [first, end]) = self;
+        let settings = Address::read(&address)?.to_playground()?;
+        Ok(Batch {
+            settings,
+            seeds: first..end,
+        }
+        .measure())
     }
 }
 

@@ -476,9 +476,9 @@ mod tests {
     use std::sync::Arc;
 
     use replication::run;
+    use trials::shipped;
 
     use super::*;
-    use crate::tests::shipped;
 
     /// Everything that is offered at the cursor of a run.
     fn offered(run: &dyn Run, index: &SceneIndex) -> Vec<Command> {

@@ -20,9 +20,9 @@ pub fn warnings(scenario: &Scenario, text: &str) -> Vec<Warning> {
 mod tests {
     use replication::warning::WarningKind::{self, *};
     use serde_json::{Value as Json, json};
+    use trials::shipped;
 
     use super::*;
-    use crate::tests::shipped;
 
     fn kinds(pointer: &str, value: Json, text: &str) -> Vec<WarningKind> {
         let scenario = Scenario::from_document(json!({

@@ -1,6 +1,5 @@
 //! What helps the visitor to change a run.
 
-pub mod best_fix;
 pub mod commands;
 pub mod lints;
 pub mod one_click;

@@ -4,6 +4,7 @@ use replication::primitives::ids::{ClientId, KeyId, Value};
 use replication::run::Run;
 use replication::scenario::{ClientOperation, Does, Scenario, ShownAs};
 use replication::trace::{Action, Kind};
+use scene::options::{SceneOptions, Values};
 use scene::stage::Press;
 use serde_json::{Value as Json, json};
 use text::language::in_english;
@@ -116,7 +117,7 @@ fn write(run: &dyn Run, client: ClientId) -> Json {
             None if names.items.is_empty() => ("insert", WORDS[0].into()),
             None => ("remove", names.items[0].as_str().into()),
         }
-    } else if scene::is_live(scenario) {
+    } else if SceneOptions::of(scenario).values == Values::Posts {
         // The next number belongs to the person's next step, so this posts the newest one again.
         let numbers = known.iter().filter_map(|value| {
             if let Value::Number(number) = value {
@@ -159,9 +160,9 @@ mod tests {
     use replication::primitives::time::SimTime;
     use replication::run;
     use scene::SceneIndex;
+    use trials::shipped;
 
     use super::*;
-    use crate::tests::shipped;
 
     const AT: SimTime = SimTime(400_000);
 

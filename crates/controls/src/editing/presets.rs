@@ -81,9 +81,9 @@ pub fn kind_named(kind: &str) -> ProtocolKind {
 mod tests {
     use replication::primitives::time::SimTime;
     use replication::scenario::presets::presets;
+    use trials::shipped;
 
     use super::*;
-    use crate::tests::shipped;
 
     #[test]
     fn every_preset_can_be_put_on_every_shipped_scenario_and_then_holds() {

@@ -195,9 +195,9 @@ fn number_or_text(typed: &str) -> Json {
 mod tests {
     use replication::primitives::time::SimTime;
     use replication::scenario::Stream;
+    use trials::shipped;
 
     use super::*;
-    use crate::tests::shipped;
 
     #[test]
     fn every_scenario_accepts_every_request_that_is_offered_for_it() {

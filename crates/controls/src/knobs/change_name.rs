@@ -19,3 +19,8 @@ pub fn change_name(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> St
     let changed = after.into_iter().find(|it| !before.contains(it));
     changed.map_or_else(words, |(_, name, value)| tr!("{name}: {value}"))
 }
+
+/// The same for two scenarios that run under one seed.
+pub fn setting_name(before: &Scenario, after: &Scenario) -> String {
+    change_name(before, after, (0, 0))
+}

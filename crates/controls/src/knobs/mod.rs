@@ -24,7 +24,7 @@ mod stream;
 use replication::scenario::ProtocolKind;
 use text::msg;
 
-pub use change_name::change_name;
+pub use change_name::{change_name, setting_name};
 pub use lines::{KnobGroup, KnobLine, groups};
 pub use locked::{open_presets, with_locks};
 pub use parts::{

@@ -311,9 +311,9 @@ impl HostState {
 mod tests {
     use replication::run;
     use serde_json::json;
+    use trials::shipped;
 
     use super::*;
-    use crate::tests::shipped;
 
     #[test]
     fn what_is_not_meant_for_a_figure_is_not_answered() {

@@ -207,9 +207,9 @@ mod tests {
     use replication::fixes::solve;
     use replication::run;
     use serde_json::{Value as Json, json};
+    use trials::shipped;
 
     use super::*;
-    use crate::tests::shipped;
 
     /// The task on the page, and the result at the end.
     fn words(w: u32, goal: Json) -> (String, String) {

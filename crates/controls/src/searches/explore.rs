@@ -5,14 +5,13 @@
 
 use std::sync::Arc;
 
+use playground::is_round;
 use replication::explore::{Answer, Bounds, FaultBounds, Search, Summary};
 use replication::primitives::time::SimTime;
 use replication::promise::{PromiseId, SearchRequest};
 use replication::scenario::{Promotion, ProtocolKind, ReadPolicy, Scenario, Token};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-
-use crate::playground::is_round;
 
 /// The most states of one search: a phone has room for that.
 const STATES: u32 = 3_000_000;
@@ -342,9 +341,9 @@ fn bounds(scenario: &Scenario) -> Bounds {
 
 #[cfg(test)]
 mod tests {
+    use trials::shipped;
+
     use super::*;
-    use crate::playground;
-    use crate::tests::shipped;
 
     /// Searches to the end, and returns the number of pieces that it took.
     fn search(searches: &mut Searches, for_ms: f64) -> u32 {

@@ -1,7 +1,7 @@
 //! Work that takes many runs and goes on step by step: a search for changes that keep a promise, or an attempt at an
 //! exercise. The core decides what to run next, and what the results mean.
 
-use crate::playground::Playground;
+use playground::Playground;
 use std::mem;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -257,9 +257,9 @@ mod tests {
 
     use replication::fixes;
     use replication::promise::Promise;
+    use trials::shipped;
 
     use super::*;
-    use crate::tests::shipped;
 
     fn job() -> Job {
         let scenario = shipped::one("double-transfer");

@@ -98,10 +98,10 @@ mod tests {
 
     use replication::primitives::time::SimTime;
     use replication::run;
+    use trials::shipped;
 
     use super::*;
-    use crate::edits;
-    use crate::tests::shipped;
+    use crate::next_run;
 
     fn opened(name: &str) -> (PageState, Box<dyn Run>) {
         let scenario = shipped::one(name);
@@ -118,7 +118,7 @@ mod tests {
         let rivals = offers.iter().flat_map(|offer| &offer.rivals);
         let changes: Vec<Arc<Scenario>> = rivals
             .filter_map(|rival| match rival {
-                CompareOffer::Change(fix) => Some(edits::rival(&store, fix).unwrap().scenario),
+                CompareOffer::Change(fix) => Some(next_run::rival(&store, fix).unwrap().scenario),
                 CompareOffer::Branch(..) => None,
             })
             .collect();
@@ -146,7 +146,7 @@ mod tests {
     #[test]
     fn other_runs_of_the_story_are_offered_and_the_current_one_is_not() {
         let (store, run) = opened("double-transfer");
-        let edit = edits::reseed(&store, SimTime(5), "12").unwrap_or_else(|why| panic!("{why}"));
+        let edit = next_run::reseed(&store, SimTime(5), "12").unwrap_or_else(|why| panic!("{why}"));
         let store = store.after(edit.action);
         let offers = offers(&store, run.as_ref());
         assert_eq!(offers[0].name, "Runs of this story");

@@ -251,8 +251,9 @@ fn table<'a, T>(
 
 #[cfg(test)]
 mod tests {
+    use trials::shipped;
+
     use super::*;
-    use crate::tests::shipped;
 
     fn listed(document: &str) -> Listed {
         let mut lister = Lister::default();

@@ -1,5 +1,6 @@
 //! The two sliders of a map, and the scenario at each of their positions.
 
+use playground::{Mode, Parameter, Playground, Setup};
 use replication::fixes::Locks;
 use replication::primitives::delay::Delay;
 use replication::scenario::fields::{self, Field};
@@ -7,8 +8,7 @@ use replication::scenario::{ProtocolKind, Scenario};
 use serde_json::json;
 use text::tr;
 
-use crate::edits::untold;
-use crate::playground::{Mode, Parameter, Playground, Setup};
+use crate::next_run::untold;
 use crate::survey::has_same_runs;
 
 /// The lags of the columns, in milliseconds. The lag that the visitor has takes the place of the nearest one.

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
+use playground::{Mode, Parameter, Playground, Setup, opening};
 use replication::fixes::Locks;
 use replication::survey::{Asked, Surveyor};
+use trials::shipped;
 
 use super::*;
-use crate::playground::{Mode, Parameter, Playground, Setup, opening};
 use crate::survey::has_same_runs;
-use crate::tests::shipped;
 
 const PROMISE: Promise = Promise::ReadYourWrites;
 

@@ -114,10 +114,11 @@ fn branch(run: &Json) -> Option<Branch> {
 
 #[cfg(test)]
 mod tests {
+    use trials::shipped;
+
     use super::*;
-    use crate::edits;
+    use crate::next_run;
     use crate::store::Intent;
-    use crate::tests::shipped;
 
     fn open(name: &str) -> PageState {
         let scenario = shipped::one(name);
@@ -128,9 +129,9 @@ mod tests {
     /// The store after two changes. The last run has a name of its own.
     fn changed(name: &str) -> PageState {
         let store = open(name);
-        let heal = edits::act(&store, SimTime(1000), &[json!({ "heal": "all" })]);
+        let heal = next_run::act(&store, SimTime(1000), &[json!({ "heal": "all" })]);
         let store = store.after(heal.unwrap().action);
-        let store = store.after(edits::reseed(&store, SimTime(2000), "8").unwrap().action);
+        let store = store.after(next_run::reseed(&store, SimTime(2000), "8").unwrap().action);
         store.after(Intent::Rename(
             store.branches.current().id,
             "mine".to_owned(),
@@ -185,10 +186,10 @@ mod tests {
         let mut store = open("double-transfer");
         // A story as long as it may be, in each of 50 runs.
         let long = store.scenario.with("/story", json!("ä".repeat(2000)));
-        store = store.after(edits::rewrite(&store, SimTime(0), long).unwrap().action);
+        store = store.after(next_run::rewrite(&store, SimTime(0), long).unwrap().action);
         store.written = "x".repeat(BYTES_MAX / 2).into();
         for seed in 100..148 {
-            let reseeded = edits::reseed(&store, SimTime(0), &seed.to_string());
+            let reseeded = next_run::reseed(&store, SimTime(0), &seed.to_string());
             store = store.after(reseeded.unwrap().action);
         }
         let kept = with_runs("", &store);

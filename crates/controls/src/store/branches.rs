@@ -5,11 +5,10 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use playground::Playground;
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use text::{msg, tr};
-
-use crate::playground::Playground;
 
 /// The first run, or one that was made from another.
 #[derive(Clone, Debug)]
@@ -228,9 +227,9 @@ impl Branches {
 mod tests {
     use replication::run::{self, Run};
     use replication::trace::fingerprint;
+    use trials::shipped;
 
     use super::*;
-    use crate::tests::shipped;
 
     fn at_its_end(run: &mut dyn Run) -> String {
         run.seek(SimTime(u64::MAX));

@@ -21,16 +21,17 @@ use replication::trace::Seq;
 use text::{tr, trn};
 
 use crate::notice::Notice;
-use crate::playback::anchor::Anchor;
-use crate::playback::cached_run::FigureCaption;
-use crate::playback::simulation::Simulation;
-use crate::playback::speed::Speed;
-pub use crate::playback::state::Playback;
-pub use crate::playback::stops::Stopped;
-use crate::playground::Playground;
-use crate::playground::{RateCache, Rates};
 pub use branches::{Branch, Branches};
 pub use open_run::{Generation, OpenRun, Tagged};
+use playback::anchor::Anchor;
+use playback::cached_run::FigureCaption;
+use playback::simulation::Simulation;
+use playback::speed::Speed;
+pub use playback::state::Playback;
+pub use playback::stops::Stopped;
+use playground::Playground;
+use playground::payment::PaymentRates;
+use playground::{Activity, Batch, RateCache, Rates};
 
 /// A run with more records than this is not copied at its cursor, but made again from its start. Copying it would block the
 /// page for too long.
@@ -312,7 +313,7 @@ pub enum Intent {
     /// The visitor has chosen the preset with this index.
     ChoosePreset(usize),
     /// A worker has measured a batch of live traffic.
-    Measured(Playground, Box<Rates>),
+    Measured(Batch, Box<Rates>),
     /// Plays slowly up to the moment of a violation.
     Replay(Replay, SimTime),
     /// The runs that the visitor has tried in this story before, and the story's text. The current run stays.
@@ -424,12 +425,13 @@ impl PageState {
             && self.panel.is_none()
             && self
                 .playground()
-                .is_some_and(|playground| playground.is_untouched() && !playground.is_live())
+                .is_some_and(|playground| playground.is_untouched())
+            && self.live().is_none()
     }
 
     /// The rates that the playground's caption cites. The opening leaves them to the buttons, and an exam to the student.
-    pub fn cited_rates(&self) -> Option<&Rates> {
-        self.rates.get(
+    pub fn cited_rates(&self) -> Option<&PaymentRates> {
+        self.rates.payment(
             self.playground()
                 .filter(|_| !self.can_tour() && !self.is_exam)?,
         )
@@ -439,7 +441,7 @@ impl PageState {
     pub fn live(&self) -> Option<&Playground> {
         self.playground()
             .map(Rc::as_ref)
-            .filter(|playground| playground.is_live())
+            .filter(|playground| playground.activity() == Activity::Live)
     }
 
     /// How far the traffic has come. During a replay, the cursor is elsewhere.
@@ -738,7 +740,7 @@ impl PageState {
             new.seed,
             previous_cursor,
             SimTime::ZERO,
-        ) && !scene::is_round(&self.scenario)
+        ) && self.run.playground.is_none()
         {
             self.notice = Some(forgot(&forgotten.name));
         }

@@ -7,11 +7,11 @@ use std::ops::Deref;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use playback::simulation::Simulation;
+use playground::Playground;
 use replication::scenario::Scenario;
 
 use super::Branch;
-use crate::playback::simulation::Simulation;
-use crate::playground::Playground;
 
 /// A run with the inputs that it was made from. Only its cursor and its caches ever change.
 pub struct OpenRun {

@@ -1,8 +1,8 @@
 use serde_json::{Value as Json, json};
+use trials::shipped;
 
 use super::*;
-use crate::edits::untold;
-use crate::tests::shipped;
+use crate::next_run::untold;
 
 fn open() -> PageState {
     let scenario = shipped::one("double-transfer");

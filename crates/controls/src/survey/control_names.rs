@@ -32,10 +32,10 @@ mod tests {
 
     use replication::run;
     use serde_json::json;
+    use trials::shipped;
 
     use super::*;
     use crate::knobs::{Board, Knob, all};
-    use crate::tests::shipped;
 
     fn has(knob: &Knob, pointer: &str, wanted: &str) -> bool {
         let name = match knob {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use playground::{PlaygroundScene, scene_name};
 use replication::primitives::time::SimTime;
 use replication::scenario::limits::RUN_MS;
 use replication::scenario::{
@@ -11,7 +12,6 @@ use serde_json::{Value as Json, json};
 use text::tr;
 
 use super::{Lab, Line, has_same_runs};
-use crate::playground::{PlaygroundScene, scene_name};
 
 /// What fails half-way through each run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

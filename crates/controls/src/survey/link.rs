@@ -127,9 +127,10 @@ fn first_seeds(of: &Json) -> Option<SeedSet> {
 
 #[cfg(test)]
 mod tests {
+    use trials::shipped;
+
     use super::*;
     use crate::survey::tests::{alone, beside};
-    use crate::tests::shipped;
 
     /// A link of version 1. Later versions must still read it.
     const GOLDEN: &str = include_str!("link-v1.txt");

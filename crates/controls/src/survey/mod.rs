@@ -26,7 +26,7 @@ use replication::survey::{Asked, SeedSet, Survey, Surveyor};
 use replication::warning::beyond_the_model;
 use text::{msg, tr, trn};
 
-use crate::edits::untold;
+use crate::next_run::untold;
 
 pub use conditions::WorldDial;
 pub use control_names::control_name;

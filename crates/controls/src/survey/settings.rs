@@ -119,9 +119,10 @@ fn add(pointer: String, value: &str, fields: &mut Vec<Field>) {
 
 #[cfg(test)]
 mod tests {
+    use trials::shipped;
+
     use super::*;
     use crate::survey::tests::{alone, beside};
-    use crate::tests::shipped;
 
     #[test]
     fn what_all_lines_have_is_said_once() {

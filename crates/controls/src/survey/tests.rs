@@ -6,11 +6,11 @@ use replication::scenario::limits::RUN_MS;
 use replication::scenario::presets::presets;
 use scene::survey::scoreboard;
 use serde_json::{Value as Json, json};
+use trials::shipped;
 
 use super::*;
 use crate::editing::reshape::Reshape;
 use crate::store::PageState;
-use crate::tests::shipped;
 
 /// A lab with only this design.
 pub(super) fn alone(scenario: &Arc<Scenario>) -> Lab {
@@ -425,7 +425,7 @@ fn an_own_file_has_its_title_until_a_setting_changes() {
     let store = PageState::open(own, 1, "".into());
     assert_eq!(name_of(&store), "A: two standbys");
     let change = crate::knobs::KnobChange::set("/network/replication_lag_ms", 77);
-    let edited = crate::edits::change(&store, SimTime::ZERO, &change);
+    let edited = crate::next_run::change(&store, SimTime::ZERO, &change);
     let store = store.after(edited.unwrap().action);
     assert!(
         name_of(&store).ends_with("replication lag"),

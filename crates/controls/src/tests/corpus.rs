@@ -16,7 +16,6 @@ use crate::links::address::{
     Address, LinkedMoment, SavedStory, StorySource, normalize, of_whole_run, open_saved,
 };
 use crate::links::visit::run_of;
-use crate::playground;
 use crate::storage::drafts;
 use crate::store::PageState;
 

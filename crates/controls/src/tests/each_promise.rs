@@ -2,6 +2,9 @@
 
 use std::sync::Arc;
 
+use playback::cached_run::CachedRun;
+use playback::lamps::lamps;
+use playback::violations::{current_violation, moment_of};
 use replication::fixes::{Finding, FixSearch};
 use replication::primitives::time::SimTime;
 use replication::promise::{Promise, PromiseId, State};
@@ -9,13 +12,10 @@ use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use scene::{first_of, own_promises};
 use serde_json::json;
+use trials::shipped;
 
-use crate::edits;
-use crate::playback::cached_run::CachedRun;
-use crate::playback::lamps::lamps;
-use crate::playback::violations::{current_violation, moment_of};
+use crate::next_run;
 use crate::store::PageState;
-use crate::tests::shipped;
 
 /// What happens in the story that a standard promise declares.
 struct Case {
@@ -254,7 +254,7 @@ fn one_change_keeps_the_promise_and_another_does_not() {
 
         // With the change, the run keeps the promise, as the page claims.
         let store = PageState::open(scenario.clone(), scenario.seed, "".into());
-        let edit = edits::run_with(&store, SimTime::ZERO, search.fix(kept.number));
+        let edit = next_run::run_with(&store, SimTime::ZERO, search.fix(kept.number));
         let store = store.after(edit.unwrap_or_else(|why| panic!("{why}")).action);
         let cached = at_its_end(&store.scenario, store.seed);
         let state = cached.run.verdict(promise).state;

@@ -6,8 +6,8 @@ use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use replication::{fixes, run, trace};
 use text::language::{Translations, in_english, speak};
+use trials::shipped;
 
-use super::shipped;
 use crate::knobs::{self, Board, Knob};
 
 /// Has another text for each text, also for each name of a story.

@@ -1,5 +1,8 @@
 //! Event handlers, timers and workers act late and out of order, while the visitor goes on clicking.
 
+use playback::violations::moment_of;
+use playground::payment::PaymentResult;
+use playground::{Mode, Parameter};
 use replication::promise::AnyViolation;
 use replication::scenario::presets::presets;
 use replication::trace::fingerprint;
@@ -9,8 +12,6 @@ use trials::{exceeds, try_all};
 use super::sequences::{do_anything, pick};
 use super::visitor::Visitor;
 use crate::clicks::Click;
-use crate::playback::violations::moment_of;
-use crate::playground::{Mode, ModeResult, Parameter};
 use crate::store::{Intent, OpenRun, Stopped};
 
 /// What a view has made for one run.
@@ -22,7 +23,7 @@ enum Pending {
     /// A timer that will use the scenario that it has captured.
     Timer(serde_json::Value),
     /// A worker's result for the run.
-    Reply(Option<ModeResult>),
+    Reply(Option<PaymentResult>),
 }
 
 /// All that a click must leave as it is.
@@ -45,7 +46,7 @@ fn nothing_of_an_older_run_reaches_the_open_one() {
                 [
                     Pending::Button(press),
                     Pending::Timer(run.scenario.document.clone()),
-                    Pending::Reply(ModeResult::of(visitor.value().run().as_ref())),
+                    Pending::Reply(PaymentResult::of(visitor.value().run().as_ref())),
                 ]
                 .map(|pending| run.tag(pending)),
             );

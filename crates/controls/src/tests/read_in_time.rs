@@ -3,14 +3,14 @@
 
 use std::sync::Arc;
 
+use playback::simulation::Simulation;
+use playback::speed::Speed;
 use replication::primitives::time::SimTime;
 use replication::run;
 use replication::scenario::{NarrationEvent, Scenario};
+use trials::shipped;
 
-use crate::playback::simulation::Simulation;
-use crate::playback::speed::Speed;
 use crate::store::Stopped;
-use crate::tests::shipped;
 
 const FRAME_MS: f64 = 16.0;
 

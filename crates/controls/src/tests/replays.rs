@@ -1,5 +1,7 @@
 //! Tests that a click in the playground plays its own consequence.
 
+use playback::violations::violation_at_cursor;
+use playground::{Harm, Mode, Parameter, PlaygroundScene, Remedy, Situation};
 use replication::primitives::ids::NodeId;
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
@@ -8,14 +10,11 @@ use scene::stage::Press;
 use scene::timeline::{Strip, StripSource};
 use scene::{Caption, PICTURED, reading_ms};
 use serde_json::json;
+use trials::shipped;
 
-use super::shipped;
 use super::visitor::{FRAME_MS, Visitor};
 use crate::clicks::Click;
-use crate::editing::best_fix::best_fix;
-use crate::edits;
-use crate::playback::violations::lit_here;
-use crate::playground::{Mode, Parameter, PlaygroundScene, SITUATIONS};
+use crate::next_run;
 
 fn distinct<T: PartialEq>(mut frames: Vec<T>) -> Vec<T> {
     frames.dedup();
@@ -25,7 +24,8 @@ fn distinct<T: PartialEq>(mut frames: Vec<T>) -> Vec<T> {
 #[test]
 fn each_cell_sets_off_at_once_has_one_sentence_and_rests_at_its_result_within_twelve_seconds() {
     let mut visitor = Visitor::new();
-    for (scene, mode) in SITUATIONS
+    for (scene, mode) in Situation::ALL
+        .map(Situation::scene)
         .into_iter()
         .flat_map(|scene| Mode::ALL.map(|mode| (scene, mode)))
     {
@@ -71,7 +71,7 @@ fn the_slots_of_sync_fill_while_the_leader_holds_the_write() {
 fn what_a_crashed_leader_has_not_delivered_dies_visibly_and_semi_sync_is_the_cure() {
     for click in [
         Click::Scene(PlaygroundScene::LeaderCrashes, Mode::Async),
-        Click::Act(vec![json!({ "crash": "L" })]),
+        Click::of_entries(&playground::opening(), &[json!({ "crash": "L" })]),
     ] {
         let mut visitor = Visitor::new();
         visitor.click(click).finish();
@@ -82,7 +82,10 @@ fn what_a_crashed_leader_has_not_delivered_dies_visibly_and_semi_sync_is_the_cur
             names[0] == "Old leader" && names.iter().any(|name| name == "New leader"),
             "{names:?}"
         );
-        assert_eq!(visitor.value().safer_mode(), Some(Mode::SemiSync));
+        assert_eq!(
+            visitor.offer(Harm::LostPayment),
+            Some(Remedy::Mode(Mode::SemiSync))
+        );
         assert_eq!(
             visitor
                 .click(Click::Mode(Mode::SemiSync))
@@ -147,11 +150,7 @@ fn a_lamp_plays_its_violation_and_the_offered_fix_cures_it() {
         if promise == PromiseId::MonotonicReads {
             assert_eq!(visitor.texts(&["tag"]), ["first: newer", "then: older"]);
         }
-        let fix = visitor
-            .store
-            .run
-            .with(|run, _| best_fix(run.scenario(), run, promise))
-            .expect("a fix");
+        let fix = visitor.offered_fix(promise);
         visitor
             .click(Click::Try(visitor.value().with_fix(&fix).unwrap()))
             .finish();
@@ -216,12 +215,13 @@ fn the_strip_has_the_same_write_and_read_before_and_after() {
 fn a_figure_that_is_cured_lights_no_stronger_promise() {
     let mut visitor = Visitor::of(Scenario::clone(&shipped::one("vanishing-comment")));
     let sticky = |story: &Scenario| story.with("/reads/policy", json!("sticky"));
-    visitor.enter(edits::remake(&visitor.store, SimTime::ZERO, &sticky).expect("a valid policy"));
+    visitor
+        .enter(next_run::remake(&visitor.store, SimTime::ZERO, &sticky).expect("a valid policy"));
     let mut headlines = Vec::new();
     while let Some(at) = visitor.store.run.violation_ahead() {
         visitor.store.run.seek(at);
         visitor.store.run.with(|run, index| {
-            assert!(lit_here(run).is_none() && scene::fresh_harm(run, index).is_none());
+            assert!(violation_at_cursor(run).is_none() && scene::fresh_harm(run, index).is_none());
             headlines.push(scene::caption(run, index, None).headline);
         });
     }

@@ -2,6 +2,8 @@
 
 use std::fmt::Write;
 
+use playback::episode::action_times;
+use playground::{Mode, OPENING, Parameter, Setup, Situation};
 use replication::fixes::{Fix, candidates_for};
 use replication::primitives::ids::{ClientId, NodeId};
 use replication::primitives::time::SimTime;
@@ -12,10 +14,8 @@ use trials::Random;
 
 use super::visitor::Visitor;
 use crate::clicks::Click;
-use crate::edits;
 use crate::links::address::{self, Address};
-use crate::playback::episode::action_times;
-use crate::playground::{Mode, OPENING, Parameter, SITUATIONS, Setup, Summary};
+use crate::next_run;
 
 /// Does one step of a line of `sequences.txt`.
 fn follow(visitor: &mut Visitor, step: &str) {
@@ -43,7 +43,7 @@ fn follow(visitor: &mut Visitor, step: &str) {
             value.setup.mode,
         )),
         "whatif" => visitor.click(Click::Scene(
-            SITUATIONS[usize::from(number(1))],
+            Situation::ALL.map(Situation::scene)[usize::from(number(1))],
             value.setup.mode,
         )),
         "again" => visitor.click(Click::Again),
@@ -94,7 +94,7 @@ fn known_sequences_give_their_screens() {
         let (value, said, (down, cuts)) = (visitor.value(), visitor.caption(), faults(&visitor));
         let summaries = Mode::ALL
             .into_iter()
-            .filter_map(|mode| Summary::of(rates.of_button(&value, mode)?));
+            .filter_map(|mode| rates.summary(&value, mode));
         let buttons = String::from_iter(
             summaries.map(|summary| format!(", {} {}", summary.sign, summary.words)),
         );
@@ -106,7 +106,7 @@ fn known_sequences_give_their_screens() {
         )
         .unwrap();
         let labels = value
-            .labels()
+            .labels(crate::knobs::setting_name)
             .into_iter()
             .map(|label| format!("{} {}", label.name, label.remark));
         for more in labels.chain(visitor.store.notice.clone()) {
@@ -125,7 +125,10 @@ pub(super) fn do_anything(visitor: &mut Visitor, random: &mut Random, presets: &
     let (value, promise) = (visitor.value(), pick(random, &PICTURED));
     let click = match random.below(14) {
         0 | 1 => Click::Mode(pick(random, &Mode::ALL)),
-        2 => Click::Scene(pick(random, &SITUATIONS), value.setup.mode),
+        2 => Click::Scene(
+            pick(random, &Situation::ALL.map(Situation::scene)),
+            value.setup.mode,
+        ),
         3 | 4 => {
             let parameter = pick(random, &Parameter::ALL);
             let [first, _, last] = value.setup.slider_range(parameter);
@@ -139,8 +142,9 @@ pub(super) fn do_anything(visitor: &mut Visitor, random: &mut Random, presets: &
         7 => Click::Lamp(promise, value.setup.mode),
         8 => Click::Again,
         9 if let Some(parent) = visitor.store.branches.parent() => {
-            visitor
-                .enter(edits::go_to(&visitor.store, visitor.store.run.now(), parent.id).unwrap());
+            visitor.enter(
+                next_run::go_to(&visitor.store, visitor.store.run.now(), parent.id).unwrap(),
+            );
             return true;
         }
         _ => {
@@ -196,7 +200,10 @@ fn after_any_clicks_buttons_equal_their_runs_nothing_goes_silently_and_the_addre
                 .filter(|_| !is_back)
             {
                 assert!(
-                    value.actions.iter().any(|kept| kept.entry == action.entry)
+                    value
+                        .actions
+                        .iter()
+                        .any(|kept| kept.action == action.action)
                         || notice.contains("actions are undone"),
                     "{seed}: {link}"
                 );
@@ -229,7 +236,7 @@ fn after_any_clicks_buttons_equal_their_runs_nothing_goes_silently_and_the_addre
                 let own = value.in_mode(mode).result().expect(&link);
                 assert!(
                     played == own
-                        || clicking.value().actions.is_empty() && played.verdict > own.verdict,
+                        || clicking.value().actions.is_empty() && played.ending > own.ending,
                     "{seed}: {link}"
                 );
                 assert_ne!(clicking.headline(), "", "{seed}: {link} in {mode:?}");

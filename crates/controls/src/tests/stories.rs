@@ -3,18 +3,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
+use playback::cached_run::CachedRun;
+use playback::lamps::{lamps, standing};
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
 use replication::run;
 use replication::scenario::NarrationEvent;
 use serde_json::Value as Json;
+use trials::shipped;
 
-use crate::edits;
 use crate::knobs::{self, Board};
-use crate::playback::cached_run::CachedRun;
-use crate::playback::lamps::{lamps, standing};
+use crate::next_run;
 use crate::store::PageState;
-use crate::tests::shipped;
 use crate::writing;
 
 const CATALOGUE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../web/stories/index.json");
@@ -75,7 +75,7 @@ fn every_story_of_the_menu_opens_and_can_be_played() {
     for (file, (_, title)) in listed("scenarios") {
         let text = fs::read_to_string(format!("{folder}/{file}.json")).expect("a file");
         let story = crate::writing::read(&text).unwrap_or_else(|why| panic!("{file}: {why}"));
-        let start = crate::playground::start_of(&story);
+        let start = playground::start_of(&story);
         store = store.after(crate::store::Intent::Load(story.into(), text.into()));
         assert_eq!((&store.scenario.title, start), (&title, SimTime::ZERO));
         let mut cached = CachedRun::of(run::open(store.scenario.clone(), store.seed));
@@ -164,7 +164,7 @@ fn a_story_has_its_own_lamps_and_tests_each_of_them() {
         )
     };
     assert_eq!(titles("double-transfer"), ["Read your writes"]);
-    let changed = edits::untold(&shipped::one("double-transfer")).unwrap();
+    let changed = next_run::untold(&shipped::one("double-transfer")).unwrap();
     assert_eq!(standing(&changed), [PromiseId::ReadYourWrites]);
     for (file, story) in shipped::all()
         .into_iter()

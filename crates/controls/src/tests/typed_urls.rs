@@ -1,17 +1,17 @@
 //! URLs as people type them.
 
+use playback::cached_run::FigureCaption;
+use playground::{Mode, OPENING, PlaygroundScene, scene_name};
 use text::address::Fragment;
+use trials::shipped;
 use trials::{Random, try_all};
 
 use super::sequences::pick;
-use super::shipped;
 use super::visitor::Visitor;
 use crate::clicks::Click;
-use crate::edits;
 use crate::links::address::{self, Address, Opened, StorySource, normalize};
 use crate::links::visit::run_of;
-use crate::playback::cached_run::FigureCaption;
-use crate::playground::{Mode, OPENING, PlaygroundScene, scene_name};
+use crate::next_run;
 
 /// The query and the fragment, after the browser has encoded the spaces.
 fn normalized(url: &str) -> (String, Fragment) {
@@ -216,7 +216,7 @@ fn captions_are_shown_and_stay_with_their_run_when_another_one_is_shared() {
             visitor.click(Click::Mode(Mode::Leaderless));
         } else {
             let fix = replication::fixes::Fix::named("leader_reads").unwrap();
-            visitor.enter(edits::run_with(&visitor.store, Default::default(), &fix).unwrap());
+            visitor.enter(next_run::run_with(&visitor.store, Default::default(), &fix).unwrap());
         }
         let again = open(&format!("#{}", shared(&visitor)));
         assert_eq!(again.problems, [""; 0]);

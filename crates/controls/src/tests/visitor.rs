@@ -2,16 +2,19 @@
 
 use std::sync::Arc;
 
+use playback::clock::Clock;
+use playback::violations::violation_at_cursor;
+use playground::payment::PaymentResult;
+use playground::{Harm, Playground, Remedy};
+use replication::fixes::Fix;
+use replication::promise::PromiseId;
 use replication::scenario::Scenario;
 use scene::stage::Press;
 use scene::{Caption, Form};
 
 use crate::clicks::{self, Click};
 use crate::editing::one_click;
-use crate::edits::Edit;
-use crate::playback::clock::Clock;
-use crate::playback::violations::lit_here;
-use crate::playground::{self, ModeResult, Playground};
+use crate::next_run::Edit;
 use crate::store::{Intent, PageState};
 
 pub const FRAME_MS: f64 = 50.0;
@@ -50,9 +53,8 @@ impl Visitor {
     }
 
     pub fn press(&mut self, press: Press) -> &mut Self {
-        self.click(Click::Act(vec![
-            self.store.run.with(|run, _| one_click::entry(run, press)),
-        ]))
+        let entry = self.store.run.with(|run, _| one_click::entry(run, press));
+        self.click(Click::of_entries(&self.store.scenario, &[entry]))
     }
 
     /// Opens another branch or a changed story, as the page's player does.
@@ -76,14 +78,29 @@ impl Visitor {
     /// Does the worker's part: measures what the buttons show.
     pub fn measure(&mut self) -> &mut Self {
         while let Some(batch) = self.store.rates.next_batch(&self.value()) {
-            let rates = playground::Rates::of_batch(&batch);
+            let rates = batch.measure();
             self.store = self.store.after(Intent::Measured(batch, rates.into()));
         }
         self
     }
 
-    pub fn result(&self) -> Option<ModeResult> {
-        self.store.run.with(|run, _| ModeResult::of(run))
+    /// What **Try** offers.
+    pub fn offer(&self, harm: Harm) -> Option<Remedy> {
+        self.store
+            .run
+            .with(|run, index| playground::offer(Some(&self.value()), run, index, harm))
+    }
+
+    pub fn offered_fix(&self, promise: PromiseId) -> Fix {
+        let remedy = self.offer(Harm::Violation(promise));
+        let Some(Remedy::Fix(fix)) = remedy else {
+            panic!("{remedy:?} is offered")
+        };
+        fix
+    }
+
+    pub fn result(&self) -> Option<PaymentResult> {
+        self.store.run.with(|run, _| PaymentResult::of(run))
     }
 
     /// Plays until time stops by itself. Returns what `look` has found in each frame.
@@ -113,7 +130,7 @@ impl Visitor {
         self.store.run.with(|run, _| {
             playground::caption(
                 &self.store.run,
-                lit_here(run).map(|number| &run.all_violations()[number]),
+                violation_at_cursor(run).map(|number| &run.all_violations()[number]),
                 self.store.cited_rates(),
             )
         })

@@ -4,6 +4,7 @@
 //! second, it becomes the most important event since the last one. In between it stays the same, which keeps the
 //! screen reader silent. A violation and the end of the run are announced at once.
 
+use playback::violations::most_telling;
 use replication::promise::AnyViolation;
 use replication::run::{End, Run};
 use replication::trace::Seq;
@@ -11,7 +12,6 @@ use scene::SceneIndex;
 use text::language::{sentences, story_text, title};
 use text::tr;
 
-use crate::playback::violations::most_telling;
 use crate::store::{Generation, PageState, Stopped};
 use crate::texts::words::over;
 
@@ -187,13 +187,13 @@ fn describe_violation(violation: &AnyViolation) -> String {
 
 #[cfg(test)]
 mod tests {
+    use playback::cached_run::CachedRun;
     use replication::primitives::time::SimTime;
     use replication::run;
+    use trials::shipped;
 
     use super::*;
-    use crate::playback::cached_run::CachedRun;
     use crate::store::Intent;
-    use crate::tests::shipped;
 
     /// The opening story with its cursor at a moment.
     fn story(at_us: u64) -> (PageState, CachedRun) {

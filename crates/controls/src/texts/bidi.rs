@@ -66,9 +66,9 @@ mod tests {
     use replication::run;
     use scene::SceneIndex;
     use serde_json::json;
+    use trials::shipped;
 
     use super::*;
-    use crate::tests::shipped;
 
     #[test]
     fn names_from_right_to_left_stand_alone_in_sentences() {

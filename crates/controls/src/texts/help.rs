@@ -2,10 +2,9 @@
 //!
 //! They are English, and are translated where they are shown.
 
+use playback::marks::MarkShape;
 use scene::stage::CellState;
 use text::msg;
-
-use crate::playback::marks::MarkShape;
 
 /// What visitors can do.
 pub const THINGS_TO_DO: [&str; 4] = [

@@ -20,9 +20,10 @@ pub use text::file::tidy;
 use text_form::{Compiled, Diagnostic, Truth};
 pub use text_form::{EXAMPLE, EXTENSION, Suggestion, SuggestionSearch, is_text_form, true_part};
 
+use playback::simulation::Simulation;
+use playback::violations::moment_of;
+
 use crate::editing::lints;
-use crate::playback::simulation::Simulation;
-use crate::playback::violations::moment_of;
 use crate::store::PageState;
 
 /// What is wrong with a text, or may be wrong.

@@ -2,9 +2,8 @@
 
 use std::sync::Arc;
 
-use controls::playback::simulation::Simulation;
-use controls::playback::violations::lit_here;
-use controls::playground;
+use playback::simulation::Simulation;
+use playback::violations::violation_at_cursor;
 use replication::primitives::time::SimTime;
 use replication::promise::{AnyViolation, PromiseId};
 use replication::run::{self, Run};
@@ -154,7 +153,7 @@ fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
     let changed = narrated.map(|(name, it)| {
         (
             format!("{name}, untold"),
-            controls::edits::untold(it).unwrap(),
+            controls::next_run::untold(it).unwrap(),
         )
     });
     all.extend(Vec::from_iter(changed));
@@ -167,7 +166,7 @@ fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
         for step in 0.. {
             simulation.with(|run, index| {
                 let lit = stopped
-                    .and_then(|_| lit_here(run))
+                    .and_then(|_| violation_at_cursor(run))
                     .map(|number| &run.all_violations()[number]);
                 let Caption { headline, text } = if playground::is_round(run.scenario()) {
                     playground::caption(&simulation, lit, None)

@@ -11,7 +11,7 @@ mod reading;
 use std::path::Path;
 use std::sync::Arc;
 
-use controls::playground::{self, Mode, Parameter, Playground, PlaygroundScene, Setup};
+use playground::{Mode, Parameter, Playground, PlaygroundScene, Setup};
 use reading::{faults, having, labels};
 use replication::primitives::time::SimTime;
 use replication::promise::AnyViolation;

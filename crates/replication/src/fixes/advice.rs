@@ -5,8 +5,8 @@ use std::sync::Arc;
 use text::tr;
 
 use super::judge::Depth;
+use super::schedule::Budget;
 use super::systems::Effort;
-use super::trials::Budget;
 use super::{ExtraCost, Finding, Fix, FixSearch, TaskResult, Tried};
 use crate::primitives::ordered::sort_by_key;
 use crate::promise::{Causes, PromiseId};

@@ -16,8 +16,8 @@ use text::trn;
 use super::availability::{Availability, Faults, READS, WRITES};
 use super::compare::{self, FixEffect};
 use super::sample::{Harm, Sample};
+use super::schedule::{Budget, Trials};
 use super::systems::is_of_clients;
-use super::trials::{Budget, Trials};
 use super::workload::has_faults;
 use super::{Price, TIME_LIMIT, Task, TaskResult, Timing, Trial, cures, differences};
 use crate::promise::{Causes, Promise, PromiseId};
@@ -88,7 +88,7 @@ impl Seeds {
 }
 
 /// A story, its changes, and all their results so far.
-pub(super) struct Judge {
+pub(super) struct FixJudge {
     pub seed: u64,
     pub budget: Budget,
     pub cases: Vec<Case>,
@@ -124,9 +124,9 @@ pub(super) enum Depth {
     Verdict,
 }
 
-impl Judge {
+impl FixJudge {
     pub fn new(story: &Arc<Scenario>, seed: u64, budget: Budget) -> Self {
-        let mut judge = Judge {
+        let mut judge = FixJudge {
             seed,
             budget,
             cases: Vec::new(),
@@ -264,7 +264,7 @@ fn lengthened(story: &Scenario, changed: &Scenario) -> Option<Arc<Scenario>> {
 /// The results of one change for one harm.
 #[derive(Clone, Copy)]
 pub(super) struct Judgement<'a> {
-    judge: &'a Judge,
+    judge: &'a FixJudge,
     index: usize,
     story: &'a Case,
     pub case: &'a Case,

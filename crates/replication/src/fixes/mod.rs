@@ -49,13 +49,13 @@ mod judge;
 mod one_read;
 mod pairs;
 mod sample;
+pub(crate) mod schedule;
 mod search;
 mod siblings;
 mod systems;
 mod task;
 mod timing;
 mod trial;
-pub(crate) mod trials;
 mod variants;
 mod workload;
 

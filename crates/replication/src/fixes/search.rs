@@ -1,4 +1,4 @@
-//! Searches for changes that keep a promise: it gives each candidate to the [`Judge`]. If none is a complete and cheap cure,
+//! Searches for changes that keep a promise: it gives each candidate to the [`FixJudge`]. If none is a complete and cheap cure,
 //! it tries pairs.
 
 use std::sync::Arc;
@@ -8,10 +8,10 @@ use text::number::grouped;
 use text::{tr, trn};
 
 use super::compare::{self, FixEffect};
-use super::judge::{Depth, Finding, Judge, Judgement, SEEDS, STORY, Seeds};
+use super::judge::{Depth, Finding, FixJudge, Judgement, SEEDS, STORY, Seeds};
 use super::pairs::{self, PAIRS_OFFERED};
+use super::schedule::Budget;
 use super::systems::{Effort, InSystem, RealSystem};
-use super::trials::Budget;
 use super::{
     Fix, Price, TIME_LIMIT, Task, TaskResult, Timing, Trial, candidates_under, differs, entry_of,
 };
@@ -20,7 +20,7 @@ use crate::scenario::Scenario;
 
 /// A search for what keeps a promise. It gives the next [`Task`], and takes the result.
 pub struct FixSearch {
-    pub(super) judge: Judge,
+    pub(super) judge: FixJudge,
     promise: PromiseId,
     system: RealSystem,
     /// Single changes, then pairs. The last pair may still be on trial.
@@ -125,7 +125,7 @@ impl FixSearch {
         promise: PromiseId,
     ) -> Self {
         let mut search = FixSearch {
-            judge: Judge::new(scenario, seed, budget),
+            judge: FixJudge::new(scenario, seed, budget),
             promise,
             system: RealSystem::of(scenario),
             candidates: Vec::new(),

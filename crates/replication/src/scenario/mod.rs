@@ -21,6 +21,7 @@ pub mod pointer;
 pub mod presets;
 pub(crate) mod read;
 pub(crate) mod recognition;
+mod rename;
 #[cfg(test)]
 mod tests;
 mod types;
@@ -36,6 +37,8 @@ pub use read::shown_as::ShownAs;
 pub use read::variants::not_for_a_chain;
 #[doc(hidden)]
 pub use read::{playground::PlaygroundScene, triggers::Trigger};
+#[doc(hidden)]
+pub use rename::rename_replicas;
 pub use types::*;
 
 /// A valid scenario.

@@ -6,7 +6,7 @@ use std::path::Path;
 #[test]
 fn no_code_depends_on_the_target() {
     let crates = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
-    for name in ["replication", "scene", "controls"] {
+    for name in ["replication", "scene", "playback", "playground", "controls"] {
         for path in trials::files(crates.join(name).join("src")) {
             let source = fs::read_to_string(&path).unwrap();
             let conditions = ["target_family", "target_arch", "target_os"];

@@ -19,13 +19,14 @@ use text::tr;
 
 use crate::layout::{Cast, Layout};
 use crate::messages::{ChipShape, Flight, flights_of};
+use crate::options::SceneOptions;
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::shape::Shape;
 use crate::picture::tone::Hue;
 use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 use crate::query::story::beats::first_of;
-use crate::stage::{Actor, Stage, for_board};
+use crate::stage::{Actor, Stage, stage_with};
 use buttons::MoveButton;
 use card::PieceCard;
 use room::Room;
@@ -88,12 +89,20 @@ pub fn board(
     let run = position.run.as_ref();
     let mut index = SceneIndex::new();
     index.update(run);
-    let fresh = || spread::spread(Layout::of(Cast::of_board(run.scenario()), size.0, size.1));
+    let fresh = || {
+        spread::spread(Layout::of(
+            Cast::of(run.scenario(), SceneOptions::BOARD),
+            size.0,
+            size.1,
+        ))
+    };
     let layout = before.map_or_else(|| Rc::new(fresh()), |it| Rc::clone(&it.stage.layout));
     index.offer(&layout, size);
     let broken = first_of(run, game.puzzle().promise).filter(|_| position.is_won);
     let violation = broken.map(|number| &run.all_violations()[number]);
-    let mut stage = for_board(run, &index, size, violation);
+    // Any other violation than the one that wins would look like a win.
+    let shows = SceneOptions::BOARD.with_verdicts(violation.is_some());
+    let mut stage = stage_with(run, &index, size, violation, shows);
 
     let mut waiting = flights_of(run, &index, &position.waiting, &stage, None);
     // A message that can't be tapped is worth its room only if it has a value.

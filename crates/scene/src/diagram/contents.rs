@@ -150,7 +150,9 @@ impl DiagramContents {
         {
             contents.footnote = tr!("Stripes: the copy has the write, but does not show it yet.");
         }
-        if let (Some(number), Some(exhibits), false) = (view.violation, &exhibits, view.is_exam) {
+        if let (Some(number), Some(exhibits), false) =
+            (view.violation, &exhibits, view.hides_verdicts)
+        {
             contents.mark_victims(now, exhibits.violation.promise);
             contents.explain(exhibits, number);
         }

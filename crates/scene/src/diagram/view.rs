@@ -35,7 +35,7 @@ pub struct DiagramView {
     /// Whether it also has the messages that change nothing, such as receipts that nobody waits for.
     pub has_all_messages: bool,
     /// Whether nothing may show what went wrong.
-    pub is_exam: bool,
+    pub hides_verdicts: bool,
 }
 
 impl DiagramView {

@@ -23,7 +23,7 @@ use crate::picture::label::{Face, Label};
 use crate::picture::shape::{Form, Shape};
 use crate::picture::tone::Tone;
 use crate::query::story::beats::{told_lines, told_steps};
-use crate::stage::for_exam;
+use crate::stage::without_verdicts;
 
 /// The usual width of a picture, in pixels.
 const WIDTH: u32 = 800;
@@ -72,7 +72,7 @@ pub struct PictureStyle {
     /// Whether they have the title and the caption.
     pub has_words: bool,
     /// Whether nothing may show what went wrong. Then there are no words, because those say it.
-    pub is_exam: bool,
+    pub hides_verdicts: bool,
 }
 
 /// Draws the pictures of one run.
@@ -93,7 +93,7 @@ pub struct Frames {
 impl Frames {
     /// Finds the size that all these shots fit into.
     pub fn new(still: Still, shots: &[Shot], mut look: PictureStyle) -> Frames {
-        look.has_words &= !look.is_exam;
+        look.has_words &= !look.hides_verdicts;
         let zoom = look.size.map_or(1.0, |(width, height)| {
             let by = |length: u32, usual: u32| f64::from(length) / f64::from(usual);
             by(width, SLIDE.0).min(by(height, SLIDE.1)).max(1.0)
@@ -113,7 +113,7 @@ impl Frames {
                 return None;
             };
             let view = DiagramView {
-                is_exam: look.is_exam,
+                hides_verdicts: look.hides_verdicts,
                 ..view
             };
             let size = (frames.width.into(), height.into());
@@ -212,7 +212,7 @@ impl Frames {
             None => self.stage(&mut out),
         }
         out.text += "</g>\n";
-        if !self.look.is_exam {
+        if !self.look.hides_verdicts {
             let title = text::escape::line(match self.still.run().scenario().title.as_str() {
                 UNTITLED => tr(UNTITLED),
                 title => language::title(title),
@@ -236,8 +236,11 @@ impl Frames {
     fn stage(&self, out: &mut Drawing) {
         let (run, index) = (self.still.run(), &self.still.index);
         let size = (self.width.into(), self.rows[1].into());
-        let (stage, lit) = match self.look.is_exam {
-            true => (for_exam(run, index, size, self.still.violation()), None),
+        let (stage, lit) = match self.look.hides_verdicts {
+            true => (
+                without_verdicts(run, index, size, self.still.violation()),
+                None,
+            ),
             false => (self.still.stage(size.0, size.1), self.still.violation()),
         };
         out.stage(&stage);

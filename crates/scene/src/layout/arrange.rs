@@ -82,12 +82,12 @@ impl Plan {
             stage,
             ..
         } = self.layout;
-        if !cast.is_leaderless || cast.is_board {
+        if !cast.has_quorum_bars {
             return stage;
         }
         // On a low stage, they are in the corner beside the people, if those leave room.
         let is_flat = is_low(stage) && m.is_tight;
-        let is_in_corner = (is_flat || cast.is_round && stage.w >= 2.0 * stage.h)
+        let is_in_corner = (is_flat || cast.fills_corners && stage.w >= 2.0 * stage.h)
             && cast.regions <= 1
             && cast.clients <= 2
             && stage.w >= 52.0 * m.small;
@@ -111,7 +111,7 @@ impl Plan {
         let (cast, m) = (self.layout.cast, self.layout.metrics);
         let widest = (170.0 * cast.replicas as f64).max(400.0 * cast.clients.max(2) as f64)
             * m.scale.max(1.0);
-        let widest = if cast.is_round && self.layout.bars.overlaps(area) {
+        let widest = if cast.fills_corners && self.layout.bars.overlaps(area) {
             area.w
         } else {
             widest
@@ -385,7 +385,7 @@ impl Plan {
                 metrics,
                 area,
                 people.len(),
-                cast.is_round && people.len() == 2,
+                cast.fills_corners && people.len() == 2,
             )
         } else {
             seats::along(metrics, area, edge, people.len(), cast)

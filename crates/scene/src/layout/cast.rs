@@ -2,12 +2,13 @@
 
 use replication::primitives::ids::{NodeId, Place};
 use replication::scenario::{
-    Conflicts, Intervention, PlaygroundScene, ProtocolKind, Scenario, Target, Targets, Versions,
+    Conflicts, Intervention, ProtocolKind, Scenario, Target, Targets, Versions,
 };
 use text::language::{is_translating, name};
 use text::tr;
 
 use crate::language::is_square;
+use crate::options::{Logs, SceneOptions};
 use crate::picture::label::{Face, width};
 
 /// What decides the positions, besides the size.
@@ -25,12 +26,14 @@ pub struct Cast {
     pub replica_name_chars: usize,
     /// The widths of "Leader" and of the last "Follower 2" in type of size 1, if the copies may be called so.
     pub role_name_widths: Option<[f64; 2]>,
-    /// Whether it is the playground.
-    pub is_round: bool,
+    /// See [`SceneOptions::fills_corners`].
+    pub fills_corners: bool,
     /// Whether no replica leads.
     pub is_leaderless: bool,
-    /// Whether it is a puzzle. The bars of W and R would give its answer away, and its messages need long wires to wait on.
-    pub is_board: bool,
+    /// Whether the bars of W and R need room.
+    pub has_quorum_bars: bool,
+    /// See [`SceneOptions::long_wires`].
+    pub has_long_wires: bool,
     /// Whether each region has a leader, its first node.
     pub has_many_leaders: bool,
     /// Whether the replicas form a chain.
@@ -54,7 +57,7 @@ const SHORT_MAX: usize = 6;
 
 impl Cast {
     /// The cast of a scenario.
-    pub fn of(scenario: &Scenario) -> Cast {
+    pub fn of(scenario: &Scenario, shows: SceneOptions) -> Cast {
         let (structure, names) = (&scenario.structure, &scenario.names);
         let has_siblings = match structure.kind {
             ProtocolKind::SingleLeader => false,
@@ -71,13 +74,15 @@ impl Cast {
                 [0, structure.nodes - 1]
                     .map(|node| width(&role_name(scenario, NodeId(node)), Face::Title, 1.0))
             }),
-            is_round: PlaygroundScene::of(scenario).is_some(),
+            fills_corners: shows.fills_corners,
+            has_long_wires: shows.long_wires,
+            has_quorum_bars: shows.quorum_bars && structure.kind == ProtocolKind::Leaderless,
             is_leaderless: structure.kind == ProtocolKind::Leaderless,
             has_many_leaders: structure.kind == ProtocolKind::MultiLeader,
             is_chain: scenario.is_chain(),
             keys: usize::from(structure.keys),
             cell_rows: match structure.kind {
-                _ if PlaygroundScene::of(scenario) == Some(PlaygroundScene::Live) => 0,
+                _ if shows.logs == Logs::Hidden => 0,
                 ProtocolKind::SingleLeader => usize::from(structure.partitions),
                 ProtocolKind::MultiLeader => {
                     usize::from(structure.keys > 1 || scenario.document["show_logs"] == true)
@@ -98,14 +103,6 @@ impl Cast {
             *to = region.0;
         }
         cast
-    }
-
-    /// The cast of a puzzle.
-    pub fn of_board(scenario: &Scenario) -> Cast {
-        Cast {
-            is_board: true,
-            ..Cast::of(scenario)
-        }
     }
 
     /// Whether there are just two leaders, each alone in its region.

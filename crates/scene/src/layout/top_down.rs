@@ -25,7 +25,7 @@ pub(super) fn layout(cast: Cast, stage: Rect) -> Option<Layout> {
     if !is_phone(stage.w)
         || stage.h < HEIGHT_MIN
         || !has_one_leader
-        || cast.is_board
+        || cast.has_long_wires
         || cast.clients > PEOPLE_MAX
     {
         return None;

@@ -19,6 +19,7 @@ use text::language::joined;
 use text::tr;
 
 use crate::layout::{Layout, is_phone};
+use crate::options::Messages;
 use crate::picture::geometry::Point;
 use crate::picture::label::{Face, fit, width};
 use crate::picture::tone::Hue;
@@ -290,7 +291,7 @@ fn is_dot(
     (seq, message): (Seq, &Message),
     shape: ChipShape,
 ) -> bool {
-    if moment.is_live
+    if moment.shows.messages == Messages::Essential
         && matches!(
             shape,
             ChipShape::ReadRequest | ChipShape::Answer | ChipShape::AckCheck
@@ -316,7 +317,7 @@ fn is_dot(
     // On a phone, the wires of two people without a leader are a close net.
     let cast = &layout.cast;
     let is_net = cast.is_leaderless
-        && !cast.is_board
+        && !cast.has_long_wires
         && cast.clients > 1
         && is_phone(layout.stage.w)
         && (cast.replicas > 3 || cast.is_wordy);

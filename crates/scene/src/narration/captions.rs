@@ -22,9 +22,9 @@ use crate::query::moment::Moment;
 use crate::query::story::beats::{
     NarrationLine, SAID_WITHIN_US, authors_lines, figure_lines, is_about, lines, told_breaks,
 };
+use crate::query::story::harm::PICTURED;
 use crate::query::story::harm::fresh_harm;
 use crate::query::story::role_names::stage_names;
-use crate::query::story::round::PICTURED;
 
 /// What the page says first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

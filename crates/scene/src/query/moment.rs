@@ -13,6 +13,7 @@ use replication::scenario::{Names, Options, ProtocolKind, ReadPolicy, Structure}
 use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
 use text::tr;
 
+use crate::options::{Messages, SceneOptions};
 use crate::quantity::listed;
 use crate::query::indexes::index::SceneIndex;
 use crate::query::indexes::trace_index::{OpFacts, TraceIndex};
@@ -29,8 +30,8 @@ pub(crate) struct Moment<'a> {
     /// How many records have happened.
     pub happened: usize,
     pub now_us: u64,
-    /// Whether it is live traffic, which draws less than a film.
-    pub is_live: bool,
+    /// What is drawn.
+    pub shows: SceneOptions,
     in_flight: OnceCell<Vec<Seq>>,
     options: OnceCell<Options>,
 }
@@ -48,7 +49,7 @@ impl<'a> Moment<'a> {
             // Records that the index does not know yet don't exist for the scene.
             happened: run.happened().min(index.trace.known()),
             now_us: run.now().0,
-            is_live: super::story::round::is_live(scenario),
+            shows: SceneOptions::of(scenario),
             in_flight: OnceCell::new(),
             options: OnceCell::new(),
         }
@@ -64,12 +65,12 @@ impl<'a> Moment<'a> {
         self.run.ended().is_some_and(|(_, at)| at.0 <= self.now_us)
     }
 
-    /// Whether it is the playground, which leaves logs, epochs and timers to stories and the diagram.
-    pub fn is_round(&self) -> bool {
-        super::story::round::is_round(self.run.scenario())
+    /// The same moment, drawn with other options than those of its scenario.
+    pub fn showing(self, shows: SceneOptions) -> Moment<'a> {
+        Moment { shows, ..self }
     }
 
-    /// Whether the playground leaves a message out: the search for a leader, and a new leader's attempts to reach the old one.
+    /// Whether the options leave a message out.
     pub fn hides(&self, message: &Message) -> bool {
         let is_in_vain = || {
             let is_cut = self
@@ -79,18 +80,20 @@ impl<'a> Moment<'a> {
                 .any(|link| link.cut && (link.from, link.to) == (message.from, message.to));
             message.to == Place::Node(NodeId(0)) && (is_cut || !self.nodes()[0].up)
         };
+        let is_sparse = self.shows.messages == Messages::Essential;
         match message.kind {
+            _ if self.shows.messages == Messages::All => false,
             MessageKind::Heartbeat | MessageKind::Alive | MessageKind::Ping | MessageKind::Pong
-                if self.is_live =>
+                if is_sparse =>
             {
                 true
             }
             // Nobody waits for these.
-            MessageKind::Ack | MessageKind::Replicated if self.is_live => {
+            MessageKind::Ack | MessageKind::Replicated if is_sparse => {
                 write_quorum(self.run.scenario()) == 1
             }
-            MessageKind::Ask | MessageKind::Told => self.is_round() && !self.asks_for_lag(),
-            MessageKind::Append | MessageKind::Heartbeat => self.is_round() && is_in_vain(),
+            MessageKind::Ask | MessageKind::Told => !self.asks_for_lag(),
+            MessageKind::Append | MessageKind::Heartbeat => is_in_vain(),
             _ => false,
         }
     }

@@ -5,6 +5,7 @@ use replication::run::NodeView;
 use replication::scenario::Conflicts;
 
 use super::pen::Pen;
+use crate::options::Logs;
 use crate::picture::geometry::Rect;
 use crate::picture::glyphs;
 use crate::picture::label::TextAnchor;
@@ -55,19 +56,19 @@ impl CellState {
 }
 
 /// Whether a scenario asks for cells. Raft's elections compare logs, so they need them, unless they are only the setting of an
-/// exercise. In a puzzle or a film of the playground, they show the order of writes to several keys.
-pub(super) fn are_shown(moment: &Moment<'_>, is_board: bool) -> bool {
+/// exercise.
+pub(super) fn are_shown(moment: &Moment<'_>) -> bool {
     let scenario = moment.run.scenario();
-    let is_needed = || match is_board || moment.is_round() {
-        true => moment.structure.keys > 1,
-        false => {
+    let is_needed = || match moment.shows.logs {
+        Logs::ForSeveralKeys => moment.structure.keys > 1,
+        _ => {
             scenario.goal.is_none()
                 && scenario.first_options().raft_election
                 && has_leader_failed(moment)
         }
     };
     !moment.is_leaderless()
-        && !moment.is_live
+        && moment.shows.logs != Logs::Hidden
         && scenario.document["show_logs"]
             .as_bool()
             .unwrap_or_else(is_needed)
@@ -183,7 +184,7 @@ pub(super) fn draw(
     line: Rect,
     anchor: TextAnchor,
     row: &[Option<Cell>],
-    is_exam: bool,
+    shows_verdicts: bool,
 ) {
     let small = pen.m.small;
     let step = step(small, row);
@@ -204,7 +205,7 @@ pub(super) fn draw(
             continue;
         };
         let state = match state {
-            CellState::Discarded if is_exam => CellState::Filled,
+            CellState::Discarded if !shows_verdicts => CellState::Filled,
             _ => state,
         };
         let at = Rect::new(left + column as f64 * step, line.y, step, line.h).grown(-0.1 * small);

@@ -46,7 +46,7 @@ impl Changes {
         if let Some(write) = quorums.write.filter(|it| it.ended.is_some()) {
             changes.look_at_write(context, &write);
         }
-        if context.is_exam {
+        if !context.now.shows.verdicts {
             changes.tags.clear();
         }
         changes

@@ -9,6 +9,7 @@ use super::Context;
 use super::pen::slack;
 use super::picture::Wire;
 use super::signs::{Price, Signs, Urgency, Wish};
+use crate::options::Notes;
 use crate::phrases::places::cuts;
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
@@ -139,7 +140,7 @@ fn words(now: &Moment<'_>, these: Places, those: Places, both: bool) -> String {
         tr!(context: "state of a link", "cut one way")
     };
     match began
-        .filter(|_| !now.is_round())
+        .filter(|_| now.shows.notes == Notes::All)
         .map_or(0, |record| now.now_us.saturating_sub(record.at.0))
     {
         0..1000 => ways.to_owned(),

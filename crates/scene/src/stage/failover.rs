@@ -13,7 +13,7 @@ use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::query::moment::Moment;
-use crate::query::story::round::BEAT_US;
+use crate::query::story::beats::BEAT_US;
 use crate::query::story::values::hue_class;
 
 /// Among more copies, the undelivered writes would cover each other.
@@ -22,7 +22,7 @@ const UNDELIVERED_MAX: usize = 2;
 /// Whether it is a dead leader that has no successor yet.
 pub(super) fn keeps_crown(now: &Moment<'_>, node: &NodeView) -> bool {
     !node.up
-        && now.is_round()
+        && now.shows.failover_traces
         && now
             .reference(PartitionId(0))
             .is_some_and(|last| last.node == node.id)
@@ -46,7 +46,7 @@ pub(super) fn crown_place(context: &Context<'_>, leader: NodeId) -> Point {
     let to = top(leader);
     match (leaders.next(), leaders.next()) {
         (Some((new, at)), Some((old, _)))
-            if new == leader && now.is_round() && !now.has_many_leaders() =>
+            if new == leader && now.shows.failover_traces && !now.has_many_leaders() =>
         {
             let (from, left) = (
                 top(old),
@@ -60,7 +60,7 @@ pub(super) fn crown_place(context: &Context<'_>, leader: NodeId) -> Point {
 
 /// The last write of a key on a copy that is down and has lost its disk.
 pub(super) fn wiped_write(now: &Moment<'_>, node: &NodeView, key: KeyId) -> Option<WriteId> {
-    if node.up || !now.is_round() || node.held[usize::from(key.0)].write.is_some() {
+    if node.up || !now.shows.failover_traces || node.held[usize::from(key.0)].write.is_some() {
         return None;
     }
     let mut writes = now.run.records()[..now.happened]
@@ -77,7 +77,7 @@ pub(super) fn wiped_write(now: &Moment<'_>, node: &NodeView, key: KeyId) -> Opti
 /// The links on which a crash or a cut has killed a write, as long as the receiver has got nothing since.
 pub(super) fn undelivered(now: &Moment<'_>) -> Vec<((Place, Place), WriteId)> {
     let (records, mut found) = (&now.run.records()[..now.happened], Vec::new());
-    let losses = if now.is_round() {
+    let losses = if now.shows.failover_traces {
         now.index.losses()
     } else {
         &[]
@@ -108,7 +108,7 @@ pub(super) fn undelivered(now: &Moment<'_>) -> Vec<((Place, Place), WriteId)> {
 /// After a split has healed: the write that the old leader has discarded, and its link to the new leader, which was cut.
 /// That stays in sight until somebody writes again.
 pub(super) fn discarded_after_split(now: &Moment<'_>) -> Option<((Place, Place), WriteId)> {
-    if !now.is_round() || now.is_live {
+    if !now.shows.healed_splits {
         return None;
     }
     let (cut, leader) = (

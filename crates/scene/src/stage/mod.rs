@@ -31,6 +31,7 @@ use replication::run::Run;
 use replication::trace::Action;
 
 use crate::layout::{Cast, Layout};
+use crate::options::{Notes, SceneOptions};
 use crate::picture::geometry::Rect;
 use crate::picture::label::{Face, TextAnchor};
 use crate::query::indexes::index::{EarlierWait, SceneIndex};
@@ -58,35 +59,19 @@ pub fn stage(
     height: f64,
     selected_violation: Option<&AnyViolation>,
 ) -> Stage {
-    drawn(
-        run,
-        index,
-        (width, height),
-        selected_violation,
-        false,
-        false,
-    )
+    let shows = SceneOptions::of(run.scenario());
+    stage_with(run, index, (width, height), selected_violation, shows)
 }
 
-/// The stage without the answers to an exam's question: nothing marks old values and lost writes. It still shows who took
-/// part in the violation `asked`.
-pub fn for_exam(
+/// The stage without marks on old values and lost writes, as an exam needs it. It still shows who took part in the violation.
+pub fn without_verdicts(
     run: &dyn Run,
     index: &SceneIndex,
     size: (f64, f64),
     asked: Option<&AnyViolation>,
 ) -> Stage {
-    drawn(run, index, size, asked, true, false)
-}
-
-/// The stage of a puzzle. It marks only the violation that has `won` the game, since another one would look like a win.
-pub(crate) fn for_board(
-    run: &dyn Run,
-    index: &SceneIndex,
-    size: (f64, f64),
-    won: Option<&AnyViolation>,
-) -> Stage {
-    drawn(run, index, size, won, won.is_none(), true)
+    let shows = SceneOptions::of(run.scenario()).with_verdicts(false);
+    stage_with(run, index, size, asked, shows)
 }
 
 /// What every part of the stage is drawn from.
@@ -98,10 +83,6 @@ struct Context<'a> {
     violation: Option<&'a AnyViolation>,
     /// How long a write took before the visitor's change.
     earlier_wait: Option<&'a EarlierWait>,
-    /// Whether nothing may show that a promise is broken.
-    is_exam: bool,
-    /// Whether it is the stage of a puzzle.
-    is_board: bool,
     /// The last operation of each client.
     last: Vec<Option<Exchange>>,
     quorums: Quorums,
@@ -109,29 +90,28 @@ struct Context<'a> {
 }
 
 impl Context<'_> {
-    /// Whether it is live traffic in which no violation is selected.
+    /// Whether no single request is followed.
     fn is_flowing(&self) -> bool {
-        self.now.is_live && self.violation.is_none()
+        !self.now.shows.latest_requests && self.violation.is_none()
     }
 
-    /// Whether a place is a person who has done nothing yet. In a puzzle, nobody is idle: they wait for the player.
+    /// Whether a place is a person who has done nothing yet.
     fn is_idle(&self, place: Place) -> bool {
         matches!(place, Place::Client(client) if self.last[usize::from(client.0)].is_none())
-            && !self.is_board
+            && self.now.shows.idle_people
     }
 }
 
-fn drawn(
+/// The [`stage`] with other options than those of its scenario.
+pub(crate) fn stage_with(
     run: &dyn Run,
     index: &SceneIndex,
     (width, height): (f64, f64),
     selected_violation: Option<&AnyViolation>,
-    is_exam: bool,
-    is_board: bool,
+    shows: SceneOptions,
 ) -> Stage {
-    let moment = &Moment::of(run, index);
-    let cast = if is_board { Cast::of_board } else { Cast::of };
-    let layout = index.layout(cast(run.scenario()), (width, height));
+    let moment = &Moment::of(run, index).showing(shows);
+    let layout = index.layout(Cast::of(run.scenario(), shows), (width, height));
     let involved = Focus::on(run, selected_violation);
     // Where time has stopped for a violation, its victim's screen shows it, even if that person has gone on.
     let is_now = selected_violation
@@ -143,12 +123,12 @@ fn drawn(
     let harmed = involved
         .op
         .or(lost)
-        .filter(|_| (is_now || moment.is_round()) && !is_exam);
+        .filter(|_| (is_now || shows.lasting_harm) && shows.verdicts);
     let last = moment.clients().iter().map(|client| {
         let invoked = match harmed.filter(|op| op.client == client.id) {
             Some(op) => moment.index.op(op)?.invoked,
             // A screen keeps its content during a reload, so that it does not flicker.
-            None if moment.is_live => {
+            None if !shows.latest_requests => {
                 let mut ops = moment.index.ops_back(client.id, moment.happened);
                 ops.find(|op| {
                     matches!(op.action, Action::Write { .. })
@@ -170,18 +150,17 @@ fn drawn(
             moment,
             &Focus::on(
                 run,
-                if is_exam {
-                    selected_violation
-                } else {
+                if shows.verdicts {
                     shown_violation
+                } else {
+                    selected_violation
                 },
             ),
         ),
         focus: involved,
         violation: shown_violation,
         earlier_wait: index.earlier_wait.as_ref(),
-        is_exam,
-        is_board,
+
         last: last.collect(),
         changes: Changes::default(),
     };
@@ -199,8 +178,8 @@ fn drawn(
         .collect();
     let mut backgrounds = Pen::new(m);
     let mut signs = Signs::among(&layout, [&nodes, &people]);
-    // A board reaches the edges of the screen.
-    if is_board {
+    // Such a layout reaches the edges of the screen.
+    if shows.long_wires {
         signs.avoid_outline(layout.stage.inset(m.gap, 0.0), Price::Solid);
     }
     for (ground, name) in layout.grounds.iter().zip(&moment.names.regions) {
@@ -256,7 +235,7 @@ fn draw_mechanisms(
     cuts::draw_crosses(context, wires, signs);
     failover::draw_undelivered(context, wires, signs);
     failover::draw_healed_split(context, wires, signs);
-    let handovers = if context.now.is_live {
+    let handovers = if context.now.shows.notes == Notes::Hidden {
         Vec::new()
     } else {
         notes::handovers(context.now)

@@ -24,7 +24,8 @@ pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
     let seat = layout.people[number];
     let name = now.names.client(client.id);
     let harm = context.last[number].and_then(|last| screen::harm(context, &last));
-    let is_bad = harm.is_some() || (!context.is_exam && context.focus.clients.contains(&client.id));
+    let is_bad = harm.is_some()
+        || (context.now.shows.verdicts && context.focus.clients.contains(&client.id));
     let mut aria = with_comma(name, &doing(now, client));
 
     let mut pen = Pen::new(m);

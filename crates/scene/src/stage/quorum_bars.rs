@@ -61,8 +61,13 @@ pub(super) fn draw(context: &Context<'_>, pen: &mut Pen<'_>) {
         ]
     };
     let inequality = Inequality::of(context);
-    inequality.draw_bars(pen, bars, &context.quorums.write_class(), context.is_exam);
-    if !context.is_exam {
+    inequality.draw_bars(
+        pen,
+        bars,
+        &context.quorums.write_class(),
+        context.now.shows.verdicts,
+    );
+    if context.now.shows.verdicts {
         let (tone, sum, verdict) = inequality.verdict();
         pen.text(
             Style(Face::Title, m.name, &format!("quorum-sum {tone}")),
@@ -145,7 +150,7 @@ impl Inequality {
         pen: &mut Pen<'_>,
         at: Rect,
         (by_w, ink): &(String, String),
-        is_exam: bool,
+        shows_verdicts: bool,
     ) {
         let by_w = by_w.as_str();
         let (Inequality { w, r, n, .. }, m) = (*self, pen.m);
@@ -156,7 +161,7 @@ impl Inequality {
             ..at
         };
         match self.shared() {
-            _ if self.caveat.is_some() || is_exam => {}
+            _ if self.caveat.is_some() || !shows_verdicts => {}
             0 => {
                 let x = cells(w, n - w - r).centre().x;
                 pen.path("quorum-gap", path("M# #v#", &[x, at.y, at.h]));

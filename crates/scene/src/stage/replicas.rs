@@ -26,7 +26,7 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     let (body, name) = (stand.body, now.names.node(node.id));
     let is_copy = node.id.0 < now.structure.nodes;
     let (leads, is_deposed) = (now.is_leader(node.id), now.is_deposed(node));
-    let is_bad = !context.is_exam
+    let is_bad = context.now.shows.verdicts
         && context.focus.nodes.contains(&node.id)
         && !context.changes.blames_tag(node.id);
     let is_paused = node.up && node.paused;
@@ -76,7 +76,7 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
         }
         wait.draw(&mut pen, stand.wait, body.centre().x);
     }
-    let mut rows = match is_copy && cells::are_shown(now, context.is_board) {
+    let mut rows = match is_copy && cells::are_shown(now) {
         true => cells::rows(now, node),
         false => Vec::new(),
     };
@@ -99,13 +99,12 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     for row in &mut rows {
         row.drain(..row.len() - cells::fitting(m.small, narrowest, row));
     }
-    // The buttons of a puzzle have the short names.
     let role = layout
         .role_name_w(node.id)
-        .filter(|_| !context.is_board)
+        .filter(|_| now.shows.role_names)
         .map(|_| current_role_name(now, node.id));
     let name_below = is_copy.then(|| role.as_deref().unwrap_or(name));
-    captions(&mut pen, stand, name_below, wait, &rows, context.is_exam);
+    captions(&mut pen, stand, name_below, wait, &rows, now.shows.verdicts);
     let looks = [
         (!node.up, "down"),
         (is_bad, "bad"),
@@ -152,7 +151,7 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
                 parts.push((tr!("+{keys} more", keys = keys.len() - row), None, false));
             }
             Some(key) if let Some(write) = failover::wiped_write(now, node, *key) => {
-                parts.push((now.written(write), Some(write), !context.is_exam));
+                parts.push((now.written(write), Some(write), context.now.shows.verdicts));
             }
             Some(key) => {
                 unshown = now.unshown(node, *key).map(|write| {
@@ -170,7 +169,7 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
                     parts.push((
                         text,
                         coloured_as(now, *key, held),
-                        is_lost && !context.is_exam,
+                        is_lost && context.now.shows.verdicts,
                     ));
                 }
             }
@@ -245,7 +244,7 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
             );
         }
     }
-    if now.is_live && now.structure.partitions > 1 && rows > 1 {
+    if now.shows.partitions && now.structure.partitions > 1 && rows > 1 {
         // A gap splits the copy into its two partitions.
         pen.path(
             "partition-gap",
@@ -329,7 +328,7 @@ fn captions(
     name: Option<&str>,
     wait: Option<Wait>,
     rows: &[Vec<Option<Cell>>],
-    is_exam: bool,
+    shows_verdicts: bool,
 ) {
     let (m, room) = (pen.m, stand.notes);
     // "Old leader" may need a second line where "Leader" had one.
@@ -376,7 +375,7 @@ fn captions(
         );
     }
     for row in &rows[..cell_lines as usize] {
-        cells::draw(pen, line(m.line), anchor, row, is_exam);
+        cells::draw(pen, line(m.line), anchor, row, shows_verdicts);
     }
     if let Some(wait) = wait.filter(|_| wait_lines > 0.0) {
         let x = if stand.is_beside {

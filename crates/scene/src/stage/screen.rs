@@ -11,6 +11,7 @@ use text::tr;
 
 use super::pen::{Pen, Style};
 use super::{Context, stopwatch};
+use crate::options::Values;
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
@@ -33,7 +34,7 @@ pub(super) fn harm<'a>(context: &Context<'a>, last: &Exchange) -> Option<&'a Any
     } else {
         context.violation
     };
-    let violation = violation.filter(|_| !context.is_exam)?;
+    let violation = violation.filter(|_| context.now.shows.verdicts)?;
     let is_its = match last.write() {
         Some(write) => context.focus.lost == Some(write),
         None => now.wrong_read(violation) == Some(last.op),
@@ -66,7 +67,9 @@ pub(super) fn draw(
     });
     pen.rect(&class, at, 1.2 * m.gap);
     let wrong = if harm.is_some() { "t-bad" } else { "t-muted" };
-    let earlier = now.harm_of(last.invoked).filter(|_| !context.is_exam);
+    let earlier = now
+        .harm_of(last.invoked)
+        .filter(|_| context.now.shows.verdicts);
     let harm = harm.or(earlier.map(|number| &now.run.all_violations()[number]));
     let is_cramped = at.w < 11.0 * m.small && now.structure.keys > 1;
     let inside = at.inset(if is_cramped { 0.1 } else { 0.7 } * m.gap, 0.5 * m.gap);
@@ -138,7 +141,7 @@ impl PersonScreen<'_> {
     fn draw_write(&self, context: &Context<'_>, pen: &mut Pen<'_>, body: Rect, write: WriteId) {
         let (now, last, harm, m) = (context.now, self.last, self.harm, pen.m);
         let is_saved = matches!(last.ended, Some(Outcome::Written { .. }));
-        let text = if now.is_live {
+        let text = if now.shows.values == Values::Posts {
             now.cited_write(write)
         } else if is_saved {
             now.written(write)
@@ -150,7 +153,7 @@ impl PersonScreen<'_> {
             Action::Read { .. } => text,
         };
         let is_long = width(&text, Face::Plain, m.small) > 0.7 * body.w;
-        let at = if stopwatch::is_wanted(now.run.scenario()) {
+        let at = if stopwatch::is_wanted(now) {
             stopwatch::draw(context, pen, body, &last)
         } else if is_long {
             body
@@ -206,7 +209,7 @@ impl PersonScreen<'_> {
                 row(pen, lower, then, &seen(key));
             }
             Harm::Gap { .. }
-                if now.is_live
+                if now.shows.values == Values::Posts
                     && let Action::Read { keys } = self.last.action =>
             {
                 self.draw_values(now, pen, body, keys)
@@ -268,7 +271,7 @@ impl PersonScreen<'_> {
             body
         };
         for (i, key) in keys.iter().enumerate() {
-            let is_named = !now.is_live
+            let is_named = now.shows.values != Values::Posts
                 && keys.len() == 2
                 && seen(*key).iter().all(|(text, _)| text.len() < 5);
             let name = if is_named { now.names.key(*key) } else { "" };
@@ -290,7 +293,7 @@ impl PersonScreen<'_> {
     }
 
     fn read(&self, now: &Moment<'_>, key: KeyId) -> Vec<Held> {
-        if !now.is_live {
+        if now.shows.latest_requests {
             return Moment::all_held(&self.client.seen, &self.client.siblings, key).collect();
         }
         // The client may have a part of its next answer already.

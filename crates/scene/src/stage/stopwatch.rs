@@ -1,6 +1,5 @@
 //! The price of a write, on the writer's screen: the time until "done", beside the time before the visitor's change.
 
-use replication::scenario::Scenario;
 use replication::trace::Outcome;
 use text::tr;
 
@@ -9,14 +8,13 @@ use super::pen::{Pen, Style};
 use crate::picture::geometry::{Rect, path};
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::quantity::wait_words;
+use crate::query::moment::Moment;
 use crate::query::requests::exchange::Exchange;
-use crate::query::story::round::is_round;
 use crate::query::story::values::hue_class;
 
-/// Whether the wait is the point: in the playground, and where the rule for "done" is all that a visitor chooses.
-pub(super) fn is_wanted(scenario: &Scenario) -> bool {
-    is_round(scenario) && !crate::query::story::round::is_live(scenario)
-        || scenario.knobs == ["/protocol/ack/mode"]
+/// Whether the wait is the point: if the options say so, or if the rule for "done" is all that a visitor chooses.
+pub(super) fn is_wanted(now: &Moment<'_>) -> bool {
+    now.shows.stopwatch || now.run.scenario().knobs == ["/protocol/ack/mode"]
 }
 
 /// Draws it at the lower edge of `within`, and returns the room that is left above.

@@ -35,7 +35,7 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
     } = context;
     let links = now.run.links();
     let mut standing = standing(context);
-    if now.is_round() && !now.is_leaderless() {
+    if now.shows.failover_traces && !now.is_leaderless() {
         // A cut that the visitor has made keeps its wire and its button, whoever leads by now.
         let cuts = links
             .iter()
@@ -69,7 +69,7 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
             .filter(|_| !is_chatter(message.kind, asks) && !now.hides(&message))
         {
             let is_read = matches!(message.kind, MessageKind::Read | MessageKind::Answer);
-            if !(is_read && now.is_live) {
+            if !is_read || now.shows.latest_requests {
                 join(from, to, if is_read { Use::Read } else { Use::Plain });
             }
         }
@@ -78,7 +78,7 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
     for it in last.flatten().filter(|it| !context.changes.is_gone(it)) {
         let why = match it.write() {
             None if screen::harm(context, it).is_some() => Use::Harm,
-            _ if now.is_live => continue,
+            _ if !now.shows.latest_requests => continue,
             // Only the read whose quorum is marked keeps its paths.
             None if context.quorums.read.is_some_and(|read| read.op != it.op) => Use::Plain,
             None => Use::Read,
@@ -107,7 +107,7 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
             .read
             .and_then(|read| read.asked.iter().next());
         let hub = coordinator.filter(|_| hidden.is_none()).unwrap_or(client);
-        let why = if context.is_exam {
+        let why = if !now.shows.verdicts {
             Use::Read
         } else {
             Use::Harm

@@ -11,6 +11,7 @@ use text::language::joined;
 use text::tr;
 
 use super::strip::{BarKind, StripSource};
+use crate::options::Values;
 use crate::picture::label::{Face, fit, width};
 use crate::picture::tone::Hue;
 use crate::query::indexes::trace_index::OpFacts;
@@ -222,7 +223,7 @@ fn writes(now: &Moment<'_>, write: WriteId, change: Change, key: Option<KeyId>) 
         (Change::Insert(item), _) => tr!("adds {item}", item = now.item(item)),
         (Change::Remove(item), _) => tr!("removes {item}", item = now.item(item)),
         // What it leaves depends on the other payment.
-        (Change::Add(_), _) if now.is_round() => now.requested(write),
+        (Change::Add(_), _) if now.shows.values != Values::WithKeys => now.requested(write),
         (Change::Set(_), Some(key)) => tr!("writes {key} = {value}", value = now.written(write)),
         _ => tr!(context: "what a person does", "writes {value}", value = now.written(write)),
     }

@@ -17,8 +17,9 @@ use replication::trace::{Kind, MessageKind, Outcome, Record};
 
 use super::Alignment;
 use crate::layout::draws_proxy;
+use crate::options::SceneOptions;
+use crate::query::story::beats::BEAT_US;
 use crate::query::story::beats::is_turn;
-use crate::query::story::round::BEAT_US;
 use crate::records::{Message, is_chatter};
 
 /// The least time that a hop is on the screen, in milliseconds.
@@ -153,8 +154,7 @@ impl Pacing {
 
     /// Takes in the records that are new since the last call. If it is shown other runs, it starts again.
     pub fn update(&mut self, runs: &[&dyn Run]) {
-        self.is_steady =
-            matches!(runs, [run] if crate::query::story::round::is_live(run.scenario()));
+        self.is_steady = matches!(runs, [run] if SceneOptions::of(run.scenario()).steady_clock);
         if self.is_steady {
             return;
         }

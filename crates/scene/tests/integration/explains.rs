@@ -6,7 +6,7 @@ use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::trace::Kind;
 use scene::picture::geometry::Rect;
-use scene::stage::{Actor, Stage, for_exam};
+use scene::stage::{Actor, Stage, without_verdicts};
 use scene::{Form, caption, draws_proxy, is_introduction, stage};
 
 const DESK: (f64, f64) = (1440.0, 590.0);
@@ -272,7 +272,7 @@ fn each_of_the_three_violations_has_its_own_picture_without_being_in_focus() {
             assert_eq!(having(shapes, promise.name()).len(), 1);
         }
         let asked = watched.run().all_violations().first();
-        let exam = for_exam(watched.run(), &watched.index, DESK, asked);
+        let exam = without_verdicts(watched.run(), &watched.index, DESK, asked);
         for group in exam.groups() {
             assert!(!has(group.class, "bad"), "{story}");
             for class in ["bad", "t-bad", "harmed", "halo", "gap", "broken", "of-read"] {

@@ -3,7 +3,7 @@
 use replication::primitives::time::SimTime;
 use scene::export::still::Still;
 use scene::picture::geometry::Rect;
-use scene::stage::{Stage, for_exam};
+use scene::stage::{Stage, without_verdicts};
 use scene::{Form, SceneIndex, Shape, position};
 use serde_json::Value as Json;
 
@@ -248,7 +248,7 @@ fn an_exam_strikes_nothing_out_that_was_done() {
         assert!(!having(&shapes(&still.stage(1440.0, 568.0)), "struck").is_empty());
         let mut index = SceneIndex::new();
         index.update(still.run());
-        let exam = for_exam(still.run(), &index, (1440.0, 568.0), None);
+        let exam = without_verdicts(still.run(), &index, (1440.0, 568.0), None);
         assert!(having(&shapes(&exam), "struck").is_empty(), "{story}");
     }
 }

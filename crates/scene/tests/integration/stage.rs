@@ -4,7 +4,7 @@ use crate::common::reading::{can_be_read, has, having, labels, texts};
 use crate::common::{FAILOVER, QUORUM, STALE_READ, Watched, busy, interactions, shipped};
 use crate::common::{MANAGED, SLOPPY, TWO_LEADERS};
 use scene::picture::geometry::{Point, Rect};
-use scene::stage::{Stage, for_exam};
+use scene::stage::{Stage, without_verdicts};
 use scene::{SceneIndex, stage};
 
 const SIZES: [(f64, f64); 11] = [
@@ -154,7 +154,7 @@ fn after_a_failover_the_crown_moves_and_what_the_old_leader_has_alone_is_hatched
     let epochs = Vec::from_iter(labels.filter(|words| ["e1", "e2"].contains(words)));
     assert_eq!(epochs, ["e1", "e1", "e1", "e2", "e1", "e2"]);
     assert!(old.aria.ends_with("1 entry will be discarded"));
-    let exam = for_exam(watched.run(), &watched.index, (820.0, 500.0), None);
+    let exam = without_verdicts(watched.run(), &watched.index, (820.0, 500.0), None);
     for class in ["hatch", "doomed", "c-discarded", "t-bad"] {
         assert!(
             exam.actors()

@@ -39,7 +39,7 @@ const ORDERS: &[Order] = &[
     Order {
         name: "scene",
         rows: &[
-            &["language"],
+            &["language", "options"],
             &["picture", "quantity", "glossary", "records"],
             &["layout"],
             &["query"],
@@ -61,12 +61,11 @@ const ORDERS: &[Order] = &[
     Order {
         name: "controls",
         rows: &[
-            &["playback", "editing", "judged", "worker_api", "notice"],
+            &["editing", "judged", "worker_api", "notice"],
             &["knobs"],
-            &["playground"],
             &["store"],
             &["texts", "searches", "settings_tab"],
-            &["edits", "writing"],
+            &["next_run", "writing"],
             &["links", "fix_list", "clicks"],
             &["survey", "storage", "puzzles"],
             &["slider_map"],

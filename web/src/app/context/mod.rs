@@ -9,15 +9,15 @@ mod writing;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use ::playground::Playground;
 use controls::clicks::Click;
-use controls::edits::{self, Edit, Edited};
 use controls::fix_list::InForce;
 use controls::knobs::KnobChange;
-pub use controls::playback::render_scheduler::Part;
-use controls::playback::speed::Speed;
-use controls::playback::violations::{current_violation, lit_here, moment_of};
-use controls::playground::Playground;
+use controls::next_run::{self, Edit, Edited};
 use controls::searches::fixes::{Job, WorkProgress};
+pub use playback::render_scheduler::Part;
+use playback::speed::Speed;
+use playback::violations::{current_violation, moment_of, violation_at_cursor};
 use replication::fixes::{self, Fix};
 use replication::primitives::time::SimTime;
 use replication::promise::{AnyViolation, Promise, PromiseId};
@@ -239,7 +239,7 @@ impl AppContext {
     /// The same, even if it is not shown because of an exam.
     pub fn chosen(&self) -> Option<usize> {
         let stopped = self.stopped == Some(Stopped::Violation);
-        let here = || self.with(|run, _| lit_here(run));
+        let here = || self.with(|run, _| violation_at_cursor(run));
         self.store().focus.or_else(|| stopped.then(here).flatten())
     }
 
@@ -428,7 +428,7 @@ impl AppContext {
     pub fn light_here(&self) {
         let app = self.clone();
         self.player.once_there(Callback::from(move |()| {
-            let here = app.with(|run, _| lit_here(run));
+            let here = app.with(|run, _| violation_at_cursor(run));
             if here.is_some() {
                 app.dispatch(Intent::Focus(here));
             }
@@ -478,7 +478,7 @@ impl AppContext {
         Some(
             self.store()
                 .playground()?
-                .changed(&|calm| edits::renewed(calm, change)),
+                .changed(&|calm| next_run::renewed(calm, change)),
         )
     }
 
@@ -493,12 +493,15 @@ impl AppContext {
             _ => None,
         };
         let change = renewing.as_ref().unwrap_or(change);
-        edits::change(&self.store(), self.run().now(), change)
+        next_run::change(&self.store(), self.run().now(), change)
     }
 
     /// Runs a scenario that `make` builds from the current one. The picture keeps its event.
     pub fn remake(&self, make: &dyn Fn(&Scenario) -> Result<Scenario, ScenarioError>) {
-        self.edit_holding(edits::remake(&self.store(), self.run().now(), make), None);
+        self.edit_holding(
+            next_run::remake(&self.store(), self.run().now(), make),
+            None,
+        );
     }
 
     /// Does something to the run, a microsecond after the cursor, and moves the cursor there.
@@ -509,18 +512,22 @@ impl AppContext {
     /// Does several things to the run at once.
     pub fn act_all(&self, interventions: &[Json]) {
         if self.store().is_playground() {
-            return self.click(Click::Act(interventions.to_vec()));
+            return self.click(Click::of_entries(&self.store().scenario, interventions));
         }
         if !self.is_over() {
             self.player.catch_up();
         }
 
-        self.edit(edits::act(&self.store(), self.run().now(), interventions));
+        self.edit(next_run::act(
+            &self.store(),
+            self.run().now(),
+            interventions,
+        ));
     }
 
     /// Replaces this run with one of an edited scenario, from 0. The visitor can go back to this one.
     pub fn rewrite(&self, scenario: Result<Scenario, ScenarioError>) {
-        self.edit(edits::rewrite(&self.store(), self.run().now(), scenario));
+        self.edit(next_run::rewrite(&self.store(), self.run().now(), scenario));
     }
 
     /// Starts the search for changes that would keep a promise in this run.
@@ -583,14 +590,17 @@ impl AppContext {
     pub fn run_with(&self, fix: &Fix) {
         match self.store().playground() {
             Some(playground) => self.try_click(playground.with_fix(fix).map(Click::Try)),
-            None => self.edit_holding(edits::run_with(&self.store(), self.run().now(), fix), None),
+            None => self.edit_holding(
+                next_run::run_with(&self.store(), self.run().now(), fix),
+                None,
+            ),
         }
     }
 
     /// Runs the same scenario under another seed, from 0. `typed` is the visitor's text.
     pub fn reseed(&self, typed: &str) {
         match (
-            edits::reseed(&self.store(), self.run().now(), typed),
+            next_run::reseed(&self.store(), self.run().now(), typed),
             self.store().playground(),
         ) {
             (
@@ -600,13 +610,7 @@ impl AppContext {
                 }),
                 Some(playground),
             ) => {
-                self.click(Click::Adjust(
-                    Playground {
-                        seed: new.seed,
-                        ..Playground::clone(playground)
-                    },
-                    None,
-                ));
+                self.click(Click::Adjust(playground.with_seed(new.seed), None));
                 self.restart();
             }
             (edited, _) => self.edit(edited),
@@ -635,7 +639,7 @@ impl AppContext {
 
     /// Whether the run is over at the cursor. Then the visitor can't do anything there.
     pub fn is_over(&self) -> bool {
-        edits::is_over(&self.store(), self.run().now())
+        next_run::is_over(&self.store(), self.run().now())
     }
 
     // The page.

@@ -1,8 +1,8 @@
 //! The context's verbs for broken promises, branches, and two runs side by side.
 
-use controls::edits;
-use controls::playback::simulation::Simulation;
-use controls::playback::violations::{moment_of, most_telling};
+use controls::next_run;
+use playback::simulation::Simulation;
+use playback::violations::{moment_of, most_telling};
 use replication::fixes::Fix;
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
@@ -88,7 +88,7 @@ impl AppContext {
 
     /// Goes to a branch, with the cursor where it was.
     pub fn go_to(&self, id: u32) {
-        if let Some(edit) = edits::go_to(&self.store(), self.run().now(), id) {
+        if let Some(edit) = next_run::go_to(&self.store(), self.run().now(), id) {
             self.enter(edit);
             self.light_here();
         }
@@ -128,7 +128,7 @@ impl AppContext {
 
     /// Compares this run with the same run after one change.
     pub fn compare_changed(&self, fix: &Fix) {
-        match edits::rival(&self.store(), fix) {
+        match next_run::rival(&self.store(), fix) {
             Ok(rival) => self.put_beside(rival),
             Err(why) => self.show_error(why),
         }
@@ -140,7 +140,7 @@ impl AppContext {
 
     /// Continues in the run beside this one, from the same moment.
     pub fn go_on_with_rival(&self) {
-        if let Some(mut edit) = edits::go_on_with_rival(&self.store(), self.run().now()) {
+        if let Some(mut edit) = next_run::go_on_with_rival(&self.store(), self.run().now()) {
             edit.at = self
                 .run()
                 .with_beside(|run, _| run.now())

@@ -1,12 +1,12 @@
 //! Handles clicks in the playground, and changes of settings that keep the current event on the screen.
 
 use controls::clicks::{self, Click, Transition};
-use controls::edits::{self, Edited};
-use controls::playback::lamps::violation_of;
-use controls::playback::simulation::Simulation;
-use controls::playback::violations::{lit_here, moment_of};
-use controls::playground::{self, Setup};
+use controls::next_run::{self, Edited};
 use controls::store::HeldEvent;
+use playback::lamps::violation_of;
+use playback::simulation::Simulation;
+use playback::violations::{moment_of, violation_at_cursor};
+use playground::Setup;
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
 use replication::scenario::{Scenario, ScenarioError};
@@ -15,7 +15,7 @@ use super::AppContext;
 use controls::store::{Intent, PanelTab, Stopped};
 
 /// A run with more records takes too long to be made again for each move of a slider.
-const LIVE_RECORDS_MAX: usize = 20_000;
+const SLIDING_RECORDS_MAX: usize = 20_000;
 
 impl AppContext {
     /// Applies a click in the playground. It does nothing in a story.
@@ -61,7 +61,7 @@ impl AppContext {
         self.player.catch_up();
         let scenario = there.with("/seed", self.store().scenario.seed.into());
         self.edit_holding(
-            edits::adjust(&self.store(), self.run().now(), scenario),
+            next_run::adjust(&self.store(), self.run().now(), scenario),
             None,
         );
     }
@@ -74,8 +74,8 @@ impl AppContext {
     }
 
     /// Whether the picture can follow a slider while it moves.
-    pub fn is_live(&self) -> bool {
-        let is_short = self.with(|run, _| run.records().len() <= LIVE_RECORDS_MAX);
+    pub fn follows_sliders(&self) -> bool {
+        let is_short = self.with(|run, _| run.records().len() <= SLIDING_RECORDS_MAX);
         self.changes_whole_run() && is_short && self.run().is_known() && !self.store().shows_survey
     }
 
@@ -88,7 +88,7 @@ impl AppContext {
         let anchor = self.store().anchor();
         let is_from_slider = slider.is_some();
         let slider = slider.map(Into::into);
-        let edit = edits::holding(&self.store(), edit, HeldEvent { anchor, slider });
+        let edit = next_run::holding(&self.store(), edit, HeldEvent { anchor, slider });
         if !matches!(edit.action, Intent::Adjust { .. }) {
             return self.enter(edit);
         }
@@ -99,7 +99,7 @@ impl AppContext {
             self.player.slide();
         }
         self.player.once_there(self.run_callback(|app, ()| {
-            let here = app.with(|run, _| lit_here(run));
+            let here = app.with(|run, _| violation_at_cursor(run));
             if let Some(number) = here.filter(|_| !app.store().playback.is_playing()) {
                 app.dispatch(Intent::Light(number));
             }

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use controls::playback::simulation::Simulation;
 use controls::writing::NamedMoment;
+use playback::simulation::Simulation;
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use yew::Callback;

@@ -9,11 +9,11 @@ mod world;
 use controls::store::Intent;
 use std::sync::Arc;
 
-use controls::edits;
 use controls::links::visit::REAL_SYSTEMS;
-use controls::playback::anchor::Anchor;
+use controls::next_run;
 use controls::store::HeldEvent;
 use controls::survey::{Lab, Unfolded, name_of};
+use playback::anchor::Anchor;
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::scenario::presets::presets;
@@ -188,8 +188,8 @@ fn open_current(app: &AppContext) {
         slider: Some("designs".into()),
     };
     let settings = Ok(Scenario::clone(&settings));
-    if let Ok(edit) = edits::rewrite(&app.store(), app.run().now(), settings) {
-        app.enter(edits::holding(&app.store(), edit, held));
+    if let Ok(edit) = next_run::rewrite(&app.store(), app.run().now(), settings) {
+        app.enter(next_run::holding(&app.store(), edit, held));
     }
 }
 

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use controls::playback::diagram_range::RangeChange;
+use playback::diagram_range::RangeChange;
 use scene::diagram::DiagramItem;
 use scene::picture::geometry::Point;
 use wasm_bindgen::JsCast;

@@ -12,7 +12,7 @@ mod tools;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use controls::playback::diagram_range::{RangeChange, Stretch};
+use playback::diagram_range::{RangeChange, Stretch};
 use replication::primitives::time::SimTime;
 use scene::diagram::{
     DiagramItem, DiagramView, PointerTarget, Window, describe_item, describe_items, light, run_us,
@@ -226,9 +226,9 @@ fn use_picture(
             // An author sees all of a short run, so that an arrival can go anywhere.
             stretch.window = Some(Window::new(0, run_us(run)));
         }
-        let is_exam = app.is_exam;
+        let hides_verdicts = app.is_exam;
         let view = DiagramView {
-            is_exam,
+            hides_verdicts,
             has_all_messages: is_editable,
             ..stretch.view((run, index), size.0, focus, last)
         };

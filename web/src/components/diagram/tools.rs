@@ -1,6 +1,6 @@
 //! The buttons of the diagram.
 
-use controls::playback::diagram_range::RangeChange;
+use playback::diagram_range::RangeChange;
 use text::tr;
 use yew::prelude::*;
 

@@ -100,7 +100,7 @@ fn draw_slider(app: &AppContext, slider: Slider, described_by: Option<AttrValue>
         let (app, id) = (app.clone(), id.clone());
         Callback::from(move |number| app.slide(&places[at(number)].change, Some(&id)))
     };
-    html! { <SliderOf {id} value={slider.value} {first} {last} {written} {on_turn} is_live={app.is_live()} {described_by}/> }
+    html! { <SliderOf {id} value={slider.value} {first} {last} {written} {on_turn} is_continuous={app.follows_sliders()} {described_by}/> }
 }
 
 #[derive(PartialEq, Properties)]

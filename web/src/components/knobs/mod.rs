@@ -10,9 +10,9 @@ mod seed;
 use std::rc::Rc;
 
 use controls::knobs::{Board, KnobGroup, KnobLine, TOLD_IN_SIGHT, narrow, story_knobs, with_locks};
-use controls::playground::Playground;
 use controls::settings_tab::{groups, in_toolbar, is_found};
 use controls::writing::story_of;
+use playground::Playground;
 use replication::primitives::time::SimTime;
 use replication::scenario::presets::presets;
 use text::language::in_english;
@@ -145,7 +145,7 @@ fn SettingsTab(props: &Props) -> Html {
     // In the playground, the mode and the sliders are no changes.
     let plain = store.playground().map(|own| {
         Playground::default()
-            .in_scene(own.scene)
+            .in_scene(own.scene())
             .with_setup(own.setup)
             .scenario()
     });

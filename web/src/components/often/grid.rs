@@ -1,8 +1,8 @@
 //! The map as a table of buttons. It is one stop for the Tab key, and the arrow keys move within it.
 
-use controls::playground::Parameter;
 use controls::slider_map::{FieldFinding, SliderMap};
 use controls::survey::has_same_runs;
+use playground::Parameter;
 use text::tr;
 use yew::prelude::*;
 

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use controls::edits::Edit;
 use controls::knobs::Board;
 use controls::links::host::HostEvent;
+use controls::next_run::Edit;
 use controls::searches::exercise::{LOCKED, breaks_a_lock, said, task};
 use controls::searches::fixes::{Job, WorkProgress};
 use controls::writing::story_of;

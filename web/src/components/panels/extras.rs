@@ -1,7 +1,7 @@
 //! What the visitor has added to the playground: fixes with their prices, a preset, settings and actions.
 
 use controls::clicks::Click;
-use controls::playground::{ExtraLabel, Playground};
+use playground::{ExtraLabel, Playground};
 use text::tr;
 use yew::prelude::*;
 
@@ -12,7 +12,10 @@ use crate::platform;
 /// A button for each, which takes it back.
 #[component]
 pub fn Extras(props: &AppProps) -> Html {
-    let (labels, is_current) = use_derived(&props.app, Playground::labels).unwrap_or_default();
+    let (labels, is_current) = use_derived(&props.app, |playground: &Playground| {
+        playground.labels(controls::knobs::setting_name)
+    })
+    .unwrap_or_default();
     let button = |label: &ExtraLabel| {
         let (app, without) = (props.app.clone(), label.without.clone());
         let onclick = is_current.then(|| {

@@ -1,8 +1,9 @@
 //! A lamp for each of the playground's or the story's promises, and in a story for others once they break.
 
 use controls::clicks::Click;
-use controls::playback::lamps::{self, ALWAYS, Lamp, readers, violation_of};
-use controls::playground::{Setup, WEAKEST, why_kept};
+use playback::lamps::{self, ALWAYS, Lamp, readers, violation_of};
+use playground::Setup;
+use playground::payment::{WEAKEST, why_kept};
 use replication::guarantees::is_guaranteed;
 use replication::promise::PromiseId;
 use replication::warning::beyond_the_model;

@@ -1,10 +1,10 @@
 //! What a broken promise offers: its best fix as one button, and the panel that explains it.
 
 use controls::clicks::Click;
-use controls::playground::{Mode, ModeResult};
-use replication::fixes::Fix;
-use replication::promise::PromiseId;
-use scene::narration::news::lacks_leader;
+use playground::payment::PaymentResult;
+use playground::{Harm, Remedy};
+use replication::run::Run;
+use scene::SceneIndex;
 use text::tr;
 use yew::prelude::*;
 
@@ -18,44 +18,12 @@ use controls::store::PanelTab;
 /// How long a violation has to stay before fixes are tried, in milliseconds. So a slider that passes by never waits.
 const REST_MS: u32 = 250;
 
-/// What the main button tries.
-#[derive(Clone)]
-enum Remedy {
-    Fix(Fix),
-    Mode(Mode),
-}
-
 /// The buttons, while a violation is lit. In the playground, they stay as long as somebody's screen is red.
 #[component]
 pub fn Offer(props: &AppProps) -> Html {
     let app = &use_turns(&props.app, Part::Said);
     let store = app.store();
-    let lingers = store.is_playground() && !app.is_exam;
-    let harm = app.with(|run, index| {
-        let number = app.focus().or_else(|| {
-            lingers.then(|| scene::fresh_harm(run, index).and(scene::harm_on_screen(run, index)))?
-        })?;
-        Some((Some(number), run.all_violations().get(number)?.promise))
-    });
-    let is_at_result = lingers
-        && app
-            .run()
-            .episode()
-            .is_some_and(|episode| episode.end == app.run().now());
-    let is_loss = is_at_result
-        && app
-            .with(|run, _| ModeResult::of(run))
-            .is_some_and(ModeResult::is_loss);
-    let harm = if is_loss {
-        Some((
-            app.run()
-                .episode()
-                .and_then(|episode| app.with(|run, _| episode.loss(run))),
-            PromiseId::NoAckedWriteLost,
-        ))
-    } else {
-        harm
-    };
+    let harm = app.with(|run, index| current_harm(app, run, index));
     // In an exercise, the fix is the answer. And once all fixes are listed, one list is enough.
     let harm =
         harm.filter(|_| store.scenario.goal.is_none() && store.panel != Some(PanelTab::Fixes));
@@ -65,17 +33,9 @@ pub fn Offer(props: &AppProps) -> Html {
     // A longer run may show that another fix is better.
     let input = common
         .and(harm)
-        .map(|(_, promise)| (promise, is_loss, app.run().is_known()));
-    let remedy = use_deferred(app, input, REST_MS, move |open, (promise, is_loss, _)| {
-        open.with(|run, index| match &open.playground {
-            // No way of reading brings a write back.
-            Some(playground) if is_loss => playground.safer_mode().map(Remedy::Mode),
-            Some(_) if lacks_leader(run, index) => None,
-            Some(playground) if playground.is_live() => {
-                (common?.live_fix)(playground, run, promise).map(Remedy::Fix)
-            }
-            _ => (common?.best_fix)(&open.scenario, run, promise).map(Remedy::Fix),
-        })
+        .map(|(_, harm)| (harm, app.run().is_known()));
+    let remedy = use_deferred(app, input, REST_MS, move |open, (harm, _)| {
+        open.with(|run, index| (common?.offer)(open.playground.as_deref(), run, index, harm))
     });
     let Some(((number, _), fix)) = harm.zip(remedy.as_deref()) else {
         return html! { <div class="offer"></div> };
@@ -97,6 +57,27 @@ pub fn Offer(props: &AppProps) -> Html {
             }
         </div>
     }
+}
+
+/// The harm on the screen, with the index of its violation. A payment that is only out of reach has none.
+fn current_harm(
+    app: &AppContext,
+    run: &dyn Run,
+    index: &SceneIndex,
+) -> Option<(Option<usize>, Harm)> {
+    let mut violation = app.focus();
+    if app.store().is_playground() && !app.is_exam {
+        if let Some(episode) = app.run().episode()
+            && episode.end == run.now()
+            && PaymentResult::of(run).is_some_and(PaymentResult::is_loss)
+        {
+            return Some((episode.loss(run), Harm::LostPayment));
+        }
+        violation = violation
+            .or_else(|| scene::fresh_harm(run, index).and(scene::harm_on_screen(run, index)));
+    }
+    let promise = run.all_violations().get(violation?)?.promise;
+    Some((violation, Harm::Violation(promise)))
 }
 
 /// The button that runs the violation with this number again, with a fix.

@@ -1,10 +1,8 @@
 //! The controls that are always in sight: the playground's modes and sliders, or the settings that a story is about.
 
 use controls::clicks::Click;
-use controls::playground::{
-    Mode, Parameter, PlaygroundScene, SITUATIONS, Setup, Summary, live, scene_name,
-};
 use controls::store::Intent;
+use playground::{Mode, Parameter, PlaygroundScene, Setup, Situation, Summary, scene_name};
 use text::tr;
 use yew::prelude::*;
 
@@ -33,19 +31,16 @@ impl PartialEq for Props {
 #[component]
 pub fn Toolbar(props: &Props) -> Html {
     let (app, store) = (&props.app, props.app.store());
-    let (is_playground, is_open) = (
-        store.is_playground(),
-        store.panel == Some(PanelTab::Settings),
-    );
+    let is_open = store.panel == Some(PanelTab::Settings);
     let onclick = app
         .callback(move |app: &AppContext| app.show_panel((!is_open).then_some(PanelTab::Settings)));
     html! {
         <section class="toolbar" aria-label={tr!("Main settings")}>
-            if is_playground {
+            if let Some(playground) = store.playground() {
                 <Modes app={app.clone()}/>
                 { dials(app, Setup::of(&store.scenario)) }
                 { after_sliding(app, |app| what_if(&app)) }
-                if store.playground().is_some_and(|own| !own.extras.is_empty() || !own.actions.is_empty()) {
+                if !playground.extras.is_empty() || !playground.actions.is_empty() {
                     <Late app={app.clone()} view={LateView::Extras}/>
                 }
             } else if !store.scenario.knobs.is_empty() || !props.has_more {
@@ -67,14 +62,7 @@ fn Modes(props: &AppProps) -> Html {
         .playground()
         .filter(|_| !app.is_exam && store.picture != RunPicture::AllModes);
     let button = |mode: Mode| {
-        let rates = playground.and_then(|playground| store.rates.of_button(playground, mode));
-        let summary = if store.live().is_some() {
-            rates
-                .filter(|rates| mode == chosen || rates.runs() >= live::SEEDS)
-                .map(live::mode_summary)
-        } else {
-            rates.and_then(Summary::of)
-        };
+        let summary = playground.and_then(|playground| store.rates.summary(playground, mode));
         html! {
             <label>
                 <input type="radio" name="mode" checked={mode == chosen} title={summary.as_ref().map(Summary::description)} onclick={app.callback(move |app| app.click(Click::Mode(mode)))}/>
@@ -117,7 +105,7 @@ fn what_if(app: &AppContext) -> Html {
         .store()
         .playground()
         .filter(|_| !is_table)
-        .map(|playground| playground.scene);
+        .map(|playground| playground.scene());
     let play = |app: &AppContext, scene| {
         app.click(Click::Scene(scene, Setup::of(&app.store().scenario).mode))
     };
@@ -131,18 +119,19 @@ fn what_if(app: &AppContext) -> Html {
         )
     };
     let is_live = chosen == Some(PlaygroundScene::Live);
-    let of_lamp = chosen.filter(|scene| !SITUATIONS.contains(scene) && !is_live);
+    let situations = Situation::ALL.map(Situation::scene);
+    let of_lamp = chosen.filter(|scene| !situations.contains(scene) && !is_live);
     html! {
         <>
         <button type="button" class="to-live" aria-pressed={is_live.to_string()} onclick={app.callback(move |app| play(app, PlaygroundScene::Live))}>{ scene_name(PlaygroundScene::Live) }</button>
         <div class="what-if" role="group" aria-labelledby="what-if">
             <b id="what-if">{ tr!("What if") }</b>
-            for scene in SITUATIONS.into_iter().chain(of_lamp) {
+            for scene in situations.into_iter().chain(of_lamp) {
                 <button type="button" aria-pressed={(chosen == Some(scene)).to_string()} onclick={app.callback(move |app| play(app, scene))}>{ scene_name(scene) }</button>
             }
             <select aria-labelledby="what-if" {onchange}>
                 if is_live { <option disabled=true selected=true>{ tr!("What if") }</option> }
-                for scene in SITUATIONS.into_iter().chain(of_lamp) {
+                for scene in situations.into_iter().chain(of_lamp) {
                     <option key={scene.id()} value={(scene as usize).to_string()} selected={chosen == Some(scene)}>{ scene_name(scene) }</option>
                 }
                 <option value="" selected={is_table}>{ tr!("All modes") }</option>

@@ -146,7 +146,7 @@ fn place_of(app: &AppContext) -> Option<Link> {
         Some(_) => return None,
         None if store.scenario.is_puzzle() => places::PUZZLES,
         None if store.shows_survey => places::COMPARE,
-        None if controls::playground::is_round(&store.scenario) => places::PLAYGROUND,
+        None if playground::is_round(&store.scenario) => places::PLAYGROUND,
         None => places::STORIES,
     })
 }

@@ -5,8 +5,7 @@
 use std::fmt::Write;
 
 use controls::clicks::Click;
-use controls::playground::Rates;
-use controls::playground::live::{self, RequestResult, SEEDS, WARM_UP};
+use playground::live::{self, LiveRates, RequestResult, SEEDS, WARM_UP};
 use replication::primitives::time::SimTime;
 use scene::PICTURED;
 use scene::quantity::wait_words;
@@ -41,7 +40,7 @@ pub fn Lanes(props: &AppProps) -> Html {
     });
     let rates = store
         .live()
-        .and_then(|playground| store.rates.get(playground));
+        .and_then(|playground| store.rates.live(playground));
     let (now, selected) = (
         store.run.now(),
         app.with_lit(|_, _, lit| lit.map(|violation| violation.promise)),
@@ -70,7 +69,7 @@ pub fn Lanes(props: &AppProps) -> Html {
         let rate = share.map_or_else(pending, |share| share.percent().unwrap_or("–".to_owned()));
         html! {
             <>
-                <button type="button" class={classes!("lamp", class, is_lit.then_some("lit"))} data-promise={promise.name()} aria-label={name} title={tr(promise.meaning())} onclick={app.callback(move |app| app.click(Click::Lamp(promise, controls::playground::WEAKEST)))}>
+                <button type="button" class={classes!("lamp", class, is_lit.then_some("lit"))} data-promise={promise.name()} aria-label={name} title={tr(promise.meaning())} onclick={app.callback(move |app| app.click(Click::Lamp(promise, playground::payment::WEAKEST)))}>
                     <i>{ sign }</i>{ tr(promise.title()) }
                 </button>
                 { track(app, marks) }
@@ -83,9 +82,9 @@ pub fn Lanes(props: &AppProps) -> Html {
         rates.write_wait_us().map_or("–".to_owned(), wait_words)
     });
     let read_wait = rates
-        .and_then(Rates::read_wait_us)
+        .and_then(LiveRates::read_wait_us)
         .map(|us| tr!("Reads wait {time}", time = wait_words(us)));
-    let runs = rates.map_or(0, Rates::runs);
+    let runs = rates.map_or(0, |rates| rates.runs);
     let lanes = Vec::from_iter((0..WRITES).map(promise_lane));
     html! {
         <div class="traffic" role="group" aria-label={tr!("Promises")} aria-busy={(runs < SEEDS).to_string()}>

@@ -1,9 +1,9 @@
-//! Draws the marks on the time line, which [`controls::playback::marks`] names.
+//! Draws the marks on the time line, which [`playback::marks`] names.
 //!
 //! A click goes to the moment of a mark. With the keyboard, visitors go from event to event, or from one broken promise
 //! to the next.
 
-use controls::playback::marks::{self, Mark, MarkShape};
+use playback::marks::{self, Mark, MarkShape};
 use replication::primitives::time::SimTime;
 use scene::timeline::Strip;
 use yew::prelude::*;

@@ -11,7 +11,7 @@ pub mod timeline;
 pub mod tools;
 
 use controls::clicks::{Click, is_at_result};
-use controls::playground::{PlaygroundScene, scene_name};
+use playground::{PlaygroundScene, scene_name};
 use replication::primitives::time::SimTime;
 use scene::quantity::{clock, moment};
 use text::tr;

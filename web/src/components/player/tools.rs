@@ -1,7 +1,7 @@
 //! The player's other controls: the switch between stage and diagram, and a button that opens speed and steps.
 
-use controls::playback::speed::Speed;
 use controls::store::Intent;
+use playback::speed::Speed;
 use replication::primitives::time::SimTime;
 use text::tr;
 use web_sys::Element;

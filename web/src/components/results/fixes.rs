@@ -1,8 +1,8 @@
 //! The tab “Fixes”: the changes that keep a broken promise, and those that only sound right.
 
 use controls::fix_list::{FixGroup, InForce};
-use controls::playback::violations::told_or_coming;
 use controls::searches::fixes::{Job, WorkProgress};
+use playback::violations::told_or_coming;
 use replication::fixes::Finding;
 use replication::promise::PromiseId;
 use scene::FixRow;

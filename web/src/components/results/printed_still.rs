@@ -5,9 +5,8 @@ use std::sync::Arc;
 
 use controls::knobs::{Board, story_knobs};
 use controls::links::address::{StorySource, listed_key_moment, printed};
-use controls::playback::simulation::Simulation;
-use controls::playground;
 use controls::writing::still_of;
+use playback::simulation::Simulation;
 use replication::primitives::time::SimTime;
 use scene::export::frames::{Frames, PictureStyle, Subject};
 use scene::export::shots::rest;
@@ -81,7 +80,7 @@ fn draw(app: &AppContext) -> Html {
             RunPicture::Diagram => Subject::Diagram(still.diagram_view(None)),
         },
         has_words: words.is_none(),
-        is_exam: app.is_exam,
+        hides_verdicts: app.is_exam,
         size: (app.is_only_watched() && stories::is_small()).then_some(HALF),
     };
     let shot = rest(&mut still, at, true);

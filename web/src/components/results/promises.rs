@@ -1,6 +1,6 @@
 //! All promises: the broken ones, and the others on request.
 
-use controls::playback::verdicts::Verdicts;
+use playback::verdicts::Verdicts;
 use replication::promise::State;
 use scene::PromiseRow;
 use text::{tr, trn};

@@ -1,7 +1,7 @@
 //! One violation: its promise, its diagram and its steps.
 
-use controls::playback::cached_run::Known;
-use controls::playback::violations::{cases_beside, moment_of};
+use playback::cached_run::Known;
+use playback::violations::{cases_beside, moment_of};
 use replication::promise::{AnyViolation, DETAILS_MAX};
 use scene::Walkthrough;
 use scene::quantity::moment;

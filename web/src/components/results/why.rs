@@ -1,6 +1,6 @@
 //! The tab “Why”: one violation, all promises, and more about the run on request.
 
-use controls::playback::verdicts::Verdicts;
+use playback::verdicts::Verdicts;
 use text::language::story_text;
 use text::tr;
 use yew::prelude::*;

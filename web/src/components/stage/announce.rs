@@ -1,7 +1,7 @@
 //! Tells screen readers what happens; [`controls::texts::announcements`] chooses the words.
 
-use controls::playground::{self, ModeResult};
 use controls::texts::announcements::{Announcer, Situation, second_run_violation};
+use playground::payment::PaymentResult;
 use scene::Caption;
 use text::language::sentences;
 use yew::prelude::*;
@@ -44,8 +44,8 @@ pub fn Announce(props: &Turning) -> Html {
             words,
             headline,
             text,
-            ModeResult::of(run)
-                .map(ModeResult::sentence)
+            PaymentResult::of(run)
+                .map(PaymentResult::sentence)
                 .unwrap_or_default(),
         ])
     });

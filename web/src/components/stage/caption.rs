@@ -1,7 +1,6 @@
 //! The sentence above the stage, which says what it shows.
 
 use controls::clicks::is_at_result;
-use controls::playground;
 use scene::Caption;
 use scene::language::{ENGLISH, of_story};
 use text::language::sentences;
@@ -29,7 +28,7 @@ pub fn caption(app: &AppContext) -> Html {
     }
     if app.is_exam {
         // What happens would give the answer away.
-        let headline = app.with(|run, _| playground::rule(run));
+        let headline = app.with(|run, _| playground::ack_rule(run));
         return view(
             app,
             Caption {
@@ -61,7 +60,7 @@ pub fn of_playground(app: &AppContext) -> Caption {
                 ..Caption::default()
             },
             Some(value) => scene::figure_caption(run, index).unwrap_or_else(|| {
-                playground::live::caption(&store.scenario, store.rates.get(value))
+                playground::live::caption(&store.scenario, store.rates.live(value))
             }),
             None => playground::caption(&store.run, lit, store.cited_rates()),
         },

@@ -1,7 +1,7 @@
 //! What the signs on the stage and on the time line mean.
 
-use controls::playback::marks::MarkShape;
 use controls::texts::help::{CELLS, COPY, CROSS, CROWNS, MARKS};
+use playback::marks::MarkShape;
 use scene::messages::ChipShape;
 use scene::messages::legend::{CHIP_RADIUS, LegendRow, legend};
 use scene::picture::geometry::{Point, Rect};

@@ -143,7 +143,7 @@ fn scene_at_cursor(app: &AppContext, size: (f64, f64)) -> Scene {
     app.with_lit(|run, index, focus| {
         if app.is_exam {
             let violation = chosen.and_then(|number| run.all_violations().get(number));
-            scene::stage::for_exam(run, index, size, violation)
+            scene::stage::without_verdicts(run, index, size, violation)
         } else {
             scene::stage(run, index, size.0, size.1, focus)
         }

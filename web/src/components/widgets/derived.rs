@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use controls::playground::Playground;
 use controls::store::OpenRun;
 use gloo_timers::callback::Timeout;
+use playground::Playground;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;

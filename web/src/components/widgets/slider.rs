@@ -29,7 +29,7 @@ pub struct Props {
     pub on_turn: Callback<u32>,
     /// Whether it acts while it moves.
     #[prop_or_default]
-    pub is_live: bool,
+    pub is_continuous: bool,
     /// The element with its explanation.
     #[prop_or_default]
     pub described_by: Option<AttrValue>,
@@ -55,17 +55,18 @@ pub fn Slider(props: &Props) -> Html {
         })
     };
     let oninput = {
-        let (dragged, turn, is_live) = (dragged.setter(), turn.clone(), props.is_live);
-        Callback::from(move |event: InputEvent| match is_live {
+        let (dragged, turn, is_continuous) = (dragged.setter(), turn.clone(), props.is_continuous);
+        Callback::from(move |event: InputEvent| match is_continuous {
             true => turn.emit(platform::changed(&event)),
             false => dragged.set(platform::changed(&event)),
         })
     };
     let onchange = {
-        let (turn, before, is_live) = (turn.clone(), props.value, props.is_live);
+        let (turn, before, is_continuous) = (turn.clone(), props.value, props.is_continuous);
         let (is_by_key, waiting) = (is_by_key.clone(), waiting.clone());
         Callback::from(move |event: Event| {
-            let value = platform::changed(&event).filter(|value| *value != before && !is_live);
+            let value =
+                platform::changed(&event).filter(|value| *value != before && !is_continuous);
             let turn = turn.clone();
             match is_by_key.take() {
                 true => drop(waiting.replace(Some((

@@ -9,8 +9,8 @@ mod texts;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use controls::playground::is_round;
 use controls::writing::{self, EXAMPLE, EXTENSION};
+use playground::is_round;
 use replication::scenario::limits::FILE_BYTES;
 use replication::warning::{beyond_the_model, is_unsure};
 use text::address::Page;

@@ -1,13 +1,13 @@
 //! Where the text comes from, and where it goes: drafts, links, files and the player.
 
-use controls::edits::Edit;
 use controls::judged::text_in;
 use controls::links::address::{Address, LinkedMoment, StorySource, open_saved};
-use controls::playground::{is_round, start_of};
+use controls::next_run::Edit;
 use controls::storage::drafts::{self, Own};
 use controls::storage::files::file_name;
 use controls::writing::{self, EXAMPLE, NamedMoment};
 use js_sys::Uint8Array;
+use playground::{is_round, start_of};
 use text::address::Page;
 use text::language::in_english;
 

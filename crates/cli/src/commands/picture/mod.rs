@@ -68,7 +68,7 @@ pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
         },
         size: arguments.size,
         has_words: !arguments.no_words,
-        is_exam: arguments.exam,
+        hides_verdicts: arguments.exam,
     };
     let mut frames = Frames::new(still, &plan.shots, look);
     check_size(arguments, frames.size())?;

@@ -14,7 +14,7 @@ use text::msg;
 
 pub(crate) use delays::{delays_words, with_delays_of};
 pub(crate) use replicas::with_replicas_of;
-pub(crate) use script::{rename_replicas, with_script_of};
+pub(crate) use script::with_script_of;
 
 /// Another shape for a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -409,8 +409,9 @@ fn cut(fields: &mut Map<String, Json>, name: &str, most: u64) {
 
 #[cfg(test)]
 mod tests {
+    use trials::shipped;
+
     use super::*;
-    use crate::tests::shipped;
 
     #[test]
     fn a_hand_over_and_its_routing_survive_another_kind() {

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use replication::scenario::Scenario;
 use replication::scenario::fields::{self, Control, Field};
 use serde_json::{Value as Json, json};
+use trials::shipped;
 
 use super::{knobs_of, offered};
 use crate::knobs::KnobChange;
-use crate::tests::shipped;
 
 /// Scenarios with the knobs that only show up beside another setting.
 pub(super) fn with_more_knobs() -> Vec<Scenario> {

@@ -8,8 +8,8 @@ use replication::scenario::{ProtocolKind, Scenario};
 use serde_json::{Value as Json, json};
 
 use super::knobs_of;
-use crate::edits;
 use crate::knobs::{Knob, KnobChange};
+use crate::next_run;
 use crate::store::PageState;
 use crate::worker_api::RunSpec;
 
@@ -107,7 +107,7 @@ impl Turn {
         let knobs = knobs_of(&store.scenario);
         let change = knobs.iter().find_map(|knob| self.change(knob));
         let change = change.unwrap_or_else(|| panic!("{} can't be put there", self.id));
-        let edit = edits::change(store, SimTime::ZERO, &change);
+        let edit = next_run::change(store, SimTime::ZERO, &change);
         store.after(
             edit.unwrap_or_else(|why| panic!("{}: {why}", self.id))
                 .action,

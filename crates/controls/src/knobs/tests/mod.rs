@@ -3,10 +3,10 @@ use std::sync::Arc;
 
 use replication::run;
 use replication::scenario::Scenario;
+use trials::shipped;
 
 use super::*;
 use crate::editing::reshape::Reshape;
-use crate::tests::shipped;
 
 mod declared;
 mod effects;
@@ -180,7 +180,7 @@ fn a_run_is_named_after_the_knob_that_has_made_it() {
     let store = crate::store::PageState::open(story.clone(), story.seed, "".into());
     let change = KnobChange::set("/protocol/heartbeat_ms", 50);
     let name = |at_us| {
-        let edit = crate::edits::change(
+        let edit = crate::next_run::change(
             &store,
             replication::primitives::time::SimTime(at_us),
             &change,

@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use replication::primitives::time::SimTime;
 use replication::scenario::presets::presets;
+use trials::shipped;
 
 use crate::editing::presets::{fits_in_run, holds, on_its_kind};
-use crate::edits;
 use crate::knobs::KnobChange;
+use crate::next_run;
 use crate::store::PageState;
-use crate::tests::shipped;
 
 #[test]
 fn from_each_system_to_the_next_the_run_has_its_settings() {
@@ -20,9 +20,9 @@ fn from_each_system_to_the_next_the_run_has_its_settings() {
             true => {
                 let changes = preset.changes_in(&store.scenario.document);
                 let change = KnobChange::Set(changes.cloned().collect());
-                edits::change(&store, SimTime::ZERO, &change)
+                next_run::change(&store, SimTime::ZERO, &change)
             }
-            false => edits::remake(&store, SimTime::ZERO, &|scenario| {
+            false => next_run::remake(&store, SimTime::ZERO, &|scenario| {
                 on_its_kind(&preset, scenario)
             }),
         };

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use playback::cached_run::FigureCaption;
 use replication::fixes::differs;
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
@@ -11,7 +12,6 @@ use text::address::refusal;
 use super::changes::between;
 use super::run::{TOLD, changed};
 use super::{LinkedMoment, add, in_ms, moment, written_change};
-use crate::playback::cached_run::FigureCaption;
 
 /// The most lines. Each needs a scenario of its own.
 const LINES_MAX: usize = 50;

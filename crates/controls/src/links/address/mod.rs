@@ -16,13 +16,13 @@ mod share;
 
 use std::fmt;
 
+use ::playground::Playground;
 use replication::primitives::time::SimTime;
 use replication::scenario::limits::INTEGER_MAX;
 pub use text::address::Theme;
 use text::address::{Fragment, PLAYGROUND, SharedParts, decoded, encoded, refusal};
 use text::suggestion::nearest;
 
-use crate::playground::Playground;
 use crate::store::{PanelTab, RunPicture};
 pub use changes::Patch;
 pub use normalize::normalize;

@@ -3,11 +3,11 @@
 //! `/?Mode=Semi sync&amp;lag=1.5s` becomes `#playground?mode=semi-sync&lag=1500`. What the app writes itself stays as it is,
 //! and so does anything unknown, which the parser then reports.
 
+use ::playground::PlaygroundScene;
 use serde_json::Value as Json;
 use text::address::{Fragment, PLACES, PLAYGROUND, Page, SHARED_PARTS, decoded, encoded, refusal};
 
 use super::{MAX, PARTS, notation, playground};
-use crate::playground::PlaygroundScene;
 
 /// The parameters of Practice and the glossary.
 const PAGE_PARAMETERS: [&str; 5] = ["q", "chapter", "kind", "version", "review"];

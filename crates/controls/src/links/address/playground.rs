@@ -1,5 +1,9 @@
 //! The playground's value in an address, as `playground?v=2&mode=sync&n=5&whatif=leader-crashes`.
 
+use playground::{
+    ACTIONS_MAX, Action, Activity, Extra, ExtraSource, ExtraStatus, Mode, Parameter, Playground,
+    PlaygroundScene, Setup, TimedAction, Version,
+};
 use replication::fixes::Fix;
 use replication::primitives::ids::{ClientId, OpId};
 use replication::scenario::fields::SCRIPT_ENTRY_FIELDS;
@@ -10,10 +14,6 @@ use text::address::{PLAYGROUND, refusal};
 
 use super::run::with_valid;
 use super::{Address, CHANGES_MAX, Patch, StorySource, name_of, notation, one_of};
-use crate::playground::{
-    ACTIONS_MAX, Extra, ExtraSource, ExtraStatus, Mode, Parameter, Playground, PlaygroundScene,
-    Setup, Version, VisitorAction,
-};
 
 /// The parameters, in the order in which they are read.
 pub(super) const PARTS: [&str; 11] = [
@@ -75,7 +75,7 @@ pub(super) fn write(value: &Playground) -> Address {
         ("lag", number(setup.lag_ms, implied.lag_ms)),
         (
             "whatif",
-            (value.scene != usual.scene).then(|| json!(value.scene.id())),
+            (value.scene() != usual.scene()).then(|| json!(value.scene().id())),
         ),
         ("preset", preset.clone()),
         ("fix", list(fixes)),
@@ -169,10 +169,11 @@ fn take(value: &mut Playground, name: &str, item: &Json, names_mode: bool) -> Re
     match (name, setup.mode) {
         ("v", _) => value.version = Version::ALL[whole(1, Version::NEWEST.number)? as usize - 1],
         ("whatif", _) => {
-            value.scene = one_of(text, &PlaygroundScene::NAMED)?;
+            let version = value.version;
+            *value = value.in_scene(one_of(text, &PlaygroundScene::NAMED)?);
             // The first version had no live traffic.
-            if value.is_live() {
-                value.version = Version::NEWEST;
+            if value.activity() != Activity::Live {
+                value.version = version;
             }
         }
         ("preset", _) => {
@@ -216,10 +217,8 @@ fn take(value: &mut Playground, name: &str, item: &Json, names_mode: bool) -> Re
         }
         _ => {
             let action = read_action(value, item)?;
-            let alone = Playground {
-                actions: vec![action.clone()],
-                ..value.clone()
-            };
+            let mut alone = value.clone();
+            alone.actions = vec![action.clone()];
             in_some_mode(&alone, &|other| {
                 other.round().left_out.pop().map(|why| why.message)
             })?;
@@ -290,12 +289,12 @@ fn read_fix(item: &Json) -> Result<Fix, &'static str> {
         .ok_or("the id of a fix is allowed, as leader_reads or session_token")
 }
 
-fn write_action(value: &Playground, action: &VisitorAction) -> Json {
-    let mut item = action.entry.clone();
-    if let Some(Trigger { op, begun, wait_us }) = action.when {
+fn write_action(value: &Playground, timed: &TimedAction) -> Json {
+    let mut item = timed.action.url_entry();
+    if let Some(Trigger { op, begun, wait_us }) = timed.when {
         item[name_of(&begun, &MOMENTS)] = match op.number.checked_sub(OpId::SCRIPTED) {
             Some(number) => json!(format!("{}-{}", name_of(&op.client.0, &PEOPLE), number + 1)),
-            None if op == value.named_operations()[0] => json!("write"),
+            None if op == value.main_write() => json!("write"),
             None => json!("read"),
         };
         if wait_us != 1 {
@@ -305,14 +304,14 @@ fn write_action(value: &Playground, action: &VisitorAction) -> Json {
     item
 }
 
-fn read_action(value: &Playground, item: &Json) -> Result<VisitorAction, String> {
+fn read_action(value: &Playground, item: &Json) -> Result<TimedAction, String> {
     let mut fields = item
         .as_object()
         .ok_or("a script entry without its time is allowed, as (crash:F1,after:write)")?
         .clone();
     let operation = |name: &str| match name {
-        "write" => Some(value.named_operations()[0]),
-        "read" => Some(value.named_operations()[1]),
+        "write" => Some(value.main_write()),
+        "read" => Some(value.last_operation()),
         _ => {
             let (who, number) = name.split_once('-')?;
             Some(OpId {
@@ -355,8 +354,8 @@ fn read_action(value: &Playground, item: &Json) -> Result<VisitorAction, String>
             .ok_or("wait_us is a whole number")?;
         when = Some(Trigger { op, begun, wait_us });
     }
-    Ok(VisitorAction {
+    Ok(TimedAction {
         when,
-        entry: fields.into(),
+        action: Action::of_url_entry(fields),
     })
 }

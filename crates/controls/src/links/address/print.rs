@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
+use playback::simulation::Simulation;
 use replication::fixes::differs;
 use replication::scenario::Scenario;
 use scene::export::still::Still;
 use text::address::refusal;
 
 use super::captions::read_state;
-use crate::edits::untold;
-use crate::playback::simulation::Simulation;
+use crate::next_run::untold;
 use crate::store::PageState;
 
 const ALLOWED: &str =
@@ -32,7 +32,7 @@ pub fn printed(store: &PageState, print: &str) -> Option<Still> {
 /// What is wrong with the value, if anything.
 pub(super) fn problem(scenario: &Scenario, print: &str) -> Option<String> {
     let why = match read_state(scenario, print) {
-        _ if scenario.is_puzzle() || scene::is_round(scenario) => {
+        _ if scenario.is_puzzle() || playground::is_round(scenario) => {
             "only a story can print another moment".to_owned()
         }
         Some(state) => state.err()?,

@@ -2,6 +2,9 @@
 
 use std::sync::Arc;
 
+use playback::cached_run::FigureCaption;
+use playground::Playground;
+
 use crate::store::Branches;
 use replication::fixes::{self, Locks, from_the_start};
 use replication::primitives::time::SimTime;
@@ -17,9 +20,7 @@ use super::{
     Address, CHANGES_MAX, LinkedMoment, Made, Patch, StorySource, captions, open_saved,
     written_change,
 };
-use crate::edits::untold;
-use crate::playback::cached_run::FigureCaption;
-use crate::playground::Playground;
+use crate::next_run::untold;
 use crate::store::{Beside, PageState, Rival};
 use crate::writing;
 

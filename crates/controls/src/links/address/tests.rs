@@ -1,18 +1,19 @@
 use std::sync::Arc;
 
+use trials::shipped;
+use trials::{Random, exceeds, try_all};
+
 use crate::store::Branches;
 use replication::fixes;
 use replication::run;
 use replication::scenario::Scenario;
 use replication::trace::{Record, fingerprint};
 use serde_json::json;
-use trials::{Random, exceeds, try_all};
 
 use super::*;
-use crate::edits::{self, Edit};
 use crate::knobs;
+use crate::next_run::{self, Edit};
 use crate::store::{Beside, Intent, PageState, Rival};
-use crate::tests::shipped;
 
 #[test]
 fn every_part_is_read_and_written() {
@@ -139,15 +140,15 @@ fn visited(random: &mut Random) -> PageState {
         let names = &store.scenario.names.nodes;
         let node = &names[random.below(names.len() as u32) as usize];
         let edited = match random.below(5) {
-            0 => edits::reseed(&store, now, &random.below(1000).to_string()),
-            1 => edits::act(&store, now, &[json!({ "crash": node })]),
-            2 => edits::act(&store, now, &[json!({ "pause": node })]),
-            3 => edits::act(
+            0 => next_run::reseed(&store, now, &random.below(1000).to_string()),
+            1 => next_run::act(&store, now, &[json!({ "crash": node })]),
+            2 => next_run::act(&store, now, &[json!({ "pause": node })]),
+            3 => next_run::act(
                 &store,
                 now,
                 &[json!({ "clock": node, "ahead_ms": random.below(500) })],
             ),
-            _ => edits::change(
+            _ => next_run::change(
                 &store,
                 now,
                 &knobs::KnobChange::set("/network/replication_lag_ms", random.below(900)),
@@ -292,7 +293,7 @@ fn the_examples_for_teachers_open() {
             continue;
         };
         let text = match name.as_str() {
-            "playground" => crate::playground::OPENING.to_owned(),
+            "playground" => ::playground::OPENING.to_owned(),
             name => read(&format!("scenarios/{name}.json")),
         };
         let opened = open(&address, &text);
@@ -306,7 +307,7 @@ fn from_its_start_a_run_has_the_settings_that_it_ends_with() {
     let scenario = shipped::one("double-transfer");
     let text = scenario.to_text();
     let set = json!({ "set": { "/reads/policy": "leader" } });
-    let untold = edits::untold(&scenario).unwrap();
+    let untold = next_run::untold(&scenario).unwrap();
     let forked = untold.with_intervention(SimTime(1_240_175), set).unwrap();
     let store = PageState::open(Arc::new(forked), scenario.seed, text.as_str().into());
     let base = || Some(StorySource::Named("double-transfer".to_owned()));
@@ -337,7 +338,7 @@ fn two_runs_have_a_short_address_whichever_of_them_is_the_story() {
             continue;
         };
         let before = PageState::open(scenario.clone(), scenario.seed, scenario.to_text().into());
-        let edit = edits::run_with(&before, SimTime::ZERO, fix).unwrap();
+        let edit = next_run::run_with(&before, SimTime::ZERO, fix).unwrap();
         let parent = Rival {
             name: String::new(),
             scenario: scenario.clone(),
@@ -353,7 +354,7 @@ fn two_runs_have_a_short_address_whichever_of_them_is_the_story() {
         let Some(Beside::Run(rival)) = opened.beside else {
             panic!("{address} shows one run");
         };
-        let settings = |scenario: &Scenario| edits::untold(scenario).unwrap().document;
+        let settings = |scenario: &Scenario| next_run::untold(scenario).unwrap().document;
         let mut expected = settings(&scenario);
         expected["title"] = rival.scenario.document["title"].clone();
         assert_eq!(settings(&rival.scenario), expected, "{address}");

@@ -14,7 +14,6 @@ use scene::Hue;
 use super::instructions::{Instruction, instructions};
 use super::reader::{Reader, shown};
 use super::{Figure, Passage, changed, chapters, figures, story_knobs, whole};
-use crate::playground;
 
 #[test]
 fn a_value_has_the_colour_of_its_place_in_the_list_wherever_a_knob_stands() {

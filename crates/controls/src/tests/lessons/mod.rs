@@ -15,7 +15,6 @@ use replication::scenario::Scenario;
 
 use crate::knobs::{self, Board, Knob, KnobChange};
 use crate::links::address::{self, Address};
-use crate::playground;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/learn");
 

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use playback::anchor::Anchor;
+use playback::violations::{moment_of, violation_at_cursor};
 use replication::fixes::differs;
 use replication::primitives::ids::{Held, Value};
 use replication::primitives::time::SimTime;
@@ -15,10 +17,8 @@ use super::instructions::Action;
 use super::terms::texts_of;
 use crate::knobs::KnobChange;
 use crate::links::address::{self, LinkedMoment};
-use crate::playback::anchor::Anchor;
-use crate::playback::violations::{lit_here, moment_of};
 use crate::store::PageState;
-use crate::{edits, writing};
+use crate::{next_run, writing};
 
 /// The stage of a figure on a phone.
 const PHONE: (f64, f64) = (390.0, 375.0);
@@ -91,7 +91,7 @@ impl<'a> Reader<'a> {
         };
         self.store = self
             .store
-            .after(edits::change(&self.store, self.store.run.now(), &change)?.action);
+            .after(next_run::change(&self.store, self.store.run.now(), &change)?.action);
         self.store.run.look_ahead(&|| 0.0);
         self.store.run.seek(
             self.store
@@ -105,7 +105,7 @@ impl<'a> Reader<'a> {
     /// The words on the stage.
     pub fn stage(&self) -> Vec<String> {
         self.store.run.with(|run, index| {
-            let focus = lit_here(run).map(|number| &run.all_violations()[number]);
+            let focus = violation_at_cursor(run).map(|number| &run.all_violations()[number]);
             let stage = scene::stage(run, index, PHONE.0, PHONE.1, focus);
             texts_of(&scene::svg(
                 &stage,
@@ -135,7 +135,7 @@ impl<'a> Reader<'a> {
 
     pub fn caption(&self) -> String {
         self.store.run.with(|run, index| {
-            let lit = lit_here(run).map(|number| &run.all_violations()[number]);
+            let lit = violation_at_cursor(run).map(|number| &run.all_violations()[number]);
             let caption = scene::caption(run, index, lit);
             format!("{} {}", caption.headline, caption.text)
         })

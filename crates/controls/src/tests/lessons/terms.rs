@@ -5,6 +5,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use playback::lamps::ALWAYS;
+use playground::{Mode, Parameter};
 use questions::{LessonChapter, Question, QuestionVersion};
 use replication::run;
 use replication::scenario::Scenario;
@@ -14,8 +16,6 @@ use scene::export::svg;
 use scene::glossary::{Term, marked_after};
 
 use super::{Figure, changed, chapters, whole};
-use crate::playback::lamps::ALWAYS;
-use crate::playground::{self, Mode, Parameter};
 use crate::store::RunPicture;
 
 /// A figure on a desk, which has room for all its notes.

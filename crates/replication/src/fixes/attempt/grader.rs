@@ -1,4 +1,4 @@
-//! Grades a scenario against the goal of an exercise. The quorum rule decides if it can, and otherwise the [`Judge`] does.
+//! Grades a scenario against the goal of an exercise. The quorum rule decides if it can, and otherwise the [`FixJudge`] does.
 //!
 //! An exercise may allow no complete cure, as one that asks for a long enough wait does. So a flaw that only the further trials
 //! show counts if an alternative does better: the exercise's own answer or, without one, other values of its knobs.
@@ -12,9 +12,9 @@ use super::AttemptOutcome;
 use super::open::{self, Changes, OpenSettings};
 use super::overlap::{self, Gap};
 use crate::fixes::availability::{Faults, READS, WRITES};
-use crate::fixes::judge::{Depth, Judge};
+use crate::fixes::judge::{Depth, FixJudge};
 use crate::fixes::sample::Harm;
-use crate::fixes::trials::Budget;
+use crate::fixes::schedule::Budget;
 use crate::fixes::{FixEffect, Sample, Task, Timing};
 use crate::promise::Promise;
 use crate::scenario::{Goal, Scenario};
@@ -97,7 +97,7 @@ impl Grade {
 }
 
 pub(super) struct Grader {
-    pub judge: Judge,
+    pub judge: FixJudge,
     goal: Goal,
     /// Those that have no grade yet, the next one last.
     alternatives: Vec<Changes>,
@@ -118,7 +118,7 @@ impl Grader {
             ..Budget::EXERCISE
         };
         Grader {
-            judge: Judge::new(exercise, exercise.seed, budget),
+            judge: FixJudge::new(exercise, exercise.seed, budget),
             goal: goal.clone(),
             alternatives,
             best: Grade::Fails,

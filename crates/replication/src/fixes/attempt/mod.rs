@@ -14,7 +14,7 @@ use std::sync::Arc;
 use serde_json::{Map, Value as Json};
 
 use super::sample::Sample;
-use super::trials::Budget;
+use super::schedule::Budget;
 use super::{Task, TaskResult};
 use crate::promise::Promise;
 use crate::scenario::{Scenario, ScenarioError};

@@ -105,7 +105,7 @@ impl Scenario {
     /// Whether a client has a pool or a policy of its own, takes part in a hand-over, or stores what it saw.
     pub(crate) fn applications(&self) -> Vec<bool> {
         let mut all: Vec<bool> = (self.client_ids())
-            .map(|client| self.pool(client).is_some() || !self.own_read_policies(client).is_empty())
+            .map(|client| self.has_own_routing(client))
             .collect();
         for op in self.step_ops() {
             let giver = self.handover(op).map(|handover| handover.from.client);
@@ -117,6 +117,11 @@ impl Scenario {
             }
         }
         all
+    }
+
+    /// Whether a client has a pool or a read policy of its own.
+    pub(crate) fn has_own_routing(&self, client: ClientId) -> bool {
+        self.pool(client).is_some() || !self.own_read_policies(client).is_empty()
     }
 
     pub(crate) fn client_ids(&self) -> impl Iterator<Item = ClientId> + use<> {

@@ -8,9 +8,12 @@ use replication::scenario::{Expect, Narration, NarrationEvent, Scenario, StepTri
 use replication::trace::{Kind, Seq};
 use text::language;
 
+use crate::options::SceneOptions;
 use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
-use crate::query::story::round;
+
+/// The stretch after a fault or a failover that the playground plays slowly, in microseconds.
+pub const BEAT_US: u64 = 100_000;
 
 /// Something this close to another moment is seen with it, so it gets no stop of its own. In microseconds.
 const NEAR_US: u64 = 200_000;
@@ -252,8 +255,8 @@ pub fn is_about(run: &dyn Run, promise: PromiseId) -> bool {
     if let Some(goal) = &scenario.goal {
         return goal.keep.contains(&promise) || scenario.expect.broken.contains(&promise);
     }
-    if round::is_round(scenario) {
-        return round::is_about(promise.into());
+    if let Some(promises) = SceneOptions::of(scenario).promises {
+        return promises.contains(&promise.into());
     }
     let subjects = subjects_of(scenario);
     subjects.is_empty() || subjects.contains(&promise)

@@ -1,14 +1,20 @@
 //! Who is harmed at the cursor. The stage and the caption both ask here, so a red screen always has its headline.
 
 use replication::primitives::ids::OpId;
-use replication::promise::AnyViolation;
+use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
 use replication::trace::{Action, Kind, Seq};
 
 use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 use crate::query::story::beats::{SAID_WITHIN_US, is_about, is_turn, lines, told_breaks};
-use crate::query::story::round::PICTURED;
+
+/// The promises that have a picture of their own on a person's screen, the most telling first.
+pub const PICTURED: [PromiseId; 3] = [
+    PromiseId::ReadYourWrites,
+    PromiseId::MonotonicReads,
+    PromiseId::ConsistentPrefix,
+];
 
 /// The newest wrong read that somebody's screen shows, by its place among the run's violations. It stays there until that
 /// person does something else.
@@ -18,8 +24,8 @@ pub fn harm_on_screen(run: &dyn Run, index: &SceneIndex) -> Option<usize> {
 
 /// The same, as long as it is the last thing worth telling. So long its screen is red, unless another violation is lit.
 pub fn fresh_harm<'a>(run: &'a dyn Run, index: &'a SceneIndex) -> Option<&'a AnyViolation> {
-    // In live traffic, each screen is red for its own read, and the headline stays.
-    let now = Some(Moment::of(run, index)).filter(|now| !now.is_live)?;
+    // Otherwise each screen is red for its own read, and the headline stays.
+    let now = Some(Moment::of(run, index)).filter(|now| now.shows.latest_requests)?;
     let violation = &run.all_violations()[now.harm_on_screen()?];
     let at = now.record(violation.at)?.at;
     let is_since = |seq: Seq| seq.index() < now.happened && run.records()[seq.index()].at > at;

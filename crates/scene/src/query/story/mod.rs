@@ -4,5 +4,4 @@ pub(crate) mod beats;
 pub(crate) mod focus;
 pub(crate) mod harm;
 pub(crate) mod role_names;
-pub(crate) mod round;
 pub(crate) mod values;

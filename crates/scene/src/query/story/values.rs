@@ -4,6 +4,7 @@ use replication::primitives::ids::{Change, Function, KeyId, Value, WriteId};
 use replication::scenario::ShownAs;
 use text::{tr, trn};
 
+use crate::options::Values;
 use crate::picture::label::{Face, width};
 use crate::picture::tone::Hue;
 use crate::query::moment::Moment;
@@ -24,10 +25,10 @@ impl Moment<'_> {
         let is_money =
             self.run.scenario().shown_as.get(usize::from(key.0)) == Some(&ShownAs::Money);
         match value {
-            Value::Number(number) if self.is_live && key == QUESTION => {
+            Value::Number(number) if self.shows.values == Values::Posts && key == QUESTION => {
                 tr!(context: "short for a numbered question", "Q{number}")
             }
-            Value::Number(number) if self.is_live => {
+            Value::Number(number) if self.shows.values == Values::Posts => {
                 tr!(context: "short for a numbered answer", "A{number}")
             }
             Value::Number(number) if is_money => {
@@ -47,9 +48,9 @@ impl Moment<'_> {
         }
     }
 
-    /// What the values of a key are, such as "room". The playground has only one story, and needs no such label.
+    /// What the values of a key are, such as "room". `None` if keys are not shown.
     pub fn label(&self, key: KeyId) -> Option<&str> {
-        (!self.is_round()).then(|| self.names.key(key))
+        (self.shows.values == Values::WithKeys).then(|| self.names.key(key))
     }
 
     /// "room: Alice", or only the value if that would be wider than `room`, in type of size 1.
@@ -63,10 +64,12 @@ impl Moment<'_> {
     /// A question or an answer of live traffic in full, where there is room for that.
     pub fn post(&self, key: KeyId, value: Value) -> Option<String> {
         match value {
-            Value::Number(number) if self.is_live && key == QUESTION => {
+            Value::Number(number) if self.shows.values == Values::Posts && key == QUESTION => {
                 Some(tr!("Question {number}"))
             }
-            Value::Number(number) if self.is_live => Some(tr!("Answer {number}")),
+            Value::Number(number) if self.shows.values == Values::Posts => {
+                Some(tr!("Answer {number}"))
+            }
             _ => None,
         }
     }
@@ -91,7 +94,9 @@ impl Moment<'_> {
         match facts.change {
             Change::Set(value) if let Some(post) = self.post(facts.key, value) => post,
             // A bare value would not say what it is.
-            Change::Set(Value::Number(_) | Value::Text(_)) | Change::Add(_) if !self.is_round() => {
+            Change::Set(Value::Number(_) | Value::Text(_)) | Change::Add(_)
+                if self.shows.values == Values::WithKeys =>
+            {
                 let value = tr!("{name}: {value}", name = self.names.key(facts.key));
                 tr!("“{value}”")
             }

@@ -30,6 +30,7 @@ use super::Context;
 use super::picture::Actor;
 use super::signs::{Price, Signs, Urgency, Wish};
 use super::spoken::with_comma;
+use crate::options::Notes;
 use crate::picture::geometry::Rect;
 use crate::picture::shape::Shape;
 use crate::picture::tone::Tone;
@@ -244,14 +245,13 @@ pub(super) fn draw(
         notes.retain(|note| {
             note.subject != "deposed"
                 || node.id.0 > 0
-                || context.is_board
+                || !now.shows.role_names
                 || context.layout.role_name_w(node.id).is_none()
         });
-        if now.is_round() {
-            notes
-                .retain(|note| node.up && !now.is_live && !LEFT_TO_STORIES.contains(&note.subject));
+        if now.shows.notes != Notes::All {
+            notes.retain(|note| node.up && is_shown(now, note));
             // An upright stage has no place that stays free of wires, so there the note would jump about.
-            if now.is_live
+            if now.shows.partitions
                 && !context.layout.is_top_down
                 && node.up
                 && now.structure.partitions > 1
@@ -283,9 +283,7 @@ pub(super) fn draw(
         let mut notes = applications::of_client(now, client.id, handovers);
         notes.extend(sessions::of_client(now, client));
         notes.extend(timers::of_client(context, client.id));
-        notes.retain(|note| {
-            !(now.is_live || now.is_round() && LEFT_TO_STORIES.contains(&note.subject))
-        });
+        notes.retain(|note| is_shown(now, note));
         notes
     });
     let notes: Vec<Vec<Note>> = of_nodes.chain(of_people).collect();
@@ -298,12 +296,16 @@ pub(super) fn draw(
         };
         for note in notes
             .iter()
-            .filter(|note| !(context.is_exam && note.is_verdict))
+            .filter(|note| now.shows.verdicts || !note.is_verdict)
         {
             if !note.said.is_empty() {
                 actor.aria = with_comma(&actor.aria, &note.said);
             }
-            all.push((note.rank(is_in_focus && !context.is_exam), owner, note));
+            all.push((
+                note.rank(is_in_focus && context.now.shows.verdicts),
+                owner,
+                note,
+            ));
         }
     }
     if all.is_empty() {
@@ -386,5 +388,13 @@ fn avoid_likely_wires(context: &Context<'_>, actors: &[&mut Actor], signs: &mut 
                 signs.avoid_way(curve, Price::Likely);
             }
         }
+    }
+}
+
+fn is_shown(now: &Moment<'_>, note: &Note) -> bool {
+    match now.shows.notes {
+        Notes::All => true,
+        Notes::Essential => !LEFT_TO_STORIES.contains(&note.subject),
+        Notes::Hidden => false,
     }
 }

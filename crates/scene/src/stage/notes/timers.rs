@@ -10,6 +10,7 @@ use text::tr;
 
 use super::icons::Icon;
 use super::{Note, Piece};
+use crate::options::Notes;
 use crate::phrases::events::has_stepped_down;
 use crate::picture::tone::Tone;
 use crate::quantity::{clock, duration};
@@ -97,8 +98,9 @@ fn semi_sync(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let Ack::SemiSync { timeout_us, .. } = now.run.settings().ack else {
         return None;
     };
-    // In the playground's split, the leader that falls back has been replaced without knowing it.
-    let is_replaced = now.is_round() && node.logs.iter().any(|log| log.role == Role::Leader);
+    // In a split, the leader that falls back has been replaced without knowing it.
+    let is_replaced =
+        now.shows.failover_traces && node.logs.iter().any(|log| log.role == Role::Leader);
     if !now.is_leader(node.id) && !is_replaced {
         return None;
     }
@@ -120,7 +122,7 @@ fn semi_sync(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let (waited_us, left) = (timeout_us.saturating_sub(left_us), duration(left_us));
     let wordings = [&*tr!("stops waiting in {left}"), &left];
     let note = Note::new("fallback", Tone::Warn, &wordings).running(now, waited_us, left_us);
-    (now.has_fault() && !now.is_round() || 4 * waited_us > timeout_us).then_some(note)
+    (now.has_fault() && now.shows.notes == Notes::All || 4 * waited_us > timeout_us).then_some(note)
 }
 
 /// The lease of a leader that serves.

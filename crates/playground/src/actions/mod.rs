@@ -1,0 +1,142 @@
+//! The visitor's own faults, repairs and requests. They name copies by position, so they mean the same in every mode.
+
+mod timing;
+
+use replication::primitives::ids::NodeId;
+use replication::scenario::Trigger;
+use serde_json::{Map, Value as Json};
+
+use crate::Playground;
+
+/// The most actions that a playground has.
+pub const ACTIONS_MAX: usize = 40;
+
+/// An action, and when it happens.
+#[derive(Clone, Debug, PartialEq)]
+pub struct TimedAction {
+    /// The operation that it follows, and by how long. With `None`, it has happened before playback begins.
+    pub when: Option<Trigger>,
+    /// What happens.
+    pub action: Action,
+}
+
+/// Something that the visitor does.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Action {
+    /// What is done, and to whom.
+    pub kind: ActionKind,
+    /// The other fields of its script entry, such as a written value. Only the core reads and validates them.
+    pub(crate) arguments: Map<String, Json>,
+}
+
+/// What an action does, and to whom.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ActionKind {
+    /// A node stops.
+    Crash(Target),
+    /// It starts again.
+    Restart(Target),
+    /// A node freezes.
+    Pause(Target),
+    /// It goes on.
+    Resume(Target),
+    /// A node's clock is wrong from now on.
+    Skew(Target),
+    /// Links lose all messages.
+    Cut(Links),
+    /// Links get slower.
+    Slow(Links),
+    /// Links work as usual again.
+    Heal(Links),
+    /// All links do.
+    HealAll,
+    /// The client with this name reads or writes.
+    Request(String),
+    /// Any other script entry, such as dropping one message. None of these needs a repair.
+    OneOff,
+}
+
+/// Whom an action hits.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Target {
+    /// The copy at this position. If there is a leader, the first one is at 0.
+    Replica(NodeId),
+    /// The leader. If a crash hits it in a mode without one, it is the copy that acknowledges Alice's write.
+    Leader,
+    /// A client, a region, a proxy or a failover manager.
+    Named(String),
+}
+
+/// The network links between two sides.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Links {
+    /// One side.
+    pub side: Vec<Target>,
+    /// The other side. `None` for everybody else.
+    pub other_side: Option<Vec<Target>>,
+}
+
+impl Target {
+    pub(crate) const FIRST_LEADER: Target = Target::Replica(NodeId(0));
+}
+
+impl Links {
+    /// Whether both have the same two sides, in either order.
+    fn are_same_as(&self, other: &Links) -> bool {
+        let is_reversed = self.other_side.as_ref() == Some(&other.side)
+            && other.other_side.as_ref() == Some(&self.side);
+        self == other || is_reversed
+    }
+}
+
+impl ActionKind {
+    /// Whether it is a fault that lasts until its repair.
+    pub(crate) fn needs_repair(&self) -> bool {
+        matches!(
+            self,
+            Self::Crash(_) | Self::Pause(_) | Self::Cut(_) | Self::Slow(_)
+        )
+    }
+
+    fn is_repaired_by(&self, later: &ActionKind) -> bool {
+        match (self, later) {
+            (Self::Crash(Target::Leader), Self::Restart(Target::FIRST_LEADER)) => true,
+            (Self::Crash(hit), Self::Restart(repaired))
+            | (Self::Pause(hit), Self::Resume(repaired)) => hit == repaired,
+            (Self::Cut(hit) | Self::Slow(hit), Self::Heal(repaired)) => hit.are_same_as(repaired),
+            (Self::Cut(_) | Self::Slow(_), Self::HealAll) => true,
+            _ => false,
+        }
+    }
+}
+
+impl Playground {
+    /// The same with only the faults that are still in force at the end, and these from the start.
+    pub(crate) fn with_lasting_faults(&self) -> Self {
+        let mut actions = self.unrepaired_actions();
+        actions.retain(|TimedAction { action, .. }| {
+            action.kind.needs_repair() || matches!(action.kind, ActionKind::Skew(_))
+        });
+        for fault in &mut actions {
+            fault.when = None;
+        }
+        Playground {
+            actions,
+            ..self.clone()
+        }
+    }
+
+    /// The actions without each fault that was repaired, and without its repair.
+    fn unrepaired_actions(&self) -> Vec<TimedAction> {
+        let mut kept: Vec<TimedAction> = Vec::new();
+        for next in &self.actions {
+            let count = kept.len();
+            kept.retain(|earlier| !earlier.action.kind.is_repaired_by(&next.action.kind));
+            let has_repaired = kept.len() < count;
+            if !has_repaired {
+                kept.push(next.clone());
+            }
+        }
+        kept
+    }
+}

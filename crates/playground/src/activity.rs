@@ -1,0 +1,160 @@
+//! What the clients do, and what fails meanwhile.
+//!
+//! URLs, files and the row of buttons have one name for both: a [`PlaygroundScene`].
+
+use playback::episode::START;
+use replication::primitives::time::SimTime;
+use replication::scenario::{PlaygroundScene, Scenario};
+use text::tr;
+
+use crate::{Playground, Version, live};
+
+/// What the clients do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Activity {
+    /// One write and the reads after it, played slowly. It shows why something goes wrong.
+    Payment(Film),
+    /// Steady traffic. It shows how often something goes wrong.
+    Live,
+}
+
+/// Who reads after the one write. Each film tests one promise.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Film {
+    /// Read-your-writes: Alice pays, and checks her balance.
+    OwnRead,
+    /// Monotonic reads: Alice pays, and Bob reads twice.
+    TwoReads,
+    /// Consistent prefix: Alice asks, Bob answers, and Carol reads both.
+    Chat,
+}
+
+/// What fails: a choice of “What if”.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Situation {
+    /// No fault.
+    NothingFails,
+    /// The copy that has acknowledged Alice's write crashes for good.
+    LeaderCrashes,
+    /// Another copy is down before she writes.
+    FollowerDown,
+    /// She is cut off with a minority of the copies, and later the network heals.
+    NetworkSplits,
+    /// Bob writes at the same moment.
+    TwoPay,
+}
+
+impl Activity {
+    /// The activity of a scenario. `None` for a story.
+    pub fn of(scenario: &Scenario) -> Option<Activity> {
+        PlaygroundScene::of(scenario).map(Activity::of_scene)
+    }
+
+    fn of_scene(scene: PlaygroundScene) -> Activity {
+        match scene {
+            PlaygroundScene::Live => Activity::Live,
+            PlaygroundScene::TwoReads => Activity::Payment(Film::TwoReads),
+            PlaygroundScene::Chat => Activity::Payment(Film::Chat),
+            _ => Activity::Payment(Film::OwnRead),
+        }
+    }
+}
+
+impl Situation {
+    /// All of them, in the order of the screen.
+    pub const ALL: [Situation; 5] = [
+        Self::NothingFails,
+        Self::LeaderCrashes,
+        Self::FollowerDown,
+        Self::NetworkSplits,
+        Self::TwoPay,
+    ];
+
+    /// The scene in which Alice's payment meets it.
+    pub fn scene(self) -> PlaygroundScene {
+        match self {
+            Self::NothingFails => PlaygroundScene::NothingFails,
+            Self::LeaderCrashes => PlaygroundScene::LeaderCrashes,
+            Self::FollowerDown => PlaygroundScene::FollowerDown,
+            Self::NetworkSplits => PlaygroundScene::NetworkSplits,
+            Self::TwoPay => PlaygroundScene::TwoPay,
+        }
+    }
+
+    /// The question that it answers.
+    pub fn question(self) -> &'static str {
+        match self {
+            Self::LeaderCrashes => tr!("Does the payment survive?"),
+            Self::FollowerDown => tr!("Can she still pay and read?"),
+            Self::NetworkSplits => tr!("Can she pay on the small side?"),
+            Self::TwoPay => tr!("Do both payments count?"),
+            Self::NothingFails => tr!("Does Alice see her payment?"),
+        }
+    }
+}
+
+impl Playground {
+    /// What the clients do.
+    pub fn activity(&self) -> Activity {
+        self.activity
+    }
+
+    /// The scene that names its activity and its situation.
+    pub fn scene(&self) -> PlaygroundScene {
+        match self.activity {
+            Activity::Payment(Film::OwnRead) => self.situation.scene(),
+            Activity::Payment(Film::TwoReads) => PlaygroundScene::TwoReads,
+            Activity::Payment(Film::Chat) => PlaygroundScene::Chat,
+            Activity::Live => PlaygroundScene::Live,
+        }
+    }
+
+    /// The same settings in a scene. The visitor's actions are tied to the operations of the old one, so they are dropped.
+    #[must_use]
+    pub fn in_scene(&self, scene: PlaygroundScene) -> Self {
+        let situation = Situation::ALL
+            .into_iter()
+            .find(|situation| situation.scene() == scene);
+        Playground {
+            activity: Activity::of_scene(scene),
+            situation: situation.unwrap_or(Situation::NothingFails),
+            actions: Vec::new(),
+            version: Version::NEWEST,
+            ..self.clone()
+        }
+    }
+
+    /// The same settings for Alice's payment in a situation.
+    #[must_use]
+    pub fn payment_in(&self, situation: Situation) -> Self {
+        self.in_scene(situation.scene())
+    }
+}
+
+/// A scene's name on the screen.
+pub fn scene_name(scene: PlaygroundScene) -> &'static str {
+    match scene {
+        PlaygroundScene::NothingFails => tr!("Nothing fails"),
+        PlaygroundScene::LeaderCrashes => tr!("The leader crashes"),
+        PlaygroundScene::FollowerDown => tr!("A follower is down"),
+        PlaygroundScene::NetworkSplits => tr!("The network splits"),
+        PlaygroundScene::TwoPay => tr!("Two pay at once"),
+        PlaygroundScene::TwoReads => tr!("Bob reads twice"),
+        PlaygroundScene::Chat => tr!("Carol reads a chat"),
+        PlaygroundScene::Live => tr!("Live traffic"),
+    }
+}
+
+/// Whether a scenario is a round of the playground, and not a story.
+pub fn is_round(scenario: &Scenario) -> bool {
+    Activity::of(scenario).is_some()
+}
+
+/// Where a scenario is worth watching from.
+pub fn start_of(scenario: &Scenario) -> SimTime {
+    match Activity::of(scenario) {
+        Some(Activity::Payment(_)) => START,
+        Some(Activity::Live) => live::WARM_UP,
+        None => SimTime::ZERO,
+    }
+}

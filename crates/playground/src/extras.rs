@@ -1,0 +1,193 @@
+//! The settings that no mode and no slider shows: a preset, fixes, and single settings from the panel.
+
+use replication::fixes::{Fix, differs};
+use replication::scenario::presets::{NEWEST_EDITION, Preset, without_edition};
+use replication::scenario::{Scenario, ScenarioError};
+use serde_json::Value as Json;
+use text::language::in_english;
+
+use crate::scenario::patches::{self, Patch, is_system_setting};
+use crate::{Mode, Playground, Setup};
+
+/// Settings that belong together. They stay in the value even while the mode has no use for them.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Extra {
+    /// Where they come from.
+    pub source: ExtraSource,
+    /// Its name. Labels translate it. Single settings have none.
+    pub name: String,
+    /// JSON pointers, and the value at each.
+    pub changes: Vec<Patch>,
+    /// The kinds of replication that it is for, as files name them. Empty for all.
+    kinds: Vec<Json>,
+    /// For a preset: its mode and quorums at each N.
+    pub(crate) setups: Vec<Setup>,
+}
+
+/// Where an extra comes from.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ExtraSource {
+    /// The preset with this id and edition.
+    Preset(String),
+    /// The fix with this id.
+    Fix(String),
+    /// The panel.
+    Settings,
+}
+
+/// Whether an extra is in force.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ExtraStatus {
+    /// All of it is in force.
+    Whole,
+    /// It is a preset, and the mode and the sliders replace its rule for "done".
+    Adapted,
+    /// It is for another mode, or contradicts the sliders.
+    Off,
+    /// The scenario rejects it.
+    Rejected(ScenarioError),
+}
+
+impl Extra {
+    pub(crate) fn of_preset(preset: &Preset) -> Self {
+        let id = if without_edition(&preset.id) == preset.id {
+            format!("{}@{NEWEST_EDITION}", preset.id)
+        } else {
+            preset.id.clone()
+        };
+        let mut changes = preset.changes.clone();
+        // With many leaders, the regions decide how many nodes there are.
+        changes.retain(|(pointer, _)| {
+            preset.kind != Mode::MultiLeader.kind() || pointer != "/protocol/nodes"
+        });
+        Extra {
+            source: ExtraSource::Preset(id),
+            name: preset.name.clone(),
+            changes,
+            kinds: vec![preset.kind.as_str().into()],
+            setups: Vec::new(),
+        }
+    }
+
+    /// The settings of a fix.
+    pub fn of_fix(fix: &Fix) -> Self {
+        // A fix from the catalogue is stored with its English name, so that the visitor can still switch languages.
+        let name = in_english(|| Fix::named(&fix.id))
+            .map_or_else(|| fix.name.clone(), |listed| listed.name);
+        // The playground decides itself how long a round is.
+        let changes = fix
+            .changes
+            .iter()
+            .filter(|(pointer, _)| !pointer.starts_with("/limits"))
+            .cloned()
+            .collect();
+        Extra {
+            source: ExtraSource::Fix(fix.id.clone()),
+            name,
+            changes,
+            kinds: fix.kinds(),
+            setups: Vec::new(),
+        }
+    }
+
+    /// Single settings.
+    pub fn of_settings(changes: Vec<Patch>) -> Self {
+        Extra {
+            source: ExtraSource::Settings,
+            name: String::new(),
+            changes,
+            kinds: Vec::new(),
+            setups: Vec::new(),
+        }
+    }
+
+    pub(crate) fn is_preset(&self) -> bool {
+        matches!(self.source, ExtraSource::Preset(_))
+    }
+
+    pub(crate) fn is_for(&self, mode: Mode) -> bool {
+        self.kinds.is_empty() || self.kinds.iter().any(|kind| kind == mode.kind())
+    }
+}
+
+impl Playground {
+    /// The same with a fix. If it only changes the mode or a slider, those move, and no extra is added.
+    ///
+    /// # Errors
+    /// If the fix does not fit.
+    pub fn with_fix(&self, fix: &Fix) -> Result<Self, ScenarioError> {
+        let extra = Extra::of_fix(fix);
+        let fixed = fix.applied_to(&self.round_without_faults().scenario)?;
+        let mut next = self.with_setup(Setup::of(&fixed));
+        next.remove_overwritten(&extra.changes);
+        let after_moving = next.round_without_faults().scenario;
+        let changes_more = differs(&after_moving, &fix.applied_to(&after_moving)?);
+        if changes_more {
+            // Fixes apply before single settings.
+            let index = next
+                .extras
+                .partition_point(|other| other.source != ExtraSource::Settings);
+            next.extras.insert(index, extra);
+        }
+        Ok(next)
+    }
+
+    /// The same after an edit in the settings panel. `edit` gets the scenario without faults, and returns the edited one.
+    ///
+    /// # Errors
+    /// Those of `edit`.
+    pub fn changed(
+        &self,
+        edit: &dyn Fn(&Scenario) -> Result<Scenario, ScenarioError>,
+    ) -> Result<Self, ScenarioError> {
+        let before = self.round_without_faults().scenario;
+        let after = edit(&before)?;
+        let mut patches = patches::between(&before, &after);
+        let mut next = self.with_seed(after.seed);
+        next.remove_overwritten(&patches);
+        // Edits of the workload or the limits are kept as they are.
+        patches.retain(|(pointer, _)| pointer != "/seed" && !is_system_setting(pointer));
+        next.add_patches(patches);
+        // Edits of the system's settings move the mode and the sliders first. Only what still differs then becomes an extra.
+        Ok(next.with_settings_of(&after))
+    }
+
+    /// The same with the mode, the sliders and the other settings of a scenario.
+    pub(crate) fn with_settings_of(&self, scenario: &Scenario) -> Self {
+        let mut next = self.with_setup(Setup::of(scenario));
+        let mut baseline = next.clone();
+        baseline
+            .extras
+            .retain(|extra| extra.source != ExtraSource::Settings);
+        let mut changes = patches::between(&baseline.round_without_faults().scenario, scenario);
+        changes.retain(|(pointer, _)| is_system_setting(pointer));
+        next.add_patches(changes);
+        next
+    }
+
+    /// Adds the new ones of these changes as one extra, since they may be valid only together. Separate edits stay separate
+    /// extras, so that a mode which rejects one keeps the others.
+    fn add_patches(&mut self, mut changes: Vec<Patch>) {
+        changes.retain(|change| {
+            !self.extras.iter().any(|extra| {
+                extra.source == ExtraSource::Settings && extra.changes.contains(change)
+            })
+        });
+        self.extras
+            .extend((!changes.is_empty()).then(|| Extra::of_settings(changes)));
+    }
+
+    /// Removes the fixes and the single settings that these changes would overwrite.
+    pub(crate) fn remove_overwritten(&mut self, changes: &[Patch]) {
+        let is_overwritten =
+            |(pointer, _): &Patch| changes.iter().any(|(other, _)| other == pointer);
+        self.extras.retain_mut(|extra| match extra.source {
+            ExtraSource::Preset(_) => true,
+            ExtraSource::Fix(_) => !extra.changes.iter().any(is_overwritten),
+            ExtraSource::Settings => {
+                extra.changes.retain(|change| !is_overwritten(change));
+                !extra.changes.is_empty()
+            }
+        });
+    }
+}

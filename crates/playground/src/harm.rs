@@ -1,0 +1,96 @@
+//! The playground's words for a violation: who is harmed, and why.
+
+use replication::primitives::ids::{Change, NodeId, OpId, Value};
+use replication::promise::{AnyViolation, PromiseId};
+use replication::run::Run;
+use replication::trace::{Action, Kind};
+use scene::narration::news::conflict_words;
+use scene::narration::stale_read::why_old;
+use scene::{Caption, SceneIndex};
+use text::tr;
+
+use crate::payment::QUESTION;
+use crate::{Activity, Film};
+
+/// The caption while a violation is on the screen.
+pub(crate) fn caption(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> Caption {
+    Caption {
+        headline: headline(run, index, violation),
+        text: cause(run, index, violation).unwrap_or_default(),
+    }
+}
+
+/// Why it has happened, in words that fit what the copies show at the cursor.
+fn cause(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> Option<String> {
+    if violation.promise == PromiseId::NoSilentOverwrite {
+        return conflict_words(run, index);
+    }
+    let names = scene::stage_names(run, index);
+    let overtaken = overtaken_copy(run, violation).map(|copy| names.node(copy));
+    let overtaken = overtaken.map(|name| tr!("It overtook the question on the way to {name}."));
+    overtaken.or_else(|| why_old(run, &names, violation))
+}
+
+/// In the chat: the copy that served the wrong read, if it still holds the answer without the question at the cursor.
+fn overtaken_copy(run: &dyn Run, violation: &AnyViolation) -> Option<NodeId> {
+    let is_chat = Activity::of(run.scenario()) == Some(Activity::Payment(Film::Chat));
+    if !is_chat || violation.promise != PromiseId::ConsistentPrefix {
+        return None;
+    }
+    let nodes = run.nodes();
+    let is_overtaken = |copy: &NodeId| {
+        let node = &nodes[usize::from(copy.0)];
+        // What it shows for each key. A write in its log has arrived, even if it is not shown yet.
+        let [question, answer] = node.held[..] else {
+            return false;
+        };
+        let mut log = node.logs.iter().flat_map(|log| &log.tail);
+        answer.write.is_some()
+            && question.write.is_none()
+            && log.all(|entry| entry.write != Some(QUESTION))
+    };
+    scene::stale_answers(run, violation)
+        .map(|(_, copy)| copy)
+        .filter(is_overtaken)
+        .min()
+}
+
+/// Who is harmed.
+fn headline(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> String {
+    let (records, names) = (run.records(), &run.scenario().names);
+    let Kind::Saw { op, held, .. } = records[violation.at.index()].kind else {
+        return scene::harm_headline(run, index, violation);
+    };
+    let who = names.client(op.client);
+    match (violation.promise, Activity::of(run.scenario())) {
+        (PromiseId::ReadYourWrites, Some(Activity::Payment(_)))
+            if misses_payment(run, violation, held.value) =>
+        {
+            tr!("{who}’s payment is missing.")
+        }
+        (PromiseId::MonotonicReads, _) => tr!("For {who}, time runs backwards."),
+        (PromiseId::ConsistentPrefix, Some(Activity::Live)) => {
+            tr!("{who} sees an answer before its question.")
+        }
+        (PromiseId::ConsistentPrefix, _) => tr!("{who} sees only the answer."),
+        (PromiseId::Linearizable, _) => tr!("{who} sees an old value."),
+        _ => scene::harm_headline(run, index, violation),
+    }
+}
+
+/// Whether the write that a read has missed is the film's own, and lowers the balance that the read has seen.
+fn misses_payment(run: &dyn Run, violation: &AnyViolation, seen: Value) -> bool {
+    violation.evidence.iter().any(|record| {
+        let Kind::Invoked {
+            op,
+            action: Action::Write { change, .. },
+        } = run.records()[record.index()].kind
+        else {
+            return false;
+        };
+        let (Change::Set(Value::Number(new)), Value::Number(old)) = (change, seen) else {
+            return false;
+        };
+        op.number < OpId::SCRIPTED && new < old
+    })
+}

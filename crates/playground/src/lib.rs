@@ -1,0 +1,164 @@
+//! The playground: six modes of replication, four sliders, and what goes wrong under them.
+//!
+//! All that the visitor has chosen is one value, [`Playground`], and a click makes another one. [`Playground::scenario`]
+//! turns it into a *round*: one scenario for the simulator. Everything on the screen is derived from runs of such rounds.
+//!
+//! | Read | For |
+//! |---|---|
+//! | `activity`, `setup`, `actions`, `extras`, `presets`, `versions` | The parts of the value |
+//! | `scenario` | From the value to a scenario. No other module writes JSON |
+//! | [`payment`] | One payment, played as a film: its result, and how common that is |
+//! | [`live`] | Live traffic: a mark for each read, and the rates of wrong ones |
+//! | `share`, `rates` | Measuring either activity over many seeds |
+//! | `caption`, `harm`, `summary`, `labels` | The texts that both activities share |
+//! | `offer` | The fix behind the **Try** button |
+//!
+//! As on the screen, a *copy* is a replica, a write is *done* once it is acknowledged, and a *promise* is a consistency
+//! guarantee. A *legacy* round is a document of release 1.0 or 1.1, whose links held a scenario and not this value.
+//! Which settings guarantee a promise is the core's knowledge: see [`replication::guarantees`].
+
+#![forbid(unsafe_code)]
+
+mod actions;
+mod activity;
+mod caption;
+mod extras;
+mod harm;
+mod labels;
+pub mod live;
+mod offer;
+pub mod payment;
+mod presets;
+mod rates;
+mod scenario;
+mod setup;
+mod share;
+mod summary;
+mod versions;
+
+use std::sync::Arc;
+
+use replication::primitives::time::SimTime;
+use replication::run::{self, Run};
+pub use replication::scenario::PlaygroundScene;
+use replication::scenario::Scenario;
+
+pub use actions::{ACTIONS_MAX, Action, ActionKind, Links, Target, TimedAction};
+pub use activity::{Activity, Film, Situation, is_round, scene_name, start_of};
+pub use caption::{ack_rule, caption};
+pub use extras::{Extra, ExtraSource, ExtraStatus};
+pub use labels::ExtraLabel;
+pub use offer::{Harm, Remedy, offer};
+pub use rates::{Batch, RateCache, Rates};
+pub use scenario::{OPENING, Round};
+pub use setup::{Mode, Parameter, Setup};
+pub use share::Share;
+pub use summary::Summary;
+pub use versions::Version;
+
+/// What the visitor has set up.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Playground {
+    /// What the clients do.
+    activity: Activity,
+    /// What fails meanwhile.
+    situation: Situation,
+    /// The mode and the sliders.
+    pub setup: Setup,
+    /// Further settings, in the order in which they apply: a preset, fixes, and single settings.
+    pub extras: Vec<Extra>,
+    /// The visitor's own faults, repairs and requests, in order.
+    pub actions: Vec<TimedAction>,
+    /// The seed of its run.
+    pub seed: u64,
+    /// The version of its link. Choosing a scene or another mode leads to the newest.
+    pub version: Version,
+}
+
+impl Default for Playground {
+    fn default() -> Self {
+        Playground {
+            activity: Activity::Payment(Film::OwnRead),
+            situation: Situation::NothingFails,
+            setup: Setup::USUAL,
+            extras: Vec::new(),
+            actions: Vec::new(),
+            // With this seed, the opening shows a stale read.
+            seed: 4721,
+            version: Version::NEWEST,
+        }
+    }
+}
+
+impl Playground {
+    /// The same with another mode or other sliders.
+    #[must_use]
+    pub fn with_setup(&self, setup: Setup) -> Self {
+        Playground {
+            setup: setup.clamped(),
+            ..self.clone()
+        }
+    }
+
+    /// The same in a mode. A preset brings its own W and R to its mode.
+    #[must_use]
+    pub fn in_mode(&self, mode: Mode) -> Self {
+        let mut next = self.with_replayable_actions();
+        if mode != self.setup.mode {
+            next.version = Version::NEWEST;
+            next.setup = next
+                .preset_setup(self.setup.n)
+                .filter(|preset| preset.mode == mode)
+                .unwrap_or(self.setup.in_mode(mode));
+        }
+        next
+    }
+
+    /// The same with a slider at another position. A preset's W and R follow N, unless the visitor has set others.
+    #[must_use]
+    pub fn with_slider(&self, parameter: Parameter, position: u32) -> Self {
+        let setup = self.setup.with_slider(parameter, position);
+        let follows_preset =
+            parameter == Parameter::Copies && self.preset_setup(self.setup.n) == Some(self.setup);
+        self.with_setup(
+            self.preset_setup(setup.n)
+                .filter(|_| follows_preset)
+                .unwrap_or(setup),
+        )
+    }
+
+    /// The same with another seed.
+    #[must_use]
+    pub fn with_seed(&self, seed: u64) -> Self {
+        Playground {
+            seed,
+            ..self.clone()
+        }
+    }
+
+    /// Whether the visitor has changed nothing but the activity.
+    pub fn is_untouched(&self) -> bool {
+        let untouched = Playground {
+            activity: self.activity,
+            version: self.version,
+            ..Self::default()
+        };
+        *self == untouched
+    }
+
+    /// Its run, with the cursor at the end.
+    pub fn run(&self) -> Box<dyn Run> {
+        run_to_end(Arc::new(self.scenario()), self.seed)
+    }
+}
+
+/// The round with which the page begins.
+pub fn opening() -> Scenario {
+    Playground::default().scenario()
+}
+
+fn run_to_end(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
+    let mut run = run::open(scenario, seed);
+    run.seek(SimTime(u64::MAX));
+    run
+}

@@ -1,0 +1,152 @@
+//! The caption of a film: what is about to happen, and in the end its result.
+
+use playback::episode::{Episode, action_times, is_legacy_round};
+use playback::simulation::Simulation;
+use playback::violations::violation_at_cursor;
+use replication::primitives::ids::OpId;
+use replication::run::Run;
+use replication::scenario::PlaygroundScene as Scene;
+use replication::trace::{Action, Kind};
+use scene::Caption;
+use scene::narration::news;
+use scene::narration::retold::answer as compare_outcomes;
+use text::language::sentences;
+use text::tr;
+
+use super::result_caption::why_guaranteed;
+use super::{Ending, PaymentRates, PaymentResult};
+use crate::caption::Narrator;
+use crate::{Mode, Setup, ack_rule};
+
+/// Whether the caption is still about the episode. In a legacy round, the clients go on after it.
+pub(crate) fn is_current(run: &dyn Run, episode: Episode) -> bool {
+    run.now() <= episode.end || !is_legacy_round(run.scenario())
+}
+
+impl Narrator<'_> {
+    /// At the end, it tells the first of these that applies: a lost write, a violation on the screen, a violation that the
+    /// visitor's change has prevented, or the plain result. A remark says how common that is.
+    pub(crate) fn film_caption(
+        &self,
+        simulation: &Simulation,
+        episode: Episode,
+        violation_caption: Option<Caption>,
+        rates: Option<&PaymentRates>,
+    ) -> Caption {
+        let is_over = episode.end <= self.run.now();
+        let Some(result) = is_over.then(|| PaymentResult::of(self.run)).flatten() else {
+            return violation_caption.unwrap_or_else(|| self.before_result(episode.scene));
+        };
+        let how_common = rates.and_then(|rates| rates.frequency(result));
+        let has_just_succeeded = self.run.now() == episode.end && is_reliably_fresh(result, rates);
+        let (mut caption, remark) = match violation_caption {
+            Some(caption) if !result.is_loss() => (caption, how_common),
+            _ if has_just_succeeded && let Some(caption) = self.before_and_after(simulation) => (
+                caption,
+                why_guaranteed(self.run, episode, result).or(how_common),
+            ),
+            _ => (self.result_caption(episode, result), how_common),
+        };
+        caption.text = sentences(&[caption.text, remark.unwrap_or_default()]);
+        caption
+    }
+
+    /// What the visitor's change has done, if the same read was wrong in the run before that change.
+    fn before_and_after(&self, simulation: &Simulation) -> Option<Caption> {
+        let baseline = simulation.baseline()?;
+        let before = baseline.cached.borrow();
+        let old_run = before.run.as_ref();
+        // The cursor of the baseline rests at its own result.
+        let violation = &old_run.all_violations()[violation_at_cursor(old_run)?];
+        compare_outcomes(
+            (self.run, self.index),
+            (old_run, &before.index),
+            violation,
+            None,
+        )
+    }
+
+    fn before_result(&self, scene: Scene) -> Caption {
+        let text = if self.has_visitor_acted() {
+            self.faults_and_rule()
+        } else if scene == Scene::NetworkSplits
+            && let Some(news) = self.split_news()
+        {
+            news.to_owned()
+        } else {
+            ack_rule(self.run)
+        };
+        let headline = self
+            .last_action()
+            .unwrap_or_else(|| self.plot(scene).to_owned());
+        Caption { headline, text }
+    }
+
+    fn plot(&self, scene: Scene) -> &'static str {
+        match (scene, Setup::of(self.run.scenario()).mode) {
+            (Scene::Live, _) => tr!("Alice asks, Bob answers, Carol reads."),
+            (Scene::NothingFails, _) => tr!("Alice pays $60, and checks her balance."),
+            (Scene::LeaderCrashes, Mode::Leaderless) => {
+                tr!("Alice pays $60, and a copy that has it crashes.")
+            }
+            (Scene::LeaderCrashes, _) => tr!("Alice pays $60, and then her leader crashes."),
+            (Scene::FollowerDown, Mode::Leaderless | Mode::MultiLeader) => {
+                tr!("A copy is down, and Alice pays $60.")
+            }
+            (Scene::FollowerDown, _) => tr!("A follower is down, and Alice pays $60."),
+            (Scene::NetworkSplits, _) => tr!("The network splits, and Alice pays $60."),
+            (Scene::TwoPay, _) => tr!("Alice pays $60 while Bob pays $30."),
+            (Scene::TwoReads, _) => tr!("Alice pays $60, and Bob reads twice."),
+            (Scene::Chat, _) => tr!("Alice asks, Bob answers, and Carol reads."),
+        }
+    }
+
+    pub(super) fn has_visitor_acted(&self) -> bool {
+        let scenario = self.run.scenario();
+        scenario
+            .script
+            .iter()
+            .any(|entry| scenario.entry_has(entry.entry, "by_hand"))
+    }
+
+    /// The latest step of a split, up to the cursor.
+    fn split_news(&self) -> Option<&'static str> {
+        self.run.records()[..self.run.happened()]
+            .iter()
+            .rev()
+            .find_map(|record| match record.kind {
+                Kind::Promoted { epoch: 2.., .. } => {
+                    Some(tr!("The other side chooses a new leader."))
+                }
+                Kind::FellBack { .. } => Some(tr!("Her leader stops waiting, and says “done”.")),
+                Kind::Healed { .. } => Some(tr!("The network heals.")),
+                _ => None,
+            })
+    }
+
+    /// The last thing that the visitor has done, up to the cursor.
+    pub(super) fn last_action(&self) -> Option<String> {
+        let run = self.run;
+        let at = action_times(run).filter(|at| *at <= run.now()).max()?;
+        news::fault_at(run, self.index, at).or_else(|| {
+            run.records().iter().find_map(|record| match record.kind {
+                Kind::Invoked { op, action } if record.at >= at && op.number >= OpId::SCRIPTED => {
+                    let who = self.client_name(op);
+                    Some(if matches!(action, Action::Write { .. }) {
+                        tr!("{who} writes a new value.")
+                    } else {
+                        tr!("{who} reads.")
+                    })
+                }
+                _ => None,
+            })
+        })
+    }
+}
+
+/// Whether the read was right, and not by luck.
+fn is_reliably_fresh(result: PaymentResult, rates: Option<&PaymentRates>) -> bool {
+    let worst = rates.and_then(PaymentRates::worst);
+    result.ending == Ending::Fresh
+        && (result.is_guaranteed || worst.is_some_and(|(ending, _)| ending.is_good()))
+}

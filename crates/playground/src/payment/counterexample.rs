@@ -1,0 +1,131 @@
+//! Finds a round in which a promise breaks, as close as possible to what the visitor has set.
+
+use playback::episode::Episode;
+use playback::violations::violation_at;
+use replication::guarantees::is_guaranteed;
+use replication::promise::PromiseId;
+use replication::scenario::PlaygroundScene;
+use scene::quantity::listed;
+use text::tr;
+
+use crate::{Mode, Parameter, Playground, Setup};
+
+/// The mode in which each of the three promises can break.
+pub const WEAKEST: Mode = Mode::Async;
+/// With this many copies, each of two regions has a follower.
+const COPIES_WITH_FOLLOWERS: u32 = 4;
+/// How many other seeds are tried for each setup.
+const SEEDS: u64 = 16;
+
+impl Playground {
+    /// A playground in the same mode whose result breaks this promise. `None` if none was found.
+    ///
+    /// It tries the visitor's settings first. Then, step by step, it drops the extras, takes the usual lag and at least
+    /// three copies, lowers the quorums, and takes at least four copies.
+    pub fn breaking(&self, promise: PromiseId) -> Option<Playground> {
+        if self.ends_with(promise) {
+            return Some(self.clone());
+        }
+        let scene = match promise {
+            PromiseId::ReadYourWrites => PlaygroundScene::NothingFails,
+            PromiseId::MonotonicReads => PlaygroundScene::TwoReads,
+            PromiseId::ConsistentPrefix => PlaygroundScene::Chat,
+            _ => return None,
+        };
+        let (own, usual) = (self.setup, Setup::USUAL);
+        let usual_lag = Setup {
+            lag_ms: usual.lag_ms,
+            ..own.with_slider(Parameter::Copies, own.n.max(usual.n))
+        };
+        let smallest_quorums = |setup: Setup| match own.mode {
+            Mode::SemiSync => Setup { w: 2, ..setup },
+            Mode::Leaderless => Setup {
+                w: 1,
+                r: 1,
+                ..setup
+            },
+            _ => setup,
+        };
+        let more_copies =
+            usual_lag.with_slider(Parameter::Copies, own.n.max(COPIES_WITH_FOLLOWERS));
+        let mut candidates = vec![self.in_scene(scene)];
+        candidates.extend(
+            [
+                own,
+                usual_lag,
+                smallest_quorums(usual_lag),
+                smallest_quorums(more_copies),
+            ]
+            .map(|setup| Playground {
+                setup,
+                extras: Vec::new(),
+                ..self.in_scene(scene)
+            }),
+        );
+        candidates.dedup();
+        let reader = candidates[0].last_operation().client;
+        candidates
+            .iter()
+            .filter(|candidate| !is_guaranteed(&candidate.scenario(), promise, reader))
+            .find_map(|candidate| {
+                let mut seeded = [self.seed]
+                    .into_iter()
+                    .chain(1..=SEEDS)
+                    .map(|seed| candidate.with_seed(seed));
+                seeded.find(|seeded| seeded.ends_with(promise))
+            })
+    }
+
+    /// Whether its film ends with a violation of this promise.
+    fn ends_with(&self, promise: PromiseId) -> bool {
+        let run = self.run();
+        let violation =
+            Episode::of(run.as_ref()).and_then(|episode| violation_at(run.as_ref(), episode.end));
+        violation.is_some_and(|number| run.all_violations()[number].promise == promise)
+    }
+
+    /// Says what had to change for a result of [`Self::breaking`]. `None` if nothing had to.
+    pub fn changes_for(&self, case: &Playground) -> Option<String> {
+        let own = self.setup;
+        let Setup {
+            mode,
+            n,
+            w,
+            r,
+            lag_ms,
+        } = case.setup;
+        let changes = [
+            (
+                own.mode != mode,
+                tr!("the mode is now {mode}", mode = mode.name()),
+            ),
+            (own.n != n, tr!("N is now {n}")),
+            (own.w != w && own.mode == mode, tr!("W is now {w}")),
+            (own.r != r && own.mode == mode, tr!("R is now {r}")),
+            (own.lag_ms != lag_ms, tr!("the lag is now {lag_ms} ms")),
+            (
+                self.seed != case.seed,
+                tr!("the random delays are new").to_owned(),
+            ),
+        ];
+        let changes = Vec::from_iter(
+            changes
+                .into_iter()
+                .filter_map(|(holds, say)| holds.then_some(say)),
+        );
+        (!changes.is_empty()).then(|| tr!("To break it, {changes}.", changes = listed(&changes)))
+    }
+}
+
+/// Why no position of the sliders breaks a promise in a mode, if there is such a reason.
+pub fn why_kept(mode: Mode, promise: PromiseId) -> Option<&'static str> {
+    match (mode, promise) {
+        (Mode::Sync, PromiseId::ReadYourWrites) => Some(tr!(
+            "Every copy has a write before it is “done”, so any copy can show it."
+        )),
+        (Mode::MultiLeader, PromiseId::ConsistentPrefix) => Some(tr!(
+            "Two leaders pass their writes on in order. An answer can overtake its question only on the way to a third leader."
+        )),
+        _ => None,
+    }
+}

@@ -1,0 +1,81 @@
+//! Which copies hold the write of an episode.
+
+use playback::episode::Episode;
+use replication::primitives::ids::Version;
+use replication::run::Run;
+use replication::trace::{Action, Kind};
+
+/// The copies that have got an episode's write. Each set has one bit for each copy.
+#[derive(Default)]
+pub struct Holders {
+    /// Those that had it when it was acknowledged.
+    pub when_done: u16,
+    /// Those that have it at the end.
+    at_end: u16,
+    /// All copies that are down at the end.
+    down: u16,
+    /// Whether its leader has crashed since "done" or, without a leader, a copy that had it then.
+    pub(super) acknowledger_crashed: bool,
+}
+
+impl Holders {
+    /// Whether some copies have it, but all of those are down.
+    pub(super) fn is_out_of_reach(&self) -> bool {
+        self.at_end != 0 && !self.is_on_a_running_copy()
+    }
+
+    pub(super) fn is_on_a_running_copy(&self) -> bool {
+        self.at_end & !self.down != 0
+    }
+
+    /// Follows the write through the records, up to the end of the episode.
+    pub fn of(run: &dyn Run, episode: Episode) -> Holders {
+        let mut holders = Holders::default();
+        let mut write_id = None;
+        let mut acknowledgers = 0;
+        for record in run
+            .records()
+            .iter()
+            .take_while(|record| record.at <= episode.end)
+        {
+            match record.kind {
+                Kind::Invoked {
+                    op,
+                    action: Action::Write { write, .. },
+                } if op == episode.write => write_id = Some(write),
+                Kind::Appended {
+                    node,
+                    write: Some(write),
+                    ..
+                }
+                | Kind::Stored { node, write, .. }
+                | Kind::HintKept { node, write, .. }
+                    if write_id == Some(write) =>
+                {
+                    holders.at_end |= node.bit()
+                }
+                Kind::Acknowledged {
+                    node, op, version, ..
+                } if op == episode.write => {
+                    holders.when_done = holders.at_end;
+                    // Only a leader gives a write a position in a log.
+                    acknowledgers = if matches!(version, Version::Log(_)) {
+                        node.bit()
+                    } else {
+                        holders.at_end
+                    };
+                }
+                Kind::Crashed { node, disk_lost } => {
+                    if disk_lost {
+                        holders.at_end &= !node.bit();
+                    }
+                    holders.down |= node.bit();
+                    holders.acknowledger_crashed |= acknowledgers & node.bit() != 0;
+                }
+                Kind::Restarted { node } => holders.down &= !node.bit(),
+                _ => {}
+            }
+        }
+        holders
+    }
+}

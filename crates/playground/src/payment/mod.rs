@@ -1,0 +1,41 @@
+//! One payment, played as a film.
+//!
+//! The part of its round that is played is an [`Episode`](playback::episode::Episode): from the start of the write to the
+//! result. If the visitor adds a write, the episode is about that one.
+
+pub(crate) mod caption;
+mod counterexample;
+mod holders;
+mod rates;
+mod result;
+mod result_caption;
+mod table;
+
+use replication::primitives::ids::WriteId;
+
+use crate::{Activity, Film, Playground, Situation};
+pub use counterexample::{WEAKEST, why_kept};
+pub use holders::Holders;
+pub use rates::{PaymentRates, SEEDS};
+pub use result::{Ending, PaymentResult};
+pub use table::{Column, ModeTable};
+
+/// At the bank, the first write sets the balance.
+pub(crate) const PAYMENT: WriteId = WriteId(2);
+/// The two writes of the chat.
+pub(crate) const QUESTION: WriteId = WriteId(1);
+pub(crate) const ANSWER: WriteId = WriteId(2);
+
+impl Playground {
+    /// Whether Alice reads after her payment.
+    pub(crate) fn alice_checks_balance(&self) -> bool {
+        self.activity == Activity::Payment(Film::OwnRead)
+            && (self.situation != Situation::FollowerDown || self.version.reads_with_follower_down)
+    }
+
+    /// Whether chance alone decides its result, so that other seeds can be compared with it. The other films' reads and the
+    /// visitor's actions are timed for one run.
+    pub(crate) fn is_unstaged_payment(&self) -> bool {
+        self.activity == Activity::Payment(Film::OwnRead) && self.actions.is_empty()
+    }
+}

@@ -1,0 +1,170 @@
+//! A payment's results over many seeds. A result is guaranteed, or was never seen to go wrong, or has a rate.
+
+use std::sync::Arc;
+
+use replication::measure::outage::Outages;
+use replication::primitives::time::SimTime;
+use replication::run::Run;
+use scene::quantity::wait_words;
+use serde::{Deserialize, Serialize};
+use text::tr;
+
+use super::{Ending, PaymentResult};
+use crate::share::Durations;
+use crate::{Mode, Playground, RateCache, Share, Situation, Summary, run_to_end};
+
+/// The runs behind the rates of a payment.
+pub const SEEDS: u32 = 100;
+/// How many records a click may simulate to find a seed. The page stands still meanwhile.
+const CLICK_RECORDS_MAX: u32 = 20_000;
+
+/// The results of one payment under consecutive seeds.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct PaymentRates {
+    /// How each run has ended. `None` if it reached a limit first.
+    endings: Vec<Option<Ending>>,
+    /// Whether any of these results is not guaranteed.
+    pub is_unproven: bool,
+    write_waits: Durations,
+    /// How long nobody could write in each run.
+    outages: Durations,
+}
+
+impl PaymentRates {
+    /// Runs a payment under `runs` seeds, from the playground's own on.
+    pub fn measure(playground: &Playground, runs: u32) -> Self {
+        // Without a leader, the crash hits the copy that acknowledges first.
+        let script_depends_on_seed = playground.situation == Situation::LeaderCrashes
+            && playground.setup.mode == Mode::Leaderless;
+        let mut round = Arc::new(playground.scenario());
+        let mut rates = Self::default();
+        for seed in (playground.seed..).take(runs as usize) {
+            if script_depends_on_seed && seed != playground.seed {
+                round = Arc::new(playground.with_seed(seed).scenario());
+            }
+            rates.count(run_to_end(Arc::clone(&round), seed).as_ref());
+        }
+        rates
+    }
+
+    fn count(&mut self, run: &dyn Run) {
+        let result = PaymentResult::of(run);
+        self.endings.push(result.map(|result| result.ending));
+        self.is_unproven |= result.is_none_or(|result| !result.is_guaranteed);
+        if let Some(result) = result {
+            self.write_waits.add(result.wait_us);
+        }
+        let mut outages = Outages::default();
+        outages.take(run.records(), Some(run.scenario()));
+        self.outages.add(outages.total_us(SimTime(u64::MAX)));
+    }
+
+    /// The median wait of the write. `None` if no run has a result.
+    pub fn write_wait_us(&self) -> Option<u64> {
+        self.write_waits.median_us()
+    }
+
+    /// The median time in which nobody could write. `None` if writes do not resume.
+    pub fn outage_us(&self) -> Option<u64> {
+        self.outages.median_us()
+    }
+
+    /// The worst result of a situation, and the share of the runs that have it.
+    pub fn worst(&self) -> Option<(Ending, Share)> {
+        let worst = *self.endings.iter().flatten().max()?;
+        Some((worst, self.share_of(worst)))
+    }
+
+    /// The share of a situation's runs that have this result.
+    pub fn share_of(&self, ending: Ending) -> Share {
+        let mut share = Share::default();
+        self.endings
+            .iter()
+            .flatten()
+            .for_each(|own| share.count(*own == ending));
+        share
+    }
+
+    /// What a mode's button says. `None` if no run has a result.
+    pub fn summary(&self) -> Option<Summary> {
+        let (ending, share) = self.worst()?;
+        let (word, percent, runs) = (ending.word(), share.percent()?, share.whole);
+        let (tone, sign) = match ending {
+            _ if ending.is_harm() => ("t-bad", "✗"),
+            _ if !ending.is_good() => ("t-warn", "‖"),
+            _ if self.is_unproven => ("t-ok", "(✓)"),
+            _ => ("t-ok", "✓"),
+        };
+        let has_rate = !ending.is_good() && share.part < runs;
+        Some(Summary {
+            tone,
+            sign,
+            wait: self.write_wait_us().map(wait_words),
+            words: if has_rate {
+                tr!("{word} in {percent}", percent = unbroken(&percent))
+            } else {
+                word.to_owned()
+            },
+            spoken: if self.is_unproven {
+                tr!("{word} in {count} of {runs} runs", count = share.part)
+            } else {
+                tr!("{word}, guaranteed")
+            },
+        })
+    }
+
+    /// How common a run's result is, unless it is guaranteed. A good result is luck only if another seed goes wrong.
+    pub(super) fn frequency(&self, result: PaymentResult) -> Option<String> {
+        let (worst, bad) = self.worst()?;
+        let (count, runs) = (self.share_of(result.ending).part, bad.whole);
+        if !result.ending.is_good() {
+            Some(match count {
+                0 => tr!("This is rare.").to_owned(),
+                _ if count == runs => tr!("Same in all {runs} runs."),
+                _ => tr!("This happens in {count} of {runs} runs."),
+            })
+        } else if !worst.is_good() {
+            Some(tr!(
+                "That was luck: {count} of {runs} runs go wrong.",
+                count = runs - count
+            ))
+        } else {
+            (!result.is_guaranteed).then(|| tr!("None of {runs} runs went wrong."))
+        }
+    }
+}
+
+impl Playground {
+    /// The same with a seed that shows its worst result. It keeps its own seed if that does.
+    #[must_use]
+    pub fn with_worst_seed(self, cache: &RateCache) -> Self {
+        self.with_seed(self.find_worse_seed(cache).unwrap_or(self.seed))
+    }
+
+    /// A seed whose result is worse than that of its own.
+    fn find_worse_seed(&self, cache: &RateCache) -> Option<u64> {
+        let run = self.is_unstaged_payment().then(|| self.run())?;
+        let own = PaymentResult::of(run.as_ref())?;
+        let is_worse = |ending: Ending| !ending.is_good() && ending > own.ending;
+        if let Some(rates) = cache.payment(self) {
+            let (worst, _) = rates.worst().filter(|(worst, _)| is_worse(*worst))?;
+            // Cached rates always begin at seed 0.
+            let mut by_seed = (0..).zip(&rates.endings);
+            return by_seed.find_map(|(seed, ending)| (*ending == Some(worst)).then_some(seed));
+        }
+        if own.is_guaranteed || !own.ending.is_good() {
+            return None;
+        }
+        // A click does not wait for the worker, and tries a few seeds itself.
+        let seeds = SEEDS.min(CLICK_RECORDS_MAX / run.records().len() as u32);
+        (0..u64::from(seeds)).find(|seed| {
+            let result = self.with_seed(*seed).result();
+            result.is_some_and(|other| is_worse(other.ending))
+        })
+    }
+}
+
+/// A number with its unit, which a narrow cell must not wrap.
+pub(super) fn unbroken(quantity: &str) -> String {
+    quantity.replace(' ', "\u{a0}")
+}

@@ -1,0 +1,226 @@
+//! The caption at the end of a film: the result, and its cause.
+
+use playback::episode::{Episode, Finished, action_times};
+use replication::primitives::ids::OpId;
+use replication::promise::PromiseId;
+use replication::run::Run;
+use replication::scenario::PlaygroundScene as Scene;
+use replication::trace::{Kind, MessageKind, Outcome};
+use scene::Caption;
+use scene::narration::news;
+use scene::quantity::wait_words;
+use text::language::sentences;
+use text::{tr, trn};
+
+use super::result::{failed_write, reads_then_writes, tested_promise};
+use super::{Ending, Holders, PaymentResult, why_kept};
+use crate::caption::Narrator;
+use crate::{Mode, Setup, ack_rule};
+
+impl Narrator<'_> {
+    /// The arms are in the order of what matters most: a loss, the visitor's own read, a write that has survived, the visitor's
+    /// last fault, and then any other ending.
+    pub(super) fn result_caption(&self, episode: Episode, result: PaymentResult) -> Caption {
+        let Narrator { run, index } = *self;
+        let last_operation = Finished::of(run, episode.read.unwrap_or(episode.write));
+        let ends_with_fault =
+            action_times(run).any(|at| last_operation.is_none_or(|op| at > op.end));
+        let ends_with_visitors_read = !ends_with_fault
+            && episode
+                .read
+                .is_some_and(|read| read.number >= OpId::SCRIPTED);
+        // The last read may be by a bystander, who tests no promise.
+        let read_is_the_result =
+            result.ending == Ending::Fresh && episode.deciding_read == episode.read;
+        let who = self.client_name(episode.write);
+        let read_sentence = self.operation_sentence(episode.read);
+        let (headline, text) = match result.ending {
+            Ending::Lost => self.lost(episode, result),
+            Ending::Conflict => self.conflict(episode),
+            Ending::Stuck => (
+                tr!("Only copies that are down have {who}’s write."),
+                news::faults(run, index),
+            ),
+            _ if ends_with_visitors_read && !read_is_the_result => {
+                (read_sentence, news::faults(run, index))
+            }
+            Ending::Safe => self.safe(episode),
+            _ if ends_with_fault && let Some(fault) = self.last_action() => {
+                (fault, self.faults_and_rule())
+            }
+            Ending::NoRead | Ending::Refused | Ending::NoAnswer => {
+                self.failed(episode, result.ending)
+            }
+            Ending::Paid => self.paid(episode, result),
+            Ending::Both => {
+                let cause = if run.scenario().structure.has_one_log() {
+                    tr!(
+                        "The leader subtracts each one itself. Reading and then writing would lose one here too."
+                    )
+                } else {
+                    &read_sentence
+                };
+                (tr!("Both payments are kept.").to_owned(), cause.to_owned())
+            }
+            Ending::Fresh | Ending::Stale => (
+                read_sentence,
+                why_guaranteed(run, episode, result).unwrap_or_else(|| self.faults_and_rule()),
+            ),
+        };
+        Caption { headline, text }
+    }
+
+    fn lost(&self, episode: Episode, result: PaymentResult) -> (String, String) {
+        let headline = if is_payment(episode) {
+            tr!(
+                "{who}’s payment is lost for good.",
+                who = self.client_name(episode.write)
+            )
+        } else {
+            tr!("A write that was “done” is lost for good.").to_owned()
+        };
+        let is_split = episode.scene == Scene::NetworkSplits;
+        let done_at = episode.start.after_us(result.wait_us);
+        let mut records = self.run.records().iter();
+        let fell_back_to_async = records
+            .any(|record| matches!(record.kind, Kind::FellBack { .. }) && record.at <= done_at);
+        let copies = Holders::of(self.run, episode).when_done.count_ones();
+        let cause = if is_split && is_payment(episode) && fell_back_to_async {
+            let time = wait_words(result.wait_us);
+            tr!("After {time}, the leader said “done” alone. The new leader never got it.")
+        } else if is_split || copies > 1 {
+            tr!("The others chose a new leader, which never got it.").to_owned()
+        } else {
+            held_by(copies)
+        };
+        (headline, cause)
+    }
+
+    fn conflict(&self, episode: Episode) -> (String, String) {
+        if !is_payment(episode) || episode.scene != Scene::TwoPay {
+            let cause = news::conflict_words(self.run, self.index).unwrap_or_default();
+            return (tr!("One write overwrites another.").to_owned(), cause);
+        }
+        let cause = if reads_then_writes(self.run) {
+            tr!("Both read $100, and then wrote a new balance.")
+        } else {
+            tr!("Each leader subtracted from its own $100.")
+        };
+        (
+            tr!("One payment overwrites the other.").to_owned(),
+            sentences(&[cause, tr!("$10 should be left.")]),
+        )
+    }
+
+    fn safe(&self, episode: Episode) -> (String, String) {
+        let who = self.client_name(episode.write);
+        let headline = if is_payment(episode) {
+            tr!("{who}’s payment is safe.")
+        } else {
+            tr!("{who}’s write is safe.")
+        };
+        let mut cause = held_by(Holders::of(self.run, episode).when_done.count_ones());
+        if news::lacks_leader(self.run, self.index) {
+            cause = sentences(&[&*cause, tr!("Nobody leads.")]);
+        }
+        (headline, cause)
+    }
+
+    fn paid(&self, episode: Episode, result: PaymentResult) -> (String, String) {
+        let (who, time) = (self.client_name(episode.write), wait_words(result.wait_us));
+        if !is_payment(episode) {
+            return (
+                tr!("{who}’s write was “done” in {time}."),
+                self.faults_and_rule(),
+            );
+        }
+        let round = self.run.scenario();
+        let has_independent_leaders =
+            Setup::of(round).mode == Mode::MultiLeader && !round.structure.has_one_log();
+        let is_plain_split =
+            episode.scene == Scene::NetworkSplits && action_times(self.run).next().is_none();
+        let cause = if is_plain_split && has_independent_leaders {
+            tr!("Each side had a leader. The other side got the payment later.").to_owned()
+        } else {
+            self.faults_and_rule()
+        };
+        (tr!("{who} has paid, in {time}."), cause)
+    }
+
+    fn failed(&self, episode: Episode, ending: Ending) -> (String, String) {
+        let Narrator { run, index } = *self;
+        let op = failed_write(run, episode)
+            .or(episode.deciding_read)
+            .unwrap_or(episode.write);
+        let who = self.client_name(op);
+        let headline = match Finished::of(run, op).map(|op| op.outcome) {
+            Some(Outcome::Refused | Outcome::PositionLost) => tr!("{who}’s request is refused."),
+            _ if ending == Ending::NoRead => tr!("{who} can’t read."),
+            _ => tr!("{who} gets no answer."),
+        };
+        let met_old_leader = run.records().iter().any(|record| match record.kind {
+            Kind::Sent {
+                message, carries, ..
+            } => message == MessageKind::NotLeader && carries.op == Some(op),
+            _ => false,
+        });
+        let cause = if met_old_leader {
+            tr!("It went to a copy that no longer leads.").to_owned()
+        } else if ending == Ending::NoAnswer {
+            self.why_no_answer(episode, op)
+        } else if op == episode.write {
+            self.faults_and_rule()
+        } else if let r @ 2.. = Setup::of(run.scenario()).r {
+            let quorum = trn!(
+                r,
+                "A read waits for {r} copy.",
+                "A read waits for {r} copies."
+            );
+            sentences(&[news::faults(run, index), quorum])
+        } else {
+            news::faults(run, index)
+        };
+        (headline, cause)
+    }
+
+    fn why_no_answer(&self, episode: Episode, write: OpId) -> String {
+        // The situation's own fault is already on its button.
+        let cause = if self.has_visitor_acted() {
+            self.faults_and_rule()
+        } else {
+            ack_rule(self.run)
+        };
+        if write == episode.write && !Holders::of(self.run, episode).is_on_a_running_copy() {
+            return cause;
+        }
+        sentences(&[&*cause, tr!("The write may still take effect.")])
+    }
+}
+
+/// Why a read was right, if there is more to say than the rule.
+pub(super) fn why_guaranteed(
+    run: &dyn Run,
+    episode: Episode,
+    result: PaymentResult,
+) -> Option<String> {
+    match (Setup::of(run.scenario()).mode, tested_promise(episode)) {
+        _ if !result.is_guaranteed => None,
+        (Mode::Leaderless, PromiseId::ReadYourWrites) => Some(tr!("Every read meets the write.")),
+        (mode, PromiseId::ConsistentPrefix) => why_kept(mode, PromiseId::ConsistentPrefix),
+        _ => None,
+    }
+    .map(str::to_owned)
+}
+
+/// Whether the episode's write is Alice's payment, and not her question or a write that the visitor has added.
+fn is_payment(episode: Episode) -> bool {
+    !episode.is_visitors_write() && episode.scene != Scene::Chat
+}
+
+fn held_by(copies: u32) -> String {
+    trn!(
+        copies,
+        "Only one copy had it when it was “done”.",
+        "{copies} copies had it when it was “done”."
+    )
+}

@@ -1,0 +1,135 @@
+//! All modes in all situations. Each cell is a result over many seeds.
+
+use replication::fixes::RealSystem;
+use replication::scenario::{ProtocolKind, ReadPolicy, Scenario};
+use scene::quantity::{listed, wait_words};
+use text::{tr, trn};
+
+use super::rates::{PaymentRates, unbroken};
+use super::result::reads_then_writes;
+use crate::{Mode, Playground, RateCache, Situation, Summary};
+
+/// A cell notes the wait if a fault makes it this much longer than twice the usual one, in microseconds.
+const STALL_US: u64 = 500_000;
+
+/// The table for the visitor's sliders and extras. Its results come from a [`RateCache`].
+pub struct ModeTable {
+    /// In the order of [`Mode::ALL`].
+    pub columns: [Column; Mode::ALL.len()],
+    /// Why a preset's column does not count as measured.
+    pub caveat: Option<String>,
+}
+
+/// One mode in all situations.
+pub struct Column {
+    /// The name of the mode, or of the preset that takes its place.
+    pub name: String,
+    /// Whether it is that of a preset.
+    pub is_preset: bool,
+    /// Its settings while nothing fails.
+    pub playground: Playground,
+    /// Where reads go, unless to any copy.
+    reads: String,
+    /// How a payment is made if two pay at once.
+    operation: &'static str,
+}
+
+impl ModeTable {
+    /// The table without its results.
+    pub fn of(playground: &Playground) -> Self {
+        let mut caveat = None;
+        let columns = Mode::ALL.map(|mode| {
+            let playground = playground.payment_in(Situation::NothingFails).in_mode(mode);
+            let run = playground.payment_in(Situation::TwoPay).run();
+            if !playground.extras.is_empty() && caveat.is_none() {
+                caveat = RealSystem::caveat(run.scenario());
+            }
+            let preset = playground.preset_name();
+            Column {
+                is_preset: preset.is_some(),
+                name: preset.unwrap_or(mode.name()).to_owned(),
+                reads: reads(run.scenario()),
+                operation: if reads_then_writes(run.as_ref()) {
+                    tr!("read, then write")
+                } else {
+                    tr!("a leader subtracts")
+                },
+                playground,
+            }
+        });
+        ModeTable { columns, caveat }
+    }
+
+    /// What the table shows. `None` until all of it is measured.
+    pub fn headline(&self, cache: &RateCache) -> Option<String> {
+        let mut winners = Vec::new();
+        for column in &self.columns {
+            // A mode wins if writes resume after the crash, and no run of any situation goes wrong.
+            let mut wins = column
+                .rates(Situation::LeaderCrashes, cache)?
+                .outage_us()
+                .is_some();
+            for situation in Situation::ALL {
+                wins &= column
+                    .rates(situation, cache)?
+                    .worst()
+                    .is_some_and(|(ending, _)| ending.is_good());
+            }
+            winners.extend(wins.then_some(&*column.name));
+        }
+        Some(if winners.is_empty() {
+            tr!("No mode wins in every situation.").to_owned()
+        } else {
+            tr!(
+                "With these settings, no run went wrong in {modes}.",
+                modes = listed(&winners)
+            )
+        })
+    }
+}
+
+impl Column {
+    /// Its rates in a situation, once they are measured.
+    pub fn rates<'a>(
+        &self,
+        situation: Situation,
+        cache: &'a RateCache,
+    ) -> Option<&'a PaymentRates> {
+        cache.payment(&self.playground.payment_in(situation))
+    }
+
+    /// The median wait for "done" while nothing fails.
+    pub fn wait_us(&self, cache: &RateCache) -> Option<u64> {
+        cache.payment(&self.playground)?.write_wait_us()
+    }
+
+    /// Its result in a situation, and a note with the price or the premise of that. The note may be empty.
+    pub fn cell(&self, situation: Situation, cache: &RateCache) -> Option<(Summary, String)> {
+        let rates = self.rates(situation, cache)?;
+        let wait_us = rates.write_wait_us()?;
+        let note = match situation {
+            Situation::NothingFails => self.reads.clone(),
+            Situation::TwoPay => self.operation.to_owned(),
+            Situation::LeaderCrashes => match rates.outage_us() {
+                None => tr!("writes stop").to_owned(),
+                Some(0) => tr!("writes go on").to_owned(),
+                Some(us) => tr!("no writes for {time}", time = unbroken(&wait_words(us))),
+            },
+            _ if wait_us > 2 * self.wait_us(cache)? + STALL_US => {
+                tr!("waits {time}", time = unbroken(&wait_words(wait_us)))
+            }
+            _ => String::new(),
+        };
+        Some((rates.summary()?, note))
+    }
+}
+
+fn reads(round: &Scenario) -> String {
+    match (round.structure.kind, round.settings.reads, round.settings.r) {
+        (ProtocolKind::Leaderless, _, r) => trn!(r, "reads {r} copy", "reads {r} copies"),
+        (_, ReadPolicy::Any, _) => String::new(),
+        (_, ReadPolicy::Leader, _) => tr!("reads the leader").to_owned(),
+        (_, ReadPolicy::Nearest, _) => tr!("reads nearby").to_owned(),
+        _ => tr!("reads by your rule").to_owned(),
+    }
+}

@@ -1,0 +1,118 @@
+//! Turns a [`Playground`] into a scenario. Only this module writes JSON.
+//!
+//! The activity writes a document with its clients and the `settings` of the mode. The `patches` of the extras go on top, and
+//! the script comes last. Released links depend on the result: `tests/integration/links.txt` has their fingerprints.
+
+mod entries;
+mod live;
+pub(crate) mod patches;
+mod payment;
+mod saved;
+mod settings;
+mod situations;
+mod staged_reads;
+
+use replication::scenario::{Scenario, ScenarioError};
+use serde_json::{Value as Json, json};
+
+use crate::{Activity, ExtraStatus, Playground, Version};
+pub use saved::OPENING;
+
+/// A scenario, and which of the visitor's choices are in it.
+pub struct Round {
+    /// The scenario.
+    pub scenario: Scenario,
+    /// For each extra (a preset, a fix or a single setting), whether it is in force.
+    pub extra_statuses: Vec<ExtraStatus>,
+    /// Why actions were left out, such as the crash of a copy that no longer exists.
+    pub left_out: Vec<ScenarioError>,
+}
+
+impl Playground {
+    /// Its scenario.
+    pub fn scenario(&self) -> Scenario {
+        self.round().scenario
+    }
+
+    /// Its scenario, with what did not fit.
+    pub fn round(&self) -> Round {
+        let mut round = self.round_without_faults();
+        match self.activity {
+            Activity::Payment(film) => payment::add_script(self, film, &mut round),
+            Activity::Live => live::add_script(self, &mut round),
+        }
+        round
+    }
+
+    /// The round with its clients and all its settings, but with an empty script.
+    pub fn round_without_faults(&self) -> Round {
+        let mut document = json!({
+            "version": 1, "title": "Playground", "story": "", "chapter": "Playground",
+            "playground": self.scene().id(), "seed": self.seed,
+        });
+        match self.activity {
+            Activity::Payment(film) => payment::write(self, film, &mut document),
+            Activity::Live => live::write(self, &mut document),
+        }
+        document["script"] = json!([]);
+        document["narration"] = json!([]);
+        document["expect"] = json!({});
+        let mut scenario = Scenario::from_document(document)
+            .expect("each mode is valid at each position of the sliders");
+        let extra_statuses = self
+            .extras
+            .iter()
+            .map(|extra| patches::apply(self, extra, &mut scenario))
+            .collect();
+        Round {
+            scenario,
+            extra_statuses,
+            left_out: Vec::new(),
+        }
+    }
+}
+
+impl Round {
+    /// Makes its scenario from a document and a script. Entries that the core rejects are left out.
+    fn set_script(&mut self, document: &Json, mut script: Vec<Json>, version: Version) {
+        for entry in &mut script {
+            complete_entry(entry, version);
+        }
+        let parse_with = |script: &[Json]| {
+            let mut document = document.clone();
+            document["script"] = script.into();
+            Scenario::from_document(document)
+        };
+        if let Ok(whole) = parse_with(&script) {
+            self.scenario = whole;
+            return;
+        }
+        let mut kept = Vec::new();
+        for entry in script {
+            kept.push(entry);
+            match parse_with(&kept) {
+                Ok(longer) => self.scenario = longer,
+                Err(why) => {
+                    kept.pop();
+                    self.left_out.push(why);
+                }
+            }
+        }
+    }
+}
+
+/// Adds what holds for every crash and cut here: it drops the messages in flight, and clients know of it.
+fn complete_entry(entry: &mut Json, version: Version) {
+    // The format requires a time even beside a trigger.
+    if entry.get("once").is_some() {
+        entry["at_ms"] = json!(0);
+    }
+    let is_crash = entry.get("crash").is_some();
+    let is_cut = entry.get("cut").is_some();
+    if is_crash || (is_cut && version.clients_avoid_faults) {
+        entry["tells_clients"] = json!(true);
+    }
+    if is_crash || is_cut {
+        entry["drops_messages"] = json!(true);
+    }
+}

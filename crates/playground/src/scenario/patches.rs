@@ -1,0 +1,96 @@
+//! Applies an [`Extra`] to a scenario, and finds the patches by which two scenarios differ.
+
+use replication::scenario::{Scenario, pointer};
+use serde_json::Value as Json;
+
+use crate::{Extra, ExtraStatus, Playground, Setup};
+
+/// A JSON pointer into a scenario's document, and the value to put there.
+pub type Patch = (String, Json);
+
+/// The fields of a document that hold settings.
+const SETTINGS: [&str; 7] = [
+    "protocol",
+    "network",
+    "reads",
+    "writes",
+    "regions",
+    "backups",
+    "show_clocks",
+];
+
+/// Applies an extra, unless that would contradict the mode or a slider.
+pub(super) fn apply(
+    playground: &Playground,
+    extra: &Extra,
+    scenario: &mut Scenario,
+) -> ExtraStatus {
+    let setup = playground.setup;
+    if !extra.is_for(setup.mode)
+        || (extra.is_preset() && playground.other_mode_of_preset().is_some())
+    {
+        return ExtraStatus::Off;
+    }
+    let mut document = scenario.document.clone();
+    for (field, value) in &extra.changes {
+        if let Err(why) = pointer::put(&mut document, field, value.clone()) {
+            return ExtraStatus::Rejected(why);
+        }
+    }
+    let mut adopt =
+        |document: Json, on_success: ExtraStatus| match Scenario::from_document(document) {
+            Ok(changed) if Setup::of(&changed).clamped() == setup => {
+                *scenario = changed;
+                on_success
+            }
+            Ok(_) => ExtraStatus::Off,
+            Err(why) => ExtraStatus::Rejected(why),
+        };
+    if !extra.is_preset() {
+        return adopt(document, ExtraStatus::Whole);
+    }
+    // A preset always gets the visitor's N. It keeps its own W and R if the sliders agree with them.
+    setup.write_copies(&mut document["protocol"]);
+    if adopt(document.clone(), ExtraStatus::Whole) == ExtraStatus::Whole {
+        return ExtraStatus::Whole;
+    }
+    setup.write_quorums(&mut document["protocol"]);
+    adopt(document, ExtraStatus::Adapted)
+}
+
+/// Whether a pointer leads to a setting of the system, and not to the clients' steps, the script or a limit.
+pub fn is_system_setting(pointer: &str) -> bool {
+    pointer.ends_with("/region")
+        || pointer
+            .split('/')
+            .nth(1)
+            .is_some_and(|field| SETTINGS.contains(&field))
+}
+
+/// The values that are new or different in `to`. A field that only `from` has gives no patch.
+pub fn between(from: &Scenario, to: &Scenario) -> Vec<Patch> {
+    let mut found = Vec::new();
+    differences(&from.document, &to.document, "", &mut found);
+    found
+}
+
+fn differences(from: &Json, to: &Json, pointer: &str, found: &mut Vec<Patch>) {
+    match (from, to) {
+        (Json::Object(old), Json::Object(new)) => {
+            for (name, value) in new {
+                let pointer = format!("{pointer}/{name}");
+                match old.get(name) {
+                    Some(old) => differences(old, value, &pointer, found),
+                    None => found.push((pointer, value.clone())),
+                }
+            }
+        }
+        (Json::Array(old), Json::Array(new)) if old.len() == new.len() => {
+            for (index, value) in new.iter().enumerate() {
+                differences(&old[index], value, &format!("{pointer}/{index}"), found);
+            }
+        }
+        _ if from != to => found.push((pointer.to_owned(), to.clone())),
+        _ => {}
+    }
+}

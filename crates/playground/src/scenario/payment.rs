@@ -1,0 +1,171 @@
+//! The scenario of one payment. Alice first sets her balance, which is not played. Then she pays, and somebody reads.
+//!
+//! The lag is a median, so waits are several times the lag: long enough for an unusually slow message too.
+
+use std::sync::LazyLock;
+
+use playback::episode::START;
+use replication::scenario::{Ack, Scenario, limits, pointer};
+use serde_json::{Value as Json, json};
+
+use super::entries::When;
+use super::{Round, situations, staged_reads};
+use crate::{ActionKind, Film, Playground, Situation, TimedAction};
+
+/// Each click makes several whole runs, so they must stay short.
+const RECORDS_MAX: u32 = 30_000;
+/// A crash from before the film is this far ahead of the write, so that its failover is over.
+const CRASH_AHEAD_MS: u64 = 3_000;
+/// A round without faults goes on after the payment for this long, plus this many times the lag.
+const AFTER_PAYMENT_MS: u64 = 8_000;
+const AFTER_PAYMENT_LAGS: u64 = 6;
+/// If two pay at once, Bob reads the balance this long before.
+const BOB_LOOKS_AHEAD_MS: u64 = 1_000;
+/// Indexes into `people.json`: of two clients, and of Alice's step that pays.
+const ALICE: usize = 0;
+const BOB: usize = 1;
+const PAYMENT_STEP: usize = 1;
+/// How long Alice waits between her payment and her read.
+const READ_DELAY: &str = "/clients/0/does/2/wait_ms";
+
+static PEOPLE: LazyLock<Json> = LazyLock::new(|| {
+    serde_json::from_str(include_str!("people.json")).expect("the people are JSON")
+});
+
+/// Writes the clients, the settings and the limits.
+pub(super) fn write(playground: &Playground, film: Film, document: &mut Json) {
+    let setup = playground.setup;
+    let people = &PEOPLE[if film == Film::Chat { "chat" } else { "bank" }];
+    document["shown_as"] = people["shown_as"].clone();
+    document["clients"] = people["clients"].clone();
+    setup.write(playground.version, document);
+    situations::write_settings(playground, document);
+    let mut time_ms = payment_delay_ms(playground)
+        + AFTER_PAYMENT_MS
+        + AFTER_PAYMENT_LAGS * u64::from(setup.lag_ms);
+    if film == Film::Chat {
+        // It has two writes, one after the other.
+        time_ms *= 2;
+        // In a single log, no key could overtake another.
+        if setup.mode.kind() == "single_leader" {
+            document["protocol"]["partitions"] = json!(2);
+        }
+    } else {
+        adapt_bank_clients(playground, film, &mut document["clients"]);
+    }
+    document["limits"] = json!({ "time_ms": time_ms, "records": RECORDS_MAX });
+}
+
+fn adapt_bank_clients(playground: &Playground, film: Film, clients: &mut Json) {
+    let payment_delay_ms = payment_delay_ms(playground);
+    let read_after = |wait_ms: u64| json!({ "wait_ms": wait_ms, "read": ["balance"] });
+    if playground.situation == Situation::TwoPay {
+        clients[ALICE]["does"][PAYMENT_STEP] = json!({ "add": { "balance": -60 } });
+        // Without a leader, a payment builds on the balance that its client has seen.
+        clients[BOB]["does"] = json!([read_after(payment_delay_ms - BOB_LOOKS_AHEAD_MS)]);
+    } else if film == Film::TwoReads {
+        clients[BOB]["does"] = json!([read_after(payment_delay_ms), read_after(10)]);
+    }
+    clients[ALICE]["does"][PAYMENT_STEP]["wait_ms"] = json!(payment_delay_ms);
+    if !playground.alice_checks_balance()
+        && let Some(steps) = clients[ALICE]["does"].as_array_mut()
+    {
+        steps.truncate(PAYMENT_STEP + 1);
+    }
+}
+
+/// How long Alice waits before she pays: until her opening balance has reached all copies.
+pub(super) fn payment_delay_ms(playground: &Playground) -> u64 {
+    propagation_ms(playground)
+}
+
+/// Enough time for a write to reach all copies.
+fn propagation_ms(playground: &Playground) -> u64 {
+    (8 * u64::from(playground.setup.lag_ms)).max(5_000)
+}
+
+/// Adds the situation's faults and the visitor's actions, and times the reads.
+pub(super) fn add_script(playground: &Playground, film: Film, round: &mut Round) {
+    extend_client_timeout(playground, &mut round.scenario);
+    let fault_free = &round.scenario;
+    let mut script = situations::script(playground, fault_free);
+    script.extend(
+        playground
+            .actions
+            .iter()
+            .map(|action| timed_entry(playground, film, fault_free, action)),
+    );
+    if !script.is_empty() {
+        let document = lengthened(playground, fault_free);
+        round.set_script(&document, script, playground.version);
+    }
+    if let Some(staged) = staged_reads::with_timed_reads(film, &round.scenario) {
+        round.scenario = staged;
+    }
+}
+
+fn timed_entry(
+    playground: &Playground,
+    film: Film,
+    fault_free: &Scenario,
+    TimedAction { when, action }: &TimedAction,
+) -> Json {
+    let leader = || situations::acknowledging_copy(playground, fault_free);
+    let write_ms = match film {
+        // It has no opening balance to wait for, so Alice asks as soon as playback begins.
+        Film::Chat => START.0 / 1000,
+        Film::OwnRead | Film::TwoReads => payment_delay_ms(playground),
+    };
+    let when = match (when, &action.kind) {
+        (Some(trigger), _) => When::Once(*trigger),
+        (None, ActionKind::Crash(_)) => When::AtMs(write_ms - CRASH_AHEAD_MS),
+        // An earlier cut could start a failover, of which Alice would not know.
+        (None, _) => When::AtMs(write_ms - 1),
+    };
+    action.round_entry(fault_free, when, &leader)
+}
+
+/// The document with a later read and a later end, so that the system has time to react to the script.
+fn lengthened(playground: &Playground, fault_free: &Scenario) -> Json {
+    let mut document = fault_free.document.clone();
+    let settle_ms = situations::settle_ms(playground, fault_free);
+    let read_delay_ms = situations::settle_periods(playground) * settle_ms;
+    if read_delay_ms > 0 {
+        _ = pointer::put(&mut document, READ_DELAY, json!(read_delay_ms));
+    }
+    let timeout_ms = fault_free.settings.client_timeout_us / 1000;
+    let mut time_ms = fault_free.limits.time.0 / 1000 + read_delay_ms + settle_ms;
+    if playground.version.outwaits_timeouts {
+        // The payment and the read may both time out.
+        time_ms += 2 * timeout_ms;
+    }
+    for TimedAction { when, action } in &playground.actions {
+        time_ms += when.map_or(0, |trigger| trigger.wait_us / 1000);
+        if let ActionKind::Request(_) = action.kind {
+            time_ms += timeout_ms;
+        }
+    }
+    document["limits"]["time_ms"] = json!(time_ms.min(*limits::RUN_MS.end()));
+    document
+}
+
+/// Lets the clients wait until the system's longest timeout has had its effect, unless the visitor has set their timeout.
+fn extend_client_timeout(playground: &Playground, scenario: &mut Scenario) {
+    let (settings, usual_ms) = (&scenario.settings, playground.version.client_timeout_ms);
+    let ack_us = match settings.ack {
+        Ack::SemiSync { timeout_us, .. } | Ack::InSync { timeout_us, .. } => timeout_us,
+        _ => 0,
+    };
+    let longest_ms = ack_us
+        .max(settings.failure_timeout_us)
+        .max(settings.doubt_after_us)
+        / 1000;
+    let needed_ms = longest_ms + propagation_ms(playground);
+    if playground.version.outwaits_timeouts
+        && settings.client_timeout_us == 1000 * usual_ms
+        && needed_ms > usual_ms
+        && let Ok(patient) = scenario.with("/network/client_timeout_ms", json!(needed_ms))
+    {
+        *scenario = patient;
+    }
+}

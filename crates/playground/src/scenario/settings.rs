@@ -1,0 +1,104 @@
+//! Writes the mode and the sliders into a document.
+
+use replication::scenario::Scenario;
+use serde_json::{Value as Json, json};
+use text::msg;
+
+use crate::setup::COPIES_MAX;
+use crate::{Mode, Setup, Version};
+
+/// The regions of many leaders. The first person lives in the first one, and the others in the second.
+const REGIONS: [&str; 2] = [
+    msg!(context: "story", "Oslo"),
+    msg!(context: "story", "Lima"),
+];
+
+impl Setup {
+    /// Writes its settings into a document that has people.
+    pub(super) fn write(self, version: Version, document: &mut Json) {
+        document["protocol"] = json!({ "kind": self.mode.kind() });
+        document["network"] = json!({
+            "replication_lag_ms": self.lag_ms,
+            // The 99th percentile of the lag, as a multiple of its median.
+            "jitter": 3,
+            "client_ms": 25,
+            "client_timeout_ms": version.client_timeout_ms,
+        });
+        document["reads"] = json!({ "policy": "any" });
+        if self.mode != Mode::Leaderless {
+            // The core divides lag into sending, flight and applying. Here all of it is flight, which the stage can show.
+            document["network"]["lag_split"] = json!({ "on_wire": 1 });
+        }
+        match self.mode {
+            // A copy that is merely slow must not count as down.
+            Mode::Leaderless => document["protocol"]["doubt_after_ms"] = json!(5000),
+            Mode::MultiLeader => {
+                // The distance comes on top of the lag. It only has to say which copies are near.
+                document["network"]["distance_ms"] = json!(0.01);
+                document["reads"]["policy"] = json!("nearest");
+                document["regions"] = json!([{ "name": REGIONS[0], "nodes": self.n.div_ceil(2) }, { "name": REGIONS[1], "nodes": self.n / 2 }]);
+                for (number, person) in document["clients"]
+                    .as_array_mut()
+                    .into_iter()
+                    .flatten()
+                    .enumerate()
+                {
+                    person["region"] = json!(REGIONS[number.min(1)]);
+                }
+            }
+            _ => {
+                document["protocol"]["heartbeat_ms"] = json!(500);
+                document["protocol"]["failure_timeout_ms"] = json!(1500);
+                if version.pre_vote {
+                    document["protocol"]["pre_vote"] = json!(true);
+                }
+            }
+        }
+        let protocol = &mut document["protocol"];
+        if self.mode == Mode::Majority {
+            protocol["raft_election"] = json!(true);
+            // Otherwise followers would show a write only after the next heartbeat, however short the lag is.
+            protocol["announce_commits"] = json!(true);
+        }
+        self.write_copies(protocol);
+        self.write_quorums(protocol);
+    }
+
+    /// Writes N. Nodes that hold no copy stay, as far as there is room.
+    pub(super) fn write_copies(self, protocol: &mut Json) {
+        if let Some(copies) = protocol["copies"].as_u64() {
+            let spare = protocol["nodes"]
+                .as_u64()
+                .unwrap_or(0)
+                .saturating_sub(copies);
+            protocol["copies"] = json!(self.n);
+            protocol["nodes"] = json!(spare.saturating_add(self.n.into()).min(COPIES_MAX.into()));
+        } else if self.mode != Mode::MultiLeader {
+            protocol["nodes"] = json!(self.n);
+        }
+    }
+
+    /// Writes when a write is "done", and R.
+    pub(super) fn write_quorums(self, protocol: &mut Json) {
+        match self.mode {
+            Mode::Async => protocol["ack"] = json!({ "mode": "async" }),
+            Mode::SemiSync => protocol["ack"] = json!({ "mode": "semi_sync", "k": self.w - 1 }),
+            Mode::Sync => protocol["ack"] = json!({ "mode": "sync" }),
+            Mode::Majority => protocol["ack"] = json!({ "mode": "quorum" }),
+            Mode::Leaderless => (protocol["w"], protocol["r"]) = (json!(self.w), json!(self.r)),
+            Mode::MultiLeader => {}
+        }
+    }
+
+    /// The setup that a scenario would have with `n` copies: a quorum such as "majority" grows with them. `None` if the
+    /// scenario is invalid then.
+    pub(crate) fn of_resized(scenario: &Scenario, n: u32) -> Option<Setup> {
+        let setup_with_n = |scenario: &Scenario| Setup {
+            n,
+            ..Setup::of(scenario)
+        };
+        let mut document = scenario.document.clone();
+        setup_with_n(scenario).write_copies(&mut document["protocol"]);
+        Some(setup_with_n(&Scenario::from_document(document).ok()?).clamped())
+    }
+}

@@ -1,0 +1,175 @@
+//! Times and routes the reads of the two films whose violation chance alone would seldom give.
+//!
+//! For monotonic reads, Bob asks the first copy that shows the payment, and then the last one. For consistent prefix,
+//! Alice's question is held up on its way to the copies that Carol asks, so that the answer overtakes it.
+//! Bob reads as soon as a copy shows the question, and Carol as soon as hers shows the answer. These times come from trial
+//! runs, so the story is the same at every position of a slider.
+
+use std::sync::Arc;
+
+use playback::episode::{ALICE, BOB, CAROL};
+use replication::primitives::ids::{ClientId, NodeId, Place, WriteId};
+use replication::primitives::time::SimTime;
+use replication::run::{self, Run};
+use replication::scenario::{ProtocolKind, ReadPolicy, Scenario};
+use replication::trace::Kind;
+use serde_json::{Value as Json, json};
+
+use crate::payment::{ANSWER, PAYMENT, QUESTION};
+use crate::{Film, Setup};
+
+/// How many times the lag the question is held up, and for how long at most, in milliseconds.
+const HELD_LAGS: u64 = 6;
+const HELD_MAX_MS: u64 = 20_000;
+/// A trial run is made in pieces of this many events, until all copies show a write.
+const EVENTS_AT_ONCE: u32 = 50;
+
+/// The round with the copies and the times that fit its settings. `None` if its film needs none.
+pub(super) fn with_timed_reads(film: Film, round: &Scenario) -> Option<Scenario> {
+    let arrange = match film {
+        Film::Chat => time_chat,
+        Film::TwoReads => time_two_reads,
+        Film::OwnRead => return None,
+    };
+    // The trial runs leave out the visitor's actions during the film, which have a trigger (`once`). Otherwise adding
+    // one could move an earlier read.
+    let script = round.document["script"].as_array()?;
+    let earlier_faults = script
+        .iter()
+        .filter(|entry| entry.get("once").is_none())
+        .cloned()
+        .collect();
+    let timed = arrange(&round.with("/script", earlier_faults).ok()?)?;
+    timed.with("/script", script.clone().into()).ok()
+}
+
+/// How many copies the film picks for each read. With 0, it leaves the choice to the read policy.
+fn pinned_copies(round: &Scenario) -> usize {
+    match (round.structure.kind, round.settings.reads) {
+        (ProtocolKind::Leaderless, _) => usize::from(round.settings.r),
+        (ProtocolKind::SingleLeader, ReadPolicy::Any) => 1,
+        _ => 0,
+    }
+}
+
+/// Bob's first read goes to the copies that show the payment first, and his second to those that show it last.
+fn time_two_reads(bank: &Scenario) -> Option<Scenario> {
+    let (mut shown, structure) = (arrivals(bank, PAYMENT), &bank.structure);
+    shown.retain(|(copy, _)| {
+        structure.region_of(Place::Node(*copy)) == structure.region_of(Place::Client(BOB))
+    });
+    let copies = Vec::from_iter(shown.iter().map(|(copy, _)| *copy));
+    let count = pinned_copies(bank).min(copies.len());
+    let (_, first_shown) = *shown.first()?;
+    let bank = with_first_read(bank, BOB, first_shown, &copies[..count])?;
+    if count == 0 {
+        return Some(bank);
+    }
+    let last = copies[copies.len() - count..]
+        .iter()
+        .map(|copy| bank.names.nodes[usize::from(copy.0)].as_str());
+    bank.with("/clients/1/does/1/ask", last.collect()).ok()
+}
+
+/// Bob reads where the question arrives first, and Carol where it is held up.
+fn time_chat(chat: &Scenario) -> Option<Scenario> {
+    let chat = &with_late_question(chat)?;
+    let question = arrivals(chat, QUESTION);
+    let copies: Vec<NodeId> = question.iter().map(|(copy, _)| *copy).collect();
+    let count = pinned_copies(chat).min(copies.len());
+    // If Bob's copies are picked, the first arrival is enough. Otherwise every copy must have the question.
+    let (_, bob_at) = *if count > 0 {
+        question.first()?
+    } else {
+        question.last()?
+    };
+    let chat = with_first_read(chat, BOB, bob_at, &copies[..count])?;
+    // The question is held up at the copies with the highest IDs.
+    let mut by_id = copies;
+    by_id.sort_unstable();
+    let held_up = &by_id[by_id.len() - count..];
+    let answer = arrivals(&chat, ANSWER);
+    let last_there = answer.iter().rfind(|(copy, _)| held_up.contains(copy));
+    let (_, carol_at) = *last_there.or(answer.last())?;
+    with_first_read(&chat, CAROL, carol_at, held_up)
+}
+
+/// The chat in which the question is late at the last R copies. The first copy always gets it in time.
+fn with_late_question(chat: &Scenario) -> Option<Scenario> {
+    let (message, sender) = match chat.structure.kind {
+        ProtocolKind::SingleLeader => ("append", NodeId(0)),
+        ProtocolKind::Leaderless => ("store", chat.structure.proxy()?),
+        ProtocolKind::MultiLeader => return Some(chat.clone()),
+    };
+    let (Setup { n, r, lag_ms, .. }, names) = (Setup::of(chat), &chat.names.nodes);
+    let mut document = chat.document.clone();
+    let asked_ms = first_step(&mut document, ALICE)?["wait_ms"].as_u64()?;
+    let request_ms = document["network"]["client_ms"].as_u64().unwrap_or(0);
+    let at_ms = asked_ms + request_ms + (HELD_LAGS * u64::from(lag_ms)).min(HELD_MAX_MS);
+    let late = |copy: u32| json!({ "message": message, "from": names[usize::from(sender.0)], "to": names[copy as usize], "at_ms": at_ms });
+    document["deliveries"] = (n.saturating_sub(r).max(1)..n).map(late).collect();
+    Scenario::from_document(document).ok()
+}
+
+/// Sends a client's first read at this time, to these copies. If there are none, the read policy chooses.
+fn with_first_read(
+    round: &Scenario,
+    reader: ClientId,
+    at: SimTime,
+    copies: &[NodeId],
+) -> Option<Scenario> {
+    let mut document = round.document.clone();
+    let step = first_step(&mut document, reader)?;
+    step["wait_ms"] = json!(at.0.div_ceil(1000));
+    if !copies.is_empty() {
+        step["ask"] = copies
+            .iter()
+            .map(|copy| round.names.nodes[usize::from(copy.0)].as_str())
+            .collect();
+    }
+    Scenario::from_document(document).ok()
+}
+
+fn first_step(document: &mut Json, person: ClientId) -> Option<&mut Json> {
+    document.pointer_mut(&format!("/clients/{}/does/0", person.0))
+}
+
+/// When each copy begins to show a write, in order.
+fn arrivals(round: &Scenario, write: WriteId) -> Vec<(NodeId, SimTime)> {
+    let mut run = run::open(Arc::new(round.clone()), round.seed);
+    loop {
+        run.look_ahead(EVENTS_AT_ONCE);
+        let shown = shown_so_far(run.as_ref(), write);
+        if shown.len() == usize::from(round.structure.nodes) || run.ended().is_some() {
+            return shown;
+        }
+    }
+}
+
+fn shown_so_far(run: &dyn Run, wanted: WriteId) -> Vec<(NodeId, SimTime)> {
+    let (mut shown, mut entry) = (Vec::new(), None);
+    for record in run.records() {
+        let copy = match record.kind {
+            Kind::Appended {
+                partition,
+                position,
+                write,
+                ..
+            } if write == Some(wanted) => {
+                entry = Some((partition, position));
+                continue;
+            }
+            Kind::Applied {
+                node,
+                partition,
+                position,
+            } if entry.is_some_and(|(log, index)| log == partition && index <= position) => node,
+            Kind::Stored { node, write, .. } if write == wanted => node,
+            _ => continue,
+        };
+        if shown.iter().all(|(known, _)| *known != copy) {
+            shown.push((copy, record.at));
+        }
+    }
+    shown
+}

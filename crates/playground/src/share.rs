@@ -1,0 +1,63 @@
+//! The two statistics behind the rates: a share, and a median.
+
+use serde::{Deserialize, Serialize};
+
+/// A part of some requests or runs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Share {
+    /// How many went wrong.
+    pub part: u32,
+    /// How many there were.
+    pub whole: u32,
+}
+
+impl Share {
+    pub(crate) fn count(&mut self, is_part: bool) {
+        self.add(Share {
+            part: is_part.into(),
+            whole: 1,
+        });
+    }
+
+    pub(crate) fn add(&mut self, other: Share) {
+        self.part += other.part;
+        self.whole += other.whole;
+    }
+
+    /// As "16 %" or "0.2 %". It is "0 %" only if the part is none, and `None` if the whole is.
+    pub fn percent(self) -> Option<String> {
+        let ppm = (u64::from(self.part) * 1_000_000).checked_div(self.whole.into())?;
+        // Below 1 %, it has one decimal.
+        let step = if ppm < 9_500 { 1_000 } else { 10_000 };
+        let rounded = (ppm + step / 2) / step * step;
+        let least = if self.part > 0 { step } else { 0 };
+        Some(text::number::percent(rounded.max(least)))
+    }
+}
+
+/// Measured durations in microseconds, sorted.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Durations(Vec<u32>);
+
+impl Durations {
+    /// Stands for a duration that never ended.
+    const ENDLESS: u32 = u32::MAX;
+
+    pub fn add(&mut self, us: u64) {
+        let us = us.try_into().unwrap_or(Self::ENDLESS);
+        self.0
+            .insert(self.0.partition_point(|other| *other <= us), us);
+    }
+
+    pub fn merge(&mut self, other: &Durations) {
+        for us in &other.0 {
+            self.add((*us).into());
+        }
+    }
+
+    /// `None` if there are none, or if at least half never ended.
+    pub fn median_us(&self) -> Option<u64> {
+        let median = *self.0.get(self.0.len() / 2)?;
+        (median != Self::ENDLESS).then_some(median.into())
+    }
+}
