@@ -36,7 +36,7 @@ jobs:
         run: |
           sample=$((16#${GITHUB_SHA:0:8}))
           echo "SAMPLE=$sample" >> "$GITHUB_ENV"
-          echo "::notice title=Sample $sample::To repeat it: SAMPLE=$sample cargo test"
+          echo "::notice title=Sample $sample::To repeat it: SAMPLE=$sample cargo xtask test --only crates --only slow"
       - run: cargo xtask test --job ${{ matrix.job }}
       - name: Keep the reports and the screenshots of what failed
         if: failure()

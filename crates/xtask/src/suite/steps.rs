@@ -59,7 +59,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::Nothing,
         tier: Tier::Quick,
         job: "lints",
-        usual_s: 15,
+        usual_s: 4,
         check: checks::format,
     },
     TestStep {
@@ -81,7 +81,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::Nothing,
         tier: Tier::Quick,
         job: "lints",
-        usual_s: 2,
+        usual_s: 1,
         check: |project, _| verdict(notices::check(project)),
     },
     TestStep {
@@ -92,7 +92,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::Nothing,
         tier: Tier::Quick,
         job: "lints",
-        usual_s: 5,
+        usual_s: 1,
         check: |project, _| verdict(order::check(project)),
     },
     TestStep {
@@ -125,7 +125,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
         job: "site",
-        usual_s: 1020,
+        usual_s: 440,
         check: |project, hear| site::build(project, hear).into(),
     },
     TestStep {
@@ -136,7 +136,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::DevBuild,
         tier: Tier::Quick,
         job: "native",
-        usual_s: 710,
+        usual_s: 210,
         check: |project, hear| cargo(project, "build --bins --tests", hear),
     },
     TestStep {
@@ -147,7 +147,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::Nothing,
         tier: Tier::Quick,
         job: "native",
-        usual_s: 535,
+        usual_s: 90,
         check: checks::crates,
     },
     TestStep {
@@ -158,7 +158,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::DevBuild,
         tier: Tier::Quick,
         job: "lints",
-        usual_s: 400,
+        usual_s: 155,
         check: checks::lint,
     },
     TestStep {
@@ -169,7 +169,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::DevBuild,
         tier: Tier::Quick,
         job: "lints",
-        usual_s: 250,
+        usual_s: 95,
         check: checks::lint_page,
     },
     TestStep {
@@ -180,7 +180,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::DevBuild,
         tier: Tier::Quick,
         job: "native",
-        usual_s: 25,
+        usual_s: 10,
         check: checks::own_commands,
     },
     TestStep {
@@ -191,7 +191,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::Nothing,
         tier: Tier::Quick,
         job: "native",
-        usual_s: 5,
+        usual_s: 2,
         check: |project, _| verdict(crate::languages::check(project)),
     },
     TestStep {
@@ -202,7 +202,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
         job: "native",
-        usual_s: 20,
+        usual_s: 5,
         check: checks::gettext,
     },
     TestStep {
@@ -213,7 +213,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
         job: "native",
-        usual_s: 45,
+        usual_s: 20,
         check: checks::swarm,
     },
     // It comes late, to use the core that the site leaves idle while it is linked.
@@ -225,7 +225,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
         job: "native",
-        usual_s: 300,
+        usual_s: 205,
         check: checks::slow,
     },
     TestStep {
@@ -236,7 +236,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::Nothing,
         tier: Tier::Ordinary,
         job: "site",
-        usual_s: 2,
+        usual_s: 1,
         check: checks::size,
     },
     TestStep {
@@ -247,7 +247,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::Machine,
         tier: Tier::Ordinary,
         job: "site",
-        usual_s: 635,
+        usual_s: 315,
         check: |project, hear| playwright(project, "page", &["desk", "phone"], hear),
     },
     TestStep {
@@ -258,7 +258,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::Machine,
         tier: Tier::Ordinary,
         job: "site",
-        usual_s: 35,
+        usual_s: 15,
         check: |project, hear| playwright(project, "firefox", &["firefox"], hear),
     },
     TestStep {
@@ -269,7 +269,7 @@ pub const STEPS: &[TestStep] = &[
         holds: Holds::Machine,
         tier: Tier::Ordinary,
         job: "site",
-        usual_s: 40,
+        usual_s: 30,
         check: checks::webkit,
     },
     TestStep {
