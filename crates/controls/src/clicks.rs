@@ -3,8 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use playback::episode::{Finished, time_of};
-use playback::episode::{START, is_legacy_round};
+use playback::episode::{Finished, START, is_legacy_round, time_of};
 use playback::lamps::violation_of;
 use playback::simulation::Simulation;
 use playback::violations::violation_at_cursor;
@@ -331,9 +330,9 @@ fn at_episode_start(state: PageState) -> Transition {
 
 /// Whether a round has nothing more to show. One of 1.0 or 1.1 goes on after its episode.
 pub fn is_at_result(simulation: &Simulation) -> bool {
-    let is_released = simulation.with(|run, _| is_legacy_round(run.scenario()));
+    let is_legacy = simulation.with(|run, _| is_legacy_round(run.scenario()));
     simulation.over().is_some()
-        || !is_released
+        || !is_legacy
             && simulation
                 .episode()
                 .is_some_and(|episode| episode.end <= simulation.now())

@@ -66,8 +66,10 @@ fn draw(app: &AppContext) -> Html {
         .iter()
         .filter(|_| round.is_none())
         .filter_map(|knob| knob.reading());
-    let settings =
-        Vec::from_iter(readings.map(|(_, name, value)| tr!("{name}: {value}"))).join(" · ");
+    let settings = readings
+        .map(|(_, name, value)| tr!("{name}: {value}"))
+        .reduce(|one, next| tr!("{one} · {next}"))
+        .unwrap_or_default();
     // A diagram's own words sum up the whole run, and not the chosen state.
     let is_chosen_diagram = chosen_at.is_some() && store.picture == RunPicture::Diagram;
     let words = round
