@@ -9,7 +9,9 @@ use crate::project::Project;
 use crate::tools::{Tool, ToolSource};
 
 /// The released commits to compare with.
-const RELEASES: &[&str] = &["bf5733b5", "eb24540b", "1f9b7b2a", "12d1c424", "ee7c15ca"];
+const RELEASES: &[&str] = &[
+    "bf5733b5", "eb24540b", "1f9b7b2a", "12d1c424", "ee7c15ca", "92d97091",
+];
 
 /// The crates that other programs may use.
 const CRATES: [&str; 2] = ["replication", "history"];

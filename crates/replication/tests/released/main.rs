@@ -109,6 +109,14 @@ fn scenarios_of_ee7c15ca_give_the_runs_that_they_gave() {
     assert_runs(scenarios.collect(), released, 5, &[]);
 }
 
+/// These are the stories and puzzles that no earlier release has in the same form.
+#[test]
+fn scenarios_of_92d97091_give_the_runs_that_they_gave() {
+    let scenarios = stories(include_str!("scenarios-of-92d97091.jsonl"));
+    let released = include_str!("fingerprints-of-92d97091.txt");
+    assert_runs(scenarios.collect(), released, 5, &[]);
+}
+
 /// The page's loader needed these, and has no use for them now.
 #[test]
 fn the_hooks_of_eb24540b_still_work() {

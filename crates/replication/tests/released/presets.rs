@@ -18,13 +18,11 @@ const FOURTH: &str = include_str!("presets-of-eb24540b.txt");
 const FIFTH: &str = include_str!("presets-of-1f9b7b2a.txt");
 const SIXTH: &str = include_str!("presets-of-12d1c424.txt");
 const SEVENTH: &str = include_str!("presets-of-ee7c15ca.txt");
+const EIGHTH: &str = include_str!("presets-of-92d97091.txt");
 
-/// The presets whose runs in ee7c15ca were wrong, with their fingerprints since the correction. The changelog names each
+/// The presets whose runs in 92d97091 were wrong, with their fingerprints since the correction. The changelog names each
 /// correction. A preset is here only if its correction shows in these scenarios.
-const CORRECTED: &[&str] = &[
-    "redis-sentinel 64a2f6f5890e0a2a 5723f268991da865 00af0c07d5fc814c",
-    "redis-wait ceeca9b376b09d5e 91df00fcf9c2427c 02a904c32932a934",
-];
+const CORRECTED: &[&str] = &[];
 
 /// No fault, a crash, and a crash with a restart after the longest timeouts.
 fn scenarios(preset: &Preset) -> [Json; 3] {
@@ -98,8 +96,13 @@ fn the_seventh_edition_gives_the_runs_of_ee7c15ca() {
 }
 
 #[test]
+fn the_eighth_edition_gives_the_runs_of_92d97091() {
+    assert_eq!(changed(EIGHTH, "@8"), [""; 0]);
+}
+
+#[test]
 fn a_bare_name_changes_only_to_correct_a_wrong_result() {
-    assert_eq!(changed(SEVENTH, ""), CORRECTED, "see CONTRIBUTING.md");
+    assert_eq!(changed(EIGHTH, ""), CORRECTED, "see CONTRIBUTING.md");
 }
 
 #[test]
