@@ -81,6 +81,12 @@ export const SITUATIONS = Object.fromEntries(SCENES.flatMap(([name, scene]) => O
   'cut, write and read': [scene, mode('Majority'), press(/^Cut /), halfway, press(/^Let Alice write/), press(/^Let Bob read/)],
 }).map(([variant, moves]) => [`${name}, ${variant}`, moves])));
 
+/** @type {Move} Cuts a link or a copy off. Where the picture has no button for that, the first copy's menu has one. */
+const cut = async (page) => {
+  if (!await page.getByRole('button', { name: /^Cut / }).count()) await press(/^Replica /)(page);
+  await press(/^Cut /)(page);
+};
+
 const MODES = ['async', 'semi-sync', 'sync', 'majority', 'leaderless', 'multi-leader'];
 
 /** @type {[string, string, Move[]][]} Live traffic, which releases have since 1.3.0: a name, URL parameters, and what the visitor does. */
@@ -90,11 +96,12 @@ export const LIVE = [
     sliders: [slider('Copies N', 5), slider('Lag', 14)],
     'crash of the first copy': [press(/^Crash /i)],
     'crash and restart': [press(/^Crash /i, 1), press(/^Restart /i)],
-    'cut, write and read': [press(/^Cut /), press(/^Let Alice write/), press(/^Let Bob read/)],
+    'cut, write and read': [cut, press(/^Let Alice write/), press(/^Let Bob read/)],
   }).map(([variant, moves]) => /** @type {[string, string, Move[]]} */ ([`${name}, ${variant}`, `mode=${name}`, moves]))),
   ...[
     // A later round has the faults from its start.
     ...MODES.map((name) => `mode=${name}&n=5&seed=4722&do=!((crash:L),(cut:F1,from:F2))`),
+    ...MODES.flatMap((name) => ['leader-crashes', 'follower-down@11000', '!(network-splits@10500,nothing-fails@11500)'].map((fault) => `mode=${name}&fault=${fault}`)),
     ...['w=1&r=1', 'w=1&r=3', 'w=3&r=1', 'n=10&w=5&r=5'].map((quorums) => `mode=leaderless&${quorums}`),
     ...['leader_reads', 'sticky', 'one_partition', 'session_token'].flatMap((id) => [`fix=${id}`, `mode=majority&fix=${id}&do=(crash:L)`]),
     ...['postgresql', 'postgresql-any-1', 'patroni', 'mysql-after-sync', 'mongodb', 'etcd', 'kafka-acks-1', 'cassandra-quorum', 'galera']
