@@ -4,9 +4,8 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use playback::episode::{Finished, START, is_legacy_round, time_of};
-use playback::lamps::violation_of;
 use playback::simulation::Simulation;
-use playback::violations::{moment_of, violation_at_cursor};
+use playback::violations::{moment_of, violation_at_cursor, violations_until};
 use playground::live::WARM_UP;
 use playground::{
     ACTIONS_MAX, Action, Activity, ExtraSource, Mode, Parameter, Playground, PlaygroundScene,
@@ -17,6 +16,8 @@ use replication::promise::PromiseId;
 use replication::run::Run;
 use replication::scenario::Scenario;
 use replication::trace::Kind;
+use scene::SceneIndex;
+use scene::stage::traffic::is_drawn;
 use serde_json::Value as Json;
 use text::language::sentences;
 use text::tr;
@@ -229,7 +230,7 @@ impl Current<'_> {
             let since_ms = state.live()?.situation_since_ms();
             state
                 .run
-                .with(|run, _| violation_since(run, promise, SimTime(1000 * since_ms)))
+                .with(|run, index| violation_since(run, index, promise, SimTime(1000 * since_ms)))
         };
         if let Some(violation) = violation_in(state) {
             return self.replay(None, violation);
@@ -392,14 +393,21 @@ impl Current<'_> {
     }
 }
 
-/// The violation that a lamp shows, unless that is from before the situation began. Then it is the first one since.
-fn violation_since(run: &dyn Run, promise: PromiseId, since: SimTime) -> Option<usize> {
-    let all = run.all_violations();
-    let fits = |index: &usize| all[*index].promise == promise && moment_of(run, *index) >= since;
-    violation_of(run, promise)
-        .into_iter()
-        .chain(0..all.len())
-        .find(fits)
+/// The newest violation of a promise up to the cursor, or else the next one. Only those count that the picture draws, and that
+/// are not from before the situation began.
+fn violation_since(
+    run: &dyn Run,
+    index: &SceneIndex,
+    promise: PromiseId,
+    since: SimTime,
+) -> Option<usize> {
+    let (all, so_far) = (run.all_violations(), violations_until(run, run.now()));
+    let fits = |number: &usize| {
+        all[*number].promise == promise
+            && moment_of(run, *number) >= since
+            && is_drawn(run, index, &all[*number])
+    };
+    (0..so_far).rev().chain(so_far..all.len()).find(fits)
 }
 
 fn at_episode_start(state: PageState) -> Transition {

@@ -6,9 +6,10 @@
 use std::collections::BTreeMap;
 
 /// In the order of the page.
-const SHEETS: [&str; 3] = [
+const SHEETS: [&str; 4] = [
     include_str!("../../../web/styles/tokens.css"),
     include_str!("../../../web/styles/stage.css"),
+    include_str!("../../../web/styles/traffic.css"),
     include_str!("../../../web/styles/diagram.css"),
 ];
 

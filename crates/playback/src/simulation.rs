@@ -261,6 +261,11 @@ impl Simulation {
         look(&pacing)
     }
 
+    /// Whether it is live traffic, whose clock is steady and waits for nothing.
+    pub fn is_steady(&self) -> bool {
+        self.with(|run, _| scene::SceneOptions::of(run.scenario()).steady_clock)
+    }
+
     /// Whether there is a second run.
     pub fn is_pair(&self) -> bool {
         self.beside.borrow().is_some()
@@ -352,7 +357,7 @@ impl Simulation {
             (
                 cached
                     .next_told(after)
-                    .filter(|_| is_alone && !scene::SceneOptions::of(run.scenario()).steady_clock),
+                    .filter(|_| is_alone && !self.is_steady()),
                 Stopped::Told,
             ),
             (

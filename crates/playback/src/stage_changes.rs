@@ -16,10 +16,10 @@ const TOGETHER_MS: f64 = 30.0;
 const CROWD: (usize, f64) = (24, 2_000.0);
 
 /// The next moment after the cursor at which the stage changes. `None` if there is none, or if too many follow each other.
+/// Live traffic paints its picture in each frame, so there only the changes of its cards and its headline count.
 pub fn next_change(simulation: &Simulation, clock: &Clock) -> Option<SimTime> {
-    // The clock of live traffic waits for nothing.
-    if simulation.with(|run, _| scene::SceneOptions::of(run.scenario()).steady_clock) {
-        return None;
+    if simulation.is_steady() {
+        return simulation.with(scene::stage::traffic::next_news);
     }
     let first = change_after(simulation, simulation.now())?;
     let is_crowded = simulation.with_pacing(|pacing| {

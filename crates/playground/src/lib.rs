@@ -8,7 +8,7 @@
 //! | `activity`, `setup`, `injections`, `actions`, `extras`, `presets`, `versions` | The parts of the value |
 //! | `scenario` | From the value to a scenario. No other module writes JSON |
 //! | [`payment`] | One payment, played as a film: its result, and how common that is |
-//! | [`live`] | Live traffic: a mark for each read, the rates, and what the settings cost |
+//! | [`live`] | Live traffic: the cards, the rates, and what the settings cost |
 //! | `share`, `rates`, `table` | Measuring either activity over many seeds |
 //! | `caption`, `harm`, `summary`, `labels` | The texts that both activities share |
 //! | `offer` | The fix behind the **Try** button |

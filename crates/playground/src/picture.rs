@@ -1,4 +1,4 @@
-//! A round as a saved picture: its settings, the playground's captions, and the lanes of live traffic.
+//! A round as a saved picture: its settings, the playground's captions, and the cards of live traffic.
 
 use std::sync::Arc;
 
@@ -10,26 +10,25 @@ use replication::run::{self, Run};
 use scene::diagram::Window;
 use scene::export::frames::Surround;
 use scene::export::still::Still;
-use scene::picture::geometry::{Point, Rect, path};
-use scene::picture::label::{Label, TextAnchor, width};
+use scene::picture::geometry::{Point, Rect};
+use scene::picture::label::{Label, fit, lines};
+use scene::stage::traffic;
 use scene::timeline::Pacing;
-use scene::{Caption, Face, Form, Shape, Tone};
+use scene::{Caption, Face, Form, PICTURED, SceneIndex, Shape, Tone};
 use text::tr;
 
-use crate::live::{self, LaneRow, LaneState, Lanes, Marks, WARM_UP};
+use crate::live::{self, Card, Request, RequestResult, Requests, Standing, WARM_UP};
 use crate::{
     Activity, ExtraSource, Parameter, Playground, RateCache, Selection, Situation, start_of,
 };
 
 /// How long a moving picture of live traffic plays, in milliseconds.
 const LOOP_MS: f64 = 10_000.0;
-/// The height of a lane, and the size of its type.
-const LANE: u32 = 26;
+/// The height of a card, and the size of its type.
+const CARD_H: u32 = 62;
 const TYPE: f64 = 13.0;
-/// The room between the parts of a lane.
-const GAP: f64 = 10.0;
-/// In a narrower picture, a rate does not say what it is a share of.
-const ROOMY_WIDTH: f64 = 600.0;
+/// The room between two cards, and around their words.
+const GAP: f64 = 8.0;
 
 /// What stands around the stage in the pictures of one round.
 pub struct RoundSurround {
@@ -78,8 +77,33 @@ impl Playground {
 pub fn key_moment(run: &dyn Run, selection: &Selection) -> SimTime {
     match Episode::of(run) {
         Some(episode) if !is_live(run) => episode.end,
-        _ => Lanes::of(run).key_moment(selection),
+        _ => first_harm(run, selection).unwrap_or(WARM_UP),
     }
+}
+
+/// The first loss after the warm-up, or else the end of the first wrong read that a figure draws.
+fn first_harm(run: &dyn Run, selection: &Selection) -> Option<SimTime> {
+    let mut index = SceneIndex::new();
+    index.update(run);
+    index.left_out = selection.left_out();
+    let requests = Requests::of(run);
+    let is_drawn_wrong = |read: &&Request| {
+        (0..PICTURED.len()).any(|lane| {
+            matches!(read.result(lane), Some(RequestResult::Wrong(violation))
+                if traffic::is_drawn(run, &index, &run.all_violations()[violation]))
+        })
+    };
+    let wrong_reads = requests
+        .ended
+        .iter()
+        .filter(is_drawn_wrong)
+        .map(|read| read.end);
+    requests
+        .losses
+        .iter()
+        .copied()
+        .chain(wrong_reads)
+        .find(|at| *at >= WARM_UP)
 }
 
 /// The span of a round's moving picture, of which one end or both may be given: a payment whole, or a loop of live traffic
@@ -132,23 +156,6 @@ impl RoundSurround {
             film,
         }
     }
-
-    /// The lanes at the cursor, each with the time before which its marks are pale.
-    fn lanes(&self, run: &dyn Run) -> Vec<(LaneRow, Marks, SimTime)> {
-        let (all, rates) = (Lanes::of(run), self.rates.live(&self.playground));
-        let since = all.rated_since(&self.playground, run.now());
-        let times = since.max(SimTime(run.now().0.saturating_sub(WARM_UP.0)))..=run.now();
-        let of_promise = |lane| {
-            let marks = all.of_reads(lane);
-            let row = LaneRow::of_promise(lane, &marks, rates, run.scenario(), &times);
-            (row, marks, since)
-        };
-        let marks = all.of_writes();
-        let of_writes = LaneRow::of_writes(&marks, rates, run.now());
-        let of_writes = of_writes.map(|row| (row, marks, SimTime::ZERO));
-        let shown = self.selection.shown_lanes().into_iter();
-        shown.map(of_promise).chain(of_writes).collect()
-    }
 }
 
 impl Surround for RoundSurround {
@@ -172,78 +179,61 @@ impl Surround for RoundSurround {
         if self.film.is_some() {
             return 0;
         }
-        let lanes = self.lanes(still.run());
-        // The room depends on no rate and no sign, so that the lanes stand still in a moving picture.
-        let widest = |words: fn(&LaneRow) -> &str, face| {
-            let widths = lanes.iter().map(|(row, ..)| width(words(row), face, TYPE));
-            widths.fold(0.0, f64::max)
-        };
-        let is_roomy = area.w >= ROOMY_WIDTH;
-        let left = area.x + 2.0 * TYPE + widest(|row| row.title, Face::Title) + GAP;
-        let notes_w = f64::from(is_roomy) * (widest(|row| row.share_of, Face::Plain) + 0.5 * GAP);
-        let right = area.right() - notes_w - width("100 %", Face::Title, TYPE) - GAP;
-        for (index, (row, marks, since)) in lanes.iter().enumerate() {
-            let top = area.y + f64::from(LANE) * index as f64;
-            let track = Rect::new(left, top, right - left, LANE.into());
-            let label = |x, words: &str, face| {
-                Label::new(
-                    Point::new(x, track.centre().y + 0.35 * TYPE),
-                    words,
-                    face,
-                    TYPE,
-                )
-            };
-            let tone = match row.state {
-                LaneState::Broken => Tone::Bad,
-                LaneState::Guaranteed => Tone::Ok,
-                LaneState::Lucky | LaneState::Failing => Tone::Warn,
-                LaneState::Untested => Tone::Muted,
-            };
-            let sign = label(area.x + 0.8 * TYPE, row.state.sign(), Face::Plain);
-            let rate = label(area.right() - notes_w, &row.rate, Face::Title);
-            let note = label(
-                area.right() - notes_w + 0.5 * GAP,
-                row.share_of,
-                Face::Plain,
+        let (run, index) = (still.run(), still.index());
+        let lit = traffic::lit_harms(run, index, None);
+        let cards = live::cards(
+            &self.playground,
+            &self.selection,
+            (run, index),
+            &self.rates,
+            &lit,
+        );
+        let row =
+            Rect::new(area.x, area.y + 0.5 * GAP, area.w, CARD_H.into()).inset(-0.5 * GAP, 0.0);
+        for (column, card) in cards.iter().enumerate() {
+            draw_card(
+                card,
+                row.cell(cards.len(), 1, column).inset(0.5 * GAP, 0.0),
+                shapes,
             );
-            let labels = [
-                Some(sign.anchored(TextAnchor::Middle).toned(tone)),
-                Some(label(area.x + 2.0 * TYPE, row.title, Face::Title).toned(tone)),
-                Some(rate.anchored(TextAnchor::End)),
-                is_roomy.then(|| note.toned(Tone::Muted)),
-            ];
-            let written = labels.iter().flatten().filter(|it| !it.text.is_empty());
-            shapes.extend(written.map(Label::shape));
-            draw_marks(marks, track, (*since, still.run().now()), shapes);
         }
-        LANE * lanes.len() as u32 + LANE / 4
+        (CARD_H + GAP as u32) * u32::from(!cards.is_empty())
     }
 }
 
-/// Draws the marks that a lane shows `now`, which are pale before `since`, and the line of that moment.
-fn draw_marks(
-    marks: &Marks,
-    track: Rect,
-    (since, now): (SimTime, SimTime),
-    shapes: &mut Vec<Shape>,
-) {
-    let x_of = |at: SimTime| {
-        let age_us = now.0.checked_sub(at.0).filter(|it| *it <= WARM_UP.0)?;
-        Some(track.right() - track.w * age_us as f64 / WARM_UP.0 as f64)
+/// Draws a card with its title and its rate, and below them the evidence of its violation or else its rule.
+fn draw_card(card: &Card, area: Rect, shapes: &mut Vec<Shape>) {
+    let (class, tone) = match (&card.evidence, card.standing) {
+        (Some(_), _) => ("card-ground lit", Tone::Bad),
+        (None, Standing::Guaranteed) => ("card-ground", Tone::Ok),
+        (None, _) => ("card-ground", Tone::Ink),
     };
-    let strokes = |class, times: &[SimTime], share: f64| {
-        let h = share * track.h;
-        let stroke = |x| path("M# #v#", &[x, track.centre().y - 0.5 * h, h]);
-        let d = String::from_iter(times.iter().copied().filter_map(x_of).map(stroke));
-        (!d.is_empty()).then(|| Shape::path(class, d))
-    };
-    let red = Vec::from_iter(marks.red.iter().map(|(at, _)| *at));
-    shapes.extend(strokes("lane-mark answered", &marks.answered, 0.01));
-    shapes.extend(strokes("lane-mark failed", &marks.failed, 0.6));
-    shapes.extend(strokes("lane-mark violated", &red, 0.8));
-    if let Some(x) = x_of(since).filter(|_| since > SimTime::ZERO) {
-        let before = Rect::new(track.x - 3.0, track.y, x - track.x + 3.0, track.h);
-        shapes.push(Shape::new("lane-veil", Form::Rect(before, 0.0)));
+    shapes.push(Shape::new(class, Form::Rect(area, GAP)));
+    let room = area.inset(GAP, 0.5 * GAP);
+    let title = tr(card.promise.title());
+    let mut rows = vec![(title.to_owned(), Face::Title, tone)];
+    let detail = card
+        .evidence
+        .as_ref()
+        .map_or((&card.rule, Tone::Muted), |evidence| (evidence, tone));
+    // A narrow card has no room for the third line, unless that is the evidence.
+    let rate = lines(&card.rate, Face::Plain, TYPE - 1.0, room.w);
+    let details = lines(detail.0, Face::Plain, TYPE - 1.0, room.w);
+    let (has_both, is_lit) = (rate.len() + details.len() <= 2, card.evidence.is_some());
+    if has_both || !is_lit {
+        rows.extend(rate.into_iter().map(|line| (line, Face::Plain, tone)));
     }
-    shapes.extend(strokes("lane-end", &[now], 1.0));
+    if has_both || is_lit {
+        rows.extend(
+            details
+                .into_iter()
+                .map(|line| (line, Face::Plain, detail.1)),
+        );
+    }
+    for (row, (words, face, tone)) in rows.iter().take(3).enumerate() {
+        let size = if row == 0 { TYPE } else { TYPE - 1.0 };
+        let at = Point::new(room.x, room.cell(1, 3, row).centre().y + 0.35 * size);
+        let label = Label::new(at, fit(words, *face, size, room.w), *face, size);
+        shapes.push(label.toned(*tone).shape());
+    }
 }

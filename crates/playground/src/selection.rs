@@ -24,7 +24,8 @@ pub enum Control {
 pub struct Selection {
     /// The only controls. Without it, the toolbar is whole.
     pub controls: Option<Vec<Control>>,
-    /// The only lanes of live traffic, which its headline is then about. Without it, that is about stale reads.
+    /// The only promises of live traffic, which its picture, its cards and its headline are then about. Without it, the
+    /// headline is about stale reads.
     pub lanes: Option<Vec<PromiseId>>,
 }
 

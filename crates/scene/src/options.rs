@@ -45,7 +45,7 @@ pub struct SceneOptions {
 pub enum Subject {
     /// Each person's latest request: its progress on their screen, its path, and its harm in the headline. Colour is the version.
     Requests,
-    /// Many requests, of which none is followed. Colour is freshness.
+    /// The last seconds of many requests, as a space-time diagram that scrolls: see [`crate::stage::traffic`].
     Traffic,
 }
 
@@ -163,7 +163,7 @@ impl SceneOptions {
     }
 }
 
-/// Whether the stage of live traffic has room for everybody. A saved round may have been edited.
+/// Whether the picture of live traffic has room for everybody. A saved round may have been edited.
 fn has_traffic_cast(scenario: &Scenario) -> bool {
     scenario.clients.len() <= 3 && scenario.structure.keys <= 2
 }

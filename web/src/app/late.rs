@@ -38,7 +38,7 @@ use crate::components::knobs::{knobs, told_knobs};
 use crate::components::often::Often;
 use crate::components::panels::exercise::Exercise;
 use crate::components::panels::extras::Extras;
-use crate::components::player::lanes::Lanes;
+use crate::components::player::cards::Cards;
 use crate::components::player::lecture::lecture;
 use crate::components::player::luck::Luck;
 use crate::components::player::notices::notices;
@@ -46,6 +46,7 @@ use crate::components::results::fixes::FixesTab;
 use crate::components::results::printed_still::PrintedStill;
 use crate::components::results::why::Why;
 use crate::components::stage;
+use crate::components::stage::traffic::TrafficStage;
 use crate::components::translator::Translator;
 use crate::components::widgets::in_turn::in_turn;
 use crate::pages::compare::Compare;
@@ -87,6 +88,8 @@ pub enum Later {
 pub enum LateView {
     /// The table of all modes in all situations.
     AllModes,
+    /// The cards of live traffic.
+    Cards,
     /// What the visitor has added to the playground.
     Extras,
     /// Two runs side by side.
@@ -105,8 +108,6 @@ pub enum LateView {
     Keys,
     /// The panel's tab “Settings”.
     Knobs,
-    /// The lanes of live traffic.
-    Lanes,
     /// The buttons of the lecture view.
     Lecture,
     /// Measures the playground's rates.
@@ -129,6 +130,8 @@ pub enum LateView {
     Share,
     /// The settings that the story is about.
     ToldKnobs,
+    /// The picture of live traffic.
+    Traffic,
     /// Keeps the page in another language than English.
     Translator,
     /// The panel's tab “Why”.
@@ -142,10 +145,11 @@ impl LateView {
             LateView::Designs | LateView::Often => Later::Surveys,
             LateView::AllModes
             | LateView::Extras
-            | LateView::Lanes
+            | LateView::Cards
             | LateView::Measurer
             | LateView::Notices
             | LateView::ToldKnobs
+            | LateView::Traffic
             | LateView::Translator => Later::Common,
             LateView::Puzzle => Later::Searches,
             LateView::Fixes
@@ -175,8 +179,6 @@ pub struct CommonFunctions {
     draw: fn(AppContext, &LateView) -> Html,
     /// Opens the page or the run in the address.
     pub open: fn(&AppContext),
-    /// Draws the stage of any run at its cursor, in a size.
-    pub stage: fn(&AppContext, (f64, f64)) -> scene::Stage,
     /// Says what a story or flowing traffic shows.
     pub caption: fn(&AppContext) -> Caption,
     /// Chooses the change that **Try** offers.
@@ -202,14 +204,14 @@ static COMMON: CommonFunctions = CommonFunctions {
     draw: |app, view| match view {
         LateView::Notices => notices(&app),
         LateView::Measurer => html! { <Measurer {app}/> },
-        LateView::Lanes => html! { <Lanes {app}/> },
+        LateView::Cards => html! { <Cards {app} part={Part::Said}/> },
+        LateView::Traffic => html! { <TrafficStage {app}/> },
         LateView::AllModes => html! { <AllModes {app}/> },
         LateView::Extras => html! { <Extras {app}/> },
         LateView::ToldKnobs => in_turn(&app, Part::Read, told_knobs),
         _ => html! { <Translator {app}/> },
     },
     open: opening::open,
-    stage: stage::scene_at_cursor,
     caption: stage::caption::of_story_or_traffic,
     offer: playground::offer,
 };

@@ -17,7 +17,7 @@ use gloo_timers::callback::Timeout;
 pub use playback::clock::Pace;
 use playback::clock::{Clock, STEP_MS};
 use playback::own_promises::with_other_promises;
-use playback::render_scheduler::{Drawer, Part, TURN_MS, Turns};
+use playback::render_scheduler::{Drawer, Part, Turns};
 use playback::simulation::Simulation;
 use playback::speed::Speed;
 use playback::stage_changes::next_change;
@@ -257,14 +257,6 @@ impl Player {
         self.arrive(cursor);
         self.slide();
         Inner::plan_look_ahead(&self.0);
-    }
-
-    /// The moment that the cursor will have reached two turns from now, because a busy machine can be late with the next one.
-    /// `None` while time stands still.
-    pub fn turns_ahead(&self) -> Option<SimTime> {
-        let pace = self.0.runs().then(|| self.0.pace())?;
-        let ahead_us = (pace.us_per_ms * 2.0 * TURN_MS) as u64;
-        Some(self.run().now().after_us(ahead_us).min(pace.until))
     }
 
     /// Whether a slider is moving.
@@ -590,9 +582,14 @@ impl Inner {
         let Some(to) = to else { return };
         let has_changed = this.next_change().is_some_and(|at| at <= to);
         match this.advance(to) {
-            true if has_changed => Inner::draw_change(&this),
+            true if has_changed && !this.run().is_steady() => Inner::draw_change(&this),
             true => {
                 Inner::paint_and_draw(&this);
+                if has_changed {
+                    // The cards and the headline change in the frame in which the picture does.
+                    this.count_change();
+                    this.each(|of| of.turns.draw(&(0..0), true));
+                }
                 Inner::beat(&this);
             }
             false => {}
@@ -625,14 +622,20 @@ impl Inner {
         next_change(&self.run(), &self.clock.borrow())
     }
 
-    /// The next move if the visitor prefers reduced motion: straight to the next event.
+    /// The next move if the visitor prefers reduced motion: straight to the next event. Live traffic has too many of those,
+    /// and keeps its steady pace in steps.
     fn on_step(weak: &Weak<Self>) {
         let Some(this) = weak.upgrade() else { return };
         let end = || {
             this.run()
                 .with(|run, _| run.scenario().limits.time.after_us(1))
         };
-        let next = this.run().next_event(this.run().now());
+        let (run, step_ms) = (this.run(), f64::from(STEP_MS));
+        let next = if run.is_steady() {
+            Some(run.with_pacing(|pacing| this.clock.borrow().later(pacing, run.now(), step_ms)))
+        } else {
+            run.next_event(run.now())
+        };
         let to = this.clock.borrow().limited(next.unwrap_or_else(end));
         if this.advance(to) {
             this.show(false);

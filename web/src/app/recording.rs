@@ -47,9 +47,7 @@ pub async fn warm_up() {
     ));
     let_browser_draw().await;
     let (width, height) = platform::window_size();
-    black_box(
-        simulation.with(|run, index| scene::stage::of_requests(run, index, (width, height), None)),
-    );
+    black_box(simulation.with(|run, index| scene::stage(run, index, width, height, None)));
     let_browser_draw().await;
 }
 

@@ -43,7 +43,7 @@ pub fn Figure(props: &Props) -> Html {
         true => app.store().selection.controls.is_none() && app.store().live().is_none(),
         false => !props.is_small,
     };
-    // Paper shows live traffic as it is on the screen, with its lanes.
+    // Paper shows live traffic as it is on the screen, with its cards.
     let has_still =
         (props.is_small || !app.store().is_playground()) && app.store().live().is_none();
     html! {
@@ -54,7 +54,7 @@ pub fn Figure(props: &Props) -> Html {
                 <div class={classes!("heading", (!app.store().is_playground()).then_some("of-story"))}>
                     { in_turn(app, Part::Said, caption) }
                     if has_lamps { { in_turn(app, Part::Said, lamps) } }
-                    if app.store().live().is_some() { <div class="aside">{ freshness_key(app) }{ repair(app) }</div> }
+                    if app.store().live().is_some() { <div class="aside">{ repair(app) }</div> }
                     <Offer app={app.clone()}/>
                 </div>
                 if app.store().picture == RunPicture::Stage {
@@ -92,19 +92,5 @@ fn DiagramInPlace(props: &AppProps) -> Html {
             <Late app={app.clone()} view={LateView::Diagram}/>
             { text_alternative(app) }
         </div>
-    }
-}
-
-/// What the colours of live traffic mean. Screen readers hear that at each copy.
-fn freshness_key(app: &AppContext) -> Html {
-    html! {
-        if app.store().picture == RunPicture::Stage {
-            <p class="freshness" aria-hidden="true">
-                <b class="v-fresh">{ tr!(context: "a value", "up to date") }</b>
-                <b class="v-stale">{ tr!(context: "a value", "stale") }</b>
-                <b class="v-fresh unacknowledged">{ tr!(context: "a value", "not saved yet") }</b>
-                <span>{ tr!(context: "a moving dot", "a read") }</span>
-            </p>
-        }
     }
 }

@@ -9,7 +9,9 @@
 mod canvas;
 pub mod picture;
 mod shape;
+mod shape_list;
 mod svg;
+pub mod traffic;
 
 use std::rc::Rc;
 
@@ -105,7 +107,7 @@ impl Painter {
     /// Draws all messages that are on the wire at the run's cursor.
     pub fn repaint(&mut self, run: &dyn Run, index: &SceneIndex) {
         self.canvas.put_into(self.around);
-        self.looks_version = looks_version(run, index);
+        self.looks_version = looks_version(index);
         let flights = scene::flights(run, index, &self.stage, self.focus.as_ref());
         let mut here: Vec<Seq> = flights.iter().map(|flight| flight.seq).collect();
         sort_by_key(&mut here, |seq| (0, seq.0.into()));
@@ -121,7 +123,7 @@ impl Painter {
     pub fn paint(&mut self, run: &dyn Run, index: &SceneIndex, pace: Option<Pace>) -> Again {
         self.pace = pace;
         let here = run.in_flight();
-        if here.len() > FLIGHTS_MAX || self.looks_version != looks_version(run, index) {
+        if here.len() > FLIGHTS_MAX || self.looks_version != looks_version(index) {
             self.repaint(run, index);
         } else {
             self.go_on(run, index, here);

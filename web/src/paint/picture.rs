@@ -143,7 +143,7 @@ fn slide(app: &AppContext, has_words: bool) -> Result<String, JsValue> {
     of_frame(app, Frames::new(still, &[shot], look), now)
 }
 
-/// Live traffic as the command draws it for a slide, with its settings and its lanes.
+/// Live traffic as the command draws it for a slide, with its settings and its cards.
 fn of_traffic(app: &AppContext, has_words: bool) -> Result<String, JsValue> {
     let (mut still, now) = (app.with(Still::again), app.run().now());
     let look = PictureStyle {

@@ -137,7 +137,7 @@ pub enum CliCommand {
     /// limit size). Scripts other than Latin, Greek and Cyrillic need system fonts.
     ///
     /// STORY can also be a URL of the playground, such as `'playground?whatif=live&lag=800'`. A picture of live traffic
-    /// has its settings and its lanes, and its GIF is a loop of ten seconds.
+    /// has its settings and its cards, and its GIF is a loop of ten seconds.
     Picture(picture::PictureArguments),
     /// Generate a quiz and answer key for each student
     ///

@@ -256,7 +256,7 @@ fn a_small_picture_shrinks_its_words_and_keeps_its_size() {
 }
 
 #[test]
-fn a_url_of_live_traffic_has_its_settings_and_its_lanes_and_loops_for_ten_seconds() {
+fn a_url_of_live_traffic_has_its_settings_and_its_cards_and_loops_for_ten_seconds() {
     let folder = Folder::new("traffic");
     let url = "https://example.org/#playground?lanes=read-your-writes&n=2&lag=0.5s";
     let svg = folder.svg(&format!("{url} --no-words"));

@@ -1,9 +1,13 @@
 //! Figures of the playground whose author has chosen the controls, the lanes or the captions.
 
+use std::collections::BTreeSet;
+
 use playground::live::WARM_UP;
 use playground::{Activity, Control, Mode, Parameter, PlaygroundScene, Selection, Situation};
+use replication::primitives::ids::{ClientId, KeyId, Place};
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
+use scene::stage::traffic::{About, Traffic, View, lit_harms};
 use trials::{Random, try_all};
 
 use super::sequences::pick;
@@ -89,7 +93,7 @@ fn what_a_figure_can_not_use_is_reported() {
 }
 
 #[test]
-fn the_headline_and_the_red_screens_are_about_the_chosen_lanes() {
+fn the_headline_the_people_and_the_violations_are_about_the_chosen_lanes() {
     let headlines = [
         "lanes=read-your-writes",
         "lanes=consistent-prefix,monotonic-reads",
@@ -103,17 +107,51 @@ fn the_headline_and_the_red_screens_are_about_the_chosen_lanes() {
     "#]]
     .assert_eq(&(headlines.join("\n") + "\n"));
 
-    let harms = |parameters: &str| {
-        let visitor = Visitor::at(&url_of(parameters));
-        let mut harms = std::collections::BTreeSet::new();
-        for at_ms in (10_000..30_000).step_by(100) {
-            visitor.store.run.seek(SimTime(1000 * at_ms));
-            harms.extend(visitor.texts(&["status", "t-bad"]));
+    let drawn = |parameters: &str| {
+        let (visitor, mut promises) = (Visitor::at(&url_of(parameters)), BTreeSet::new());
+        let run = &visitor.store.run;
+        for at_ms in (10_000..30_000).step_by(400) {
+            run.seek(SimTime(1000 * at_ms));
+            let lit = run.with(|run, index| lit_harms(run, index, None));
+            promises.extend(lit.iter().map(|harm| harm.title()));
         }
-        Vec::from_iter(harms)
+        let view = View {
+            size: (700.0, 300.0),
+            ..View::default()
+        };
+        let picture = run.with(|run, index| Traffic::default().picture(run, index, view));
+        let people = (0..3).filter(|id| picture.icon(Place::Client(ClientId(*id))).is_some());
+        let mut marks = picture.past.iter().chain(&picture.present);
+        let has_answers = marks.any(|mark| matches!(mark.about, About::Key(_, KeyId(1))));
+        (
+            Vec::from_iter(people),
+            has_answers,
+            Vec::from_iter(promises).join(", "),
+        )
     };
-    assert_eq!(harms("whatif=live").len(), 3);
-    assert_eq!(harms("lanes=monotonic-reads"), ["✗ Monotonic reads"]);
+    for (lanes, people, has_answers, promises) in [
+        (
+            "whatif=live",
+            &[0, 1, 2][..],
+            true,
+            "Consistent prefix, Monotonic reads, Read your writes",
+        ),
+        (
+            "lanes=consistent-prefix",
+            &[0, 1, 2],
+            true,
+            "Consistent prefix",
+        ),
+        ("lanes=monotonic-reads", &[0, 2], false, "Monotonic reads"),
+        ("lanes=read-your-writes", &[0], false, "Read your writes"),
+        ("whatif=live&lanes=", &[0], false, ""),
+    ] {
+        assert_eq!(
+            drawn(lanes),
+            (people.to_vec(), has_answers, promises.to_owned()),
+            "{lanes}"
+        );
+    }
 }
 
 fn url_of(parameters: &str) -> String {

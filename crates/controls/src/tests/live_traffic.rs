@@ -1,6 +1,7 @@
 //! Clicks in live traffic.
 
-use playground::live::{Lanes, WARM_UP};
+use playback::violations::moment_of;
+use playground::live::{Requests, WARM_UP};
 use playground::{Activity, Mode, Parameter, Playground, PlaygroundScene, Situation};
 use replication::primitives::ids::NodeId;
 use replication::primitives::time::SimTime;
@@ -8,11 +9,13 @@ use replication::promise::PromiseId;
 use replication::trace::{Kind, Outcome};
 use scene::PICTURED;
 use scene::stage::Press;
+use scene::stage::traffic::lit_harms;
 
 use super::visitor::Visitor;
 use crate::clicks::{self, Click};
 use crate::links::address::{self, Address};
 use crate::store::{Intent, Stopped};
+use crate::texts::announcements::ViolationAnnouncer;
 
 fn visitor() -> Visitor {
     let mut visitor = Visitor::new();
@@ -25,17 +28,14 @@ fn untouched_all_three_violations_happen_within_twenty_seconds_of_the_payment() 
     let visitor = visitor();
     let (run, now) = (&visitor.store.run, visitor.store.run.now());
     let until = run.with_pacing(|pacing| pacing.moment(pacing.screen_ms(now) + 20_000.0));
-    let lanes = run.with(|run, _| Lanes::of(run));
-    for lane in 0..3 {
-        assert!(
-            lanes
-                .of_reads(lane)
-                .red
-                .iter()
-                .any(|(at, _)| (now..until).contains(at)),
-            "{:?}",
-            lanes.of_reads(lane).red
-        );
+    for promise in PICTURED {
+        let breaks = run.with(|run, _| {
+            let mut all = run.all_violations().iter().enumerate();
+            all.any(|(index, violation)| {
+                violation.promise == promise && (now..until).contains(&moment_of(run, index))
+            })
+        });
+        assert!(breaks, "{promise:?}");
     }
     assert!(visitor.store.playback.is_playing() && run.next_stop(now).is_none());
 }
@@ -142,6 +142,42 @@ fn a_replay_from_a_pause_stays_paused_and_so_does_its_fix() {
     assert!(!visitor.store.is_going() && visitor.store.run.now() == WARM_UP);
 }
 
+#[test]
+fn a_screen_reader_hears_each_wrong_read_once_even_if_the_cursor_goes_back() {
+    let (visitor, mut announcer) = (visitor(), ViolationAnnouncer::default());
+    let (store, mut spoken) = (&visitor.store, Vec::<(usize, String)>::new());
+    let mut last = Vec::new();
+    for at_ms in (10_000..16_000).chain(12_000..20_000).step_by(100) {
+        store.run.seek(SimTime(1000 * at_ms));
+        let news = store.run.with(|run, index| {
+            announcer
+                .news(store, run, &lit_harms(run, index, None))
+                .clone()
+        });
+        if news != last {
+            spoken.extend(news.iter().cloned());
+        }
+        last = news;
+    }
+    let happened = store.run.with(|run, _| {
+        let is_due = |index: &usize| {
+            PICTURED.contains(&run.all_violations()[*index].promise)
+                && moment_of(run, *index) > WARM_UP
+                && moment_of(run, *index) <= run.now()
+        };
+        Vec::from_iter((0..run.all_violations().len()).filter(is_due))
+    });
+    assert_eq!(
+        Vec::from_iter(spoken.iter().map(|(index, _)| *index)),
+        happened
+    );
+    let own_write = "Read your writes: Alice wrote Q12, saw Q11.";
+    assert!(
+        spoken.iter().any(|(_, words)| words == own_write),
+        "{spoken:?}"
+    );
+}
+
 fn down(visitor: &Visitor) -> Vec<NodeId> {
     let nodes = visitor.store.run.with(|run, _| run.nodes());
     Vec::from_iter(nodes.iter().filter(|node| !node.up).map(|node| node.id))
@@ -207,7 +243,7 @@ fn the_leader_crashes_just_after_its_next_done_and_the_past_stays() {
             });
             assert_eq!(crash, done.after_us(1_000), "{mode:?}");
             let may_lose = matches!(mode, Mode::Async | Mode::MultiLeader);
-            assert_eq!(Lanes::of(run).losses.is_empty(), !may_lose, "{mode:?}");
+            assert_eq!(Requests::of(run).losses.is_empty(), !may_lose, "{mode:?}");
         });
     }
 }

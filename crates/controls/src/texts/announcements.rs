@@ -4,11 +4,12 @@
 //! second, it becomes the most important event since the last one. In between it stays the same, which keeps the
 //! screen reader silent. A violation and the end of the run are announced at once.
 
-use playback::violations::most_telling;
+use playback::violations::{most_telling, violations_until};
 use replication::promise::AnyViolation;
 use replication::run::{End, Run};
 use replication::trace::Seq;
-use scene::SceneIndex;
+use scene::stage::traffic::Harm;
+use scene::{PICTURED, SceneIndex};
 use text::language::{sentences, story_text, title};
 use text::tr;
 
@@ -17,6 +18,51 @@ use crate::texts::words::over;
 
 /// The shortest time between two announcements while time runs, in milliseconds.
 const THROTTLE_MS: f64 = 1_000.0;
+
+/// Chooses what a screen reader hears of the wrong reads of live traffic: each of them once. The headline tells of lost writes.
+#[derive(Default)]
+pub struct ViolationAnnouncer {
+    /// The run, and the index of its first violation that may still be spoken.
+    next: Option<(Generation, usize)>,
+    news: Vec<(usize, String)>,
+}
+
+impl ViolationAnnouncer {
+    /// The violations that were spoken last, each with its index. They change only if `lit` has one that was not spoken yet.
+    pub fn news(
+        &mut self,
+        store: &PageState,
+        run: &dyn Run,
+        lit: &[Harm],
+    ) -> &Vec<(usize, String)> {
+        let known = self
+            .next
+            .filter(|(generation, _)| *generation == store.generation);
+        if known.is_none() {
+            self.news.clear();
+        }
+        // What a new run has in its past is no news.
+        let next = known.map_or_else(|| violations_until(run, run.now()), |(_, next)| next);
+        let is_news = |harm: &&Harm| harm.violation >= next && PICTURED.contains(&harm.promise);
+        let words = |harm: &Harm| {
+            let words = tr!(
+                "{name}: {value}",
+                name = harm.title(),
+                value = harm.sentence(run)
+            );
+            (harm.violation, words)
+        };
+        let news = Vec::from_iter(lit.iter().filter(is_news).map(words));
+        self.next = Some((
+            store.generation,
+            news.last().map_or(next, |(last, _)| last + 1),
+        ));
+        if !news.is_empty() {
+            self.news = news;
+        }
+        &self.news
+    }
+}
 
 /// Everything that an announcement depends on.
 pub struct Situation<'a> {

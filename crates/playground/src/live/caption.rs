@@ -1,4 +1,4 @@
-//! The sentences above flowing traffic, and the line beside its lanes.
+//! The sentences above flowing traffic.
 //!
 //! They wait for the complete rates, so they change only with the settings, a fault, or a lost write.
 
@@ -80,37 +80,6 @@ pub fn caption(
     with_faults(headline(&finding, rates, run.scenario()), &text)
 }
 
-/// Explains a rate of the lanes that students don't expect, unless the caption does.
-pub fn lanes_note(
-    playground: &Playground,
-    selection: &Selection,
-    round: &Scenario,
-    cache: &RateCache,
-) -> Option<String> {
-    let (rates, shown) = (cache.complete_live(playground)?, selection.shown_lanes());
-    let fault_free = cache.complete_live(&playground.fault_free_traffic())?;
-    let improved = (shown.iter().copied())
-        .find(|lane| rates.lanes[*lane].is_clearly_below(fault_free.lanes[*lane]))
-        .filter(|_| why_fewer_stale(playground, cache).is_none())
-        .map(|lane| tr(PICTURED[lane].title()));
-    let goes_back = (shown.iter())
-        .any(|lane| PICTURED[*lane] == PromiseId::MonotonicReads && rates.lanes[*lane].part > 0);
-    Some(match (improved, rates.write_wait_us()) {
-        (Some(promise), None) => tr!("“{promise}” breaks less often only because writes fail."),
-        (Some(promise), _) => {
-            tr!("“{promise}” breaks less often, because fewer copies in reach can lag.")
-        }
-        (_, None) if goes_back => {
-            tr!("A write that never gets “done” can already be seen at some copies.").to_owned()
-        }
-        _ if goes_back && rates.is_never_stale && round.settings.reads == ReadPolicy::Any => {
-            tr!("While a write is on its way, one read can see it and the next can miss it.")
-                .to_owned()
-        }
-        _ => return None,
-    })
-}
-
 fn headline(finding: &Finding, rates: &LiveRates, round: &Scenario) -> String {
     match finding {
         Finding::LosesWrites if rates.runs_with_loss == rates.runs => {
@@ -157,7 +126,7 @@ fn coming_crash(playground: &Playground, run: &dyn Run) -> Option<&'static str> 
     })
 }
 
-/// The losses that the visitor has seen happen in this situation. Without a fault, only those that the lanes still show.
+/// The losses that the visitor has seen happen in this situation. Without a fault, only those of the last ten seconds.
 fn losses_in_sight<'a>(playground: &Playground, run: &'a dyn Run) -> Vec<&'a AnyViolation> {
     let injected_ms = playground.injections.last().map_or(0, |last| last.from_ms);
     let mut since = WARM_UP.max(SimTime(1000 * injected_ms));
@@ -170,7 +139,7 @@ fn losses_in_sight<'a>(playground: &Playground, run: &'a dyn Run) -> Vec<&'a Any
     }))
 }
 
-/// Whether the lanes still show the moment of a repair.
+/// Whether there was a repair in the last ten seconds.
 fn is_just_repaired(run: &dyn Run) -> bool {
     run.scenario().script.iter().any(|entry| {
         matches!(
@@ -204,7 +173,7 @@ fn ack_rule_is_strict(round: &Scenario) -> bool {
 }
 
 /// Says why, if the headline is about stale reads, and a fault has made them rarer.
-fn why_fewer_stale(playground: &Playground, cache: &RateCache) -> Option<&'static str> {
+pub(super) fn why_fewer_stale(playground: &Playground, cache: &RateCache) -> Option<&'static str> {
     let rates = cache.complete_live(playground)?;
     let fault_free = cache.complete_live(&playground.fault_free_traffic())?;
     let is_headline = rates.finding(playground.situation()).is_about_reads();
@@ -212,7 +181,7 @@ fn why_fewer_stale(playground: &Playground, cache: &RateCache) -> Option<&'stati
         .then(|| tr!("Fewer reads are stale, because fewer copies are left that can lag."))
 }
 
-/// Says both, if a fix or another setting has emptied a lane while reads stay stale.
+/// Says both, if a fix or another setting has made a promise hold while reads stay stale.
 fn kept_but_stale(playground: &Playground, rates: &LiveRates) -> Option<String> {
     let is_changed = playground.extras.iter().any(|extra| !extra.is_preset());
     let is_kept = |lane: &usize| {

@@ -1,4 +1,4 @@
-//! The five facts beside the lanes: what some settings cost, and what they buy.
+//! The five facts below the cards: what some settings cost, and what they buy.
 
 use replication::scenario::{Conflicts, ProtocolKind, Scenario, Versions, WritePolicy};
 use scene::quantity::wait_words;

@@ -1,36 +1,35 @@
 //! Live traffic: Alice asks numbered questions and reloads, Bob answers them, and Carol keeps reloading.
 //!
 //! Nothing is staged: no message is delayed and no read is routed. The traffic is a sequence of rounds with consecutive
-//! seeds. Each begins with a warm-up that is not played, so the stage and the lanes are never empty.
+//! seeds. Each begins with a warm-up that is not played, so the picture is never empty.
 //!
-//! A *lane* is a strip of time below the stage, with a mark for each read. There is one for each promise of
-//! [`scene::PICTURED`]: read-your-writes, monotonic reads and consistent prefix. A read is *stale* if it misses a write that
-//! was acknowledged before it began, whoever wrote that.
+//! There is a *card* for each promise of [`scene::PICTURED`]: read-your-writes, monotonic reads and consistent prefix. A *lane* is
+//! the index of one of these, after the URL parameter `lanes` that chooses among them. A read is *stale* if it misses a write
+//! that was acknowledged before it began, whoever wrote that.
 
 mod caption;
+mod cards;
 mod chart;
 mod facts;
 mod lane_caption;
-mod lanes;
 mod rates;
-mod rows;
+mod requests;
 mod summary;
 mod tolerance;
 
 use replication::primitives::time::SimTime;
 
 use crate::Playground;
-pub use caption::{caption, lanes_note};
+pub use caption::caption;
+pub use cards::{Card, Standing, cards};
 pub use chart::{ChartDrawing, Measure, RateChart};
 pub use facts::{Fact, TwoWriters, facts};
-pub use lanes::{Lanes, Marks, Request, RequestResult};
 pub(crate) use rates::next_seeds;
 pub use rates::{LiveRates, SEEDS};
-pub use rows::{LaneRow, LaneState};
-pub use summary::lane_name;
+pub use requests::{Request, RequestResult, Requests};
 pub use tolerance::Tolerance;
 
-/// Where playback of a round begins. The lanes show as much of the past.
+/// Where playback of a round begins.
 pub const WARM_UP: SimTime = SimTime(10_000_000);
 /// A round is made longer while the system recovers from an injection, but only up to this.
 pub const ROUND_MS_MAX: u64 = 120_000;

@@ -14,7 +14,7 @@ use replication::trace::Kind;
 use scene::PICTURED;
 use serde::{Deserialize, Serialize};
 
-use super::{Lanes, Request, RequestResult};
+use super::{Request, RequestResult, Requests};
 use crate::payment::stored_write;
 use crate::scenario::live::steady_from_ms;
 use crate::share::Durations;
@@ -146,16 +146,16 @@ impl LiveRates {
     }
 
     fn count_run(&mut self, run: &dyn Run, from: SimTime) {
-        let (lanes, stale) = (Lanes::of(run), stale_reads(run));
+        let (requests, stale) = (Requests::of(run), stale_reads(run));
         self.runs += 1;
-        self.runs_with_loss += u32::from(!lanes.losses.is_empty());
+        self.runs_with_loss += u32::from(!requests.losses.is_empty());
         // With much lag, a request that the fault has hit times out long afterwards.
         let is_fault = |kind| matches!(kind, Kind::Crashed { .. } | Kind::Cut { .. });
         let fault = run.records().iter().rfind(|record| is_fault(record.kind));
         let is_counted = |request: &&Request| {
             request.end >= from && fault.is_none_or(|fault| request.start >= fault.at)
         };
-        for request in lanes.requests.iter().filter(is_counted) {
+        for request in requests.ended.iter().filter(is_counted) {
             if request.is_write {
                 self.count_write(request);
             } else {

@@ -1,7 +1,5 @@
-//! What matters most about some rates, and how the modes' buttons and the lanes say it.
+//! What matters most about some rates, and how the modes' buttons say it.
 
-use replication::promise::PromiseId;
-use scene::PICTURED;
 use scene::quantity::wait_words;
 use text::tr;
 
@@ -137,24 +135,4 @@ impl LiveRates {
             (_, Some(us)) => tr!("pauses {time}", time = unbroken(&wait_words(us))),
         }
     }
-}
-
-/// The accessible name of a promise's lane. It says what the rate is a share of.
-pub fn lane_name(lane: usize, rates: Option<&LiveRates>) -> String {
-    let promise = tr(PICTURED[lane].title());
-    let Some(rates) = rates else {
-        return promise.to_owned();
-    };
-    let word = match rates.lanes[lane].percent() {
-        None => tr!(context: "a promise", "not tested yet").to_owned(),
-        Some(percent) if rates.guaranteed[lane] => tr!("{percent}, guaranteed"),
-        Some(percent) if rates.lanes[lane].part == 0 => {
-            tr!("{words}, but that is not guaranteed", words = percent)
-        }
-        Some(percent) if PICTURED[lane] == PromiseId::ReadYourWrites => {
-            tr!("{percent} of Alice’s reads break it")
-        }
-        Some(percent) => tr!("{percent} of all reads break it"),
-    };
-    tr!("{promise}: {word}")
 }

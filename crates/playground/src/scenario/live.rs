@@ -89,7 +89,7 @@ pub(crate) fn steady_from_ms(playground: &Playground, round: &Scenario) -> u64 {
     recovered_ms.clamp(window_ms, ROUND_MS_MAX - window_ms)
 }
 
-/// The document with a later end, if that is needed to fill the lanes with what follows the last injection.
+/// The document with a later end, if that is needed to count ten seconds of what follows the last injection.
 fn lengthened(playground: &Playground, fault_free: &Scenario) -> Option<Json> {
     let length_s = (steady_from_ms(playground, fault_free) + WARM_UP.0 / 1000).div_ceil(1000);
     if length_s <= ROUND_S || 1_000_000 * length_s <= fault_free.limits.time.0 {

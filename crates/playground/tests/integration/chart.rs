@@ -1,6 +1,6 @@
 //! The chart of "How often" in live traffic, against the lanes and the facts.
 
-use playground::live::{LaneRow, Marks, Measure, RateChart, facts};
+use playground::live::{Measure, RateChart, facts};
 use scene::Form;
 
 use super::live::live;
@@ -35,10 +35,7 @@ fn assert_as_lanes(parameters: &str, rest: &str, positions: &[&str], here: usize
         for measure in Measure::ALL {
             let rate = match measure {
                 Measure::Stale => rates.stale.percent().expect("reads are answered"),
-                Measure::Lane(lane) => {
-                    let times = SimTime::ZERO..=SimTime::ZERO;
-                    LaneRow::of_promise(lane, &Marks::default(), Some(rates), &round, &times).rate
-                }
+                Measure::Lane(lane) => rates.lanes[lane].percent().expect("reads test it"),
             };
             let drawing = chart.draw(&cache, measure);
             let (area, words) = &drawing.points[index];

@@ -1,7 +1,7 @@
 //! Tests the facts beside the lanes against runs of live traffic and of payments.
 
 use playback::episode::{BOB, CAROL};
-use playground::live::{Lanes, Tolerance, TwoWriters};
+use playground::live::{Requests, Tolerance, TwoWriters};
 use replication::scenario::presets::presets;
 use trials::sweep;
 
@@ -26,7 +26,7 @@ fn with_down(parameters: &str, down: &[usize]) -> Option<bool> {
         "{parameters}{crashes}&with=(/limits/time_ms:45000)"
     ))
     .run();
-    let mut requests = Lanes::of(run.as_ref()).requests;
+    let mut requests = Requests::of(run.as_ref()).ended;
     requests.retain(|request| request.start >= SimTime(4_000_000));
     // Bob writes only after Alice has.
     let succeeds = |client| {

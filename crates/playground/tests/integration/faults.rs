@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use replication::primitives::ids::{NodeId, Place};
 
-use super::live::live;
 use super::*;
 
 const COPIES: [&str; 3] = ["L", "F1", "F2"];
@@ -84,18 +83,4 @@ fn a_fault_lasts_exactly_until_its_own_repair_in_any_order() {
             &expected,
         );
     });
-}
-
-#[test]
-fn the_rates_are_about_the_marks_since_the_last_fault_or_repair() {
-    let playground = live("fault=!(follower-down@12000,nothing-fails@20000)");
-    let lanes = playground::live::Lanes::of(playground.run().as_ref());
-    let since = |playground, now_s: u64| lanes.rated_since(playground, SimTime(1_000_000 * now_s));
-    assert_eq!(since(&playground, 25), SimTime(20_000_000));
-    // A visitor's own crash is known only from the run.
-    let fault_free = live("lag=320");
-    assert_eq!(
-        [11, 15].map(|now_s| since(&fault_free, now_s).0),
-        [0, 12_000_000]
-    );
 }

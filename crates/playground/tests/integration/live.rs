@@ -1,6 +1,6 @@
-//! Tests the lanes and the rates of live traffic against an independent count, and against theory.
+//! Tests the verdicts and the rates of live traffic against an independent count, and against theory.
 
-use playground::live::{Lanes, LiveRates, RequestResult, WARM_UP};
+use playground::live::{LiveRates, RequestResult, Requests, WARM_UP};
 use replication::guarantees::is_guaranteed;
 use replication::primitives::ids::{Change, Value};
 use replication::trace::{Action, Kind, Outcome};
@@ -86,7 +86,7 @@ fn by_the_numbers(run: &dyn Run) -> Vec<Verdict> {
 }
 
 #[test]
-fn each_mark_and_the_stale_reads_agree_with_the_numbers_that_the_people_saw() {
+fn each_verdict_and_the_stale_reads_agree_with_the_numbers_that_the_people_saw() {
     let (mut red, mut stale) = ([0; 3], 0);
     for (seed, mode) in sweep(0..40).flat_map(|seed| Mode::ALL.map(|mode| (seed, mode))) {
         let quorums = if seed % 2 == 0 { "w=1&r=1" } else { "" };
@@ -97,8 +97,8 @@ fn each_mark_and_the_stale_reads_agree_with_the_numbers_that_the_people_saw() {
         ))
         .in_mode(mode);
         let run = playground.run();
-        let lanes = Lanes::of(run.as_ref());
-        let reads = lanes.requests.iter().filter(|request| !request.is_write);
+        let requests = Requests::of(run.as_ref());
+        let reads = requests.ended.iter().filter(|request| !request.is_write);
         let marks = reads.map(|read| {
             [0, 1, 2].map(|lane| {
                 read.result(lane)
@@ -122,7 +122,13 @@ fn each_mark_and_the_stale_reads_agree_with_the_numbers_that_the_people_saw() {
             "{playground:?}"
         );
         stale += counted.part;
-        red = [0, 1, 2].map(|lane| red[lane] + lanes.of_reads(lane).red.len());
+        let wrong = |lane: usize| {
+            verdicts
+                .iter()
+                .filter(|read| read.lanes[lane] == Some(true))
+                .count()
+        };
+        red = [0, 1, 2].map(|lane| red[lane] + wrong(lane));
     }
     assert!(stale > 0 && red.iter().all(|count| *count > 0));
 }

@@ -20,7 +20,7 @@ mod promises;
 mod real_systems;
 mod screens;
 mod situations;
-mod traffic_stage;
+mod traffic_picture;
 
 use controls::links::address::{self, Address};
 use playback::episode::START;

@@ -1,12 +1,12 @@
 //! What the page says about live traffic, for the settings in `screens.txt`.
 
 use playground::Selection;
-use playground::live::{Tolerance, caption, facts, lanes_note};
+use playground::live::{Tolerance, caption, cards, facts};
 
 use super::live::live;
 use super::*;
 
-/// The caption ten seconds into playback, the mode's button, the lanes, and the facts.
+/// The caption ten seconds into playback, the mode's button, the cards, and the facts.
 fn screen(playground: &Playground, cache: &mut RateCache) -> String {
     let all = &Selection::default();
     while let Some(batch) = cache
@@ -26,18 +26,17 @@ fn screen(playground: &Playground, cache: &mut RateCache) -> String {
     index.update(run.as_ref());
     let scene::Caption { headline, text } = caption(playground, all, run.as_ref(), &index, cache);
     let summary = rates.summary(playground);
-    let lanes = rates
-        .lanes
-        .map(|share| share.percent().unwrap_or("none".to_owned()));
+    let cards = cards(playground, all, (run.as_ref(), &index), cache, &[]);
+    let cards = Vec::from_iter(
+        cards
+            .iter()
+            .map(|card| format!("{} ({})", card.rate, card.rule)),
+    );
     let facts = facts(run.scenario(), Some(rates), Some(Tolerance::of(playground)));
     let lines = [
         format!("{headline} {text}"),
         format!("{} {}", summary.sign, summary.description()),
-        format!(
-            "{} {}",
-            lanes.join(", "),
-            lanes_note(playground, all, run.scenario(), cache).unwrap_or_default()
-        ),
+        cards.join("; "),
         facts
             .map(|fact| format!("{} {}", fact.value, fact.note).trim().to_owned())
             .join("; "),

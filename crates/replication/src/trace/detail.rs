@@ -81,4 +81,12 @@ pub enum DetailKind {
         /// The candidate.
         candidate: NodeId,
     },
+    /// Many leaders: reads at a follower now show a write, and all that the follower stored before it.
+    #[non_exhaustive]
+    Shown {
+        /// The follower.
+        node: NodeId,
+        /// The write.
+        write: WriteId,
+    },
 }

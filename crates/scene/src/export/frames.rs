@@ -18,11 +18,13 @@ use super::wrap::wrap;
 use crate::diagram::{Diagram, DiagramView, space_time};
 use crate::messages::{flights, marks};
 use crate::narration::captions::Caption;
+use crate::options::{self, SceneOptions};
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::label::{Face, Label};
 use crate::picture::shape::{Form, Shape};
 use crate::picture::tone::Tone;
 use crate::query::story::beats::{told_lines, told_steps};
+use crate::stage::traffic::{Traffic, View};
 use crate::stage::without_verdicts;
 
 /// The usual width of a picture, in pixels.
@@ -101,6 +103,8 @@ pub struct Frames {
     rows: [u32; 3],
     /// The diagram, which is the same in all pictures.
     diagram: Option<Diagram>,
+    /// Draws live traffic, which has no stage.
+    traffic: Traffic,
     /// Whether there are several pictures.
     is_series: bool,
 }
@@ -130,6 +134,7 @@ impl Frames {
             look,
             zoom,
             diagram: None,
+            traffic: Traffic::default(),
             is_series: shots.len() > 1,
             width: WIDTH,
             rows: [0; 3],
@@ -239,6 +244,7 @@ impl Frames {
         self.next_layer(&mut out);
         match &self.diagram {
             Some(diagram) => self.diagram(diagram, &mut out),
+            None if self.is_traffic() => self.traffic(&mut out),
             None => self.stage(&mut out),
         }
         let mut footer = Vec::new();
@@ -264,6 +270,23 @@ impl Frames {
     fn transform(&self, down: u32) -> String {
         let (whole, rest) = (self.zoom as u32, (self.zoom.fract() * 1000.0) as u32);
         format!(" transform=\"scale({whole}.{rest:03}) translate(0 {down})\"")
+    }
+
+    fn is_traffic(&self) -> bool {
+        SceneOptions::of(self.still.run().scenario()).subject == options::Subject::Traffic
+    }
+
+    fn traffic(&mut self, out: &mut Drawing) {
+        let view = View {
+            size: (self.width.into(), self.rows[1].into()),
+            selected: None,
+            hides_verdicts: self.look.hides_verdicts,
+        };
+        let run = self.still.run();
+        out.traffic(
+            &self.traffic.picture(run, &self.still.index, view),
+            run.now(),
+        );
     }
 
     fn stage(&self, out: &mut Drawing) {

@@ -2,14 +2,15 @@
 
 use std::fmt::Write;
 
+use replication::primitives::time::SimTime;
 use text::escape;
 
 use crate::diagram::Diagram;
 use crate::messages::{Flight, LossMark, position};
-use crate::picture::geometry::{Rect, tenths};
+use crate::picture::geometry::{Point, Rect, tenths};
 use crate::picture::glyphs;
 use crate::picture::shape::{Form, Shape};
-use crate::stage::Stage;
+use crate::stage::{Stage, traffic};
 
 /// The stage, the messages on the wire and the lost ones, at a moment in microseconds.
 pub fn svg(stage: &Stage, flights: &[Flight], marks: &[LossMark], now_us: u64) -> String {
@@ -48,6 +49,14 @@ pub fn enlarged(shapes: &[Shape], size: (f64, f64)) -> (String, (f64, f64)) {
 /// of a name as they are, although XML forbids them.
 pub fn well_formed(xml: &str) -> String {
     text::escape::line(xml).into_owned()
+}
+
+/// The element of a shape.
+pub fn markup(shape: &Shape) -> String {
+    match shape.head() {
+        (head, words) if words.is_empty() => format!("<{head}/>"),
+        (head, words) => format!("<{head}>{words}</text>"),
+    }
 }
 
 /// SVG text that is being written.
@@ -96,6 +105,30 @@ impl Drawing {
         }
     }
 
+    /// All layers of live traffic at a moment.
+    pub fn traffic(&mut self, picture: &traffic::Picture, at: SimTime) {
+        self.moved(
+            Point::new(-picture.scroll(at), 0.0),
+            picture.past.iter().map(|mark| &mark.shape),
+        );
+        self.shapes(picture.present.iter().map(|mark| &mark.shape));
+        self.shapes(&picture.wires);
+        for chip in picture.chips(at) {
+            self.moved(chip.at, chip.shapes);
+        }
+    }
+
+    fn moved<'a>(&mut self, by: Point, shapes: impl IntoIterator<Item = &'a Shape>) {
+        let _ = writeln!(
+            self.text,
+            "<g transform=\"translate({} {})\">",
+            tenths(by.x),
+            tenths(by.y)
+        );
+        self.shapes(shapes);
+        self.text += "</g>\n";
+    }
+
     pub fn messages(&mut self, stage: &Stage, flights: &[Flight], marks: &[LossMark], now_us: u64) {
         for mark in marks {
             let cross = glyphs::cross(mark.at, 0.5 * stage.chip_radius);
@@ -115,13 +148,10 @@ impl Drawing {
         }
     }
 
-    pub fn shapes(&mut self, shapes: &[Shape]) {
+    pub fn shapes<'a>(&mut self, shapes: impl IntoIterator<Item = &'a Shape>) {
         for shape in shapes {
-            let (head, words) = shape.head();
-            let _ = match words.is_empty() {
-                true => writeln!(self.text, "<{head}/>"),
-                false => writeln!(self.text, "<{head}>{words}</text>"),
-            };
+            self.text += &markup(shape);
+            self.text.push('\n');
         }
     }
 }

@@ -8,7 +8,7 @@ use text::language::{is_translating, name};
 use text::tr;
 
 use crate::language::is_square;
-use crate::options::{Logs, SceneOptions, Subject};
+use crate::options::{Logs, SceneOptions};
 use crate::picture::label::{Face, width};
 
 /// What decides the positions, besides the size.
@@ -28,8 +28,6 @@ pub struct Cast {
     pub role_name_widths: Option<[f64; 2]>,
     /// See [`SceneOptions::fills_corners`].
     pub fills_corners: bool,
-    /// Whether it is that of live traffic, which draws only replicas and clients.
-    pub is_traffic: bool,
     /// Whether no replica leads.
     pub is_leaderless: bool,
     /// Whether the bars of W and R need room.
@@ -68,12 +66,10 @@ impl Cast {
             ProtocolKind::Leaderless => structure.versions == Versions::Dotted,
             ProtocolKind::MultiLeader => structure.conflicts == Conflicts::Siblings,
         };
-        let is_traffic = shows.subject == Subject::Traffic;
         let extras = usize::from(structure.managers) + usize::from(draws_proxy(scenario));
         let mut cast = Cast {
-            is_traffic,
             replicas: usize::from(structure.nodes),
-            extras: if is_traffic { 0 } else { extras },
+            extras,
             clients: scenario.clients.len(),
             name_chars: longest(&names.clients),
             replica_name_chars: longest(&names.nodes[..usize::from(structure.nodes)]),
@@ -99,7 +95,7 @@ impl Cast {
                 && scenario.goal.is_none()
                 && scenario.first_options().raft_election,
             is_wordy: has_siblings
-                || structure.keys > 1 && !is_traffic
+                || structure.keys > 1
                 || !names.items.is_empty()
                 || names.texts.iter().any(|text| name(text).len() > SHORT_MAX),
             regions: names.regions.len(),
@@ -112,11 +108,6 @@ impl Cast {
             *to = region.0;
         }
         cast
-    }
-
-    /// Whether the copies stand on a ring: in live traffic, unless one or two of them lead.
-    pub fn is_ring(&self) -> bool {
-        self.is_traffic && (self.is_leaderless || self.has_many_leaders && self.regions > 2)
     }
 
     /// Whether there are just two leaders, each alone in its region.

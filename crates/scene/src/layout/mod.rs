@@ -10,7 +10,6 @@ mod routes;
 mod seats;
 mod sizes;
 mod top_down;
-mod traffic;
 
 use std::cell::RefCell;
 
@@ -48,8 +47,6 @@ pub struct Layout {
     pub grounds: Vec<Rect>,
     /// Without a leader: the room for the bars of W and R, above everything else.
     pub bars: Rect,
-    /// In live traffic without a leader: the ellipse on which the copies stand.
-    pub ring: Rect,
     /// Whether the people, the leader and its followers stand from top to bottom.
     pub is_top_down: bool,
     /// The routes that were asked for so far, by the numbers of both ends.
@@ -101,9 +98,6 @@ impl Layout {
     /// The layout of a cast on a stage.
     pub fn of(cast: Cast, width: f64, height: f64) -> Layout {
         let stage = Rect::new(0.0, 0.0, width.max(LEAST.0), height.max(LEAST.1));
-        if cast.is_traffic {
-            return traffic::layout(cast, stage);
-        }
         if let Some(layout) = top_down::layout(cast, stage) {
             return layout;
         }

@@ -46,14 +46,6 @@ impl Layout {
     pub(crate) fn parts(&self, place: Place) -> [Rect; 5] {
         let (m, none) = (&self.metrics, Rect::default());
         match place {
-            Place::Node(node) if self.cast.is_traffic => {
-                let stand = self.nodes[usize::from(node.0)];
-                [stand.body, stand.notes, none, none, none]
-            }
-            Place::Client(client) if self.cast.is_traffic => {
-                let seat = self.people[usize::from(client.0)];
-                [seat.body, seat.name, none, seat.screen, none]
-            }
             Place::Node(node) => {
                 let Stand {
                     body,

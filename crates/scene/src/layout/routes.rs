@@ -31,10 +31,7 @@ impl Layout {
             .borrow_mut()
             .resize(PLACES_MAX * PLACES_MAX, None);
         let known = *self.routes.borrow().get(number)?;
-        let route = known.or_else(|| match self.cast.is_traffic {
-            true => self.flattest(from, to),
-            false => self.clearest(from, to),
-        });
+        let route = known.or_else(|| self.clearest(from, to));
         self.routes.borrow_mut()[number] = route;
         route
     }
@@ -277,7 +274,6 @@ impl Layout {
         let body = body.grown(0.3 * self.metrics.gap);
         // In a close row, a wire that ended at a corner would seem to lead to the neighbour.
         if self.is_top_down
-            && !self.cast.is_traffic
             && towards.y < body.y
             && self.is_of_fan(Place::Node(NodeId(0)), place)
             && !self.is_trunk(place)

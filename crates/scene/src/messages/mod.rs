@@ -19,13 +19,11 @@ use text::language::joined;
 use text::tr;
 
 use crate::layout::{Layout, is_phone};
-use crate::options::Subject;
 use crate::picture::geometry::Point;
 use crate::picture::label::{Face, fit, width};
 use crate::picture::tone::Hue;
 use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
-use crate::query::requests::course::Course;
 use crate::query::requests::trip::Trip;
 use crate::query::story::focus::Focus;
 use crate::records::{Message, is_chatter};
@@ -106,13 +104,9 @@ pub fn flights_of(
     flights_among(&Moment::of(run, index), seqs, stage, focus)
 }
 
-/// A number that changes whenever the messages that are under way may look different: after somebody has dropped or held one
-/// up, and in live traffic after each acknowledgement, which makes older values stale.
-pub fn looks_version(run: &dyn Run, index: &SceneIndex) -> usize {
-    let now = Moment::of(run, index);
-    let acked =
-        (now.index.last_acked(now.happened)).filter(|_| now.shows.subject == Subject::Traffic);
-    now.index.disturbed() + acked.map_or(0, |acked| acked.seq.index())
+/// A number that changes whenever the messages that are under way may look different: after somebody has dropped or held one up.
+pub fn looks_version(index: &SceneIndex) -> usize {
+    index.trace.disturbed()
 }
 
 /// What will happen on the wire.
@@ -217,14 +211,10 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
     let (record, message) = moment
         .message(seq)
         .filter(|(_, message)| !moment.hides(message))?;
-    let course = match layout.cast.is_traffic {
-        true => Some(Course::of(moment, layout, seq)?),
-        false => None,
-    };
     let (from, to) = layout.ends(&message)?;
     let wire = layout.route(from, to)?;
     let m = &layout.metrics;
-    let mut shape = shape(&message, moment.asks_for_lag());
+    let shape = shape(&message, moment.asks_for_lag());
     let mut write = moment.write_carried(&message);
     let text = match (shape, write) {
         (ChipShape::Answer, _) => {
@@ -253,10 +243,7 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
     let room = (wire.from.distance(wire.to) - 2.0 * m.chip_r).min(2.0 * TEXT_MAX * m.small);
     let is_whole = width(&text, Face::Title, m.small) <= WHOLE_MAX * m.small;
     let room = room.max(if is_whole { WHOLE_MAX } else { TEXT_MAX } * m.small);
-    let is_dot = match &course {
-        Some(course) => course.is_dot,
-        None => is_dot(moment, layout, focus, (seq, &message), shape),
-    };
+    let is_dot = is_dot(moment, layout, focus, (seq, &message), shape);
     let text = if is_dot {
         String::new()
     } else {
@@ -268,26 +255,11 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
         if is_dot { DOT * m.chip_r } else { m.chip_r },
         m.small,
     );
-    let (lane, hue) = match course {
-        Some(course) => {
-            if course.is_read {
-                shape = ChipShape::ReadRequest;
-            }
-            let hue = |write| match moment.is_superseded(write) {
-                true => Hue::STALE,
-                false => Hue::UP_TO_DATE,
-            };
-            let is_value = !matches!(shape, ChipShape::ReadRequest | ChipShape::AckCheck);
-            (course.lane.into(), write.filter(|_| is_value).map(hue))
-        }
-        // Heartbeats and dots are too small to cover anything.
-        None if is_dot || is_chatter(message.kind, moment.asks_for_lag()) => {
-            (0.0, write.map(Hue::of))
-        }
-        None => {
-            let lane = ways::lane(moment, layout, (record, &message), 3);
-            (lane, write.map(Hue::of))
-        }
+    // Heartbeats and dots are too small to cover anything.
+    let lane = if is_dot || is_chatter(message.kind, moment.asks_for_lag()) {
+        0.0
+    } else {
+        ways::lane(moment, layout, (record, &message), 3)
     };
     let curve = ways::way(layout, &message, Point::new(half_width, half_height), lane)?;
     let bad = focus.blames(seq, message.carries.op, [from, to]);
@@ -299,7 +271,7 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
         trip: Trip::of(moment, record, &message),
         shape,
         write,
-        hue,
+        hue: write.map(Hue::of),
         tone: tone(shape, bad),
         more: message.carries.entries.saturating_sub(1),
         aria,

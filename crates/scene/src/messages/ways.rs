@@ -6,7 +6,7 @@ use replication::trace::Record;
 use crate::layout::Layout;
 use crate::picture::geometry::{Curve, Point, Rect};
 use crate::query::moment::Moment;
-use crate::query::requests::course::meets;
+use crate::query::requests::trip::Trip;
 use crate::records::Message;
 
 /// The largest part of a wire that a chip leaves out at each end, and where wires fan out, in hundredths.
@@ -22,13 +22,8 @@ const EARLIER_MAX: usize = 40;
 pub(super) fn way(layout: &Layout, message: &Message, half: Point, lane: f64) -> Option<Curve> {
     let (from, to) = layout.ends(message)?;
     let wire = layout.route(from, to)?;
-    let way = match layout.cast.is_traffic {
-        true => layout.line_in_lane(wire, lane as i8),
-        false => {
-            let aside = aside(layout, wire, half.x);
-            wire.moved(lane * aside.x, lane * aside.y)
-        }
-    };
+    let aside = aside(layout, wire, half.x);
+    let way = wire.moved(lane * aside.x, lane * aside.y);
     let chip = |at: Point| Rect::around(at, 2.0 * half.x, 2.0 * half.y);
     let trimmed = |way: Curve, near: Place, far: Place| {
         let (parts, others) = (layout.parts(near), beside(layout, near, far));
@@ -55,9 +50,6 @@ pub(super) fn way(layout: &Layout, message: &Message, half: Point, lane: f64) ->
         }
         first = first.min(stop - 0.05);
         last = 2.0 * stop - first;
-    }
-    if layout.cast.is_traffic {
-        return Some(way.between(first, last));
     }
     // Near the edge of the stage, a chip rides beside the middle of its wire, so that it is seen whole.
     let whole = layout.stage.inset(half.x + 1.0, half.y + 1.0);
@@ -127,4 +119,27 @@ pub(super) fn lane(now: &Moment<'_>, layout: &Layout, own: (&Record, &Message), 
     }
     let free = [0.0, 1.0, -1.0].into_iter().find(|it| !taken.contains(it));
     free.unwrap_or(0.0)
+}
+
+/// Whether a message comes close to an earlier one between the same two places.
+fn meets(
+    now: &Moment<'_>,
+    layout: &Layout,
+    (record, message): (&Record, &Message),
+    (before, other): (&Record, &Message),
+) -> bool {
+    let ends = layout.ends(message);
+    let wire = ends.and_then(|(from, to)| layout.route(from, to));
+    let length = wire.map_or(1.0, |wire| wire.from.distance(wire.to));
+    // Messages leave out the ends of their wire.
+    let chip_w = layout.usual_chip().x * if layout.cast.is_wordy { 3.0 } else { 2.0 };
+    let near = chip_w / (length - chip_w).max(1.0);
+    let trip = Trip::of(now, before, other);
+    let [own_us, its_us] = [message, other].map(|it| it.flight_us.max(1) as f64);
+    // How much of its way the other one has covered, and by how much it leads when one of the two arrives.
+    let ahead = trip.share(record.at.0 as f64);
+    let both_us = own_us.min((1.0 - ahead) * its_us);
+    let lead = ahead + both_us / its_us - both_us / own_us;
+    let is_held = (trip.holds.iter()).any(|(from_us, _)| *from_us <= record.at.0);
+    trip.ends_us > record.at.0 && (layout.ends(other) != ends || is_held || ahead.min(lead) < near)
 }

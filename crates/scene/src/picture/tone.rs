@@ -52,14 +52,9 @@ impl Hue {
     /// How many there are.
     pub const COUNT: u32 = 4;
 
-    /// In live traffic, every value has this colour or [`Hue::STALE`].
-    pub const UP_TO_DATE: Hue = Hue(4);
-    /// That of a value which is older than an acknowledged write.
-    pub const STALE: Hue = Hue(5);
-
     /// Its class in style sheets.
     pub fn class(self) -> &'static str {
-        ["v0", "v1", "v2", "v3", "v-fresh", "v-stale"][usize::from(self.0 % 6)]
+        ["v0", "v1", "v2", "v3"][usize::from(self.0 % 4)]
     }
 
     /// The colour of a write. Of two writes with neighbouring numbers, one is dark and one is light.

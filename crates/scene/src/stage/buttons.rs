@@ -9,7 +9,7 @@ use text::tr;
 
 use super::pen::{Pen, Style};
 use super::picture::Stage;
-use crate::layout::TARGET;
+use crate::layout::{Sizes, TARGET};
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::label::{Face, TextAnchor, lines};
 use crate::picture::shape::{Form, Shape};
@@ -52,8 +52,74 @@ const ICON_R: f64 = 9.5;
 /// Where along a wire its button is tried.
 const ALONG: [f64; 7] = [0.5, 0.62, 0.38, 0.74, 0.26, 0.84, 0.16];
 
+impl Button {
+    /// The buttons Write and Read of a person, side by side in an area.
+    pub(super) fn of_person(
+        sizes: &Sizes,
+        (client, name): (ClientId, &str),
+        area: Rect,
+        class: &'static str,
+    ) -> [Button; 2] {
+        let button = |column, press, word, aria| {
+            let rect = area.cell(2, 1, column).inset(0.25 * sizes.gap, 0.0);
+            let mut pen = Pen::new(sizes);
+            pen.rect("face", rect, 0.8 * sizes.gap);
+            let style = Style(Face::Title, sizes.small, "t-ink");
+            pen.text(style, rect.grown(4.0), TextAnchor::Middle, word);
+            Button {
+                press,
+                class,
+                rect,
+                shapes: pen.shapes,
+                aria,
+            }
+        };
+        let [write, read] = [
+            tr!(context: "button", "Write"),
+            tr!(context: "button", "Read"),
+        ];
+        [
+            button(0, Press::Write(client), write, tr!("Let {name} write")),
+            button(1, Press::Read(client), read, tr!("Let {name} read")),
+        ]
+    }
+
+    /// A round button with the icon of what it does.
+    pub(super) fn round(press: Press, at: Point, aria: String) -> Button {
+        const POWER: &str = "M# #m0-5v4.5m-2.8-2.7a4.3 4.3 0 1 0 5.6 0";
+        const SCISSORS: &str =
+            "M# #m-3.2-5l5 7.2a1.6 1.6 0 1 0 .1-.1M# #m3.2-5l-5 7.2a1.6 1.6 0 1 1-.1-.1";
+        const PLUS: &str = "M# #m-4 0h8m-4-4v8";
+        let (class, icon) = match press {
+            Press::Restart(_) => ("button on-demand mends", POWER),
+            Press::Cut(..) => ("button on-demand", SCISSORS),
+            Press::Heal(..) => ("button on-demand mends", PLUS),
+            _ => ("button on-demand", POWER),
+        };
+        Button {
+            press,
+            class,
+            rect: Rect::around(at, TARGET, TARGET),
+            shapes: vec![
+                Shape::new("face", Form::Circle(at, ICON_R)),
+                Shape::path("sign", path(icon, &[at.x, at.y, at.x, at.y])),
+            ],
+            aria,
+        }
+    }
+}
+
+/// The button that crashes or restarts a node, with its name.
+pub(super) fn crash_or_restart(node: NodeId, replica: &str, is_up: bool) -> (Press, String) {
+    if is_up {
+        (Press::Crash(node), capital(&tr!("crash {replica}")))
+    } else {
+        (Press::Restart(node), capital(&tr!("restart {replica}")))
+    }
+}
+
 /// The button that cuts a node off from everybody, or heals that, with its name.
-fn cut_or_heal(node: NodeId, replica: &str, is_cut: bool) -> (Press, String) {
+pub(super) fn cut_or_heal(node: NodeId, replica: &str, is_cut: bool) -> (Press, String) {
     match is_cut {
         true => (Press::Heal(node, None), tr!("Heal the links of {replica}")),
         false => (Press::Cut(node, None), tr!("Cut {replica} off")),
@@ -74,44 +140,13 @@ impl Stage {
             if seat.buttons.h == 0.0 {
                 continue;
             }
-            let client = ClientId(i as u8);
-            let name = &person.name;
-            let both = [
-                (
-                    Press::Write(client),
-                    tr!(context: "button", "Write"),
-                    tr!("Let {name} write"),
-                ),
-                (
-                    Press::Read(client),
-                    tr!(context: "button", "Read"),
-                    tr!("Let {name} read"),
-                ),
-            ];
-            for (place, (press, word, aria)) in both.into_iter().enumerate() {
-                let rect = seat.buttons.cell(2, 1, place).inset(0.25 * m.gap, 0.0);
-                let mut pen = Pen::new(m);
-                pen.rect("face", rect, 0.8 * m.gap);
-                pen.text(
-                    Style(Face::Title, m.small, "t-ink"),
-                    rect.grown(4.0),
-                    TextAnchor::Middle,
-                    word,
-                );
-                all.push(Button {
-                    press,
-                    class: if self.layout.cast.is_traffic {
-                        "button on-demand"
-                    } else if person.is_idle {
-                        "button of-idle"
-                    } else {
-                        "button"
-                    },
-                    rect,
-                    shapes: pen.shapes,
-                    aria,
-                });
-            }
+            let class = if person.is_idle {
+                "button of-idle"
+            } else {
+                "button"
+            };
+            let person = (ClientId(i as u8), &*person.name);
+            all.extend(Button::of_person(m, person, seat.buttons, class));
         }
         let shapes = self
             .actors()
@@ -124,20 +159,9 @@ impl Stage {
         let cuts = self.wires.iter().filter(|wire| wire.is_cut);
         texts.extend(cuts.map(|wire| Rect::around(wire.curve.at(0.5), m.chip_r, m.chip_r)));
         for (i, node) in self.nodes.iter().enumerate() {
-            let id = NodeId(i as u8);
-            let (press, aria) = match node.up {
-                true => (
-                    Press::Crash(id),
-                    tr!("crash {replica}", replica = node.name),
-                ),
-                false => (
-                    Press::Restart(id),
-                    tr!("restart {replica}", replica = node.name),
-                ),
-            };
+            let (press, aria) = crash_or_restart(NodeId(i as u8), &node.name, node.up);
             let (corner, body) = (self.layout.nodes[i].switch(), node.rect);
             let left = Point::new(body.x - ICON_R, body.centre().y);
-            let aria = capital(&aria);
             let mut places = [
                 corner,
                 corner.moved(6.0, -6.0),
@@ -146,20 +170,9 @@ impl Stage {
             ]
             .into_iter();
             _ = places.any(|at| self.add_icon(&mut all, &texts, press, at, &aria));
-            // A ring has no standing wires that could be cut.
-            if self.layout.cast.is_ring() {
-                let (press, aria) = cut_or_heal(id, &node.name, node.is_cut_off);
-                let mut places =
-                    [left, Point::new(body.right() + ICON_R, body.bottom())].into_iter();
-                _ = places.any(|at| self.add_icon(&mut all, &texts, press, at, &aria));
-            }
         }
         let name = |node: NodeId| &self.nodes[usize::from(node.0)].name;
-        for wire in self
-            .wires
-            .iter()
-            .filter(|wire| wire.stands && !self.layout.cast.is_ring())
-        {
+        for wire in self.wires.iter().filter(|wire| wire.stands) {
             let is_direct = wire.link == (wire.from, wire.to);
             let (node, other) = match (wire.from, wire.to) {
                 (Place::Node(one), Place::Node(other)) => (one, Some(other)),
@@ -245,27 +258,7 @@ impl Stage {
         {
             return false;
         }
-        const POWER: &str = "M# #m0-5v4.5m-2.8-2.7a4.3 4.3 0 1 0 5.6 0";
-        const SCISSORS: &str =
-            "M# #m-3.2-5l5 7.2a1.6 1.6 0 1 0 .1-.1M# #m3.2-5l-5 7.2a1.6 1.6 0 1 1-.1-.1";
-        const PLUS: &str = "M# #m-4 0h8m-4-4v8";
-        let (class, icon) = match press {
-            Press::Restart(_) => ("button on-demand mends", POWER),
-            Press::Cut(..) => ("button on-demand", SCISSORS),
-            Press::Heal(..) => ("button on-demand mends", PLUS),
-            _ => ("button on-demand", POWER),
-        };
-        let mut pen = Pen::new(&self.layout.metrics);
-        pen.circle("face", at, ICON_R);
-        pen.path("sign", path(icon, &[at.x, at.y, at.x, at.y]));
-        let shapes = pen.shapes;
-        all.push(Button {
-            press,
-            class,
-            rect,
-            shapes,
-            aria: aria.to_owned(),
-        });
+        all.push(Button::round(press, at, aria.to_owned()));
         true
     }
 }

@@ -1,7 +1,7 @@
 //! The stage at the cursor: who is there, what each one has, and what connects them.
 //!
 //! Everything has its position: a renderer draws the shapes, and needs to measure nothing. The positions depend only on
-//! the cast and the size, so nothing jumps when roles change.
+//! the cast and the size, so nothing jumps when roles change. Live traffic has a picture of its own: see [`traffic`].
 
 mod arrows;
 pub(crate) mod backups;
@@ -22,7 +22,7 @@ mod screen;
 mod signs;
 mod spoken;
 mod stopwatch;
-mod traffic;
+pub mod traffic;
 mod two_reads;
 mod waits;
 mod wires;
@@ -33,7 +33,7 @@ use replication::promise::AnyViolation;
 use replication::run::Run;
 
 use crate::layout::{Cast, Layout};
-use crate::options::{SceneOptions, Subject};
+use crate::options::SceneOptions;
 use crate::picture::geometry::Rect;
 use crate::picture::label::{Face, TextAnchor};
 use crate::query::indexes::index::{EarlierWait, SceneIndex};
@@ -63,17 +63,6 @@ pub fn stage(
 ) -> Stage {
     let shows = SceneOptions::of(run.scenario());
     stage_with(run, index, (width, height), selected_violation, shows)
-}
-
-/// The [`stage`] of a story or a film. A program that calls only this one does not contain the stage of live traffic.
-pub fn of_requests(
-    run: &dyn Run,
-    index: &SceneIndex,
-    size: (f64, f64),
-    selected_violation: Option<&AnyViolation>,
-) -> Stage {
-    let shows = SceneOptions::of(run.scenario());
-    requests_with(run, index, size, selected_violation, shows)
 }
 
 /// The stage without marks on old values and lost writes, as an exam needs it. It still shows who took part in the violation.
@@ -112,25 +101,6 @@ impl Context<'_> {
 
 /// The [`stage`] with other options than those of its scenario.
 pub(crate) fn stage_with(
-    run: &dyn Run,
-    index: &SceneIndex,
-    (width, height): (f64, f64),
-    selected_violation: Option<&AnyViolation>,
-    shows: SceneOptions,
-) -> Stage {
-    if shows.subject == Subject::Requests {
-        return requests_with(run, index, (width, height), selected_violation, shows);
-    }
-    let moment = &Moment::of(run, index).showing(shows);
-    let layout = index.layout(Cast::of(run.scenario(), shows), (width, height));
-    Stage {
-        width,
-        height,
-        ..traffic::stage(moment, &layout, selected_violation)
-    }
-}
-
-fn requests_with(
     run: &dyn Run,
     index: &SceneIndex,
     (width, height): (f64, f64),

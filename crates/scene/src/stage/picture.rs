@@ -49,8 +49,6 @@ pub struct Actor {
     pub up: bool,
     /// Whether it is a person who has done nothing yet.
     pub is_idle: bool,
-    /// Whether the stage says that it is cut off from most copies. Only live traffic does.
-    pub is_cut_off: bool,
     /// Which of its shapes are a copy with its values and its crown.
     pub cylinder: Range<usize>,
     /// Its shapes, from the bottom up.
@@ -68,8 +66,6 @@ pub struct Wire {
     pub to: Place,
     /// The link that it stands for. If the proxy is not drawn, a person's wire is a link of the proxy.
     pub link: (Place, Place),
-    /// 0, or 1 for a second line between the same ends.
-    pub lane: i8,
     /// Its path.
     pub curve: Curve,
     /// Whether it is there even if no message is on its way.
@@ -140,14 +136,8 @@ impl Wire {
         self.stands || self.is_cut || is_used || matches!(self.to, Place::Client(_))
     }
 
-    /// Whether it joins two places, in either direction.
-    pub(super) fn joins(&self, (a, b): (Place, Place)) -> bool {
-        [(a, b), (b, a)].contains(&(self.from, self.to))
-    }
-
     /// Its key, which is the same in every frame: `n0-n1`.
     pub fn key(&self) -> String {
-        let second = if self.lane == 0 { "" } else { "+" };
-        format!("{}-{}{second}", Stage::key(self.from), Stage::key(self.to))
+        format!("{}-{}", Stage::key(self.from), Stage::key(self.to))
     }
 }

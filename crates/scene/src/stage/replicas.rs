@@ -109,7 +109,6 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
         rect: body,
         up: node.up,
         is_idle: false,
-        is_cut_off: false,
         cylinder,
         shapes: pen.shapes,
         aria,

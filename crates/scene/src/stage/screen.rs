@@ -173,7 +173,7 @@ impl PersonScreen<'_> {
             .is_none()
             .then(|| stopwatch::draw_below_read(context, pen, body, &last));
         let body = above_price.flatten().unwrap_or(body);
-        match harm.and_then(|violation| WrongRead::of(now, violation, &last)) {
+        match harm.and_then(|violation| WrongRead::of(now, violation, last.op)) {
             Some(harm) => self.draw_wrong_read(now, pen, body, harm),
             None if last.ended == Some(Outcome::Answered) => self.draw_values(now, pen, body, keys),
             None => pen.value(

@@ -1,6 +1,6 @@
 //! What a write waits for before it is "done": W slots. Each names its copy, and fills when that has acknowledged.
 
-use replication::primitives::ids::{ClientId, NodeId, Place};
+use replication::primitives::ids::{ClientId, NodeId};
 use replication::run::NodeView;
 use replication::scenario::Ack;
 use text::{tr, trn};
@@ -12,7 +12,6 @@ use crate::picture::geometry::{Point, Rect};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, lines, width};
 use crate::query::moment::Moment;
-use crate::query::requests::exchange::Exchange;
 use crate::query::requests::waits::{AckSlot, Acks};
 
 /// The slots of a write.
@@ -53,40 +52,6 @@ impl Wait {
         };
         (has_slots && now.is_leaderless())
             .then(|| Wait::new(now, &Acks::without_leader(now, write.as_ref())))
-    }
-
-    /// The copies that a write waits for, as long as it does and unless one is enough.
-    pub fn of_open_write(now: &Moment<'_>, write: &Exchange) -> Option<Wait> {
-        if write.ended.is_some() {
-            return None;
-        }
-        let acks = if now.is_leaderless() {
-            Acks::without_leader(now, Some(write))
-        } else {
-            let mut leaders = now
-                .replicas()
-                .filter(|it| now.is_leader(it.id) || now.is_deposed(it));
-            let leader = leaders.find(|it| write.asked.contains(Place::Node(it.id)))?;
-            Acks::of_write(now, leader, Some(*write))?
-        };
-        (acks.need > 1).then(|| Wait::new(now, &acks))
-    }
-
-    /// Its words, and their short form.
-    pub fn wordings(&self) -> [String; 2] {
-        [self.words.clone(), self.short.clone()]
-    }
-
-    /// Draws only the slots, which share `within`.
-    pub fn draw_slots(&self, pen: &mut Pen<'_>, within: Rect) {
-        let (size, count) = (pen.m.small, self.slots.len());
-        let rows = 1 + usize::from(count as f64 * size > within.w);
-        let columns = count.div_ceil(rows);
-        let all = Rect {
-            w: within.w.min(4.5 * size * columns as f64),
-            ..within
-        };
-        self.draw_grid(pen, all, (columns, rows));
     }
 
     fn widest_name(&self, size: f64) -> f64 {

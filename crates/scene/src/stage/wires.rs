@@ -190,7 +190,6 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
             from,
             to,
             link,
-            lane: 0,
             curve,
             stands,
             is_cut: ways_cut > 0,

@@ -1,12 +1,11 @@
 //! What makes a read wrong, in the terms of a person's screen.
 
-use replication::primitives::ids::KeyId;
+use replication::primitives::ids::{KeyId, OpId};
 use replication::promise::{AnyViolation, PromiseId};
 use replication::trace::{Action, Kind};
 
 use super::screen::{Shown, shown};
 use crate::query::moment::Moment;
-use crate::query::requests::exchange::Exchange;
 
 /// What was wrong with a read.
 pub(super) enum WrongRead {
@@ -31,7 +30,7 @@ impl WrongRead {
         }
     }
 
-    pub fn of(now: &Moment<'_>, violation: &AnyViolation, read: &Exchange) -> Option<WrongRead> {
+    pub fn of(now: &Moment<'_>, violation: &AnyViolation, read: OpId) -> Option<WrongRead> {
         let Kind::Saw {
             key, held: last, ..
         } = now.record(violation.at)?.kind
@@ -46,10 +45,10 @@ impl WrongRead {
                     op,
                     action: Action::Write { write, .. },
                 },
-            ) if op.client == read.op.client => {
+            ) if op.client == read.client => {
                 Some(WrongRead::OwnWrite(key, (now.written(write), Some(write))))
             }
-            (PromiseId::MonotonicReads, Kind::Saw { op, held, .. }) if op != read.op => {
+            (PromiseId::MonotonicReads, Kind::Saw { op, held, .. }) if op != read => {
                 Some(WrongRead::WentBack(key, shown(now, key, held)))
             }
             (
@@ -60,7 +59,7 @@ impl WrongRead {
                     held,
                     ..
                 },
-            ) if op == read.op && other != key => {
+            ) if op == read && other != key => {
                 // The proof has the write that was shown, and every write before it has a lower number.
                 let (missing, shown) = if held.write < last.write {
                     (other, key)

@@ -1,4 +1,4 @@
-//! “How often” in live traffic: the chart of the lanes' rates. Its points are radio buttons that move the sliders.
+//! “How often” in live traffic: the chart of the cards' rates. Its points are radio buttons that move the sliders.
 
 use controls::clicks::Click;
 use playground::live::{Measure, RateChart};

@@ -1,14 +1,13 @@
-//! The five facts beside the lanes of live traffic.
+//! The five facts below the cards of live traffic.
 
-use playground::live::{self, Fact, LiveRates, Tolerance};
-use playground::{Control, Parameter, Setup};
+use playground::live::{self, Fact, Tolerance};
+use playground::{Control, Parameter};
 use yew::prelude::*;
 
 use crate::app::context::AppProps;
-use crate::components::panels::wait_bar::wait_bar;
 use crate::components::widgets::derived::use_derived;
 
-/// The facts of the open round. The two waits have a bar.
+/// The facts of the open round.
 #[component]
 pub fn Facts(props: &AppProps) -> Html {
     let store = props.app.store();
@@ -21,18 +20,6 @@ pub fn Facts(props: &AppProps) -> Html {
         let rates = store
             .live()
             .and_then(|playground| store.rates.live(playground));
-        let bar = |class, wait_us: fn(&LiveRates) -> Option<u64>| {
-            wait_bar(
-                class,
-                rates.and_then(wait_us).unwrap_or(0),
-                Setup::of(&store.scenario),
-            )
-        };
-        let bars = [
-            bar("of-write", LiveRates::write_wait_us),
-            bar("of-read", LiveRates::read_wait_us),
-        ];
-        let mut bars = bars.into_iter();
         let is_shown = |slider: Option<Parameter>| match slider {
             Some(slider) => store.selection.offers(&Control::Slider(slider)),
             None => store.selection.controls.is_none(),
@@ -43,12 +30,11 @@ pub fn Facts(props: &AppProps) -> Html {
                        value,
                        note,
                    }| {
-            let bar = bars.next();
             is_shown(slider).then(|| {
                 html! {
                     <div class={(slider == Some(Parameter::Copies)).then_some("of-copies")}>
                         <dt>{ label }</dt>{ " " }
-                        <dd>{ bar }<b>{ value }</b></dd>{ " " }
+                        <dd><b>{ value }</b></dd>{ " " }
                         if !note.is_empty() { <dd class="note">{ note }</dd> }
                     </div>
                 }

@@ -1,8 +1,8 @@
 //! The player, for one run or for two side by side: the main button, the time line, and more tools on request.
 
+pub mod cards;
 pub mod ended;
 mod facts;
-pub mod lanes;
 pub mod lecture;
 pub mod luck;
 pub mod making;
@@ -66,11 +66,11 @@ pub fn transport(app: &AppContext) -> Html {
         (false, Some(Stopped::Told), _) => (tr!(context: "button of the player", "Next"), PLAY),
         _ => (tr!(context: "button of the player", "Play"), PLAY),
     };
-    let has_lanes = store.live().is_some() && store.picture != RunPicture::AllModes;
+    let has_cards = store.live().is_some() && store.picture != RunPicture::AllModes;
     let class = classes!(
         "transport",
         shows_tools(app).then_some("with-tools"),
-        has_lanes.then_some("of-traffic"),
+        has_cards.then_some("of-traffic"),
         (!store.is_playground() && store.scenario.clients.len() > 2).then_some("of-many")
     );
     html! {
@@ -79,8 +79,8 @@ pub fn transport(app: &AppContext) -> Html {
                 <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={picture} fill="currentColor"/></svg>
                 <span>{ play }</span>
             </button>
-            if has_lanes {
-                <Late app={app.clone()} view={LateView::Lanes}/>
+            if has_cards {
+                <Late app={app.clone()} view={LateView::Cards}/>
             } else if store.is_playground() {
                 <button type="button" class="again" title={tr!("Play the same write and read again")} onclick={app.callback(|app| app.click(Click::Again))}>
                     <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={AGAIN} fill="currentColor"/></svg>
@@ -88,7 +88,7 @@ pub fn transport(app: &AppContext) -> Html {
                 </button>
             }
             <div class="scrub">
-                if !has_lanes { { after_sliding(app, |app| html! { <Timeline {app}/> }) } }
+                if !has_cards { { after_sliding(app, |app| html! { <Timeline {app}/> }) } }
                 <input
                     type="range"
                     aria-label={tr!("Moment of the run")}

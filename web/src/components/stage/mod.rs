@@ -9,13 +9,14 @@ mod filling;
 mod keys;
 pub mod legend;
 pub mod sight;
+pub mod traffic;
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use playground::Activity;
 use replication::primitives::ids::Place;
 use scene::Stage as Scene;
+use scene::options::{SceneOptions, Subject};
 use scene::picture::geometry::{Point, Rect};
 use scene::stage::{Actor, Wire};
 use text::language::title;
@@ -36,9 +37,21 @@ use controls::store::Open;
 use filling::use_filling;
 use sight::use_sight;
 
-/// The stage at the context's cursor.
+/// The stage at the context's cursor. Live traffic has a picture of its own, in a later part of the program.
 #[component]
 pub fn Stage(props: &Turning) -> Html {
+    let (app, part) = (props.app.clone(), props.part);
+    let is_traffic = SceneOptions::of(&app.store().scenario).subject == Subject::Traffic;
+    match use_common(is_traffic) {
+        _ if !is_traffic => html! { <RequestStage {app} {part}/> },
+        Some(_) => html! { <Late {app} view={LateView::Traffic}/> },
+        None => html! { <div class="stage"/> },
+    }
+}
+
+/// The stage of a story or a film.
+#[component]
+fn RequestStage(props: &Turning) -> Html {
     let app = &use_turns(&props.app, props.part);
     let area = use_node_ref();
     let layer = use_node_ref();
@@ -46,7 +59,7 @@ pub fn Stage(props: &Turning) -> Html {
     let painter = use_mut_ref(|| None::<Painter>);
     let size = use_sight(app, &area);
     use_painter(app, &painter, &layer, &canvas);
-    let scene = Rc::new(use_scene(app, size));
+    let scene = Rc::new(scene_at_cursor(app, size));
     use_repaint(app, &painter, &scene);
     let open = open_menu(app, &scene);
     let onclick = on_click(app, &area, &painter);
@@ -134,35 +147,18 @@ fn use_painter(app: &AppContext, painter: &SharedPainter, layer: &NodeRef, canva
     });
 }
 
-/// The first part of the program can draw only a payment.
-#[hook]
-fn use_scene(app: &AppContext, size: (f64, f64)) -> Scene {
-    let is_traffic = Activity::of(&app.store().scenario) == Some(Activity::Live);
-    let needs_more = is_traffic || app.is_exam;
-    match use_common(needs_more) {
-        // Nothing is placed before the size of the stage is known. By then, the whole page has its listeners too.
-        _ if size.0 <= 0.0 => Scene::default(),
-        _ if !needs_more => {
-            app.with_lit(|run, index, lit| scene::stage::of_requests(run, index, size, lit))
-        }
-        Some(common) => (common.stage)(app, size),
-        None => Scene::default(),
+fn scene_at_cursor(app: &AppContext, size: (f64, f64)) -> Scene {
+    // Nothing is placed before the size of the stage is known. By then, the whole page has its listeners too.
+    if size.0 <= 0.0 {
+        return Scene::default();
     }
-}
-
-/// The stage of any run.
-pub fn scene_at_cursor(app: &AppContext, size: (f64, f64)) -> Scene {
-    let (chosen, ahead) = (app.chosen(), app.player().turns_ahead());
+    let chosen = app.chosen();
     app.with_lit(|run, index, focus| {
         if app.is_exam {
             let violation = chosen.and_then(|number| run.all_violations().get(number));
             scene::stage::without_verdicts(run, index, size, violation)
         } else {
-            let mut stage = scene::stage(run, index, size.0, size.1, focus);
-            if let Some(until) = ahead {
-                stage.add_lines_of(run, index, &scene::soon(run, index, until).sent);
-            }
-            stage
+            scene::stage(run, index, size.0, size.1, focus)
         }
     })
 }
@@ -218,14 +214,9 @@ fn on_click(app: &AppContext, area: &NodeRef, painter: &SharedPainter) -> Callba
     // Messages move and are not buttons. So a click or tap near one counts, and the menu gives the visitor time to
     // choose.
     app.run_callback(move |app, event: MouseEvent| {
-        let Some(area) = area.cast::<Element>() else {
+        let Some(point) = point_of(&area, &event) else {
             return;
         };
-        let (at, zoom) = (platform::place_of(&area), platform::zoom(&area));
-        let point = Point::new(
-            (f64::from(event.client_x()) - at.left) / zoom,
-            (f64::from(event.client_y()) - at.top) / zoom,
-        );
         let message = painter
             .borrow()
             .as_ref()
@@ -238,6 +229,25 @@ fn on_click(app: &AppContext, area: &NodeRef, painter: &SharedPainter) -> Callba
             None => app.show(Open::Nothing),
         }
     })
+}
+
+/// The position of a pointer in the pixels of a stage, which a style sheet may zoom.
+fn point_of(area: &NodeRef, event: &MouseEvent) -> Option<Point> {
+    let area = area.cast::<Element>()?;
+    let (at, zoom) = (platform::place_of(&area), platform::zoom(&area));
+    Some(Point::new(
+        (f64::from(event.client_x()) - at.left) / zoom,
+        (f64::from(event.client_y()) - at.top) / zoom,
+    ))
+}
+
+/// What is open after a click on a node or a person.
+fn toggled_menu(place: Place, is_open: bool) -> Open {
+    if is_open {
+        Open::Nothing
+    } else {
+        Open::Menu(place)
+    }
 }
 
 /// Everything that the messages depend on.
@@ -359,11 +369,7 @@ fn actor(
     on_open: Option<&Callback<Open>>,
 ) -> Html {
     let (place, acts) = (actor.place, on_open.is_some());
-    let toggled = if open {
-        Open::Nothing
-    } else {
-        Open::Menu(place)
-    };
+    let toggled = toggled_menu(place, open);
     let pressed = on_open.map(|on_open| on_open.reform(move |()| toggled));
     html! {
         <g class={classes!(acts.then_some("actor"), actor.class.clone())} data-place={Scene::key(place)}>

@@ -1,6 +1,6 @@
 //! How often reads go wrong in live traffic, and what that costs: against the lag, or without a leader over W and R.
 //!
-//! Each point is the playground at other positions of those sliders. Its numbers are the rates that the lanes show there.
+//! Each point is the playground at other positions of those sliders. Its numbers are the rates that the cards show there.
 
 mod drawing;
 

@@ -733,6 +733,8 @@ impl MultiLeader {
         for place in self.shown_upto..upto {
             let update = &self.store.log[place as usize];
             self.shown[usize::from(update.key.0)].take(update, self.store.conflicts);
+            let (node, write) = (self.id, update.write);
+            self.details.push(DetailKind::Shown { node, write });
         }
         self.shown_upto = self.shown_upto.max(upto);
     }

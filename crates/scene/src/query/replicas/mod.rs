@@ -1,6 +1,7 @@
 //! What the replicas have at the cursor, and who leads.
 
 pub(crate) mod behind;
+pub(crate) mod contents;
 pub(crate) mod copies;
 pub(crate) mod discards;
 pub(crate) mod freshness;

@@ -1,7 +1,6 @@
 //! How far operations and their messages have come.
 
 pub mod clocks;
-pub(crate) mod course;
 pub(crate) mod exchange;
 pub(crate) mod handovers;
 pub mod trip;

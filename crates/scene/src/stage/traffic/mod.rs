@@ -1,83 +1,220 @@
-//! The stage of live traffic. It draws less than a film, and its colours say whether a value is up to date.
+//! The picture of live traffic: a space-time diagram that scrolls into the past.
+//!
+//! Each person and copy has a row, which ends in its icon at the line of "now". A picture has three layers:
+//!
+//! 1. The *past* is drawn in coordinates that grow with time, and is moved left by [`Picture::scroll`]. What is under way is
+//!    drawn ahead, so this layer changes only when something happens.
+//! 2. The *present* stands still. It covers the past outside its window, and has the names, the icons and the legend.
+//! 3. The *flights* are the messages between the icons.
+//!
+//! A picture depends only on the records up to its cursor, and is true until [`Picture::lasts_until`].
 
-mod caption;
-mod copies;
-mod lines;
-mod pill;
-mod quorums;
-mod requests;
-mod screens;
+mod arrows;
+mod bands;
+mod cast;
+mod controls;
+mod faults;
+mod flights;
+mod harm;
+mod history;
+mod icons;
+mod layout;
+mod legend;
+mod reads;
+mod sheet;
+mod tags;
+mod writes;
 
-use std::rc::Rc;
+use replication::primitives::ids::{KeyId, NodeId, OpId, Place};
+use replication::primitives::time::SimTime;
+use replication::run::Run;
+use replication::trace::Seq;
 
-use replication::primitives::ids::Place;
-use replication::promise::AnyViolation;
-use replication::run::ClientView;
-
-use super::pen::Pen;
-use super::picture::Stage;
-use crate::layout::Layout;
-use crate::picture::geometry::path;
+use crate::options::SceneOptions;
+use crate::picture::geometry::{Point, Rect};
+use crate::picture::shape::Shape;
+use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
-use quorums::Quorums;
-use requests::Shown;
+use cast::Cast;
+use flights::Flight;
+use history::History;
+use sheet::Sheet;
 
-/// What every part of this stage is drawn from.
-struct Traffic<'a> {
+pub use cast::is_drawn;
+pub use controls::{Controls, controls};
+pub use flights::Chip;
+pub use harm::{Harm, LIT_US, lit_harms, next_news};
+pub use layout::Layout;
+
+/// How far a tap may miss a red mark, in pixels.
+const REACH: f64 = 10.0;
+
+/// Draws the pictures of live traffic. Keep it while the cursor moves, because it remembers what it has read of the run.
+#[derive(Default)]
+pub struct Traffic {
+    history: History,
+}
+
+/// How a picture is drawn.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct View {
+    /// The width and the height, in pixels.
+    pub size: (f64, f64),
+    /// The index of the violation that is highlighted.
+    pub selected: Option<usize>,
+    /// Whether nothing may show what is stale or wrong, as in an exam.
+    pub hides_verdicts: bool,
+}
+
+/// Live traffic from one moment on, until something changes.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Picture {
+    /// The positions of its rows.
+    pub layout: Layout,
+    /// What scrolls, from the bottom up.
+    pub past: Vec<Mark>,
+    /// What stands still above that.
+    pub present: Vec<Mark>,
+    /// The lines of the flights, above that.
+    pub wires: Vec<Shape>,
+    /// The first moment that needs another picture.
+    pub lasts_until: SimTime,
+    flights: Vec<Flight>,
+}
+
+/// A shape, and what it stands for.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Mark {
+    /// What it stands for.
+    pub about: About,
+    /// The shape.
+    pub shape: Shape,
+}
+
+/// What a shape stands for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum About {
+    /// Nothing that has happened, or only a label.
+    Nothing,
+    /// A message, by the record that sent it.
+    Message(Seq),
+    /// A key on a copy.
+    Key(NodeId, KeyId),
+    /// A write or a read.
+    Request(OpId),
+    /// The violation with this index.
+    Violation(usize),
+}
+
+/// What every part of a picture is drawn from.
+struct Context<'a> {
     now: &'a Moment<'a>,
+    history: &'a History,
+    cast: Cast,
     layout: &'a Layout,
-    /// What each person's screen shows.
-    screens: Vec<Option<Shown<'a>>>,
-    quorums: Option<Quorums>,
+    /// The violations that can be in sight, the oldest first.
+    harms: Vec<Harm>,
+    selected: Option<usize>,
 }
 
-impl Traffic<'_> {
-    /// Whether a place can't reach most of the copies.
-    fn is_cut_off(&self, place: Place) -> bool {
-        let links = self.now.run.links();
-        let others = self.now.structure.replicas().map(Place::Node);
-        let others = Vec::from_iter(others.filter(|other| *other != place));
-        let cuts = links
-            .iter()
-            .filter(|link| link.cut && link.from == place && others.contains(&link.to));
-        2 * cuts.count() > others.len()
+impl Traffic {
+    /// The picture at the run's cursor.
+    pub fn picture(&mut self, run: &dyn Run, index: &SceneIndex, view: View) -> Picture {
+        let shows = SceneOptions::of(run.scenario()).with_verdicts(!view.hides_verdicts);
+        let now = &Moment::of(run, index).showing(shows);
+        self.history.update(now);
+        let cast = Cast::of(now);
+        let layout = Layout::of(now, cast, view.size);
+        let mut sheet = Sheet::new(&layout, now.now_us);
+        let context = &Context {
+            now,
+            history: &self.history,
+            cast,
+            layout: &layout,
+            harms: harm::since(now, sheet.oldest_us),
+            selected: view.selected,
+        };
+        let changes_us = [
+            self.history.next_change_us(now.now_us),
+            harm::next_news_us(now),
+        ];
+        changes_us
+            .into_iter()
+            .flatten()
+            .for_each(|at_us| sheet.expire_at(at_us));
+        // Labels get their room in this order.
+        faults::draw(context, &mut sheet);
+        bands::draw(context, &mut sheet);
+        arrows::draw(context, &mut sheet);
+        writes::draw_bars(context, &mut sheet);
+        reads::draw(context, &mut sheet);
+        writes::draw_labels(context, &mut sheet);
+        tags::draw(context, &mut sheet);
+        icons::draw(context, &mut sheet);
+        legend::draw(context, &mut sheet);
+        let (wires, flights) = flights::of(context, &mut sheet);
+        let (past, present, lasts_until) = sheet.finish();
+        Picture {
+            layout,
+            past,
+            present,
+            wires,
+            lasts_until,
+            flights,
+        }
     }
 }
 
-/// The stage at a moment. With a selected violation, only that one is red.
-pub(super) fn stage<'a>(
-    now: &'a Moment<'a>,
-    layout: &'a Rc<Layout>,
-    selected: Option<&'a AnyViolation>,
-) -> Stage {
-    let shown = |client: &ClientView| Shown::of(now, client.id, selected);
-    let screens = Vec::from_iter(now.clients().iter().map(shown));
-    let traffic = &Traffic {
-        now,
-        layout,
-        quorums: Quorums::of(now, &screens),
-        screens,
-    };
-    let m = &layout.metrics;
-    let (mut ground, mut signs) = (Pen::new(m), Pen::new(m));
-    if layout.ring.w > 0.0 {
-        let ring = layout.ring;
-        let (rx, ry) = (0.5 * ring.w, 0.5 * ring.h);
-        let numbers = [ring.x, ring.y + ry, rx, ry, ring.w, rx, ry, -ring.w];
-        let ellipse = path("M# #a# # 0 0 0 # 0a# # 0 0 0 # 0z", &numbers);
-        ground.path("copy-ring", ellipse);
+impl Picture {
+    /// How far the past is moved to the left at a moment, in pixels.
+    pub fn scroll(&self, at: SimTime) -> f64 {
+        self.layout.scroll(at.0)
     }
-    quorums::draw_card(traffic, &mut signs);
-    let wires = lines::draw(traffic, &mut signs);
-    let people = now.clients().iter();
-    Stage {
-        chip_radius: m.chip_r,
-        grounds: ground.shapes,
-        wires,
-        nodes: Vec::from_iter(now.replicas().map(|node| copies::copy(traffic, node))),
-        people: Vec::from_iter(people.map(|client| screens::person(traffic, client))),
-        signs: signs.shapes,
-        layout: Rc::clone(layout),
-        ..Stage::default()
+
+    /// The messages between the icons at a moment, from the bottom up.
+    pub fn chips(&self, at: SimTime) -> Vec<Chip<'_>> {
+        flights::chips(&self.flights, at.0)
+    }
+
+    /// The violation whose red mark is nearest to a point at a moment, if that is near enough for a tap.
+    pub fn violation_at(&self, point: Point, at: SimTime) -> Option<usize> {
+        let point = point.moved(self.scroll(at), 0.0);
+        let oldest_x = self.layout.past.x + self.scroll(at);
+        let distances = self.past.iter().filter_map(|mark| {
+            let (About::Violation(index), Some(bounds)) = (mark.about, mark.shape.bounds()) else {
+                return None;
+            };
+            let distance = bounds.closest(point).distance(point);
+            (distance <= REACH && bounds.right() > oldest_x).then_some((index, distance))
+        });
+        let nearest = distances.min_by(|(_, one), (_, other)| one.total_cmp(other));
+        nearest.map(|(index, _)| index)
+    }
+
+    /// Each violation whose red read or write is in sight at a moment, with the area of that.
+    pub fn violations(&self, at: SimTime) -> Vec<(usize, Rect)> {
+        let is_request = |mark: &&Mark| mark.shape.class.starts_with("request-bar ");
+        let areas = self.past.iter().filter(is_request).filter_map(|mark| {
+            let (About::Violation(index), Some(area)) = (mark.about, mark.shape.bounds()) else {
+                return None;
+            };
+            let x = area.x - self.scroll(at);
+            Some((index, Rect { x, ..area }))
+        });
+        areas
+            .filter(|(_, area)| area.x >= self.layout.past.x)
+            .collect()
+    }
+
+    /// The message whose chip is near a point at a moment, if it is still under way.
+    pub fn message_at(&self, point: Point, at: SimTime) -> Option<Seq> {
+        let mut chips = self.chips(at).into_iter();
+        let chip = chips.rfind(|chip| chip.is_underway && chip.at.distance(point) <= 2.0 * REACH);
+        chip.map(|chip| chip.message)
+    }
+
+    /// The area of the icon of a person or a copy, if that is drawn.
+    pub fn icon(&self, place: Place) -> Option<Rect> {
+        self.layout.icon(place)
     }
 }

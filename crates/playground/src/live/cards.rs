@@ -1,0 +1,146 @@
+//! The three cards below live traffic, one for each promise. The page and saved pictures both show them.
+
+use playback::violations::moment_of;
+use replication::primitives::time::SimTime;
+use replication::promise::PromiseId;
+use replication::run::Run;
+use replication::scenario::{ReadPolicy, Scenario};
+use scene::stage::traffic::{Harm, is_drawn};
+use scene::{PICTURED, SceneIndex};
+use text::tr;
+
+use super::caption::why_fewer_stale;
+use super::{LiveRates, WARM_UP};
+use crate::{Playground, RateCache, Selection, Share};
+
+/// How a promise stands under some settings.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Standing {
+    /// Some read has broken it.
+    Broken,
+    /// No read can.
+    Guaranteed,
+    /// No read has, but one could.
+    Lucky,
+    /// No read has tested it, or the runs are not counted yet.
+    Untested,
+}
+
+/// The card of one promise.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Card {
+    /// The promise.
+    pub promise: PromiseId,
+    /// How it stands.
+    pub standing: Standing,
+    /// How often it breaks, with what that is a share of.
+    pub rate: String,
+    /// What it asks for, or why its rate is not what a student would expect.
+    pub rule: String,
+    /// While a violation lights it: who is harmed, and how.
+    pub evidence: Option<String>,
+}
+
+/// The cards of a selection at a round's cursor. `lit` has the violations that are lit there.
+pub fn cards(
+    playground: &Playground,
+    selection: &Selection,
+    (run, index): (&dyn Run, &SceneIndex),
+    cache: &RateCache,
+    lit: &[Harm],
+) -> Vec<Card> {
+    let rates = cache.live(playground);
+    let fault_free = (playground.has_lasting_fault())
+        .then(|| cache.complete_live(&playground.fault_free_traffic()))
+        .flatten();
+    let card = |lane: usize| {
+        let promise = PICTURED[lane];
+        let (standing, rate) = rate(lane, rates, || has_broken_lately(run, index, promise));
+        let note = rates.filter(|rates| rates.is_complete()).and_then(|rates| {
+            let is_rarer = fault_free
+                .is_some_and(|usual| rates.lanes[lane].is_clearly_below(usual.lanes[lane]));
+            // Otherwise the caption says why.
+            let is_rarer = is_rarer && why_fewer_stale(playground, cache).is_none();
+            note(lane, rates, is_rarer, run.scenario())
+        });
+        let harm = lit.iter().rfind(|harm| harm.promise == promise);
+        Card {
+            promise,
+            standing,
+            rate,
+            rule: note.unwrap_or(rule(promise)).to_owned(),
+            evidence: harm.map(|harm| harm.sentence(run)),
+        }
+    };
+    selection.shown_lanes().into_iter().map(card).collect()
+}
+
+/// The rates leave out the time just after a fault or a repair. So the round on the screen can break a promise that they keep.
+fn rate(
+    lane: usize,
+    rates: Option<&LiveRates>,
+    has_broken: impl Fn() -> bool,
+) -> (Standing, String) {
+    let Some(rates) = rates else {
+        return (Standing::Untested, "…".to_owned());
+    };
+    let share = rates.lanes[lane];
+    let percent = share.percent().unwrap_or_default();
+    match share {
+        Share { part: 1.., .. } if PICTURED[lane] == PromiseId::ReadYourWrites => (
+            Standing::Broken,
+            tr!("broken in {percent} of Alice’s reads"),
+        ),
+        Share { part: 1.., .. } => (Standing::Broken, tr!("broken in {percent} of all reads")),
+        _ if has_broken() => (Standing::Broken, tr!("broken in this run").to_owned()),
+        Share { whole: 0, .. } => (
+            Standing::Untested,
+            tr!(context: "a promise", "not tested yet").to_owned(),
+        ),
+        _ if rates.guaranteed[lane] => (Standing::Guaranteed, tr!("✓ always kept").to_owned()),
+        _ => (
+            Standing::Lucky,
+            tr!("kept so far, but no guarantee").to_owned(),
+        ),
+    }
+}
+
+/// Whether the picture may still show a violation of a promise.
+fn has_broken_lately(run: &dyn Run, index: &SceneIndex, promise: PromiseId) -> bool {
+    let lately = SimTime(run.now().0.saturating_sub(WARM_UP.0))..=run.now();
+    let mut violations = run.all_violations().iter().enumerate();
+    violations.any(|(number, violation)| {
+        violation.promise == promise
+            && lately.contains(&moment_of(run, number))
+            && is_drawn(run, index, violation)
+    })
+}
+
+fn rule(promise: PromiseId) -> &'static str {
+    match promise {
+        PromiseId::ReadYourWrites => tr!("Alice should see her own question."),
+        PromiseId::MonotonicReads => tr!("What you have seen should not vanish."),
+        _ => tr!("An answer should come after its question."),
+    }
+}
+
+/// Explains a rate that students don't expect. `is_rarer` says that a fault has lowered it.
+fn note(lane: usize, rates: &LiveRates, is_rarer: bool, round: &Scenario) -> Option<&'static str> {
+    let broken = Some(PICTURED[lane]).filter(|_| rates.lanes[lane].part > 0);
+    Some(match (broken, rates.write_wait_us()) {
+        (_, None) if is_rarer => tr!("This is rarer only because writes fail."),
+        _ if is_rarer => tr!("This is rarer, because fewer copies can lag."),
+        (Some(PromiseId::MonotonicReads), None) => {
+            tr!("Some copies show a write that is never “done”.")
+        }
+        (Some(PromiseId::MonotonicReads), _)
+            if rates.is_never_stale && round.settings.reads == ReadPolicy::Any =>
+        {
+            tr!("A read can see a write before all copies have it.")
+        }
+        (Some(PromiseId::ConsistentPrefix), _) if round.structure.partitions > 1 => {
+            tr!("With 2 partitions, an answer can come first.")
+        }
+        _ => return None,
+    })
+}

@@ -1,0 +1,58 @@
+//! What the visitor can act on: the icons, which open menus, and the buttons beside them.
+
+use replication::primitives::ids::Place;
+use replication::run::Run;
+
+use super::cast::Cast;
+use super::icons::sizes;
+use super::layout::Layout;
+use crate::picture::geometry::Rect;
+use crate::query::indexes::index::SceneIndex;
+use crate::query::moment::Moment;
+use crate::stage::buttons::{Button, crash_or_restart, cut_or_heal};
+use crate::stage::people::doing;
+use crate::stage::spoken::{aria, with_comma};
+
+/// The controls on a picture of live traffic, from the top down.
+pub struct Controls {
+    /// Each person and copy, with the area of its icon and what a screen reader says.
+    pub icons: Vec<(Place, Rect, String)>,
+    /// A small picture has none, because the menus offer the same.
+    pub buttons: Vec<Button>,
+}
+
+/// The controls at the run's cursor, for a picture of this size.
+pub fn controls(run: &dyn Run, index: &SceneIndex, size: (f64, f64)) -> Controls {
+    let now = &Moment::of(run, index);
+    let (layout, links) = (Layout::of(now, Cast::of(now), size), run.links());
+    let (mut icons, mut buttons) = (Vec::new(), Vec::new());
+    for (place, row) in layout.rows() {
+        let (name, room) = (now.place(place), layout.buttons(row));
+        let words = match place {
+            Place::Client(client) => {
+                let both = room.map(|room| {
+                    Button::of_person(&sizes(), (client, name), room, "button on-demand")
+                });
+                buttons.extend(both.into_iter().flatten());
+                with_comma(name, &doing(now, &now.clients()[usize::from(client.0)]))
+            }
+            Place::Node(id) => {
+                let node = &now.nodes()[usize::from(id.0)];
+                let is_cut = links.iter().any(|link| link.cut && link.from == place);
+                let presses = [
+                    crash_or_restart(id, name, node.up),
+                    cut_or_heal(id, name, is_cut),
+                ];
+                for (column, (press, words)) in presses.into_iter().enumerate() {
+                    let at = room.map(|room| room.cell(4, 1, 2 + column).centre());
+                    buttons.extend(at.map(|at| Button::round(press, at, words)));
+                }
+                aria(now, node, 0)
+            }
+        };
+        // A finger gets the whole height of the row.
+        let area = Rect::new(layout.icons.x, row.y, layout.icons.w, row.h);
+        icons.push((place, area, words));
+    }
+    Controls { icons, buttons }
+}

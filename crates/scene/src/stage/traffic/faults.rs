@@ -1,0 +1,270 @@
+//! What happens to copies and links: crashes, cuts, new leaders, and the losses that follow from them.
+//!
+//! A fault that lasts keeps its label at the left edge after its beginning has scrolled away.
+
+use replication::primitives::ids::{NodeId, Place};
+use replication::trace::Kind;
+use text::tr;
+
+use super::harm::HarmKind;
+use super::history::{Cuts, Event, Status};
+use super::layout::LINE;
+use super::sheet::{Layer, Sheet, Text};
+use super::{About, Context};
+use crate::picture::geometry::{Point, Rect, path};
+use crate::picture::glyphs;
+use crate::picture::label::TextAnchor;
+use crate::picture::shape::{Form, Shape};
+
+/// The room between the sign of an event and its label.
+const SIGN_W: f64 = 8.0;
+
+pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) {
+    let copies = context.layout.copies;
+    sheet.stand(
+        About::Nothing,
+        Shape::new("copies-ground", Form::Rect(copies, 0.0)),
+    );
+    for node in context.now.structure.replicas() {
+        draw_outages(context, sheet, node);
+    }
+    for span in context.history.cuts.spans(sheet.oldest_us, sheet.now_us) {
+        if !span.value.is_empty() {
+            draw_cuts(context, sheet, span.value, (span.from_us, span.until_us));
+        }
+    }
+    for node in context.now.structure.replicas() {
+        draw_events(context, sheet, node);
+    }
+    draw_losses(context, sheet);
+}
+
+fn notice(words: &str, is_harm: bool) -> Text<'_> {
+    Text {
+        words,
+        class: "on-tone",
+        ground: Some(if is_harm {
+            "notice-ground t-bad"
+        } else {
+            "notice-ground t-ink"
+        }),
+    }
+}
+
+/// Labels a lasting fault, if its row is high enough.
+fn label(
+    context: &Context<'_>,
+    sheet: &mut Sheet<'_>,
+    span: Rect,
+    has_ended: bool,
+    words: &[String],
+    is_harm: bool,
+) {
+    if context.layout.copy_h >= LINE {
+        let texts = Vec::from_iter(words.iter().map(|words| notice(words, is_harm)));
+        sheet.sticky_label(span, has_ended, &texts, &texts);
+    }
+}
+
+fn draw_outages(context: &Context<'_>, sheet: &mut Sheet<'_>, node: NodeId) {
+    let (now, y) = (context.now, context.layout.copy_y(node));
+    for span in context
+        .history
+        .copies
+        .of(node)
+        .status
+        .spans(sheet.oldest_us, sheet.now_us)
+    {
+        let mut words = match span.value {
+            Status::Up => continue,
+            Status::Paused => vec![tr!(context: "state of a replica", "paused").to_owned()],
+            Status::Down { disk_lost } => {
+                let wiped = disk_lost.then(|| tr!("crashed, and lost its disk"));
+                wiped
+                    .into_iter()
+                    .chain([tr!("crashed")])
+                    .map(str::to_owned)
+                    .collect()
+            }
+        };
+        let loss = now.losses().find(|(record, _)| {
+            record.at.0 == span.from_us
+                && matches!(record.kind, Kind::Crashed { node: of, .. } if of == node)
+        });
+        let loss = loss.filter(|_| now.shows.verdicts);
+        if let Some(value) = loss.map(|(_, write)| now.written(write)) {
+            words.splice(
+                ..words.len() - 1,
+                [
+                    tr!("crashed, with the only copy of {value}"),
+                    tr!("crashed, {value} lost"),
+                ],
+            );
+        }
+        if matches!(span.value, Status::Down { .. }) {
+            let at = Point::new(context.layout.x(span.from_us), y);
+            sheet.add(
+                Layer::Dots,
+                About::Nothing,
+                "crash-sign",
+                Form::Path(glyphs::cross(at, 6.0)),
+            );
+        }
+        let area = sheet.span(span.from_us, span.until_us, y, 0.0);
+        let after_sign = Rect::new(area.x + SIGN_W, y, area.w - SIGN_W, 0.0);
+        label(
+            context,
+            sheet,
+            after_sign,
+            span.until_us.is_some(),
+            &words,
+            loss.is_some(),
+        );
+    }
+}
+
+/// Shades the rows that are split off, and draws a frontier between two rows on different sides. While that lasts, both go
+/// on between the icons.
+fn draw_cuts(
+    context: &Context<'_>,
+    sheet: &mut Sheet<'_>,
+    cuts: &Cuts,
+    (from_us, until_us): (u64, Option<u64>),
+) {
+    let layout = context.layout;
+    let present = |area: Rect| {
+        Rect::new(
+            layout.past.right(),
+            area.y,
+            layout.size.0 - layout.past.right(),
+            area.h,
+        )
+    };
+    let rows = Vec::from_iter(layout.rows());
+    let is_same_side = |one: &(Place, Rect), next: &(Place, Rect)| {
+        cuts.minority_of(one.0) == cuts.minority_of(next.0)
+    };
+    let mut is_labelled = false;
+    for (index, side) in rows.chunk_by(is_same_side).enumerate() {
+        let area = side[0].1.joined(side[side.len() - 1].1);
+        let span = sheet.span(from_us, until_us, area.centre().y, area.h);
+        if cuts.minority_of(side[0].0).is_some() {
+            sheet.add(
+                Layer::Rows,
+                About::Nothing,
+                "split-off",
+                Form::Rect(span, 0.0),
+            );
+            sheet.stand_all(
+                until_us
+                    .is_none()
+                    .then(|| Shape::new("split-off", Form::Rect(present(area), 0.0))),
+            );
+        }
+        if index == 0 {
+            continue;
+        }
+        let frontier = |area: Rect| Form::Path(path("M# #h#", &[area.x, area.y, area.w]));
+        sheet.add(Layer::Rows, About::Nothing, "split-line", frontier(span));
+        sheet.stand_all(
+            until_us
+                .is_none()
+                .then(|| Shape::new("split-line", frontier(present(area)))),
+        );
+        if !std::mem::replace(&mut is_labelled, true) {
+            let words = [
+                tr!("the network is split here"),
+                tr!(context: "the network", "split"),
+            ];
+            label(
+                context,
+                sheet,
+                Rect { h: 0.0, ..span },
+                until_us.is_some(),
+                &words.map(str::to_owned),
+                false,
+            );
+        }
+    }
+    // A cut that splits nothing off is named on the row of its lower copy.
+    for (place, row) in &rows {
+        let Place::Node(node) = *place else { continue };
+        let is_cut = |other: &Place| {
+            cuts.separates(*place, *other) && cuts.minority_of(*place) == cuts.minority_of(*other)
+        };
+        let earlier = (0..node.0).map(|id| Place::Node(NodeId(id)));
+        let people = context.cast.people().map(Place::Client);
+        if let Some(other) = earlier.chain(people).find(is_cut) {
+            let words = [tr!("cut from {name}", name = context.now.place(other))];
+            let span = sheet.span(from_us, until_us, row.bottom() - 0.5 * LINE, 0.0);
+            label(context, sheet, span, until_us.is_some(), &words, false);
+        }
+    }
+}
+
+fn draw_events(context: &Context<'_>, sheet: &mut Sheet<'_>, node: NodeId) {
+    let layout = context.layout;
+    for (at_us, event) in &context.history.copies.of(node).events {
+        if !(sheet.oldest_us..=sheet.now_us).contains(at_us) {
+            continue;
+        }
+        let at = Point::new(layout.x(*at_us), layout.copy_y(node));
+        let words = match event {
+            Event::Promoted(partition) => {
+                let crown = glyphs::crown(Rect::around(at.moved(0.0, -4.0), 20.0, 13.0));
+                sheet.add(Layer::Dots, About::Nothing, "crown", Form::Path(crown));
+                match (context.now.structure.partitions, partition.0) {
+                    (2, 0) => tr!("now leads the questions"),
+                    (2, _) => tr!("now leads the answers"),
+                    _ => tr!("now leads"),
+                }
+            }
+            Event::Restarted => tr!("restarts"),
+            Event::FellBack => tr!("stops waiting"),
+        };
+        let text = notice(words, false);
+        let gap = if matches!(event, Event::Promoted(_)) {
+            1.6 * SIGN_W
+        } else {
+            0.0
+        };
+        // Two elections soon after each other put the second label after the first.
+        let area = text.area(at.x + gap, at.y);
+        let mut areas = [0.0, area.w + 1.0].into_iter().map(|dx| Rect {
+            x: area.x + dx,
+            ..area
+        });
+        let _ = layout.copy_h >= LINE
+            && areas.any(|area| sheet.label(About::Nothing, text, area, TextAnchor::Start));
+    }
+}
+
+/// Draws a red line from the writer of each lost write to the copy whose crash or decision has lost it.
+fn draw_losses(context: &Context<'_>, sheet: &mut Sheet<'_>) {
+    let (now, layout) = (context.now, context.layout);
+    for harm in context
+        .harms
+        .iter()
+        .filter(|harm| matches!(harm.kind, HarmKind::Loss(_)))
+    {
+        let record = now.record(now.run.all_violations()[harm.violation].at);
+        if let Some(
+            Kind::Crashed { node, .. }
+            | Kind::Discarded { node, .. }
+            | Kind::Restored { node, .. }
+            | Kind::Stored { node, .. }
+            | Kind::Conflict { node, .. },
+        ) = record.map(|record| record.kind)
+            && let Some(y) = layout.row(Place::Node(node))
+        {
+            let ends =
+                [layout.person_y(harm.victim), y].map(|y| Point::new(layout.x(harm.at.0), y));
+            sheet.line(
+                Layer::Lines,
+                About::Violation(harm.violation),
+                "lookup t-bad",
+                ends,
+            );
+        }
+    }
+}

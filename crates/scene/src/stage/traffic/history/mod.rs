@@ -1,0 +1,143 @@
+//! What live traffic draws, collected from the trace: requests, messages, and the states of copies and links.
+//!
+//! Everything has its time, in microseconds, and depends only on earlier records. The history may reach beyond the cursor, so
+//! whoever draws it compares each time with the cursor's.
+
+mod copies;
+mod links;
+mod reads;
+mod writes;
+
+use std::sync::Arc;
+
+use replication::scenario::Scenario;
+use replication::trace::Kind;
+
+use crate::query::moment::Moment;
+
+pub(super) use copies::{Copies, Event, KeyHistory, Status};
+pub(super) use links::Cuts;
+pub(super) use reads::{Read, Reads, Served};
+pub(super) use writes::{Hop, HopKind, Write, Writes};
+
+/// The history of one run, as far as the run is known.
+#[derive(Default)]
+pub(super) struct History {
+    pub writes: Writes,
+    pub reads: Reads,
+    pub copies: Copies,
+    pub cuts: Timeline<Cuts>,
+    /// The moments at which any of that changes, in order.
+    changes_us: Vec<u64>,
+    /// The scenario and the seed of its run.
+    source: Option<(Arc<Scenario>, u64)>,
+    /// How many records and details it has taken in.
+    records: usize,
+    details: usize,
+}
+
+/// A value over time. Before its first change, it is the default.
+#[derive(Clone, Default)]
+pub(super) struct Timeline<T> {
+    first: T,
+    changes: Vec<(u64, T)>,
+}
+
+/// A stretch of time in which a [`Timeline`] has one value.
+pub(super) struct Span<'a, T> {
+    pub from_us: u64,
+    /// `None` if it lasts at the cursor.
+    pub until_us: Option<u64>,
+    pub value: &'a T,
+}
+
+impl History {
+    /// Takes in what is new since the last call. If it is shown another run, it starts again.
+    pub fn update(&mut self, now: &Moment<'_>) {
+        let (run, known) = (now.run, now.index.known());
+        let is_same = self.source.as_ref().is_some_and(|(scenario, seed)| {
+            Arc::ptr_eq(scenario, run.scenario()) && *seed == run.seed() && self.records <= known
+        });
+        if !is_same {
+            *self = History {
+                writes: Writes::new(now),
+                copies: Copies::new(now),
+                source: Some((Arc::clone(run.scenario()), run.seed())),
+                ..History::default()
+            };
+        }
+        let new = &run.records()[self.records..known];
+        for record in new {
+            self.take_details(now, record.at.0);
+            let changes = [
+                self.writes.take(now, record, &self.copies),
+                self.reads.take(record),
+                self.copies.take(now, record),
+                links::take(&mut self.cuts, now, record),
+                // The crowns come from the run's view at the cursor.
+                matches!(record.kind, Kind::SteppedDown { .. }),
+            ];
+            if changes.contains(&true) {
+                self.changes_us.push(record.at.0);
+            }
+        }
+        self.take_details(now, u64::MAX);
+        self.reads.mark_stale(new);
+        self.records = known;
+    }
+
+    /// The first moment after `now_us` at which it changes, as far as the run is known.
+    pub fn next_change_us(&self, now_us: u64) -> Option<u64> {
+        let past = self.changes_us.partition_point(|at_us| *at_us <= now_us);
+        self.changes_us.get(past).copied()
+    }
+
+    fn take_details(&mut self, now: &Moment<'_>, before_us: u64) {
+        while let Some(detail) = now.run.details().get(self.details)
+            && detail.at.0 < before_us
+        {
+            self.details += 1;
+            if self.copies.take_detail(now, detail) {
+                self.changes_us.push(detail.at.0);
+            }
+        }
+    }
+}
+
+impl<T: PartialEq> Timeline<T> {
+    /// The value at a moment.
+    pub fn at(&self, at_us: u64) -> &T {
+        let past = &self.changes[..self.count_until(at_us)];
+        past.last().map_or(&self.first, |(_, value)| value)
+    }
+
+    /// The spans between two moments, of which the second is the cursor. The first span may begin earlier.
+    pub fn spans(&self, from_us: u64, now_us: u64) -> impl Iterator<Item = Span<'_, T>> {
+        let past = &self.changes[..self.count_until(now_us)];
+        (self.count_until(from_us)..=past.len()).map(move |next| {
+            let own = next.checked_sub(1).map(|index| &past[index]);
+            Span {
+                from_us: own.map_or(0, |(at_us, _)| *at_us),
+                until_us: past.get(next).map(|(at_us, _)| *at_us),
+                value: own.map_or(&self.first, |(_, value)| value),
+            }
+        })
+    }
+
+    fn last(&self) -> &T {
+        self.at(u64::MAX)
+    }
+
+    /// Sets the value from a moment on, which is not before the last change. Of several at one moment, the last one counts.
+    fn set(&mut self, at_us: u64, value: T) {
+        self.changes.pop_if(|(last_us, _)| *last_us == at_us);
+        if *self.last() != value {
+            self.changes.push((at_us, value));
+        }
+    }
+
+    fn count_until(&self, at_us: u64) -> usize {
+        self.changes
+            .partition_point(|(from_us, _)| *from_us <= at_us)
+    }
+}

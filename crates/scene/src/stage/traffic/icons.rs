@@ -1,0 +1,321 @@
+//! The two ends of each row at the cursor: its name and its state on the left, and its icon on the right.
+
+use replication::primitives::ids::{ClientId, KeyId, NodeId, Place, Value, WriteId};
+use replication::run::NodeView;
+use text::language::joined;
+use text::tr;
+
+use super::bands::withheld;
+use super::cast::{ALICE, BOB, tone, writer_tone};
+use super::harm::LIT_US;
+use super::history::Status;
+use super::layout::{LINE, TYPE};
+use super::sheet::Sheet;
+use super::{About, Context};
+use crate::layout::{Sizes, has_usual_names};
+use crate::picture::geometry::{Point, Rect, path};
+use crate::picture::glyphs;
+use crate::picture::label::{Face, TextAnchor, width};
+use crate::picture::shape::Shape;
+use crate::query::moment::Moment;
+use crate::query::story::role_names::current_role_name;
+use crate::stage::cylinder::Cylinder;
+use crate::stage::pen::{Pen, Style};
+
+/// The class of the colour of a state, and its words with the longest form first.
+type State = (&'static str, Vec<String>);
+
+/// The sizes of type and gaps for what the stage's pen draws here.
+pub(super) fn sizes() -> Sizes {
+    Sizes::at(4, f64::MAX)
+}
+
+pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) {
+    let (now, layout, sizes) = (context.now, context.layout, sizes());
+    let mut pen = Pen::new(&sizes);
+    let window = layout.past;
+    pen.path(
+        "now-line",
+        path("M# #v#", &[window.right(), window.y, window.h]),
+    );
+    for (place, row) in layout.rows() {
+        let icon = layout.icon(place).expect("each row has an icon");
+        let (names, state) = match place {
+            Place::Client(client) => {
+                let stub = path("M# #H#", &[window.right(), row.centre().y, icon.x]);
+                pen.path("row-line", stub);
+                draw_person(context, &mut pen, client, icon);
+                (
+                    vec![now.names.client(client).to_owned()],
+                    person_state(context, client),
+                )
+            }
+            Place::Node(id) => {
+                let node = &now.nodes()[usize::from(id.0)];
+                draw_copy(context, sheet, node, icon);
+                draw_crown(context, &mut pen, node, icon);
+                (copy_names(now, id), copy_state(context, id))
+            }
+        };
+        draw_name(context, &mut pen, row, &names, state);
+    }
+    sheet.stand_all(pen.shapes);
+}
+
+/// The first of these texts that fits a width.
+fn first_fitting(texts: &[String], face: Face, size: f64, room: f64) -> Option<&str> {
+    let fitting = texts.iter().find(|text| width(text, face, size) <= room);
+    fitting.map(String::as_str)
+}
+
+/// Draws a name, and the state below it. In a low row, they stand side by side.
+fn draw_name(
+    context: &Context<'_>,
+    pen: &mut Pen<'_>,
+    row: Rect,
+    names: &[String],
+    state: Option<State>,
+) {
+    let layout = context.layout;
+    if row.h < TYPE {
+        return;
+    }
+    let left = layout.legend.x;
+    let mut line = Rect::new(
+        left,
+        row.centre().y - 0.5 * LINE,
+        layout.past.x - left - 2.0,
+        LINE,
+    );
+    let has_two_lines = row.h >= 2.0 * TYPE + 1.0;
+    let is_large = !layout.is_narrow
+        && row.h >= 2.4 * LINE
+        && width(&names[0], Face::Title, pen.m.name) <= line.w;
+    let size = if is_large { pen.m.name } else { TYPE };
+    let name = first_fitting(names, Face::Title, size, line.w).unwrap_or(&names[names.len() - 1]);
+    // In a high row, a name stays on its line whether it has a state or not.
+    let step = size.max(TYPE + 0.5);
+    line.y -= if has_two_lines {
+        (step + 0.5 * LINE + 1.0 - 0.5 * row.h)
+            .max(0.0)
+            .min(0.5 * step)
+    } else {
+        0.0
+    };
+    let name_w = pen.text(
+        Style(Face::Title, size, "name"),
+        line,
+        TextAnchor::Start,
+        name,
+    );
+    let Some((tone, words)) = state else { return };
+    if has_two_lines {
+        line.y += step;
+    } else {
+        (line.x, line.w) = (line.x + name_w + 3.0, line.w - name_w - 3.0);
+    }
+    if let Some(words) = first_fitting(&words, Face::Plain, TYPE, line.w) {
+        pen.note(tone, line, TextAnchor::Start, words);
+    }
+}
+
+fn draw_person(context: &Context<'_>, pen: &mut Pen<'_>, client: ClientId, icon: Rect) {
+    let (centre, radius) = (icon.centre(), 0.5 * icon.w);
+    let mut own = context.harms.iter().filter(|harm| harm.victim == client);
+    let is_harmed = own.any(|harm| match context.selected {
+        Some(selected) => harm.violation == selected,
+        None => context.now.now_us < harm.at.0 + LIT_US,
+    });
+    if is_harmed {
+        pen.circle("harm-ring", centre, radius + 2.5);
+    }
+    let (head, head_r) = glyphs::head(centre, radius);
+    pen.circle(&format!("pellet {}", tone(client)), centre, radius);
+    pen.circle("figure-mark", head, head_r);
+    pen.path("figure-mark", glyphs::shoulders(centre, radius));
+}
+
+/// A person's newest lost write until the fault is repaired, or else that they are cut off, or else what they do.
+fn person_state(context: &Context<'_>, client: ClientId) -> Option<State> {
+    let now = context.now;
+    let is_own = |write: WriteId| {
+        context.cast.has_write(now, write)
+            && now
+                .index
+                .write(write)
+                .is_some_and(|facts| facts.op.client == client)
+    };
+    let loss = now.losses().find(|(_, write)| is_own(*write));
+    if let Some((_, write)) =
+        loss.filter(|(record, _)| now.shows.verdicts && !now.is_repaired_since(record))
+    {
+        let value = now.written(write);
+        return Some(("t-bad", vec![tr!("{value} lost"), format!("✗ {value}")]));
+    }
+    let habit = match client {
+        ALICE => tr!(context: "what a person does", "asks"),
+        BOB => tr!(context: "what a person does", "answers"),
+        _ => tr!(context: "what a person does", "reads"),
+    };
+    cut_off(context, Place::Client(client)).or(Some(("t-muted", vec![habit.to_owned()])))
+}
+
+fn cut_off(context: &Context<'_>, place: Place) -> Option<State> {
+    context
+        .history
+        .cuts
+        .at(context.now.now_us)
+        .minority_of(place)?;
+    Some((
+        "t-ink",
+        vec![tr!(context: "state of a copy or a person", "cut off").to_owned()],
+    ))
+}
+
+fn copy_state(context: &Context<'_>, node: NodeId) -> Option<State> {
+    let (copy, now) = (context.history.copies.of(node), context.now);
+    let mut keys = copy.keys.iter().take(context.cast.keys.into()).flatten();
+    let is_stale = now.shows.verdicts && keys.any(|key| key.state.at(now.now_us).is_stale);
+    let (tone, words) = match copy.status.at(now.now_us) {
+        Status::Down { .. } => ("t-ink", tr!(context: "state of a replica", "down")),
+        Status::Paused => ("t-ink", tr!(context: "state of a replica", "paused")),
+        Status::Up if is_stale => ("t-warn", tr!(context: "a value", "stale")),
+        Status::Up => return cut_off(context, Place::Node(node)),
+    };
+    Some((tone, vec![words.to_owned()]))
+}
+
+/// What a copy is called, the longest form first. If the partitions have different leaders, each says what it leads.
+fn copy_names(now: &Moment<'_>, node: NodeId) -> Vec<String> {
+    let own = now.names.node(node).to_owned();
+    let leaders = Vec::from_iter(
+        now.partitions()
+            .map(|partition| Some(now.leader(partition)?.0)),
+    );
+    let role = match leaders[..] {
+        _ if now.is_leaderless() => tr!(context: "the name of a copy", "Copy {name}", name = own),
+        [Some(one), Some(other)] if one != other && one == node => {
+            let short = tr!(context: "short for: it leads the questions", "Leads Q");
+            return vec![tr!("Leads questions").to_owned(), short.to_owned(), own];
+        }
+        [Some(one), Some(other)] if one != other && other == node => {
+            let short = tr!(context: "short for: it leads the answers", "Leads A");
+            return vec![tr!("Leads answers").to_owned(), short.to_owned(), own];
+        }
+        _ if has_usual_names(now.run.scenario()) => current_role_name(now, node),
+        _ => return vec![own],
+    };
+    vec![role, own]
+}
+
+/// A cylinder with a disc for each key.
+fn draw_copy(context: &Context<'_>, sheet: &mut Sheet<'_>, node: &NodeView, icon: Rect) {
+    let (sizes, keys) = (sizes(), usize::from(context.cast.keys));
+    let (columns, rows) = if context.layout.is_stacked() {
+        (1, keys)
+    } else {
+        (keys, 1)
+    };
+    let cylinder = Cylinder::new(icon, 2);
+    let mut pen = Pen::new(&sizes);
+    for key in context.cast.keys() {
+        let cell = cylinder.side().cell(columns, rows, key.0.into());
+        let (class, mut texts) = value(context, node, key);
+        cylinder.disc(&mut pen, class, cell);
+        let history = context.history.copies.of(node.id).keys[usize::from(key.0)].as_ref();
+        if let Some((write, _, None)) = history.and_then(|history| withheld(history, sheet).pop()) {
+            cylinder.disc(
+                &mut pen,
+                &format!("withholds {}", writer_tone(context.now, write)),
+                cell,
+            );
+            let (shown, newer) = (texts[texts.len() - 1].clone(), context.now.written(write));
+            texts = vec![tr!(context: "on a copy", "{shown}, has {newer}"), shown];
+        }
+        let face = Rect {
+            y: cell.y + 0.85 * cylinder.ry,
+            ..cell
+        };
+        // All copies have the long form of their values, or none has.
+        let longest = context
+            .now
+            .post(KeyId(0), Value::Number(100))
+            .unwrap_or_default();
+        let skipped = usize::from(texts.len() > 1 && width(&longest, Face::Title, TYPE) > cell.w);
+        if let Some(text) =
+            first_fitting(&texts[skipped..], Face::Title, TYPE, cell.w).filter(|_| cell.h >= TYPE)
+        {
+            pen.text(
+                Style(Face::Title, TYPE, &format!("on-hue {class}")),
+                face,
+                TextAnchor::Middle,
+                text,
+            );
+        }
+        for shape in pen.shapes.drain(..) {
+            sheet.stand(About::Key(node.id, key), shape);
+        }
+    }
+    cylinder.lid(&mut pen, if node.up { "v-current" } else { "v-down" });
+    sheet.stand_all(pen.shapes);
+}
+
+/// The class of a disc, and what a read of its key returns, with the longest form first.
+fn value(context: &Context<'_>, node: &NodeView, key: KeyId) -> (&'static str, Vec<String>) {
+    let now = context.now;
+    let Some(history) = &context.history.copies.of(node.id).keys[usize::from(key.0)] else {
+        return (if node.up { "v-current" } else { "v-down" }, Vec::new());
+    };
+    let (shown, state) = (history.shown.at(now.now_us), history.state.at(now.now_us));
+    let class = match state {
+        _ if !node.up => "v-down",
+        state if state.is_stale && now.shows.verdicts => "v-stale",
+        _ => "v-current",
+    };
+    let short = Vec::from_iter(shown.iter().map(|write| now.written(*write)));
+    let texts = match shown[..] {
+        [] => vec!["–".to_owned()],
+        [only] => vec![now.cited_write(only), now.written(only)],
+        [.., last] => {
+            let all = joined(&short, &|one, next| format!("{one}|{next}"));
+            vec![all.clone(), all, format!("{}+", now.written(last))]
+        }
+    };
+    (class, texts)
+}
+
+/// A leader's crown. That of a leader who was replaced, and does not know it yet, is hollow. If another copy leads the other
+/// partition, the crown is on the key that this one leads.
+fn draw_crown(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, icon: Rect) {
+    let (now, layout) = (context.now, context.layout);
+    let leader = |key| {
+        now.leader(now.structure.partition_of(key))
+            .map(|(leader, _)| leader)
+    };
+    let led = Vec::from_iter(
+        context
+            .cast
+            .keys()
+            .filter(|key| leader(*key) == Some(node.id)),
+    );
+    let class = match now.has_many_leaders() {
+        true if now.is_leader(node.id) && node.up => "crown",
+        false if !led.is_empty() => "crown",
+        _ if now.is_deposed(node) => "crown hollow",
+        _ => return,
+    };
+    let h = (0.28 * layout.copy_h).min(12.0);
+    let at = match led[..] {
+        [key] if context.cast.keys > 1 && layout.is_stacked() => {
+            Point::new(icon.x - 2.0, icon.cell(1, 2, key.0.into()).centre().y + 1.0)
+        }
+        [key] if context.cast.keys > 1 => {
+            Point::new(icon.cell(2, 1, key.0.into()).centre().x, icon.y - 0.15 * h)
+        }
+        _ => Point::new(icon.centre().x, icon.y - 0.15 * h),
+    };
+    pen.shapes.push(Shape::path(
+        class,
+        glyphs::crown(Rect::around(at, 1.6 * h, h)),
+    ));
+}

@@ -1,0 +1,226 @@
+//! The positions of the rows and the icons. They depend only on the cast and the size, and so does the scale of time.
+//!
+//! Alice's row is above the copies, and those of Bob and Carol are below them. So no arrow crosses Alice's row or Carol's,
+//! their tags have free strips at the edges, and a split of the network is one line.
+
+use replication::primitives::ids::{ClientId, KeyId, NodeId, Place};
+
+use super::cast::{ALICE, Cast};
+use super::legend;
+use crate::layout::TARGET;
+use crate::picture::geometry::{Point, Rect};
+use crate::query::moment::Moment;
+
+/// The size of all type but the names.
+pub(super) const TYPE: f64 = 12.0;
+/// The height of a line of that type.
+pub(super) const LINE: f64 = 14.0;
+/// The smallest size that is laid out.
+const LEAST: (f64, f64) = (240.0, 180.0);
+/// Below this width, names are short and tags have two lines.
+const NARROW_W: f64 = 620.0;
+/// From this width on, there is room for buttons beside the flights.
+const WIDE_W: f64 = 900.0;
+/// The window of the past is about this long, in microseconds: two of Alice's writes.
+const WINDOW_US: f64 = 2_400_000.0;
+/// The least and the most pixels for a millisecond.
+const SCALE: (f64, f64) = (0.17, 0.36);
+/// The least and the most height of a person's row, and its share of a copy's.
+const PERSON_H: (f64, f64) = (26.0, 56.0);
+const PERSON_SHARE: f64 = 0.66;
+/// The most height of a copy's row.
+const COPY_H_MAX: f64 = 96.0;
+/// If the legend would leave less than this for a copy's row, there is none.
+const COPY_H_WITH_LEGEND: f64 = 19.0;
+/// From this height of a row on, a copy's two values stand one above the other.
+const STACKED_H: f64 = 44.0;
+/// With more copies than this, only Alice's messages are drawn.
+const DETAILED_MAX: usize = 7;
+/// The room for the buttons of a row.
+const BUTTONS_W: f64 = 104.0;
+
+/// The positions in a picture of live traffic.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Layout {
+    /// The width and the height.
+    pub size: (f64, f64),
+    /// The window in which the past is seen. Its right edge is "now".
+    pub past: Rect,
+    /// The scale of time.
+    pub px_per_us: f64,
+    /// The area of the copies' rows, from edge to edge.
+    pub(super) copies: Rect,
+    /// The height of a copy's row, and that of a person's.
+    pub(super) copy_h: f64,
+    pub(super) person_h: f64,
+    /// The column of the icons.
+    pub(super) icons: Rect,
+    /// How far to the right the flights may go.
+    pub(super) flights_right: f64,
+    /// The height of a strip of tags.
+    pub(super) tag_h: f64,
+    /// The area of the legend. It may have no height.
+    pub(super) legend: Rect,
+    pub(super) is_narrow: bool,
+    /// The middle of each person's row, by client.
+    people: [Option<f64>; 3],
+    replicas: usize,
+    keys: u8,
+}
+
+impl Layout {
+    pub(super) fn of(now: &Moment<'_>, cast: Cast, (width, height): (f64, f64)) -> Layout {
+        let size = (width.max(LEAST.0), height.max(LEAST.1));
+        let is_narrow = size.0 < NARROW_W;
+        let tag_h = if is_narrow {
+            2.0 * LINE + 6.0
+        } else {
+            LINE + 8.0
+        };
+        let (people, replicas) = (cast.people().count(), usize::from(now.structure.nodes));
+        let strips_h = tag_h * people.clamp(1, 2) as f64 + 2.0;
+        let heights = |legend_h: f64| {
+            let room = size.1 - strips_h - legend_h;
+            let even = room / (PERSON_SHARE * people as f64 + replicas as f64);
+            let person_h = (PERSON_SHARE * even).max(PERSON_H.0).min(PERSON_H.1);
+            let copy_h = (room - person_h * people as f64) / replicas as f64;
+            (person_h, copy_h.min(COPY_H_MAX))
+        };
+        let margin = if is_narrow { 4.0 } else { 18.0 };
+        let legend_w = size.0 - 2.0 * margin;
+        let legend_h = Some(legend::height(now, cast, legend_w, is_narrow))
+            .filter(|legend_h| heights(*legend_h).1 >= COPY_H_WITH_LEGEND)
+            .unwrap_or(0.0);
+        let (person_h, copy_h) = heights(legend_h);
+        let rows_h = person_h * people as f64 + copy_h * replicas as f64;
+        let top = 1.0 + tag_h + 0.5 * (size.1 - strips_h - legend_h - rows_h);
+        let copies = Rect::new(0.0, top + person_h, size.0, copy_h * replicas as f64);
+        let mut rows = [None; 3];
+        for (below, client) in cast.people().enumerate() {
+            rows[usize::from(client.0)] = Some(match client {
+                ALICE => top + 0.5 * person_h,
+                _ => copies.bottom() + (below as f64 - 0.5) * person_h,
+            });
+        }
+        let has_two_columns = cast.keys > 1 && copy_h < STACKED_H;
+        let (names_w, icon_w, flights_w, buttons_w) = match size.0 {
+            ..NARROW_W if has_two_columns => (60.0, 74.0, 24.0, 0.0),
+            ..NARROW_W => (60.0, 48.0, 36.0, 0.0),
+            ..WIDE_W => (112.0, 104.0, 84.0, 0.0),
+            _ => (140.0, 108.0, 124.0, BUTTONS_W - 40.0),
+        };
+        let icons_x = size.0 - buttons_w - flights_w - icon_w;
+        let past = Rect::new(names_w, top, icons_x - margin.min(8.0) - names_w, rows_h);
+        Layout {
+            size,
+            past,
+            px_per_us: (past.w / WINDOW_US)
+                .max(SCALE.0 / 1000.0)
+                .min(SCALE.1 / 1000.0),
+            copies,
+            copy_h,
+            person_h,
+            icons: Rect::new(icons_x, top, icon_w, rows_h),
+            flights_right: size.0 - buttons_w,
+            tag_h,
+            legend: Rect::new(margin, size.1 - legend_h, legend_w, legend_h),
+            is_narrow,
+            people: rows,
+            replicas,
+            keys: cast.keys,
+        }
+    }
+
+    /// The position of a moment in the layer of the past.
+    pub fn x(&self, at_us: u64) -> f64 {
+        at_us as f64 * self.px_per_us
+    }
+
+    /// The middle of the row of a person or a copy, if that is drawn.
+    pub fn row(&self, place: Place) -> Option<f64> {
+        match place {
+            Place::Node(node) => (usize::from(node.0) < self.replicas).then(|| self.copy_y(node)),
+            Place::Client(client) => *self.people.get(usize::from(client.0))?,
+        }
+    }
+
+    /// The middle of a key's band on a copy's row. The question is above the row's line, and the answer is below it.
+    pub fn key_y(&self, node: NodeId, key: KeyId) -> f64 {
+        let from_middle = f64::from(key.0) + 0.5 - 0.5 * f64::from(self.keys);
+        self.copy_y(node) + from_middle * self.band_h()
+    }
+
+    pub(super) fn scroll(&self, at_us: u64) -> f64 {
+        self.x(at_us) - self.past.right()
+    }
+
+    pub(super) fn copy_y(&self, node: NodeId) -> f64 {
+        self.copies.y + (f64::from(node.0) + 0.5) * self.copy_h
+    }
+
+    /// The middle of the row of a person of the cast.
+    pub(super) fn person_y(&self, client: ClientId) -> f64 {
+        self.row(Place::Client(client))
+            .expect("the person is of the cast")
+    }
+
+    /// The places that have a row, from the top down, each with the area of its row from edge to edge.
+    pub(super) fn rows(&self) -> impl Iterator<Item = (Place, Rect)> {
+        let person = |id| Place::Client(ClientId(id));
+        let copies = (0..self.replicas as u8).map(|id| Place::Node(NodeId(id)));
+        let all = [person(0)]
+            .into_iter()
+            .chain(copies)
+            .chain([person(1), person(2)]);
+        all.filter_map(|place| {
+            let h = match place {
+                Place::Node(_) => self.copy_h,
+                Place::Client(_) => self.person_h,
+            };
+            Some((
+                place,
+                Rect::new(0.0, self.row(place)? - 0.5 * h, self.size.0, h),
+            ))
+        })
+    }
+
+    /// The height of one key's band.
+    pub(super) fn band_h(&self) -> f64 {
+        let all_h = (0.46 * self.copy_h).min(if self.keys > 1 { 22.0 } else { 16.0 });
+        all_h / f64::from(self.keys.max(1))
+    }
+
+    /// The area of the icon of a person or a copy, if that is drawn.
+    pub(super) fn icon(&self, place: Place) -> Option<Rect> {
+        let centre = Point::new(self.icons.centre().x, self.row(place)?);
+        Some(match place {
+            Place::Client(_) => {
+                let across = (self.person_h - 5.0).min(if self.is_narrow { 26.0 } else { 36.0 });
+                Rect::around(centre, across, across)
+            }
+            Place::Node(_) if self.is_stacked() => {
+                Rect::around(centre, self.icons.w, (self.copy_h - 8.0).min(44.0))
+            }
+            Place::Node(_) => {
+                let h = (0.74 * self.copy_h).max(self.copy_h.min(20.0) - 1.0);
+                Rect::around(centre, self.icons.w, h.min(34.0))
+            }
+        })
+    }
+
+    /// Whether a copy's values stand one above the other.
+    pub(super) fn is_stacked(&self) -> bool {
+        self.keys > 1 && self.copy_h >= STACKED_H
+    }
+
+    /// Whether there are so many copies that only Alice's messages are drawn.
+    pub(super) fn is_crowded(&self) -> bool {
+        self.replicas > DETAILED_MAX
+    }
+
+    /// The room for the buttons of a row, if there is any.
+    pub(super) fn buttons(&self, row: Rect) -> Option<Rect> {
+        let centre = Point::new(self.size.0 - 0.5 * BUTTONS_W - 4.0, row.centre().y);
+        (self.size.0 >= WIDE_W && row.h >= TARGET).then(|| Rect::around(centre, BUTTONS_W, TARGET))
+    }
+}
