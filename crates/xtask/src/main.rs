@@ -55,7 +55,7 @@ cargo xtask COMMAND
   animation           make the pictures of the README and of the manual again
   bench               measure, and print a table; --only WORD measures one group
                         BEFORE=FILE in the environment names another build of the command to compare with
-                        BEFORE_SITE=DIR does the same for the sliders, with another build of the site
+                        BEFORE_SITE=DIR does the same for the sliders and live traffic, with another build of the site
   swarm               run random scenarios against what theory says of them
                         --seeds FIRST..END which (0..2000), --document N prints the scenario of a seed
   conformance [NAME]  measure real servers, and compare the presets with them; takes about 13 minutes

@@ -1,4 +1,5 @@
-//! What the playground costs: the time from a slider's move to the new picture, the map, and the memory after an hour.
+//! What the playground costs: the time from a slider's move to the new picture, the map, the load of live traffic, and the memory
+//! after an hour.
 
 use super::Row;
 use super::page::{report, rows_of};
@@ -64,6 +65,29 @@ pub fn sliders(project: &Project) -> Result<Vec<Row>, String> {
         ]);
     }
     rows_of(&report(project, "web/bench/sliders.mjs")?, &rows)
+}
+
+/// The rows of `web/bench/traffic.mjs`.
+///
+/// # Errors
+/// If the script fails.
+pub fn traffic(project: &Project) -> Result<Vec<Row>, String> {
+    let mut rows = vec![
+        ("Async: main thread busy", "usual", "busy_percent", "%"),
+        ("Leaderless, 5 copies", "quorums", "busy_percent", "%"),
+    ];
+    if std::env::var_os("BEFORE_SITE").is_some() {
+        rows.extend([
+            (
+                "Async, against BEFORE_SITE",
+                "usual",
+                "ratio",
+                "times as busy",
+            ),
+            ("Leaderless, the same", "quorums", "ratio", "times as busy"),
+        ]);
+    }
+    rows_of(&report(project, "web/bench/traffic.mjs")?, &rows)
 }
 
 /// The rows of `web/bench/hour.mjs`.

@@ -108,8 +108,7 @@ impl Causes {
         });
         if is_failover || is_replaced_leader(case, from, key, read.seq) {
             causes.and(Causes::FAILOVER)
-        } else if write.is_some_and(|it| read.at.since_us(it.at) < tolerated_lag_us(case.scenario))
-        {
+        } else if write.is_some_and(|it| read.at.since_us(it.at) < case.index.tolerated_lag_us) {
             Causes::LAG
         } else if case.scenario.has_stopped_applying(from, read.at) {
             Causes::STALLED
@@ -159,7 +158,7 @@ fn is_replaced_leader(case: &Case<'_>, replica: NodeId, key: KeyId, before: Seq)
 }
 
 /// If faulty replicas are taken out of the reads: how long that may take. Until then, such a replica only lags.
-fn tolerated_lag_us(scenario: &Scenario) -> u64 {
+pub(super) fn tolerated_lag_us(scenario: &Scenario) -> u64 {
     let settings = &scenario.settings;
     let silence_us = 2 * settings.heartbeat_us + 2 * scenario.client_round_trip_us();
     match settings.reads {

@@ -11,6 +11,7 @@ use crate::primitives::ids::{
 };
 use crate::primitives::ordered::sort_by_key;
 use crate::primitives::time::SimTime;
+use crate::promise::explain::diagnosis::tolerated_lag_us;
 use crate::promise::explain::words;
 use crate::promise::read_value::{self, Shown};
 use crate::scenario::{Names, ProtocolKind, Scenario};
@@ -50,6 +51,8 @@ pub struct Index {
     cuts: Vec<Seq>,
     /// Each record that crashes or restarts a node.
     crashes: Vec<Seq>,
+    /// See [`tolerated_lag_us`]. It is read from the document, which is too slow for each violation.
+    pub(super) tolerated_lag_us: u64,
 }
 
 /// The records that begin and acknowledge a write.
@@ -585,6 +588,7 @@ impl Index {
         let structure = &scenario.structure;
         let nodes = structure.replicas().chain(structure.extras()).count();
         Index {
+            tolerated_lag_us: tolerated_lag_us(scenario),
             partitions,
             writes: Vec::new(),
             replicas: vec![Vec::new(); nodes * partitions],

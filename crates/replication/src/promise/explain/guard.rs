@@ -156,10 +156,10 @@ fn lone_acknowledgement(case: &Case<'_>, evidence: &[&Record]) -> Option<FailedG
         };
         let last = case.record(case.index.awaited_set(partition, done.seq)?)?;
         let waits =
-            case.scenario.structure.nodes > 1 && !case.scenario.first_options().ack_leader_alone;
+            || case.scenario.structure.nodes > 1 && !case.scenario.first_options().ack_leader_alone;
         match (last.kind, settings_at(case.scenario, done.at).ack) {
             (Kind::InSync { members, .. }, Ack::InSync { .. })
-                if waits && members == leader.bit() =>
+                if members == leader.bit() && waits() =>
             {
                 Some(FailedGuard::ShrunkenSet {
                     leader,

@@ -85,8 +85,8 @@ fn placed(now: &Moment<'_>, cast: Cast, room: f64, is_narrow: bool) -> Vec<(Poin
 fn entries(now: &Moment<'_>, cast: Cast, is_narrow: bool) -> Vec<(Sign, String)> {
     let (scenario, is_leaderless) = (now.run.scenario(), now.is_leaderless());
     let withholds = now.has_logs()
-        && write_quorum(scenario) > 1
-        && scenario.settings.visible != Visible::OnAppend;
+        && scenario.settings.visible != Visible::OnAppend
+        && write_quorum(scenario) > 1;
     let all = [
         (true, Sign::Arrow("t-asker"), tr!("Q: question")),
         (cast.keys > 1, Sign::Arrow("t-answerer"), tr!("A: answer")),

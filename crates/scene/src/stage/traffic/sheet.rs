@@ -12,7 +12,7 @@ use crate::picture::shape::{Form, Shape};
 
 /// What lasts is drawn from and up to a multiple of this many pixels, so that its shape seldom changes. Each dash pattern
 /// divides it, so that no dashes jump then.
-const STRIDE: f64 = 360.0;
+const STRIDE: f64 = 72.0;
 
 /// The layers of the past, from the bottom up.
 #[derive(Clone, Copy)]
