@@ -81,7 +81,7 @@ export interface ReplicaScopeAttributes {
   show?: 'stage' | 'diagram' | 'modes';
   /** The settings that the figure offers, with commas between them: JSON pointers, or in the playground `mode`, `n`, `w`, `r`, `lag` and `whatif`. */
   knobs?: string;
-  /** The lanes of live traffic, with commas between them: `read-your-writes`, `monotonic-reads`, `consistent-prefix`. */
+  /** The promises that live traffic shows, with commas between them: `read-your-writes`, `monotonic-reads`, `consistent-prefix`. */
   lanes?: string;
   /** Its size: a number of pixels, or a CSS length. The page's own styles win. */
   width?: number | string;

@@ -55,7 +55,7 @@ async function rates() {
       };
       input.stepDown();
       input.dispatchEvent(new Event('input', { bubbles: true }));
-      return { first_ms: await until((lanes) => lanes.textContent.includes('%')), all_ms: await until((lanes) => lanes.ariaBusy === 'false') };
+      return { first_ms: await until((cards) => cards.textContent.includes('%')), all_ms: await until((cards) => cards.ariaBusy === 'false') };
     }));
   }
   await page.close();
@@ -203,7 +203,7 @@ async function drag(input, moves) {
   });
   let changed_ms = 0;
   const observer = new MutationObserver(() => { changed_ms = performance.now(); });
-  for (const picture of document.querySelectorAll('.stage svg, .traffic svg')) {
+  for (const picture of document.querySelectorAll('.stage svg')) {
     observer.observe(picture, { subtree: true, childList: true, attributes: true, characterData: true });
   }
   const times_ms = [];

@@ -168,8 +168,8 @@ fn a_payment_with_only_some_controls_plays_again_and_does_not_lead_into_live_tra
 
 #[test]
 fn a_caption_lasts_from_round_to_round_but_not_under_other_settings_or_faults() {
-    let mut visitor = Visitor::at("#whatif=live&captions=10000 | Watch the first lane");
-    let caption = Some("Watch the first lane.".to_owned());
+    let mut visitor = Visitor::at("#whatif=live&captions=10000 | Watch the first card");
+    let caption = Some("Watch the first card.".to_owned());
     visitor.next_round();
     assert_eq!(visitor.authors_caption(), caption);
     assert_eq!(Visitor::at(&visitor.link()).authors_caption(), caption);

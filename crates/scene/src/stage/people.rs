@@ -74,7 +74,6 @@ pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {
         rect: seat.body,
         up: true,
         is_idle,
-        cylinder: 0..0,
         shapes: pen.shapes,
         aria,
     }

@@ -2,7 +2,6 @@
 //!
 //! Everything has its position, so a renderer only draws and measures nothing.
 
-use std::ops::Range;
 use std::rc::Rc;
 
 use replication::primitives::ids::{ClientId, NodeId, Place};
@@ -49,8 +48,6 @@ pub struct Actor {
     pub up: bool,
     /// Whether it is a person who has done nothing yet.
     pub is_idle: bool,
-    /// Which of its shapes are a copy with its values and its crown.
-    pub cylinder: Range<usize>,
     /// Its shapes, from the bottom up.
     pub shapes: Vec<Shape>,
     /// What a screen reader says.

@@ -37,7 +37,6 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     if is_bad {
         pen.rect("halo", body.grown(0.45 * m.gap), 1.6 * m.gap);
     }
-    let first = pen.shapes.len();
     if is_copy {
         cylinder(context, &mut pen, node, body);
     } else {
@@ -47,7 +46,6 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     if leads || is_deposed || failover::keeps_crown(now, node) {
         draw_crown(&mut pen, body, failover::crown_place(context, node.id));
     }
-    let cylinder = first..pen.shapes.len();
     if !node.up || is_paused {
         draw_badge(&mut pen, body, node.up);
     }
@@ -109,7 +107,6 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
         rect: body,
         up: node.up,
         is_idle: false,
-        cylinder,
         shapes: pen.shapes,
         aria,
     }

@@ -134,6 +134,11 @@ fn text_can_be_read_wherever_it_is_written() {
         ("warn", "leader-soft"),
         ("ok", "ok-soft"),
         ("client", "client-soft"),
+        ("asker", "bg"),
+        ("answerer", "bg"),
+        ("panel", "asker"),
+        ("panel", "answerer"),
+        ("light-write-ink", "stale"),
     ];
     in_each_theme(|theme, colour| {
         let everywhere = texts

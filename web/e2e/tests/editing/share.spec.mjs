@@ -205,7 +205,7 @@ test('a picture for an exam does not show what went wrong', async ({ page }) => 
   await expect(page.locator('.stage .hatch').first()).toBeAttached();
 });
 
-test('of live traffic, Share previews a figure, saves the lanes, and has the run that the command makes of its URL', async ({ page }) => {
+test('of live traffic, Share previews a figure, saves the picture with its cards, and has the run that the command makes of its URL', async ({ page }) => {
   await page.goto('./#playground?v=3&whatif=live&mode=semi-sync&lag=500&fault=follower-down@11000&seed=9&at=15000');
   await expect(page.locator('.traffic')).toHaveAttribute('aria-busy', 'false');
   const { content: picture } = await save(page, 'Picture of the stage (SVG)');
@@ -218,7 +218,7 @@ test('of live traffic, Share previews a figure, saves the lanes, and has the run
   for (const name of ['Mode', 'Monotonic reads']) await page.getByRole('checkbox', { name, exact: true }).uncheck();
   await expect(page.locator('#share-element')).toHaveValue(/ knobs="n,w,r,lag,whatif" lanes="read-your-writes,consistent-prefix" /);
   const preview = page.frameLocator('iframe[title="Preview of the figure"]');
-  await expect(preview.locator('.traffic button.lamp')).toHaveCount(2);
+  await expect(preview.locator('.promise-card')).toHaveCount(2);
   await expect(preview.locator('.modes')).toHaveCount(0);
 });
 

@@ -75,21 +75,6 @@ test('on a phone, the offer lies in the player’s row, and makes room for the k
   await expect(page.locator('.scrub')).toHaveCSS('opacity', '1');
 });
 
-test('a new value fills its copy while time runs, and a slider shows it at once', async ({ page }) => {
-  await openAtPayment(page);
-  const filled = await page.evaluateHandle(() => {
-    const values = [];
-    addEventListener('animationstart', (event) => event.animationName === 'fill-up' && values.push(/** @type {Element} */ (event.target).textContent));
-    return values;
-  });
-  await slider(page, 'Write W').fill('2');
-  await expect(page.locator('.stage [data-place=n1] .value')).toHaveText('$40');
-  expect(await filled.jsonValue()).toEqual([]);
-  await page.locator('.again').click();
-  await expect.poll(() => filled.jsonValue()).toContain('$100');
-  await expect(page.locator('.old-value')).toHaveCount(0);
-});
-
 test('the first screen is mostly stage, and has no small type', async ({ page }) => {
   await openAtPayment(page);
   await expect(page.getByRole('button', { name: 'Why?' })).toBeVisible();
@@ -101,16 +86,16 @@ test('the first screen is mostly stage, and has no small type', async ({ page })
 
 test('untouched, it leads into live traffic, which flows on under a slider and replays a violation', { tag: ['@desk', '@firefox'] }, async ({ page, axe }) => {
   await arrive(page);
-  const [headline, lane] = [page.locator('.caption h2'), page.locator('.traffic .lamp').first()];
+  const [headline, card] = [page.locator('.caption h2'), page.locator('.promise-card').first()];
   await expect(headline).toHaveText(/^About 1 read in \d is stale/, { timeout: 40_000 });
   await slider(page, 'Write W').fill('3');
-  await expect(lane).toHaveAccessibleName('Read your writes: 0 %, guaranteed');
+  await expect(card).toHaveAccessibleName('Read your writes: ✓ always kept');
   await expect(page.locator('.facts')).toContainText(/3 of 3 copies.*0 copies down/);
-  await expect(page.locator('.traffic .violated').first()).toHaveAttribute('d', '');
+  await expect(page.locator('.stage .harm-tag')).toHaveCount(0);
   await expect(page.locator('.play')).toHaveText('Pause');
   await slider(page, 'Write W').fill('1');
   // Before any fault, only the lag can be the cause.
-  await lane.click();
+  await card.click();
   await page.getByRole('button', { name: 'Why?' }).click();
   await expect(page.getByRole('tabpanel', { name: 'Why' })).toContainText('too late');
   await axe();
@@ -121,6 +106,41 @@ test('untouched, it leads into live traffic, which flows on under a slider and r
   await expect(headline).toHaveText(/\d is lost|writes get lost/, { timeout: 15_000 });
   await page.getByRole('button', { name: 'Repair' }).click();
   await expect(page.getByRole('button', { name: 'Nothing fails' })).toHaveAttribute('aria-pressed', 'true');
+});
+
+test('paused traffic follows a drag and the arrow keys, and a red read opens its replay', { tag: ['@desk', '@firefox'] }, async ({ page }) => {
+  await page.goto('./#playground?v=3&whatif=live&at=15000');
+  const wrong = page.getByRole('button', { name: 'Replay: Read your writes' }).last();
+  const before = await wrong.boundingBox();
+  const y = (await page.locator('.stage [data-place=n1]').boundingBox()).y;
+  await page.mouse.move(400, y);
+  await page.mouse.down();
+  await page.mouse.move(520, y, { steps: 3 });
+  await page.mouse.up();
+  await expect.poll(async () => (await wrong.boundingBox()).x - before.x).toBeCloseTo(120, 0);
+  const dragged_us = await now_us(page);
+  await page.keyboard.press('ArrowRight');
+  expect(await now_us(page)).toBeGreaterThan(dragged_us);
+  await wrong.click();
+  await expect(page.locator('.promise-card.lit').first()).toContainText(/Read your writes.*Q\d+/);
+  await expect(page.getByRole('log')).toContainText('Read your writes');
+});
+
+test('with reduced motion, live traffic steps and does not scroll', async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await page.goto('./#playground?v=3&whatif=live&at=15000');
+  await page.locator('.stage .hop').first().waitFor({ state: 'attached' });
+  await page.locator('.play').click();
+  const framesOfThreeSteps = await page.locator('.stage .past').evaluate(async (past) => {
+    const places = new Set();
+    let frames = 0;
+    for (; places.size < 4; frames += 1) {
+      await new Promise(requestAnimationFrame);
+      places.add(past.firstElementChild.getAttribute('transform') + past.style.transform);
+    }
+    return frames;
+  });
+  expect(framesOfThreeSteps).toBeGreaterThan(8);
 });
 
 test('the opening says what comes next, and a movement keeps it at its result', async ({ page }) => {
@@ -142,7 +162,7 @@ test('on a phone, live traffic is all in sight, and a short drag moves a slider 
   await cdp.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: at(3) });
   await cdp.send('Input.dispatchTouchEvent', { type: 'touchMove', touchPoints: at(4) });
   await cdp.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
-  await expect(page.locator('.stage .node')).toHaveCount(4);
+  await expect(page.locator('.stage [data-place^=n]')).toHaveCount(4);
   await expect(copies).toHaveValue('4');
 });
 

@@ -5,7 +5,6 @@
 pub mod announce;
 mod buttons;
 pub mod caption;
-mod filling;
 mod keys;
 pub mod legend;
 pub mod sight;
@@ -34,7 +33,6 @@ use crate::paint::{Painter, Surroundings, number, shapes};
 use crate::platform;
 use buttons::Buttons;
 use controls::store::Open;
-use filling::use_filling;
 use sight::use_sight;
 
 /// The stage at the context's cursor. Live traffic has a picture of its own, in a later part of the program.
@@ -66,7 +64,6 @@ fn RequestStage(props: &Turning) -> Html {
     let on_open = use_stable(app.run_callback(AppContext::show));
     let on_open = (!app.is_only_watched()).then_some(on_open);
     let on_press = use_stable(app.run_callback(buttons::press));
-    let animates = app.store().playback.is_playing() && !app.player().is_sliding();
     let store = app.store();
     let title = title(&store.scenario.title);
     let [width, height] = [size.0, size.1].map(number);
@@ -87,8 +84,8 @@ fn RequestStage(props: &Turning) -> Html {
                 onkeydown={|event: KeyboardEvent| _ = keys::move_focus(&event)}
             >
                 <g class="grounds" aria-hidden="true">{ shapes(&scene.grounds) }</g>
-                <Stands on_open={on_open.clone()} animates=false what={Standing::Wires(scene.wires.clone())}/>
-                for (index, each) in scene.actors().enumerate() { <Stands key={Scene::key(each.place)} on_open={on_open.clone()} {animates} what={Standing::Actor { actor: each.clone(), is_open: app.store().open == Open::Menu(each.place), is_tab_stop: index == 0 }}/> }
+                <Stands on_open={on_open.clone()} what={Standing::Wires(scene.wires.clone())}/>
+                for (index, each) in scene.actors().enumerate() { <Stands key={Scene::key(each.place)} on_open={on_open.clone()} what={Standing::Actor { actor: each.clone(), is_open: app.store().open == Open::Menu(each.place), is_tab_stop: index == 0 }}/> }
                 <g class="signs" aria-hidden="true">{ shapes(&scene.signs) }</g>
                 if !app.is_only_watched() {
                     <g class="buttons">
@@ -304,24 +301,17 @@ struct StandsProps {
     what: Standing,
     /// Opens a menu. `None` on a read-only stage.
     on_open: Option<Callback<Open>>,
-    /// Whether a new value fills its copy gradually.
-    animates: bool,
 }
 
 #[component]
 fn Stands(props: &StandsProps) -> Html {
-    let copy = match &props.what {
-        Standing::Actor { actor, .. } if !actor.cylinder.is_empty() => Some(actor),
-        _ => None,
-    };
-    let filling = use_filling(copy, props.animates);
     match &props.what {
         Standing::Wires(all) => wires(all, props.on_open.as_ref()),
         Standing::Actor {
             actor: it,
             is_open,
             is_tab_stop,
-        } => actor(it, filling, *is_open, *is_tab_stop, props.on_open.as_ref()),
+        } => actor(it, *is_open, *is_tab_stop, props.on_open.as_ref()),
     }
 }
 
@@ -361,20 +351,13 @@ fn middle_of(scene: &Scene, one: Place, other: Place) -> Option<Rect> {
 }
 
 /// A node or a person. If the visitor can act, it is a button that opens its menu.
-fn actor(
-    actor: &Actor,
-    filling: Html,
-    open: bool,
-    is_tab_stop: bool,
-    on_open: Option<&Callback<Open>>,
-) -> Html {
+fn actor(actor: &Actor, open: bool, is_tab_stop: bool, on_open: Option<&Callback<Open>>) -> Html {
     let (place, acts) = (actor.place, on_open.is_some());
     let toggled = toggled_menu(place, open);
     let pressed = on_open.map(|on_open| on_open.reform(move |()| toggled));
     html! {
         <g class={classes!(acts.then_some("actor"), actor.class.clone())} data-place={Scene::key(place)}>
             <g aria-hidden="true">{ shapes(&actor.shapes) }</g>
-            { filling }
             if let Some(pressed) = pressed { { hit(actor.rect, &actor.aria, Some(open), is_tab_stop, pressed) } }
         </g>
     }
