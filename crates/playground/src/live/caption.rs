@@ -225,10 +225,7 @@ pub(super) fn read_rule(round: &Scenario, rates: &LiveRates) -> String {
             tr!("A write waits for only some copies, and a read can go to another one.")
         }
         (_, ReadPolicy::Any) if !is_leaderless => {
-            return sentences(&[
-                tr!("Alice asks, Bob answers, Carol reads."),
-                tr!("A read goes to any copy, so it can miss a saved write."),
-            ]);
+            tr!("A read goes to any copy, so it can miss a saved write.")
         }
         _ => tr!("A stale read misses a write that was already saved."),
     };

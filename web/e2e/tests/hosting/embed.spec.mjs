@@ -109,7 +109,7 @@ test('a figure with one slider fits the size of its attributes, and reports one 
   const [element, figure] = [page.locator('replica-scope'), page.frameLocator('iframe')];
   await expect(figure.locator('.caption h2')).toHaveText(/^\d+\s% of Alice’s reads miss her own write/);
   await expect(figure.locator('.toolbar').locator('input, button, select')).toHaveAccessibleName('Lag');
-  await expect(figure.locator('.promise-card')).toHaveAccessibleName(/^Read your writes: broken in \d+/);
+  await expect(figure.locator('.promise-card')).toHaveAccessibleName(/^Read your writes broken in \d+/);
   await expect(figure.locator('.stage [data-place^=c]')).toHaveCount(1);
   // The landmarks are those of the course page.
   for (const role of /** @type {const} */ (['main', 'banner', 'region'])) await expect(figure.getByRole(role)).toHaveCount(0);

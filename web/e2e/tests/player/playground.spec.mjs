@@ -89,7 +89,7 @@ test('untouched, it leads into live traffic, which flows on under a slider and r
   const [headline, card] = [page.locator('.caption h2'), page.locator('.promise-card').first()];
   await expect(headline).toHaveText(/^About 1 read in \d is stale/, { timeout: 40_000 });
   await slider(page, 'Write W').fill('3');
-  await expect(card).toHaveAccessibleName('Read your writes: ✓ always kept');
+  await expect(card).toHaveAccessibleName(/^Read your writes ✓ always kept/);
   await expect(page.locator('.facts')).toContainText(/3 of 3 copies.*0 copies down/);
   await expect(page.locator('.stage .harm-tag')).toHaveCount(0);
   await expect(page.locator('.play')).toHaveText('Pause');
@@ -123,12 +123,11 @@ test('paused traffic follows a drag and the arrow keys, and a red read opens its
   expect(await now_us(page)).toBeGreaterThan(dragged_us);
   await wrong.click();
   await expect(page.locator('.promise-card.lit').first()).toContainText(/Read your writes.*Q\d+/);
-  await expect(page.getByRole('log')).toContainText('Read your writes');
 });
 
-test('with reduced motion, live traffic steps and does not scroll', async ({ page }) => {
+test('with reduced motion, live traffic steps and does not scroll, and a violation is spoken', async ({ page }) => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
-  await page.goto('./#playground?v=3&whatif=live&at=15000');
+  await page.goto('./#playground?v=3&whatif=live&at=13400');
   await page.locator('.stage .hop').first().waitFor({ state: 'attached' });
   await page.locator('.play').click();
   const framesOfThreeSteps = await page.locator('.stage .past').evaluate(async (past) => {
@@ -141,6 +140,7 @@ test('with reduced motion, live traffic steps and does not scroll', async ({ pag
     return frames;
   });
   expect(framesOfThreeSteps).toBeGreaterThan(8);
+  await expect(page.getByRole('log')).toContainText(/Read your writes: Alice wrote Q\d+/);
 });
 
 test('the opening says what comes next, and a movement keeps it at its result', async ({ page }) => {

@@ -74,17 +74,15 @@ fn view(app: &AppContext, card: Card) -> Html {
         Standing::Untested => "unknown",
     };
     let class = classes!("promise-card", standing, evidence.as_ref().map(|_| "lit"));
-    let title = tr(promise.title());
-    // The name stays as it is while the card is lit, because the live region speaks the violation.
-    let name = tr!("{promise}: {word}", promise = title, word = rate);
     let onclick =
         app.callback(move |app| app.click(Click::Lamp(promise, playground::payment::WEAKEST)));
     html! {
-        <button type="button" {class} data-promise={promise.name()} aria-label={name} title={tr(promise.meaning())} {onclick}>
-            <b>{ title }</b>{ " " }
+        <button type="button" {class} data-promise={promise.name()} title={tr(promise.meaning())} {onclick}>
+            <b>{ tr(promise.title()) }</b>{ " " }
             <span class="rate">{ rate }</span>{ " " }
             <small>{ rule }</small>
-            if let Some(evidence) = evidence { { " " }<small class="evidence">{ evidence }</small> }
+            // The name stays as it is while the card is lit, because the live region speaks the violation.
+            if let Some(evidence) = evidence { <small class="evidence" aria-hidden="true">{ evidence }</small> }
         </button>
     }
 }
