@@ -3,7 +3,8 @@
 use replication::primitives::ids::Place;
 
 use super::cast::{ALICE, tone};
-use super::history::{Hop, HopKind};
+use super::harm::HarmKind;
+use super::history::{Hop, HopKind, Served};
 use super::sheet::{Layer, Sheet};
 use super::writes::bar_h;
 use super::{About, Context};
@@ -19,7 +20,7 @@ pub(super) struct Arrow<'a> {
     pub hop: &'a Hop,
     /// The class of its colour.
     pub tone: &'static str,
-    /// Whether it is not about a write of Alice, or nobody waits for it any more.
+    /// Whether it is in the background. Alice's messages are not, while they matter, and neither is one that came too late.
     pub is_faint: bool,
     pub due_us: u64,
     pub lost_us: Option<u64>,
@@ -29,12 +30,22 @@ pub(super) struct Arrow<'a> {
 pub(super) fn since<'a>(context: &'a Context<'_>, from_us: u64) -> impl Iterator<Item = Arrow<'a>> {
     let (writes, now_us) = (&context.history.writes, context.now.now_us);
     let sent = &writes.hops[..writes.hops.partition_point(|hop| hop.sent_us <= now_us)];
+    let bad_lookups = bad_lookups(context);
     sent.iter().filter_map(move |hop| {
         let due_us = Some(*hop.due_us.at(now_us)).filter(|due_us| *due_us >= from_us)?;
         let write = hop.write.map(|index| &writes.all[index]);
         let writer = write.map(|write| write.op.client);
+        let is_late = hop.kind == HopKind::Write
+            && bad_lookups.iter().any(|served| {
+                hop.to == Place::Node(served.node)
+                    && write.is_some_and(|write| write.key == served.key)
+                    && (hop.sent_us..due_us).contains(&served.at_us)
+            });
+        let is_crowded = context.layout.is_crowded();
         let is_drawn = write.is_none_or(|write| context.cast.has_write(context.now, write.id))
-            && (writer == Some(ALICE) || !context.layout.is_crowded());
+            && (writer == Some(ALICE) || is_late || !is_crowded);
+        let is_one_of_many =
+            is_crowded && matches!((hop.from, hop.to), (Place::Node(_), Place::Node(_)));
         let is_unneeded = hop.unneeded_us.is_some_and(|at_us| at_us <= now_us);
         is_drawn.then(|| Arrow {
             hop,
@@ -43,11 +54,20 @@ pub(super) fn since<'a>(context: &'a Context<'_>, from_us: u64) -> impl Iterator
                 HopKind::Confirmation if is_unneeded => "t-reader",
                 HopKind::Confirmation | HopKind::Done => "t-ok",
             },
-            is_faint: writer != Some(ALICE) || is_unneeded,
+            is_faint: !is_late && (writer != Some(ALICE) || is_unneeded || is_one_of_many),
             due_us,
             lost_us: hop.lost_us.filter(|at_us| *at_us <= now_us),
         })
     })
+}
+
+/// The lookups that gave wrong reads their old values.
+fn bad_lookups(context: &Context<'_>) -> Vec<Served> {
+    let explained = context.harms.iter().filter(|harm| context.explains(harm));
+    Vec::from_iter(explained.filter_map(|harm| match harm.kind {
+        HarmKind::Read { op, key, .. } => context.history.reads.of(op)?.source(key),
+        HarmKind::Loss(_) => None,
+    }))
 }
 
 pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) {

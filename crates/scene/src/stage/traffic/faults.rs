@@ -214,8 +214,8 @@ fn draw_events(context: &Context<'_>, sheet: &mut Sheet<'_>, node: NodeId) {
                 let crown = glyphs::crown(Rect::around(at.moved(0.0, -4.0), 20.0, 13.0));
                 sheet.add(Layer::Dots, About::Nothing, "crown", Form::Path(crown));
                 match (context.now.structure.partitions, partition.0) {
-                    (2, 0) => tr!("now leads the questions"),
-                    (2, _) => tr!("now leads the answers"),
+                    (2, 0) if !layout.is_narrow => tr!("now leads the questions"),
+                    (2, _) if !layout.is_narrow => tr!("now leads the answers"),
                     _ => tr!("now leads"),
                 }
             }

@@ -230,7 +230,7 @@ fn draw_copy(context: &Context<'_>, sheet: &mut Sheet<'_>, node: &NodeView, icon
                 cell,
             );
             let (shown, newer) = (texts[texts.len() - 1].clone(), context.now.written(write));
-            texts = vec![tr!(context: "on a copy", "{shown}, has {newer}"), shown];
+            texts = vec![tr!(context: "on a copy", "{shown}, hides {newer}"), shown];
         }
         let face = Rect {
             y: cell.y + 0.85 * cylinder.ry,

@@ -97,6 +97,11 @@ fn entries(now: &Moment<'_>, cast: Cast, is_narrow: bool) -> Vec<(Sign, String)>
             tr!(context: "in a legend", "read"),
         ),
         (
+            now.shows.verdicts && !is_narrow,
+            Sign::Area("request-bar of-read stale-read", 5.0),
+            tr!("stale read"),
+        ),
+        (
             now.shows.verdicts,
             Sign::Area("stale-band", 2.0),
             tr!("stale copy"),

@@ -117,6 +117,16 @@ struct Context<'a> {
     selected: Option<usize>,
 }
 
+impl Context<'_> {
+    /// Whether a violation is drawn with all its evidence. Among many copies, only that of each person's last wrong read is.
+    fn explains(&self, harm: &Harm) -> bool {
+        let last = self.harms.iter().rfind(|other| other.victim == harm.victim);
+        !self.layout.is_crowded()
+            || self.selected == Some(harm.violation)
+            || last.is_some_and(|last| last.at == harm.at)
+    }
+}
+
 impl Traffic {
     /// The picture at the run's cursor.
     pub fn picture(&mut self, run: &dyn Run, index: &SceneIndex, view: View) -> Picture {

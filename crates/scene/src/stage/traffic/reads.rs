@@ -147,7 +147,8 @@ fn draw_lines(context: &Context<'_>, sheet: &mut Sheet<'_>, pill: &Pill<'_>) {
             continue;
         };
         let about = About::Violation(harm.violation);
-        if let Some((op, key)) = witness
+        let is_explained = context.explains(harm);
+        if let Some((op, key)) = witness.filter(|_| is_explained)
             && let Some(other) = context.history.reads.of(op)
             && let Some(source) = other.source(key)
         {
@@ -165,8 +166,13 @@ fn draw_lines(context: &Context<'_>, sheet: &mut Sheet<'_>, pill: &Pill<'_>) {
             }
         }
         if let Some(source) = read.source(key) {
-            line(context, sheet, read, source, (Layer::Lines, about, "t-bad"));
-            values.insert(0, (source, "t-bad"));
+            let style = if is_explained {
+                values.insert(0, (source, "t-bad"));
+                (Layer::Lines, about, "t-bad")
+            } else {
+                (Layer::FaintLines, about, "t-bad faint")
+            };
+            line(context, sheet, read, source, style);
             drawn.push(source);
         }
     }
@@ -177,7 +183,7 @@ fn draw_lines(context: &Context<'_>, sheet: &mut Sheet<'_>, pill: &Pill<'_>) {
     }
     let about = About::Request(read.op);
     for source in pill.stale_keys.iter().filter_map(|key| read.source(*key)) {
-        if !drawn.contains(&source) {
+        if pill.harms.is_empty() && !drawn.contains(&source) {
             line(
                 context,
                 sheet,
@@ -188,17 +194,17 @@ fn draw_lines(context: &Context<'_>, sheet: &mut Sheet<'_>, pill: &Pill<'_>) {
             drawn.push(source);
         }
     }
-    // Of the other lookups, those of Alice's question are all drawn. Anybody else's read only shows that it asks a copy.
-    let (tone, most) = match read.op.client {
-        ALICE => ("t-reader", usize::MAX),
-        _ if context.layout.is_crowded() || !drawn.is_empty() => return,
-        _ => ("t-reader faint", 1),
+    // Of the other lookups, those of the question are enough to show which copies a read asks.
+    let tone = match read.op.client {
+        ALICE => "t-reader",
+        _ if !drawn.is_empty() && !context.now.is_leaderless() => return,
+        _ => "t-reader faint",
     };
     let lookups = read
         .served
         .iter()
         .filter(|served| served.key == QUESTION && served.at_us <= context.now.now_us);
-    for served in lookups.take(most).filter(|served| !drawn.contains(served)) {
+    for served in lookups.filter(|served| !drawn.contains(served)) {
         line(
             context,
             sheet,
