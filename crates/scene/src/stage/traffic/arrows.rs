@@ -33,6 +33,10 @@ pub(super) fn since<'a>(context: &'a Context<'_>, from_us: u64) -> impl Iterator
     let bad_lookups = bad_lookups(context);
     sent.iter().filter_map(move |hop| {
         let due_us = Some(*hop.due_us.at(now_us)).filter(|due_us| *due_us >= from_us)?;
+        let lost_us = hop.lost_us.filter(|at_us| *at_us <= now_us);
+        if hop.is_repeat && (due_us > now_us || lost_us.is_some()) {
+            return None;
+        }
         let write = hop.write.map(|index| &writes.all[index]);
         let writer = write.map(|write| write.op.client);
         let is_late = hop.kind == HopKind::Write
@@ -43,7 +47,7 @@ pub(super) fn since<'a>(context: &'a Context<'_>, from_us: u64) -> impl Iterator
             });
         let is_crowded = context.layout.is_crowded();
         let is_drawn = write.is_none_or(|write| context.cast.has_write(context.now, write.id))
-            && (writer == Some(ALICE) || is_late || !is_crowded);
+            && (writer == Some(ALICE) || is_late || !is_crowded || context.now.has_many_leaders());
         let is_one_of_many =
             is_crowded && matches!((hop.from, hop.to), (Place::Node(_), Place::Node(_)));
         let is_unneeded = hop.unneeded_us.is_some_and(|at_us| at_us <= now_us);
@@ -56,7 +60,7 @@ pub(super) fn since<'a>(context: &'a Context<'_>, from_us: u64) -> impl Iterator
             },
             is_faint: !is_late && (writer != Some(ALICE) || is_unneeded || is_one_of_many),
             due_us,
-            lost_us: hop.lost_us.filter(|at_us| *at_us <= now_us),
+            lost_us,
         })
     })
 }

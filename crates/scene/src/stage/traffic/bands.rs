@@ -1,9 +1,12 @@
 //! The rows, and on each copy's row a band for each key while that is stale there, or withheld from reads.
 
 use replication::primitives::ids::{KeyId, NodeId, Place, WriteId};
+use text::tr;
 
-use super::cast::writer_tone;
+use super::cast::{QUESTION, writer_tone};
+use super::faults::notice;
 use super::history::{KeyHistory, Status};
+use super::layout::LINE;
 use super::sheet::{Layer, Sheet};
 use super::{About, Context};
 use crate::picture::geometry::{Point, Rect};
@@ -64,7 +67,21 @@ fn draw_key(context: &Context<'_>, sheet: &mut Sheet<'_>, node: NodeId, key: Key
         let area = sheet.span(from_us, until_us, y, h).inset(0.0, 1.0);
         let class = format!("withheld-band {}", writer_tone(context.now, write));
         sheet.add(Layer::Bands, about, class, Form::Rect(area, 2.0));
+        if key == QUESTION && needs_words(context, node) {
+            let value = context.now.written(write);
+            let words = tr!("has {value}, but hides it");
+            let texts = [notice(&words, false)];
+            sheet.sticky_label(area, until_us.is_some(), &texts, &texts);
+        }
     }
+}
+
+/// A leader that withholds a write seems to be behind its followers, and a small icon has no room to say why.
+fn needs_words(context: &Context<'_>, node: NodeId) -> bool {
+    let layout = context.layout;
+    context.now.is_leader(node)
+        && (layout.is_narrow || !layout.is_stacked())
+        && layout.copy_h >= LINE
 }
 
 /// Each write that a copy has withheld from reads for more than a moment, with the beginning of that and its end, if it has

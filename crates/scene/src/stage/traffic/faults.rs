@@ -39,7 +39,7 @@ pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) {
     draw_losses(context, sheet);
 }
 
-fn notice(words: &str, is_harm: bool) -> Text<'_> {
+pub(super) fn notice(words: &str, is_harm: bool) -> Text<'_> {
     Text {
         words,
         class: "on-tone",

@@ -34,7 +34,7 @@ const COPY_H_MAX: f64 = 96.0;
 const COPY_H_WITH_LEGEND: f64 = 19.0;
 /// From this height of a row on, a copy's two values stand one above the other.
 const STACKED_H: f64 = 44.0;
-/// With more copies than this, only Alice's messages are drawn.
+/// With more copies than this, less is drawn.
 const DETAILED_MAX: usize = 7;
 /// The room for the buttons of a row.
 const BUTTONS_W: f64 = 104.0;
@@ -213,7 +213,7 @@ impl Layout {
         self.keys > 1 && self.copy_h >= STACKED_H
     }
 
-    /// Whether there are so many copies that only Alice's messages are drawn.
+    /// Whether there are so many copies that less is drawn.
     pub(super) fn is_crowded(&self) -> bool {
         self.replicas > DETAILED_MAX
     }

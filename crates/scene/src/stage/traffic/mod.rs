@@ -158,6 +158,7 @@ impl Traffic {
         arrows::draw(context, &mut sheet);
         writes::draw_bars(context, &mut sheet);
         reads::draw(context, &mut sheet);
+        sheet.clear_pinned();
         writes::draw_labels(context, &mut sheet);
         tags::draw(context, &mut sheet);
         icons::draw(context, &mut sheet);

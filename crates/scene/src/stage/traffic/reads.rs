@@ -8,6 +8,7 @@ use replication::trace::Outcome;
 use text::tr;
 
 use super::cast::{ALICE, QUESTION};
+use super::faults::notice;
 use super::harm::{Harm, HarmKind};
 use super::history::{Read, Served, Write};
 use super::layout::LINE;
@@ -115,6 +116,8 @@ fn draw_pill(context: &Context<'_>, sheet: &mut Sheet<'_>, pill: &Pill<'_>) {
         class,
         Form::Rect(area, 0.5 * area.h),
     );
+    let waits = [notice(tr!("waits for an answer"), false)];
+    sheet.sticky_label(area, pill.outcome.is_some(), &waits, &waits);
     sheet.reserve(area);
 }
 

@@ -49,7 +49,6 @@ pub(super) fn draw_bars(context: &Context<'_>, sheet: &mut Sheet<'_>) {
         draw_count(context, sheet, &bar);
         sheet.reserve(bar.area);
     }
-    sheet.clear_pinned();
 }
 
 /// Draws the name before each bar, and "done" after it, where the reads have left room.

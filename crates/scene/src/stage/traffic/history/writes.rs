@@ -69,6 +69,8 @@ pub struct Hop {
     pub due_us: Timeline<u64>,
     /// Whether it can't arrive, because its link was cut or loses it. Then it is due where it disappears.
     pub is_doomed: bool,
+    /// Whether it repeats a message to a copy that is down. Then it is drawn only if it arrives.
+    pub is_repeat: bool,
     /// When it was lost.
     pub lost_us: Option<u64>,
     /// For a confirmation: from when nobody waits for it any more, if that is before it arrives.
@@ -390,7 +392,9 @@ impl Writes {
         };
         // A write that is sent again may be the one that arrives.
         let is_repeat = (is_in_vain || kind == HopKind::Confirmation) && earlier.any(is_repeat);
-        (from != to && !is_repeat).then(|| {
+        // A receiver that is down may restart in time.
+        let may_arrive = is_in_vain && !message.lost;
+        (from != to && (!is_repeat || may_arrive)).then(|| {
             self.hops.push(Hop {
                 seq: record.seq,
                 from,
@@ -403,6 +407,7 @@ impl Writes {
                     changes: Vec::new(),
                 },
                 is_doomed: message.lost,
+                is_repeat,
                 lost_us: None,
                 unneeded_us: None,
                 is_underway: true,
