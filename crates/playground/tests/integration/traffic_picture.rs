@@ -18,6 +18,9 @@ const MOMENTS: u32 = 6;
 const EXACT: f64 = 0.11;
 const ALICE: Place = Place::Client(ClientId(0));
 
+/// Each key of each copy, and whether it is stale.
+type Staleness = Vec<(NodeId, KeyId, bool)>;
+
 /// A picture, and the run at its cursor.
 struct Drawn<'a> {
     picture: &'a Picture,
@@ -123,7 +126,7 @@ fn random_settings(random: &mut Random) -> String {
 }
 
 /// Whether each key is stale on each copy, by the engine's view of the copies.
-fn stale_keys(run: &dyn Run) -> Vec<(NodeId, KeyId, bool)> {
+fn stale_keys(run: &dyn Run) -> Staleness {
     let (mut keys, mut acknowledged) = (Vec::new(), Vec::new());
     for record in &run.records()[..run.happened()] {
         match record.kind {
@@ -263,7 +266,7 @@ impl Drawn<'_> {
     }
 
     /// `samples` has what was stale at earlier moments, and at the cursor.
-    fn check_bands(&self, samples: &[(SimTime, Vec<(NodeId, KeyId, bool)>)]) -> usize {
+    fn check_bands(&self, samples: &[(SimTime, Staleness)]) -> usize {
         let mut stale = 0;
         for (at, keys) in samples.iter().filter(|(at, _)| self.is_in_sight(*at)) {
             for (node, key, is_stale) in keys {
