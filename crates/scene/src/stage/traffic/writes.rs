@@ -156,8 +156,10 @@ fn draw_count(context: &Context<'_>, sheet: &mut Sheet<'_>, bar: &Bar<'_>) {
     else {
         return;
     };
+    // A bar that is too short for the words has only the slots.
+    let has_words = bar.outcome.is_none() || text.width() + 7.0 <= bar.area.w;
     let slots = Rect {
-        x: bar.area.x + text.width() + 8.0,
+        x: bar.area.x + if has_words { text.width() + 8.0 } else { 3.0 },
         w: SLOT * f64::from(need),
         ..bar.area
     };
