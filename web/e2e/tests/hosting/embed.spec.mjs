@@ -107,7 +107,7 @@ test('a figure with one slider fits the size of its attributes, and reports one 
   const host = await course(baseURL, '<replica-scope whatif="live" knobs="lag" lanes="read-your-writes" width="700" height="560"></replica-scope>');
   await page.goto(host.url);
   const [element, figure] = [page.locator('replica-scope'), page.frameLocator('iframe')];
-  await expect(figure.locator('.caption h2')).toHaveText(/^\d+\s% of Alice’s reads miss her own write/);
+  await expect(figure.getByRole('heading', { name: /^\d+\s% of Alice’s reads miss her own write/ })).toBeVisible();
   await expect(figure.locator('.toolbar').locator('input, button, select')).toHaveAccessibleName('Lag');
   await expect(figure.locator('.promise-card')).toHaveAccessibleName(/^Read your writes broken in \d+/);
   await expect(figure.locator('.stage [data-place^=c]')).toHaveCount(1);

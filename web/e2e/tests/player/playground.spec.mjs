@@ -110,7 +110,7 @@ test('untouched, it leads into live traffic, which flows on under a slider and r
 
 test('paused traffic follows a drag and the arrow keys, and a red read opens its replay', { tag: ['@desk', '@firefox'] }, async ({ page }) => {
   await page.goto('./#playground?v=3&whatif=live&at=15000');
-  const wrong = page.getByRole('button', { name: 'Replay: Read your writes' }).last();
+  const wrong = page.getByRole('button', { name: 'Watch again: Read your writes' }).last();
   const before = await wrong.boundingBox();
   const y = (await page.locator('.stage [data-place=n1]').boundingBox()).y;
   await page.mouse.move(400, y);
@@ -360,7 +360,7 @@ test('when a slider adds shapes to a machine, its name is not drawn again', asyn
 
 test('in a pause, the canvas is cleared although a slider keeps moving', async ({ page }) => {
   await openAtPayment(page);
-  await page.locator('.play').click();
+  await page.locator('.again').click();
   const isCleared = await slider(page, 'Lag').evaluate(async (/** @type {HTMLInputElement} */ lag) => {
     const frame = () => new Promise((done) => requestAnimationFrame(done));
     const post = Worker.prototype.postMessage;

@@ -296,7 +296,7 @@ fn Targets(props: &TargetsProps) -> Html {
     let mark = |(violation, area): (usize, Rect)| {
         let title =
             app.with(|run, _| Some(run.all_violations().get(violation)?.promise.title()))?;
-        let name = tr!("Replay: {promise}", promise = tr(title));
+        let name = tr!("Watch again: {promise}", promise = tr(title));
         let pressed = app.run_callback(move |app, ()| replay(app, violation));
         Some(hit(area.grown(5.0), &name, None, false, pressed))
     };

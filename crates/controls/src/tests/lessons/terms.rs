@@ -10,10 +10,12 @@ use playground::{Control, Mode};
 use questions::{LessonChapter, Question, QuestionVersion};
 use replication::run;
 use replication::scenario::Scenario;
-use scene::SceneIndex;
 use scene::diagram::DiagramView;
 use scene::export::svg;
 use scene::glossary::{Term, marked_after};
+use scene::options::Subject;
+use scene::stage::traffic::{Traffic, View};
+use scene::{SceneIndex, SceneOptions};
 
 use super::{Figure, changed, chapters, whole};
 use crate::store::RunPicture;
@@ -60,10 +62,21 @@ fn drawn(scenario: &Arc<Scenario>, figure: &Figure) -> BTreeSet<String> {
     let records = known.records().iter();
     let moments = records.filter(|it| !scene::is_quiet(it, known.records()));
     let (mut run, mut texts) = (run::open(scenario.clone(), scenario.seed), BTreeSet::new());
+    let mut traffic = Traffic::default();
     for at in BTreeSet::from_iter(moments.map(|record| record.at)) {
         run.seek(at);
         index.update(run.as_ref());
         let run = run.as_ref();
+        if SceneOptions::of(scenario).subject == Subject::Traffic {
+            let view = View {
+                size: SIZE,
+                ..View::default()
+            };
+            let picture = traffic.picture(run, &index, view);
+            let marks = picture.past.iter().chain(&picture.present);
+            texts.extend(marks.map(|mark| mark.shape.element().2.to_owned()));
+            continue;
+        }
         let mut breaks = scene::told_breaks(run).filter(|it| !index.left_out.contains(&it.promise));
         let focus = breaks.find(|it| run.records()[it.at.index()].at == at);
         let stage = scene::stage(run, &index, SIZE.0, SIZE.1, focus);
