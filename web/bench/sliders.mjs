@@ -55,7 +55,7 @@ async function rates() {
       };
       input.stepDown();
       input.dispatchEvent(new Event('input', { bubbles: true }));
-      return { first_ms: await until((cards) => cards.textContent.includes('%')), all_ms: await until((cards) => cards.ariaBusy === 'false') };
+      return { first_ms: await until((cards) => cards.querySelector('.rate').textContent !== '…'), all_ms: await until((cards) => cards.ariaBusy === 'false') };
     }));
   }
   await page.close();
