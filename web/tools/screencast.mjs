@@ -1,10 +1,11 @@
 // Records a page in real time, as a GIF. This needs Chromium and FFmpeg.
 import { execFileSync } from 'node:child_process';
 
-const FRAMES_PER_S = 12.5;
+/** Live traffic scrolls, so each frame costs much of the picture. */
+const FRAMES_PER_S = 6.25;
 
 /** One palette for the whole film, and no dithering: what stands still then costs no bytes. */
-const FILTER = 'split[a][b];[a]palettegen=max_colors=128[palette];[b][palette]paletteuse=dither=none:diff_mode=rectangle';
+const FILTER = 'split[a][b];[a]palettegen=max_colors=48[palette];[b][palette]paletteuse=dither=none:diff_mode=rectangle';
 
 /**
  * Records the page for as long as `play` takes.
