@@ -91,7 +91,7 @@ test('untouched, it leads into live traffic, which flows on under a slider and r
   await slider(page, 'Write W').fill('3');
   await expect(card).toHaveAccessibleName(/^Read your writes ✓ always kept/);
   await expect(page.locator('.facts')).toContainText(/3 of 3 copies.*0 copies down/);
-  await expect(page.locator('.stage .harm-tag')).toHaveCount(0);
+  await expect(page.locator('.stage text', { hasText: 'Read your writes' })).toHaveCount(0);
   await expect(page.locator('.play')).toHaveText('Pause');
   await slider(page, 'Write W').fill('1');
   // Before any fault, only the lag can be the cause.
