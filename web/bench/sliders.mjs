@@ -26,8 +26,9 @@ async function paused(url = site.url) {
   // The service worker would load the whole site meanwhile, from a server on the same processor.
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, serviceWorkers: 'block' });
   await page.goto(url);
-  await page.locator('.lamp.lit').waitFor();
-  await page.getByRole('button', { name: 'Pause' }).click();
+  await page.locator(':is(.lamp, button.promise-card).lit').waitFor();
+  // An earlier release would go on by itself.
+  await page.keyboard.press('Shift');
   await page.getByRole('slider', { name: 'Copies N' }).fill('5');
   return page;
 }
@@ -35,8 +36,8 @@ async function paused(url = site.url) {
 /** The same in live traffic, with complete rates. It is paused too, so that only a slider changes the picture. */
 async function live(url = site.url) {
   const page = await paused(url);
-  await page.locator('.toolbar').getByRole('button', { name: 'Live traffic' }).click();
-  await page.locator('.traffic[aria-busy=false]').waitFor();
+  await page.locator('.activities').getByRole('button', { name: 'Live traffic' }).click();
+  await page.locator(':is(.traffic, .cards)[aria-busy=false]').waitFor();
   await page.getByRole('button', { name: 'Pause' }).click();
   return page;
 }
@@ -47,10 +48,10 @@ async function rates() {
   await page.locator('.play').click();
   const times = [];
   for (let turn = 0; turn < 3 * TURNS; turn += 1) {
-    times.push(await page.locator('.toolbar input[type=range]').nth(LAG).evaluate(async (/** @type {HTMLInputElement} */ input) => {
+    times.push(await page.locator(':is(.toolbar, .sidebar) input[type=range]').nth(LAG).evaluate(async (/** @type {HTMLInputElement} */ input) => {
       const from_ms = performance.now();
       const until = async (holds) => {
-        do await new Promise(requestAnimationFrame); while (!holds(document.querySelector('.traffic')));
+        do await new Promise(requestAnimationFrame); while (!holds(document.querySelector('.cards')));
         return performance.now() - from_ms;
       };
       input.stepDown();
@@ -68,7 +69,7 @@ async function table() {
   for (let turn = 0; turn < TURNS; turn += 1) {
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, serviceWorkers: 'block' });
     await page.goto(`${site.url}#playground?v=2&at=key`);
-    await page.locator('.modes small').nth(5).waitFor({ state: 'attached' });
+    await page.locator('.mode-table label > span').nth(11).waitFor({ state: 'attached' });
     times.push(await page.getByRole('button', { name: 'All modes' }).evaluate(async (/** @type {HTMLElement} */ button) => {
       const from_ms = performance.now();
       const until = async (cells) => {
@@ -76,7 +77,7 @@ async function table() {
         return performance.now() - from_ms;
       };
       button.click();
-      // The first row is known from the modes' buttons.
+      // The first row is known from the modes' rows.
       return { first_ms: await until(7), all_ms: await until(30) };
     }));
     await page.close();
@@ -94,7 +95,7 @@ async function drags(page, before = async () => {}) {
   const times_ms = [];
   for (const place of [LAG, W, R, LAG]) {
     await before();
-    times_ms.push(...(await page.locator('.toolbar input[type=range]').nth(place).evaluate(drag, MOVES)));
+    times_ms.push(...(await page.locator(':is(.toolbar, .sidebar) input[type=range]').nth(place).evaluate(drag, MOVES)));
   }
   await page.close();
   return times_ms;

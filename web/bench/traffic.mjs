@@ -32,8 +32,9 @@ console.log(JSON.stringify(figures));
 async function busyPercent(/** @type {string} */ url) {
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, serviceWorkers: 'block' });
   await page.goto(url);
-  await page.locator('.traffic[aria-busy=false]').waitFor({ state: 'attached' });
-  await page.locator('.modes .wait-bar.of-read').nth(5).waitFor({ state: 'attached' });
+  await page.locator(':is(.traffic, .cards)[aria-busy=false]').waitFor({ state: 'attached' });
+  // An earlier release has other markup.
+  await page.locator('.modes .wait-bar.of-read, .mode-table label > span:last-child').nth(5).waitFor({ state: 'attached' });
   await page.locator('.play').click();
   await page.waitForTimeout(1500);
   const { tasks, result: lasted_ms } = await trace(tracing, async () => {

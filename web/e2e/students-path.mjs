@@ -39,7 +39,7 @@ export class Student {
   /** The six modes, and the panel, the menu, Help and Share. */
   async playground() {
     await this.#open('playground?at=0');
-    const modes = this.page.locator('.toolbar input[type=radio]');
+    const modes = this.page.locator('.mode-table input');
     await expect(modes).toHaveCount(6);
     for (const [place, mode] of (await modes.all()).entries()) {
       await mode.check({ force: true });

@@ -22,14 +22,13 @@ const manual = (name) => readFile(new URL(`../../docs/${name}.md`, import.meta.u
 const PICTURES = {
   async playground(page) {
     await page.goto('./#playground');
-    await page.locator('button.lamp.lit').waitFor();
-    await page.getByRole('button', { name: 'Pause' }).click();
+    await page.locator('button.promise-card.lit').waitFor();
     await page.getByRole('radio', { name: 'Leaderless' }).check();
     await page.locator('.play', { hasText: 'Live traffic' }).waitFor();
     await page.getByRole('slider', { name: 'Copies N' }).fill('5');
     await page.getByRole('slider', { name: 'Write W' }).fill('3');
     await page.getByRole('slider', { name: 'Read R' }).fill('3');
-    await page.locator('.modes small').nth(5).waitFor({ state: 'attached' });
+    await page.locator('.mode-table label > span').nth(11).waitFor({ state: 'attached' });
     await settled(page);
     return page;
   },
@@ -55,7 +54,7 @@ const PICTURES = {
 async function film(page, file) {
   const READING_MS = 2000;
   await page.goto('./#playground?whatif=live');
-  await page.locator('.modes small').nth(5).waitFor({ state: 'attached' });
+  await page.locator('.mode-table label > span').nth(11).waitFor({ state: 'attached' });
   const slide = async (/** @type {string} */ name, /** @type {number} */ steps) => {
     for (let step = 0; step < Math.abs(steps); step += 1) {
       await page.getByRole('slider', { name, exact: true }).press(steps > 0 ? 'ArrowRight' : 'ArrowLeft', { delay: 100 });

@@ -186,29 +186,18 @@ impl Current<'_> {
         })
     }
 
-    /// After its result, live traffic follows.
+    /// At its result, the main button leads to live traffic.
     fn resume_film(&self) -> Transition {
-        let state = self.state;
-        if !is_at_result(&state.run) {
-            return self.keep_run(if state.can_tour() {
-                Intent::PlayOn
-            } else {
-                Intent::Play(None)
-            });
-        }
-        if !state.leads_to_traffic() {
-            return self.again();
-        }
-        let start = if state.can_tour() {
-            RoundStart::Follows
+        if !is_at_result(&self.state.run) {
+            self.keep_run(Intent::Play(None))
+        } else if self.state.leads_to_traffic() {
+            self.apply(Click::Scene(
+                PlaygroundScene::Live,
+                self.playground.setup.mode,
+            ))
         } else {
-            RoundStart::Plays
-        };
-        at_episode_start(self.open_round(
-            self.playground.traffic_in(self.playground.situation()),
-            None,
-            start,
-        ))
+            self.again()
+        }
     }
 
     /// Lets a situation strike the running traffic. A choice in the table of all modes also plays it.
@@ -428,26 +417,11 @@ pub fn is_at_result(simulation: &Simulation) -> bool {
                 .is_some_and(|episode| episode.end <= simulation.now())
 }
 
-/// Whether the opening rests at its result, and live traffic is about to follow by itself.
-pub fn is_before_traffic(state: &PageState) -> bool {
-    let rests = state.playback.is_tour() && !state.playback.is_playing();
-    rests && state.live().is_none() && is_at_result(&state.run)
-}
-
-/// What a slider changes that a film does not show.
+/// Says why a slider has changed the mode, where that would surprise.
 fn slider_notice(parameter: Parameter, last: &Playground, next: &Playground) -> Option<String> {
-    let notice = match parameter {
-        Parameter::Read if next.setup.mode != last.setup.mode => {
-            tr!("With a leader, a read asks one copy. So raising R switches to Leaderless.")
-        }
-        _ if next.activity() == Activity::Live => return None,
-        Parameter::Read => tr!("A higher R makes reads slower, as Live traffic shows."),
-        Parameter::Copies => {
-            tr!("More copies can survive more crashes, unless a write waits for all.")
-        }
-        _ => return None,
-    };
-    Some(notice.to_owned())
+    (parameter == Parameter::Read && next.setup.mode != last.setup.mode).then(|| {
+        tr!("With a leader, a read asks one copy. So raising R switches to Leaderless.").to_owned()
+    })
 }
 
 /// Tells the visitor which of their settings and actions a click has removed.

@@ -1,4 +1,4 @@
-//! The playground as the page shows it until its code is loaded: the toolbar, the caption and a recording of the stage. It
+//! The playground as the page shows it until its code is loaded: the controls, the caption and a recording of the stage. It
 //! is in `index.html`, and this test compares it with the run.
 //!
 //! It is kept in that file, so that Trunk alone can build and serve the page. After an intended change, write it again with
@@ -9,16 +9,15 @@ use std::path::Path;
 use std::sync::Arc;
 
 use playback::episode::START;
-use playback::lamps::ALWAYS;
 use playback::simulation::Simulation;
 use playback::violations::most_telling;
-use playground::{Mode, Parameter, Setup, Situation, scene_name};
+use playground::{Columns, Mode, Parameter, Playground, Situation, Standing, payment};
 use replication::run;
 use replication::scenario::Scenario;
 use scene::export::film::{Film, film};
 
 /// The size of the stage on a desk with a window of 1440 by 900, and on a phone with one of 390 by 844.
-const SIZES: [(&str, (f64, f64)); 2] = [("on-desk", (1440.0, 546.0)), ("on-phone", (390.0, 428.0))];
+const SIZES: [(&str, (f64, f64)); 2] = [("on-desk", (1100.0, 624.0)), ("on-phone", (378.0, 321.0))];
 /// The recording is between these lines of the page.
 const BEGIN: &str = "<!-- film: begin -->\n";
 const END: &str = "<!-- film: end -->";
@@ -50,14 +49,21 @@ fn it_lasts_while_a_slow_line_loads_and_the_payment_is_missing_within_six_second
     assert!((5.5..6.0).contains(&film.length_s), "{}", film.length_s);
 }
 
-/// The toolbar, and the figure up to its player.
+/// The figure and the sidebar.
 fn part_of_page() -> String {
     let round = Arc::new(playground::opening());
     let films = SIZES.map(|(_, size)| film(&round, size, START));
-    let mut out = toolbar(Setup::of(&round));
-    out += "<div class=\"figure\">\n";
-    out += &heading(&round, &films[0]);
-    out += "<div class=\"stage\">\n";
+    let [captions, cards] = start_and_end(&round, &films[0]);
+    let mut out = format!(
+        r#"<div class="figure">
+<div class="heading">
+<div class="caption">
+{captions}</div>
+<div class="switch activities"><button type="button" aria-pressed="false">Live traffic</button><button type="button" aria-pressed="true">One payment</button></div>
+</div>
+<div class="stage">
+"#
+    );
     for ((class, (width, height)), film) in SIZES.iter().zip(&films) {
         // If the style sheets are missing, the page shows only one of the recordings.
         let display = match *class {
@@ -70,30 +76,43 @@ fn part_of_page() -> String {
             film.end.0, film.picture
         );
     }
-    out + "</div>\n"
+    let _ = write!(
+        out,
+        r#"</div>
+<div class="transport">
+<button type="button" class="primary play" hidden><svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d="M2 1h3.6v12H2zM8.4 1H12v12H8.4z" fill="currentColor"/></svg><span>Pause</span></button>
+<p class="loading">The simulation is still loading<span></span>.</p>
+{cards}</div>
+</div>
+"#
+    );
+    out + &sidebar(&Playground::default())
 }
 
 /// `web/js/page/recording.js` keeps what the visitor does here, and does it again on the page. After a reload, Firefox would
-/// bring the old values back, unless `autocomplete` is off.
-fn toolbar(setup: Setup) -> String {
-    let mut out =
-        "<div class=\"toolbar\">\n<div class=\"modes\" role=\"radiogroup\" aria-label=\"Mode\">\n"
-            .to_owned();
+/// bring the old values back, unless `autocomplete` is off. What has to be measured comes with the program.
+fn sidebar(playground: &Playground) -> String {
+    let setup = playground.setup;
+    let [gain, price] = Columns::of(playground).heads(playground.activity());
+    let mut out = format!(
+        r#"<div class="sidebar tabular">
+<div class="mode-table" role="radiogroup" aria-label="Mode">
+<p class="heads" aria-hidden="true"><b>Mode</b><span>{gain}</span><span>{price}</span></p>
+"#
+    );
     for mode in Mode::ALL {
+        if mode == Mode::Leaderless {
+            out += "<p class=\"conflicts\">No single leader: writes can conflict</p>\n";
+        }
         let checked = if mode == setup.mode { " checked" } else { "" };
         let name = mode.name();
         let _ = writeln!(
             out,
-            "<label><input type=\"radio\" name=\"early\" autocomplete=\"off\"{checked}><span><strong>{name}</strong></span></label>"
+            r#"<label><input type="radio" name="early" autocomplete="off"{checked}><strong>{name}</strong></label>"#
         );
     }
-    out += "</div>\n<div class=\"dials all-four\">\n";
+    out += "</div>\n<div class=\"sliders\">\n";
     for parameter in Parameter::ALL {
-        let colour = if parameter == Parameter::Read {
-            " of-read"
-        } else {
-            ""
-        };
         let ([first, now, last], written) =
             (setup.slider_range(parameter), setup.written(parameter));
         let name = parameter.name();
@@ -102,54 +121,49 @@ fn toolbar(setup: Setup) -> String {
         let words = Vec::from_iter(words).join("|");
         let _ = writeln!(
             out,
-            "<label class=\"dial{colour}\"><span>{name}</span><b aria-hidden=\"true\">{written}</b><input type=\"range\" min=\"{first}\" max=\"{last}\" value=\"{now}\" aria-valuetext=\"{written}\" data-words=\"{words}\" autocomplete=\"off\"></label>"
+            r#"<div class="slider"><span aria-hidden="true">{name}<b>{written}</b></span><input type="range" min="{first}" max="{last}" value="{now}" aria-label="{name}" aria-valuetext="{written}" data-words="{words}" autocomplete="off"></div>"#
         );
     }
-    out += "</div>\n<div class=\"activities\"><button type=\"button\" aria-pressed=\"false\">Live traffic</button><button type=\"button\" aria-pressed=\"true\">One payment</button></div>\n<div class=\"what-if\" role=\"group\" aria-label=\"What if\"><b>What if</b>\n";
-    let mut options = String::new();
-    for (place, name) in Situation::ALL
-        .map(Situation::scene)
-        .map(scene_name)
-        .into_iter()
-        .enumerate()
-    {
+    out += "</div>\n<div class=\"what-if\" role=\"group\" aria-label=\"What if\"><b aria-hidden=\"true\">What if</b>\n";
+    for situation in &Situation::ALL[1..] {
+        let name = situation.name(setup.mode);
         let _ = writeln!(
             out,
-            "<button type=\"button\" aria-pressed=\"{}\">{name}</button>",
-            place == 0
+            r#"<button type="button" aria-pressed="false">{name}</button>"#
         );
-        let _ = write!(options, "<option value=\"{place}\">{name}</option>");
     }
-    let _ = writeln!(
-        out,
-        "<select aria-label=\"What if\" autocomplete=\"off\">{options}</select>"
-    );
     out + "</div>\n<button type=\"button\" class=\"more-settings\">More settings</button>\n</div>\n"
 }
 
-/// The captions at the start and at the end of the recording, and the lamps.
-fn heading(round: &Arc<Scenario>, film: &Film) -> String {
-    let mut out = "<div class=\"heading\">\n<div class=\"caption\">\n".to_owned();
+/// The captions, and the cards, at the start and at the end of the recording.
+fn start_and_end(round: &Arc<Scenario>, film: &Film) -> [String; 2] {
+    let [mut captions, mut cards] = [String::new(), String::new()];
     let simulation = Simulation::of(run::open(Arc::clone(round), round.seed));
     simulation.look_ahead(&|| 0.0);
     for (at, from_s, hidden) in [(START, 0.0, ""), (film.end, film.length_s, " hidden")] {
         simulation.seek(at);
+        let when = format!(r#"data-from-s="{from_s:.2}"{hidden}"#);
         let scene::Caption { headline, text } = simulation.with(|run, _| {
             let lit = most_telling(run, at).map(|number| &run.all_violations()[number]);
             playground::caption(&simulation, lit, None)
         });
         let _ = writeln!(
-            out,
-            "<div class=\"words\" data-from-s=\"{from_s:.2}\"{hidden}><h2>{headline}</h2><p>{text}</p></div>"
+            captions,
+            r#"<div class="words" {when}><h2>{headline}</h2><p>{text}</p></div>"#
         );
+        let _ = writeln!(cards, r#"<div class="cards" {when}>"#);
+        for card in simulation.with(|run, _| payment::cards(Some(run))) {
+            let class = match card.standing {
+                Standing::Broken => " broken lit",
+                _ => "",
+            };
+            let (title, rate, rule) = (card.promise.title(), card.rate, card.rule);
+            let _ = writeln!(
+                cards,
+                r#"<span class="promise-card{class}"><b>{title}</b> <span class="rate">{rate}</span> <small class="rule">{rule}</small></span>"#
+            );
+        }
+        cards += "</div>\n";
     }
-    out += "</div>\n<div class=\"lamps\">\n";
-    for promise in ALWAYS {
-        let title = promise.title();
-        let _ = writeln!(
-            out,
-            "<span class=\"lamp unknown\"><i aria-hidden=\"true\">–</i><span>{title}</span></span>"
-        );
-    }
-    out + "</div>\n</div>\n"
+    [captions, cards]
 }

@@ -9,13 +9,13 @@ use resvg::usvg::fontdb::{Database, FaceInfo, Source, Style};
 use resvg::usvg::{Group, Node, Options, Tree};
 
 /// The families of texts. Those after the first are for other programs that open an SVG.
-pub const SANS: &str = "'DejaVu Sans', Verdana, Arial, sans-serif";
+pub const SANS: &str = "Inter, 'DejaVu Sans', Verdana, Arial, sans-serif";
 pub const MONO: &str = "'DejaVu Sans Mono', Menlo, Consolas, monospace";
 
 /// `fonts/subset.sh` makes them.
 const BROUGHT: [&[u8]; 4] = [
-    include_bytes!("../fonts/DejaVuSans.ttf"),
-    include_bytes!("../fonts/DejaVuSans-Bold.ttf"),
+    include_bytes!("../fonts/Inter-Regular.ttf"),
+    include_bytes!("../fonts/Inter-Bold.ttf"),
     include_bytes!("../fonts/DejaVuSansMono.ttf"),
     include_bytes!("../fonts/DejaVuSansMono-Bold.ttf"),
 ];

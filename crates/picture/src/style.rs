@@ -242,8 +242,8 @@ mod tests {
     #[test]
     fn a_shape_gets_its_colour_from_its_group_and_the_theme() {
         let disc = "<g class='v1'><path class='disc'/></g>";
-        assert!(styled(Theme::Light, disc).contains(r##"fill="#a3e0dc" stroke="#14969b""##));
-        assert!(styled(Theme::Dark, disc).contains(r##"fill="#6fe9e6" stroke="#6fe9e6""##));
+        assert!(styled(Theme::Light, disc).contains(r##"fill="#a3e0dc" stroke="#17989d""##));
+        assert!(styled(Theme::Dark, disc).contains(r##"fill="#7af6f6" stroke="#7af6f6""##));
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! The lamps above the stage: the playground's three promises, or a story's own and others once they break.
+//! The lamps above a story's stage: its own promises, and others once they break.
 
 use replication::primitives::ids::ClientId;
 use replication::promise::{PromiseId, State};
@@ -8,7 +8,7 @@ use replication::trace::Kind;
 
 use crate::violations::{moment_of, most_telling, violations_until};
 
-/// The promises that always have a lamp in the playground, and in a run that is about none.
+/// The promises that have a lamp in a run that is about none.
 pub const ALWAYS: [PromiseId; 3] = scene::PICTURED;
 /// How many of the last violations are asked whether they tell something of their own.
 const RECENT: usize = 64;

@@ -16,24 +16,19 @@ pub enum Playback {
         /// Where it stops at the latest.
         until: Option<SimTime>,
     },
-    /// Time runs in the untouched playground, whose payment leads into live traffic.
-    Touring {
-        /// The revision of the store with which it began to.
-        since: u32,
-    },
-    /// A result waits until its caption could be read. Then live traffic follows.
+    /// A replayed violation waits until its caption could be read. Then live traffic goes on.
     Resting(Stopped),
 }
 
 impl Playback {
     /// Whether time runs.
     pub fn is_playing(self) -> bool {
-        matches!(self, Self::Playing { .. } | Self::Touring { .. })
+        matches!(self, Self::Playing { .. })
     }
 
-    /// Whether the playground goes on by itself after each stop.
-    pub fn is_tour(self) -> bool {
-        matches!(self, Self::Touring { .. } | Self::Resting(_))
+    /// Whether time stands still, but will go on by itself.
+    pub fn is_resting(self) -> bool {
+        matches!(self, Self::Resting(_))
     }
 
     /// Where time must stop, if anywhere.
@@ -50,16 +45,6 @@ impl Playback {
             Self::Paused(why) => why,
             Self::Resting(why) => Some(why),
             _ => None,
-        }
-    }
-
-    /// The same, but it stays at the next stop.
-    #[must_use]
-    pub fn without_tour(self) -> Self {
-        match self {
-            Self::Touring { since } => Self::Playing { since, until: None },
-            Self::Resting(why) => Self::Paused(Some(why)),
-            other => other,
         }
     }
 }

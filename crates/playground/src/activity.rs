@@ -163,7 +163,7 @@ impl Playground {
         }
     }
 
-    /// The situation that the screen shows as chosen. `None` in a lamp's film, after the visitor's own fault in a film, and
+    /// The situation that the screen shows as chosen. `None` in a card's film, after the visitor's own fault in a film, and
     /// while such a fault lasts in traffic.
     pub fn chosen_situation(&self) -> Option<Situation> {
         let is_chosen = match self.activity {
@@ -174,15 +174,6 @@ impl Playground {
             Activity::Live => self.with_lasting_faults().actions.is_empty(),
         };
         is_chosen.then(|| self.situation())
-    }
-
-    /// The name of its film, if a lamp has led to that.
-    pub fn lamp_film_name(&self) -> Option<&'static str> {
-        match self.activity {
-            _ if self.is_arranged => Some(tr!("An arranged case")),
-            Activity::Payment(Film::TwoReads | Film::Chat) => Some(scene_name(self.scene())),
-            _ => None,
-        }
     }
 }
 

@@ -10,7 +10,7 @@
 //! | [`payment`] | One payment, played as a film: its result, and how common that is |
 //! | [`live`] | Live traffic: the cards, the rates, and what the settings cost |
 //! | `share`, `rates`, `table` | Measuring either activity over many seeds |
-//! | `caption`, `harm`, `summary`, `labels` | The texts that both activities share |
+//! | `caption`, `harm`, `card`, `mode_rows`, `facts`, `summary`, `labels` | The texts that both activities share |
 //! | `offer` | The fix behind the **Try** button |
 //! | `selection`, [`picture`] | What a figure shows of all that, and what a saved picture does |
 //!
@@ -23,11 +23,14 @@
 mod actions;
 mod activity;
 mod caption;
+mod card;
 mod extras;
+mod facts;
 mod harm;
 mod injections;
 mod labels;
 pub mod live;
+mod mode_rows;
 mod offer;
 pub mod payment;
 pub mod picture;
@@ -51,9 +54,12 @@ use replication::scenario::Scenario;
 pub use actions::{ACTIONS_MAX, Action, ActionKind, Links, Target, TimedAction};
 pub use activity::{Activity, Film, Situation, is_round, scene_name, start_of};
 pub use caption::{ack_rule, caption};
+pub use card::{Card, Standing};
 pub use extras::{Extra, ExtraSource, ExtraStatus};
+pub use facts::slider_fact;
 pub use injections::{INJECTIONS_MAX, Injection};
 pub use labels::ExtraLabel;
+pub use mode_rows::{Cell, Columns, ModeRow};
 pub use offer::{Harm, Remedy, offer};
 pub use rates::{Batch, RateCache, Rates};
 pub use scenario::{OPENING, Round};

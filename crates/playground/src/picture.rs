@@ -17,9 +17,10 @@ use scene::timeline::Pacing;
 use scene::{Caption, Face, Form, PICTURED, SceneIndex, Shape, Tone};
 use text::tr;
 
-use crate::live::{self, Card, Request, RequestResult, Requests, Standing, WARM_UP};
+use crate::live::{self, Request, RequestResult, Requests, WARM_UP};
 use crate::{
-    Activity, ExtraSource, Parameter, Playground, RateCache, Selection, Situation, start_of,
+    Activity, Card, ExtraSource, Parameter, Playground, RateCache, Selection, Situation, Standing,
+    start_of,
 };
 
 /// How long a moving picture of live traffic plays, in milliseconds.

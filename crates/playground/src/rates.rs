@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::live::{self, LiveRates};
 use crate::payment::{self, PaymentRates};
-use crate::{Activity, Mode, Playground, Summary};
+use crate::{Activity, Mode, Playground};
 
 /// For how many settings the rates are kept: three tables of all modes, and a chart of twelve copies.
 const CACHED_MAX: usize = 3 * 30 + 12 * 12;
@@ -80,23 +80,18 @@ impl RateCache {
         Some(playground.with_lasting_faults().with_seed(seed.into()))
     }
 
-    /// What a mode's button says. Only that of the selected mode shows incomplete rates.
-    pub fn summary(&self, playground: &Playground, mode: Mode) -> Option<Summary> {
-        let settings = button_settings(playground, mode)?;
-        match self.get(&settings)? {
-            Rates::Payment(rates) => rates.summary(),
-            Rates::Live(rates) => (mode == playground.setup.mode || rates.is_complete())
-                .then(|| rates.summary(&settings)),
-        }
+    /// The rates behind a mode's row, as far as they are measured.
+    pub(crate) fn of_mode(&self, playground: &Playground, mode: Mode) -> Option<&Rates> {
+        self.get(&row_settings(playground, mode)?)
     }
 
-    /// The next runs that the page needs: the selected mode, in traffic the same without faults, and then the other buttons.
+    /// The next runs that the page needs: the selected mode, in traffic the same without faults, and then the other modes.
     pub fn next_batch(&self, playground: &Playground) -> Option<Batch> {
-        let button = |mode| button_settings(playground, mode);
+        let row = |mode| row_settings(playground, mode);
         let fault_free = (playground.activity == Activity::Live)
             .then(|| cache_key(&playground.fault_free_traffic()));
-        let first = button(playground.setup.mode).into_iter().chain(fault_free);
-        let mut all = first.chain(Mode::ALL.into_iter().filter_map(button));
+        let first = row(playground.setup.mode).into_iter().chain(fault_free);
+        let mut all = first.chain(Mode::ALL.into_iter().filter_map(row));
         all.find_map(|settings| self.batch_for(&settings))
     }
 
@@ -143,8 +138,13 @@ impl RateCache {
     }
 }
 
-fn button_settings(playground: &Playground, mode: Mode) -> Option<Playground> {
-    has_rates(playground).then(|| cache_key(&playground.in_mode(mode)))
+/// A card's film has no rates, so its rows have those of Alice's payment. After the visitor's own actions, those would be wrong.
+fn row_settings(playground: &Playground, mode: Mode) -> Option<Playground> {
+    let mut settings = playground.in_mode(mode);
+    if !has_rates(playground) {
+        settings = settings.payment_in(playground.situation);
+    }
+    playground.has_mode_results().then(|| cache_key(&settings))
 }
 
 fn has_rates(playground: &Playground) -> bool {

@@ -250,6 +250,6 @@ impl Setup {
     }
 }
 
-fn majority(n: u32) -> u32 {
+pub(crate) fn majority(n: u32) -> u32 {
     n / 2 + 1
 }

@@ -3,7 +3,7 @@
 use scene::quantity::wait_words;
 use text::tr;
 
-/// What a mode's button and a cell of the table say.
+/// What a cell of All modes says.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Summary {
     /// The class of its colour.

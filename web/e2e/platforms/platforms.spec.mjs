@@ -20,7 +20,7 @@ import { conda, follow, KEPT, RECIPES, ROOT } from './recipe.mjs';
  * @property {(name?: string) => Promise<unknown>} photograph
  */
 
-const DARK_INK = 'rgb(232, 234, 238)';
+const DARK_INK = 'rgb(233, 235, 239)';
 
 /**
  * Checks that the whole figure can be seen, and that it plays until its promise is broken.

@@ -23,22 +23,17 @@ after(async () => {
 
 test('the playground starts by itself, and shows Alice’s missing payment on her screen', async () => {
   await page.open(site.url);
-  // The page presses the button itself, because it plays on after a few seconds.
-  await page.until(() => {
-    if (document.querySelector('.still') || !document.querySelector('.lamp.lit')) return false;
-    /** @type {HTMLElement} */ (document.querySelector('.play')).click();
-    return true;
-  });
+  await page.until(() => !document.querySelector('.still') && document.querySelector('.promise-card.lit'));
   assert.match(await page.ask(() => document.querySelector('.stage [data-place=c0]')?.textContent ?? ''), /wrote.*\$40.*saw.*\$100/s);
 });
 
 test('a mode plays the payment again, and a slider changes the picture', async () => {
-  await page.click('.modes label', 'Leaderless');
+  await page.click('.mode-table label', 'Leaderless');
   await page.until(() => document.querySelector('.stage .overlap'));
-  await page.click('.modes label', 'Async');
-  await page.until(() => document.querySelector('.lamp.lit'));
+  await page.click('.mode-table label', 'Async');
+  await page.until(() => document.querySelector('.promise-card.lit'));
   // A click goes to the middle of the slider.
-  await page.click('.dial:nth-child(2) input');
+  await page.click('.slider:nth-child(2) input');
   await page.until(() => document.querySelectorAll('.stage .slot').length === 2);
 });
 

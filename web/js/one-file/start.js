@@ -3,3 +3,4 @@ import './program.js';
 import '../page/recording.js';
 import '../page/boot.js';
 import './gallery.js';
+import './font.js';

@@ -188,7 +188,7 @@
     }
     if (mayPass) notice.append(Object.assign(document.createElement('button'), { textContent: 'Try again', onclick: () => location.reload() }));
     loading.remove();
-    still.querySelector('.toolbar').toggleAttribute('inert', true);
+    for (const controls of still.querySelectorAll('.sidebar, .activities')) controls.toggleAttribute('inert', true);
     (still.isConnected ? still.firstElementChild : document.getElementById('app')).append(notice);
   }
 })();

@@ -16,6 +16,10 @@ const FRAMES_SEEN = 3;
 let styles = [];
 let looks = [];
 
+// A worker does not have the page's fonts. Until this one is loaded, or if it is missing, texts take the next family.
+const font = new FontFace('Inter', 'url(inter.woff2)', { weight: '400 700' });
+font.load().then(() => /** @type {any} */ (globalThis).fonts.add(font), () => {});
+
 addEventListener('message', ({ data }) => {
   if (Array.isArray(data)) plan(...data);
   else if (data.size) [canvas.width, canvas.height, ratio] = data.size;
@@ -106,10 +110,10 @@ function learn(news) {
 function brush([kind, what], [fill, stroke, width, lineCap, lineJoin, opacity, weight, family]) {
   if (kind === 'text') {
     const [words, size, baseline] = what;
-    const font = `${weight} ${size}px ${family}`;
+    const face = `${weight} ${size}px ${family}`;
     return () => {
       set(opacity, fill);
-      context.font = font;
+      context.font = face;
       context.textAlign = 'center';
       context.fillText(words, 0, baseline);
     };

@@ -46,8 +46,6 @@
     const holder = document.createElement('div');
     holder.hidden = true;
     holder.style.colorScheme = given.scheme;
-    // The lines of the caption are as long as they can be in this font, which the command draws with.
-    holder.style.setProperty('--font', '"DejaVu Sans", Verdana, sans-serif');
     if (given.scheme === 'light') holder.style.setProperty('--bg', '#fff');
     const lookOf = (element) => {
       const style = getComputedStyle(element);

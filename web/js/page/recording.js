@@ -3,11 +3,12 @@
 //
 // It runs before `boot.js`, so that it can't miss the first drawing. A classic script, for the reasons given there.
 (() => {
+  /** @type {HTMLElement} */
   const still = document.querySelector('.still');
   const films = [.../** @type {NodeListOf<SVGSVGElement>} */ (still.querySelectorAll('.film'))];
 
-  /** The controls of the recording. The page has the same ones, in the same order. */
-  const CONTROLS = '.toolbar :is(input, select, button), .play';
+  /** The groups of the recording's controls. In each, the page has the same ones in the same order. */
+  const GROUPS = ['.activities button', '.play', '.mode-table input', '.sliders input', '.what-if button', '.more-settings'];
   /** @type {Set<Element>} Those that the visitor has used, in the order of their last use. */
   const used = new Set();
   /** @type {Promise<unknown> | undefined} */
@@ -50,8 +51,8 @@
       }
       // Where motion is reduced the picture stays at its beginning, and so does what is said.
       if (matchMedia('(prefers-reduced-motion: reduce)').matches) return;
-      const said = lines.filter((line) => Number(line.dataset.fromS) <= film.getCurrentTime()).pop();
-      for (const line of lines) line.hidden = line !== said;
+      const said = isOver() ? lines[lines.length - 1] : lines[0];
+      for (const line of lines) line.hidden = line.dataset.fromS !== said.dataset.fromS;
     };
     button.onclick = () => {
       const goesOn = isOver() || film.animationsPaused();
@@ -67,29 +68,27 @@
     const telling = setInterval(() => (still.isConnected ? tell() : clearInterval(telling)), 100);
   }
 
-  // Notes what the visitor does in the toolbar before the program is there.
+  // Notes what the visitor does with the controls before the program is there.
   function keepMoves() {
-    /** @type {HTMLElement} */
-    const toolbar = still.querySelector('.toolbar');
     const keep = (/** @type {Event} */ { target }) => {
       const control = /** @type {HTMLInputElement} */ (target);
       used.delete(control);
       used.add(control);
       if (control.type !== 'range') return;
       const word = control.dataset.words.split('|')[control.valueAsNumber - Number(control.min)];
-      control.previousElementSibling.textContent = word;
+      control.previousElementSibling.lastElementChild.textContent = word;
       control.setAttribute('aria-valuetext', word);
     };
-    toolbar.addEventListener('input', keep);
-    for (const button of toolbar.querySelectorAll('button')) button.addEventListener('click', keep);
-    toolbar.addEventListener('pointerdown', ({ button }) => {
-      if (button !== 0) return;
+    still.addEventListener('input', keep);
+    for (const button of still.querySelectorAll('button:not(.play)')) button.addEventListener('click', keep);
+    still.addEventListener('pointerdown', ({ button, target }) => {
+      if (button !== 0 || !(/** @type {Element} */ (target)).closest('.sidebar, .activities')) return;
       released = new Promise((done) => {
         for (const end of ['pointerup', 'pointercancel', 'contextmenu', 'blur']) addEventListener(end, done, { once: true });
       });
     });
-    // The toolbar is on the screen before this script has loaded.
-    for (const input of toolbar.querySelectorAll('input')) {
+    // The controls are on the screen before this script has loaded.
+    for (const input of still.querySelectorAll('input')) {
       const isChanged = input.type === 'range' ? input.value !== input.defaultValue : input.checked && !input.defaultChecked;
       if (isChanged) input.dispatchEvent(new Event('input', { bubbles: true }));
     }
@@ -99,8 +98,11 @@
   async function handOver() {
     // The page can't take over a slider that is under a finger, so it waits until that lets go.
     if (released) await released;
-    const early = [...still.querySelectorAll(CONTROLS)];
-    const onPage = (/** @type {Element} */ control) => /** @type {HTMLInputElement | undefined} */ (app.querySelectorAll(CONTROLS)[early.indexOf(control)]);
+    const onPage = (/** @type {Element} */ control) => {
+      const group = GROUPS.find((selector) => control.matches(selector));
+      const place = group ? [...still.querySelectorAll(group)].indexOf(control) : -1;
+      return place < 0 ? undefined : /** @type {HTMLInputElement | undefined} */ (app.querySelectorAll(group)[place]);
+    };
     const focused = document.activeElement;
     // For `web/src/app/recording.rs`.
     dispatchEvent(new Event('handover'));
@@ -112,10 +114,10 @@
       await new Promise((done) => setTimeout(done));
       if (!app.querySelector('.of-playground')) return;
       const own = onPage(control);
-      if (own.matches('[type=range], select')) {
+      if (own?.type === 'range') {
         own.value = /** @type {HTMLInputElement} */ (control).value;
-        own.dispatchEvent(new Event(own.type === 'range' ? 'input' : 'change', { bubbles: true }));
-      } else own.click();
+        own.dispatchEvent(new Event('input', { bubbles: true }));
+      } else own?.click();
     }
   }
 

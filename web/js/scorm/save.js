@@ -28,6 +28,9 @@ const PACKED_FILE = /<script [^>]*data-file="([^"]+)">([^<]*)<\/script>/g;
 /** What no lesson loads either: the gallery's scripts, and the one that saves a picture. */
 const NOT_FOR_LESSONS = /^(gallery\/(?!lessons|pictures|words)\w+|picture)\.js$/;
 
+/** How styles and scripts name the file of the font. */
+const FONT_FILE = /url\("?inter\.woff2"?\)/;
+
 /** Hides the ways from a figure to the whole page. In another tab, a result would be lost. In this one, any exercise would count. */
 const NO_WAY_OUT = '.topbar,a[href^="#"][target]{display:none!important}';
 
@@ -146,6 +149,8 @@ async function lessons() {
   for (const [name, page] of pages) files[name] = strToU8(page);
   const hasItsFile = (link) => !names.some((name) => link.includes(name) && !(name in files));
   files['index.html'] = strToU8(strFromU8(files['index.html']).replace(/<link [^>]*>/g, (link) => (hasItsFile(link) ? link : '')));
+  // The font is left out, to stay below Moodle's limit.
+  for (const name of needed.filter((name) => /\.(css|js)$/.test(name))) files[name] = strToU8(strFromU8(files[name]).replace(FONT_FILE, 'local(Inter)'));
   files['figure.css'] = strToU8(strFromU8(files['figure.css']) + NO_WAY_OUT);
   const points = text.match(/class="question"|data-challenge=/g).length;
   const body = `<iframe title="The lessons" data-src="learn.html" data-chapters="${chapters.length}" data-points="${points}"></iframe>`;

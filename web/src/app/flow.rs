@@ -1,7 +1,6 @@
-//! Lets time go on by itself after it has stopped. The playground does that until the visitor touches it. A
-//! told story stops at each new sentence, and visitors can choose that it continues after enough time to read it.
+//! Lets time go on by itself after it has stopped. Live traffic does that after a replay. A told story stops at each new
+//! sentence, and visitors can choose that it continues after enough time to read it.
 
-use controls::clicks::is_before_traffic;
 use controls::store::Intent;
 use gloo_timers::callback::Interval;
 use text::tr;
@@ -10,7 +9,6 @@ use yew::prelude::*;
 use crate::app::context::{AppContext, AppProps};
 use crate::components::stage::caption;
 use crate::platform;
-use crate::platform::listeners::use_listener;
 use controls::store::{Open, Stopped};
 
 /// What keeps it waiting: a slider that is held, and a fix that the visitor is about to try.
@@ -19,9 +17,6 @@ const IN_USE: &str = "input:active, .offer button:hover, .offer button:focus";
 /// How much longer a replayed violation stays, so that the visitor can choose its fix.
 const OFFER_MS: u32 = 3_000;
 
-/// How long the opening holds its result, in milliseconds. The style sheet counts this down on the button of live traffic.
-const OPENING_MS: u32 = 8_000;
-
 /// Draws nothing. It starts time again when the visitor has had time to look.
 #[component]
 pub fn Flow(props: &AppProps) -> Html {
@@ -29,9 +24,7 @@ pub fn Flow(props: &AppProps) -> Html {
     let store = app.store();
     // A visitor who has opened a menu or dialog is busy with it.
     let is_told = store.flows && store.playback.stopped() == Some(Stopped::Told);
-    let waits = (is_told || store.playback.is_tour() && !store.playback.is_playing())
-        && store.open == Open::Nothing;
-    use_hold(&app);
+    let waits = (is_told || store.playback.is_resting()) && store.open == Open::Nothing;
     use_effect_with((waits, store.revision), move |(waits, _)| {
         let going_on = waits.then(|| wait(app));
         move || drop(going_on)
@@ -39,36 +32,16 @@ pub fn Flow(props: &AppProps) -> Html {
     Html::default()
 }
 
-/// Keeps the opening at its result if the visitor moves the pointer, touches the page or presses a key.
-#[hook]
-fn use_hold(app: &AppContext) {
-    let hold = || {
-        let app = app.clone();
-        move |event: &Event| {
-            // Pause must not turn into another button under the finger that presses it.
-            if is_before_traffic(&app.store()) && platform::around(event, ".play").is_none() {
-                app.pause();
-            }
-        }
-    };
-    use_listener(platform::document, "pointermove", hold());
-    use_listener(platform::document, "pointerdown", hold());
-    use_listener(platform::document, "keyup", hold());
-}
-
 /// Plays once the caption could be read.
 fn wait(app: AppContext) -> Interval {
-    let is_tour = app.store().playback.is_tour();
+    let is_resting = app.store().playback.is_resting();
     let caption = caption::at_cursor(&app);
-    let wait_ms = match is_before_traffic(&app.store()) {
-        true => OPENING_MS,
-        false => scene::reading_ms(&format!("{} {}", caption.headline, caption.text)) as u32,
-    };
+    let wait_ms = scene::reading_ms(&format!("{} {}", caption.headline, caption.text)) as u32;
     let go_on = app.run_callback(move |app, ()| {
         let in_use = platform::document().and_then(|page| page.query_selector(IN_USE).ok()?);
         // If the player is not visible, nobody has looked.
         if app.player().is_seen() && in_use.is_none() && !app.player().is_sliding() {
-            if is_tour {
+            if is_resting {
                 app.play();
             } else {
                 app.play_on();

@@ -38,13 +38,14 @@ use crate::components::knobs::{knobs, told_knobs};
 use crate::components::often::Often;
 use crate::components::panels::exercise::Exercise;
 use crate::components::panels::extras::Extras;
-use crate::components::player::cards::Cards;
+use crate::components::player::cards::TrafficCards;
 use crate::components::player::lecture::lecture;
 use crate::components::player::luck::Luck;
 use crate::components::player::notices::notices;
 use crate::components::results::fixes::FixesTab;
 use crate::components::results::printed_still::PrintedStill;
 use crate::components::results::why::Why;
+use crate::components::sidebar::copies_fact::CopiesFact;
 use crate::components::stage;
 use crate::components::stage::traffic::TrafficStage;
 use crate::components::translator::Translator;
@@ -90,6 +91,8 @@ pub enum LateView {
     AllModes,
     /// The cards of live traffic.
     Cards,
+    /// How many copies may be down.
+    CopiesFact,
     /// What the visitor has added to the playground.
     Extras,
     /// Two runs side by side.
@@ -146,6 +149,7 @@ impl LateView {
             LateView::AllModes
             | LateView::Extras
             | LateView::Cards
+            | LateView::CopiesFact
             | LateView::Measurer
             | LateView::Notices
             | LateView::ToldKnobs
@@ -204,7 +208,8 @@ static COMMON: CommonFunctions = CommonFunctions {
     draw: |app, view| match view {
         LateView::Notices => notices(&app),
         LateView::Measurer => html! { <Measurer {app}/> },
-        LateView::Cards => html! { <Cards {app} part={Part::Said}/> },
+        LateView::Cards => html! { <TrafficCards {app} part={Part::Said}/> },
+        LateView::CopiesFact => html! { <CopiesFact {app}/> },
         LateView::Traffic => html! { <TrafficStage {app}/> },
         LateView::AllModes => html! { <AllModes {app}/> },
         LateView::Extras => html! { <Extras {app}/> },

@@ -7,9 +7,9 @@ use yew::prelude::*;
 use crate::app::context::{AppContext, AppProps, Part};
 use crate::app::late::{Late, LateView};
 use crate::app::stories;
+use crate::components::panels::activities::activities;
 use crate::components::panels::lamps::lamps;
 use crate::components::panels::offer::Offer;
-use crate::components::panels::toolbar::repair;
 use crate::components::player::transport;
 use crate::components::results::paper::on_paper;
 use crate::components::stage::announce::Announce;
@@ -38,11 +38,10 @@ pub fn Figure(props: &Props) -> Html {
     // Until the story of an address has loaded, the playground only stands in for it.
     let has_rates =
         app.store().is_playground() && (app.store().revision > 0 || stories::is_opening());
-    // The figure of a story is about that story's promise alone. In the playground, a lamp leads to other settings.
-    let has_lamps = match app.store().is_playground() {
-        true => app.store().selection.controls.is_none() && app.store().live().is_none(),
-        false => !props.is_small,
-    };
+    // The figure of a story is about that story's promise alone.
+    let has_lamps = !app.store().is_playground() && !props.is_small;
+    let has_extras = (app.store().playground())
+        .is_some_and(|playground| !playground.extras.is_empty() || !playground.actions.is_empty());
     // Paper shows live traffic as it is on the screen, with its cards.
     let has_still =
         (props.is_small || !app.store().is_playground()) && app.store().live().is_none();
@@ -54,8 +53,8 @@ pub fn Figure(props: &Props) -> Html {
                 <div class={classes!("heading", (!app.store().is_playground()).then_some("of-story"))}>
                     { in_turn(app, Part::Said, caption) }
                     if has_lamps { { in_turn(app, Part::Said, lamps) } }
-                    if app.store().live().is_some() { <div class="aside">{ repair(app) }</div> }
                     <Offer app={app.clone()}/>
+                    if !props.is_small { { activities(app) } }
                 </div>
                 if app.store().picture == RunPicture::Stage {
                     <Stage app={app.clone()} part={Part::Stage}/>
@@ -63,6 +62,7 @@ pub fn Figure(props: &Props) -> Html {
                     <DiagramInPlace app={app.clone()}/>
                 }
             }
+            if has_extras { <Late app={app.clone()} view={LateView::Extras}/> }
             { in_turn(app, Part::Player, transport) }
             if has_rates { <Late app={app.clone()} view={LateView::Measurer}/> }
             if has_still {

@@ -12,6 +12,7 @@ pub mod often;
 pub mod panels;
 pub mod player;
 pub mod results;
+pub mod sidebar;
 pub mod stage;
 pub mod title;
 pub mod translator;

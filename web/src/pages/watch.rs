@@ -22,8 +22,10 @@ use crate::app::stories;
 use crate::components::dialogs::terms::TermCard;
 use crate::components::figure::Figure;
 use crate::components::inspector::Inspector;
+use crate::components::panels::activities::activities;
 use crate::components::panels::toolbar::Toolbar;
 use crate::components::panels::topbar::Topbar;
+use crate::components::sidebar::Sidebar;
 use crate::components::title::Title;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
@@ -63,7 +65,7 @@ pub fn Watch() -> Html {
     html! {
         <div class={classes!("app", is_small.then_some("small"), (store.revision == 0 && store.refused.is_none() && beside.is_none() && !stories::is_opening()).then_some("awaits"))}>
             <div key={language}>
-                if is_small { { head(&app) } } else if !store.lecture { <Topbar app={app.clone()}/> }
+                if is_small { { head(&app) } } else if !store.lecture { <Topbar app={app.clone()} shows_run={beside.is_none() && !has_failed}/> }
                 if !is_small && !store.lecture && is_return && stories::is_return() {
                     <nav class="return" aria-label={tr!("Next story")}><Unseen/></nav>
                 }
@@ -111,7 +113,7 @@ fn message_link(app: &AppContext, link: &MessageLink) -> Html {
     html! { <a href={format!("#{address}")} target={opens_tab.then_some("_blank")} rel="noopener" {onclick}>{ words }</a> }
 }
 
-/// The run with the toolbar, or the designs of “Compare”, and the panel beside them.
+/// The run with its controls, or the designs of “Compare”, and the panel beside them.
 fn whole(app: &AppContext, is_small: bool) -> Html {
     let store = app.store();
     // A figure in somebody else's page shows only the run.
@@ -121,15 +123,15 @@ fn whole(app: &AppContext, is_small: bool) -> Html {
         "watch",
         is_lecture.then_some("lecture"),
         is_survey.then_some("surveyed"),
-        (!is_lecture && !is_survey && !is_small).then_some("of-run"),
+        (!is_lecture && !is_survey && !is_small && !store.is_playground()).then_some("story-page"),
         panel.map(|_| "inspected"),
         store.is_playground().then_some("of-playground"),
         store.live().map(|_| "of-live"),
         store.selection.controls.as_ref().map(|_| "few-controls"),
-        store.selection.lanes.as_ref().map(|_| "few-lanes"),
     );
-    let has_toolbar = !is_survey && (!is_lecture || store.is_playground());
-    let toolbar = || html! { <Toolbar app={app.clone()} has_more={!is_lecture && !is_small}/> };
+    let has_toolbar = !is_survey && !is_lecture && !store.is_playground();
+    let has_more = !is_lecture && !is_small;
+    let toolbar = || html! { <Toolbar app={app.clone()} {has_more}/> };
     html! {
         <@{stories::landmark("main")} {class} tabindex="-1" data-figure="" data-run-title={store.scenario.title.clone()}>
             if is_lecture { <Late app={app.clone()} view={LateView::Lecture}/> }
@@ -141,6 +143,7 @@ fn whole(app: &AppContext, is_small: bool) -> Html {
                 { notices(app) }
             }
             if has_toolbar && is_small { { toolbar() } }
+            if !is_survey && store.is_playground() { <Sidebar app={app.clone()} {has_more}/> }
             if panel.is_some() {
                 <section class="inspector" aria-label={tr!("Panel")}><Inspector app={app.clone()}/></section>
             }
@@ -153,7 +156,7 @@ fn notices(app: &AppContext) -> Html {
     html! {
         <div class="notices">
             if app.store().scenario.goal.is_some() { <Late app={app.clone()} view={LateView::Exercise}/> }
-            // In the playground, the caption and the toolbar say all that.
+            // In the playground, the caption and the sidebar say all that.
             if !app.store().is_playground() { <Late app={app.clone()} view={LateView::Notices}/> }
         </div>
     }
@@ -177,6 +180,7 @@ fn head(app: &AppContext) -> Html {
         <@{stories::landmark("header")} class="head-row">
             if stories::failure(app).is_none() {
                 <h1>{ text::language::title(&app.store().scenario.title) }</h1>
+                { activities(app) }
                 <a class="quiet" href={stories::whole_page(app)} {onclick} target="_blank" rel="noopener">{ tr!("Open in Replicascope") }</a>
             }
         </@>
@@ -294,7 +298,7 @@ fn act(app: &AppContext, event: &KeyboardEvent) -> bool {
         // A button that has the focus is pressed by Space, and nothing else is.
         " " if !is_within(
             event,
-            "button:not(.toolbar [aria-pressed=true]), summary, a, [role=button]",
+            "button:not(.activities [aria-pressed=true]), summary, a, [role=button]",
         ) =>
         {
             app.toggle()
@@ -322,7 +326,7 @@ fn act(app: &AppContext, event: &KeyboardEvent) -> bool {
 /// Whether a key is meant for the page and not for a control or another page.
 fn is_for_the_page(event: &KeyboardEvent) -> bool {
     let is_space_on_mode =
-        event.key() == " " && is_within(event, ".toolbar > .modes :checked, .dials input");
+        event.key() == " " && is_within(event, ".mode-table :checked, .sliders input");
     !(event.default_prevented()
         || platform::is_shortcut(event)
         || is_within(event, "dialog, [popover], input, select, textarea") && !is_space_on_mode

@@ -60,7 +60,11 @@ export const PLAYGROUND = {
 };
 
 /** @type {(name: string) => Move} */
-const whatIf = (name) => (page) => page.getByRole('group', { name: 'What if' }).getByRole('button', { name }).click();
+const whatIf = (name) => async (page) => {
+  const button = page.getByRole('group', { name: 'What if' }).getByRole('button', { name });
+  // Only releases up to 1.4.0 have a button for this.
+  await (name === 'Nothing fails' && !await button.count() ? page.getByRole('button', { name: 'One payment' }) : button).click();
+};
 /** @type {Move} Goes to the middle of the run, so that the next action is tied to an operation. */
 const halfway = (page) => scrub(page, 0.5);
 

@@ -73,7 +73,7 @@ async function fingerprintAt(/** @type {string} */ address) {
 /** @param {import('./cases.mjs').Move[]} moves */
 async function play(moves, parameters = 'at=broken') {
   await visit(`${site.url}#playground?${parameters}`);
-  if (parameters.includes('at=broken')) await page.locator('.lamp.lit').waitFor();
+  if (parameters.includes('at=broken')) await page.locator(':is(.lamp, button.promise-card).lit').waitFor();
   for (const move of moves) {
     await move(page);
     await drawFrames(page);

@@ -46,7 +46,7 @@ impl Folder {
 }
 
 /// The colour of what went wrong, in the light theme.
-const RED: &str = "#b23512";
+const RED: &str = "#c12318";
 
 #[test]
 fn the_ending_chooses_the_format() {
@@ -77,7 +77,7 @@ fn it_draws_the_key_moment_and_needs_no_style_sheet() {
     assert!(
         folder
             .svg("double-transfer --theme dark")
-            .contains("#0e1116")
+            .contains("#0f1217")
     );
     assert_eq!(folder.svg("long-pause"), folder.svg("long-pause --at 3719"));
 }

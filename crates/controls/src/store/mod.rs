@@ -439,29 +439,16 @@ impl PageState {
         }
     }
 
-    /// Whether it is the playground as it begins, which leads into live traffic by itself.
-    pub fn can_tour(&self) -> bool {
-        self.branches.count() == 1
-            && self.panel.is_none()
-            && self
-                .playground()
-                .is_some_and(|playground| playground.is_untouched())
-            && self.live().is_none()
-            && self.leads_to_traffic()
-    }
-
-    /// Whether live traffic follows a payment. A figure with only some controls has no way back, so it keeps its activity.
+    /// Whether the main button leads from a payment's result to live traffic. A figure with only some controls has no way back, so it keeps its activity.
     pub fn leads_to_traffic(&self) -> bool {
         self.selection.controls.is_none()
             || Activity::of(&self.branches.first().scenario) == Some(Activity::Live)
     }
 
-    /// The rates that the playground's caption cites. The opening leaves them to the buttons, and an exam to the student.
+    /// The rates that the playground's caption cites. An exam leaves them to the student.
     pub fn cited_rates(&self) -> Option<&PaymentRates> {
-        self.rates.payment(
-            self.playground()
-                .filter(|_| !self.can_tour() && !self.is_exam)?,
-        )
+        self.rates
+            .payment(self.playground().filter(|_| !self.is_exam)?)
     }
 
     /// The playground's value, if it shows live traffic.
@@ -526,8 +513,8 @@ impl PageState {
         store.held = None;
         let asks_to_see = matches!(action, Intent::Play(_) | Intent::Focus(Some(_)));
         match action {
-            Intent::Play(until) => store.play(until, false),
-            Intent::PlayOn => store.play(None, self.can_tour()),
+            Intent::Play(until) => store.play(until),
+            Intent::PlayOn => store.play(None),
             // A story that continues by itself would soon play again.
             Intent::Pause => {
                 store.playback =
@@ -555,7 +542,7 @@ impl PageState {
                     (self.revision, self.held.clone(), self.is_exam);
             }
             Intent::Replay(replay, until) => {
-                store.play(Some(until), false);
+                store.play(Some(until));
                 store.replay = Some(replay);
             }
             Intent::Stop(_) if let Some(replay) = self.replay => {
@@ -565,7 +552,6 @@ impl PageState {
                     store.halt();
                 }
             }
-            Intent::Stop(why) if self.playback.is_tour() => store.playback = Playback::Resting(why),
             Intent::Stop(why) => store.playback = Playback::Paused(Some(why)),
             Intent::Pace(speed) => store.speed = speed,
             Intent::Flow(flows) => store.flows = flows,
@@ -573,7 +559,9 @@ impl PageState {
                 // The lecture view has no room for it.
                 store.lecture &= tab.is_none();
                 store.panel = tab;
-                store.playback = self.playback.without_tour();
+                if self.playback.is_resting() {
+                    store.halt();
+                }
             }
             Intent::Picture(picture) => {
                 // Menus belong to things on the stage.
@@ -620,7 +608,7 @@ impl PageState {
                     .or_else(|| notice.words());
                 store.open_current_branch(goes_on);
                 if goes_on && self.playback.is_playing() {
-                    store.playback = self.playback.without_tour();
+                    store.playback = self.playback;
                 }
             }
             Intent::Adjust {
@@ -677,7 +665,7 @@ impl PageState {
                         );
                         store.branches.set_playground(playground);
                         store.open_current_branch(false);
-                        store.play(None, false);
+                        store.play(None);
                         store.refused.clone_from(&self.refused);
                     }
                 }
@@ -788,7 +776,7 @@ impl PageState {
     /// A run that was playing plays on. A slider is remembered even then, so that its drag makes only one branch.
     fn hold(&mut self, held: HeldEvent, before: Playback) {
         if before.is_playing() {
-            self.playback = before.without_tour();
+            self.playback = before;
         }
         self.held = Some(held).filter(|held| held.slider.is_some() || !before.is_playing());
     }
@@ -799,14 +787,10 @@ impl PageState {
         }
     }
 
-    fn play(&mut self, until: Option<SimTime>, tours: bool) {
+    fn play(&mut self, until: Option<SimTime>) {
         let since = self.revision;
         self.replay = None;
-        self.playback = if tours {
-            Playback::Touring { since }
-        } else {
-            Playback::Playing { since, until }
-        };
+        self.playback = Playback::Playing { since, until };
         self.focus = None;
         self.open = Open::Nothing;
         self.notice = None;

@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use playback::episode::action_times;
-use playground::{Mode, OPENING, Parameter, Setup, Situation};
+use playground::{Mode, ModeRow, OPENING, Parameter, Setup, Situation};
 use replication::fixes::{Fix, candidates_for};
 use replication::primitives::ids::{ClientId, NodeId};
 use replication::primitives::time::SimTime;
@@ -92,16 +92,16 @@ fn known_sequences_give_their_screens() {
         line.split(", ").for_each(|step| follow(&mut visitor, step));
         rates = visitor.measure().store.rates.clone();
         let (value, said, (down, cuts)) = (visitor.value(), visitor.caption(), faults(&visitor));
-        let summaries = Mode::ALL
+        let cells = Mode::ALL
             .into_iter()
-            .filter_map(|mode| rates.summary(&value, mode));
-        let buttons = String::from_iter(
-            summaries.map(|summary| format!(", {} {}", summary.sign, summary.words)),
+            .filter_map(|mode| ModeRow::of(&value, mode, &rates).cells);
+        let rows = String::from_iter(
+            cells.map(|[gain, price]| format!(", {} | {}", gain.words, price.words)),
         );
         let w = Setup::of(&visitor.store.scenario).w;
         writeln!(
             screens,
-            "{line}\n  {}\n  W {w}, down {down:?}, {cuts} cut{buttons}",
+            "{line}\n  {}\n  W {w}, down {down:?}, {cuts} cut{rows}",
             format!("{} {}", said.headline, said.text).trim_end()
         )
         .unwrap();

@@ -111,7 +111,7 @@ impl Announcer {
         self.announce_new_events(situation);
         let Situation { store, lit, .. } = situation;
         let has_paused =
-            store.playback.stopped() == Some(Stopped::Violation) && !store.playback.is_tour();
+            store.playback.stopped() == Some(Stopped::Violation) && !store.playback.is_resting();
         let paused = if has_paused { tr!("Paused.") } else { "" };
         let run_change = if self.is_run_change { &*self.words } else { "" };
         let words = match (lit, situation.over.filter(|_| !store.is_going())) {

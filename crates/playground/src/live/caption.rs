@@ -15,7 +15,7 @@ use text::tr;
 
 use super::summary::Finding;
 use super::{LiveRates, SEEDS, WARM_UP, lane_caption};
-use crate::{Mode, Playground, RateCache, Selection, Share, Situation, harm};
+use crate::{Mode, Playground, RateCache, Selection, Setup, Share, Situation, harm};
 
 /// The caption at the cursor of a round.
 pub fn caption(
@@ -93,26 +93,19 @@ fn headline(finding: &Finding, rates: &LiveRates, round: &Scenario) -> String {
         Finding::RequestsFail(percent) => tr!("{percent} of the requests fail."),
         Finding::SurvivesCrash if rates.is_durable => tr!("No saved write is lost.").to_owned(),
         Finding::SurvivesCrash => tr!("No saved write was lost in {SEEDS} runs."),
-        Finding::Stale(_) => stale_headline(rates.stale),
-        Finding::NeverStale => tr!("No read is stale.").to_owned(),
+        Finding::Stale(percent) => tr!("{percent} of all reads are stale."),
+        Finding::NeverStale => match Setup::of(round) {
+            Setup { w: 2.., r: 2.., .. } => tr!("No read is stale, but writes and reads wait."),
+            Setup { w: 2.., .. } => tr!("No read is stale, but writes wait."),
+            Setup { r: 2.., .. } => tr!("No read is stale, but reads wait."),
+            _ => tr!("No read is stale."),
+        }
+        .to_owned(),
         Finding::NoneSeen if quorums_overlap(round) == Some(false) => {
             tr!("A stale read is rare, but possible.").to_owned()
         }
         Finding::NoneSeen => tr!("No read was stale in {SEEDS} runs."),
     }
-}
-
-fn stale_headline(stale: Share) -> String {
-    if 100 * stale.part > 60 * stale.whole {
-        return tr!("Most reads are stale.").to_owned();
-    }
-    let exact = (stale.whole + stale.part / 2) / stale.part;
-    // The sample is small, so this rounds to tens from 20 on, and to hundreds from 200 on.
-    let step = 10_u32.pow((exact / 2).max(1).ilog10());
-    tr!(
-        "About 1 read in {count} is stale.",
-        count = (exact + step / 2) / step * step
-    )
 }
 
 /// Announces the leader's crash while that waits for the next "done".

@@ -11,35 +11,8 @@ use text::tr;
 
 use super::caption::why_fewer_stale;
 use super::{LiveRates, WARM_UP};
-use crate::{Playground, RateCache, Selection, Share};
-
-/// How a promise stands under some settings.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
-    /// Some read has broken it.
-    Broken,
-    /// No read can.
-    Guaranteed,
-    /// No read has, but one could.
-    Lucky,
-    /// No read has tested it, or the runs are not counted yet.
-    Untested,
-}
-
-/// The card of one promise.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Card {
-    /// The promise.
-    pub promise: PromiseId,
-    /// How it stands.
-    pub standing: Standing,
-    /// How often it breaks, with what that is a share of.
-    pub rate: String,
-    /// What it asks for, or why its rate is not what a student would expect.
-    pub rule: String,
-    /// While a violation lights it: who is harmed, and how.
-    pub evidence: Option<String>,
-}
+use crate::summary::unbroken;
+use crate::{Card, Playground, RateCache, Selection, Share, Standing};
 
 /// The cards of a selection at a round's cursor. `lit` has the violations that are lit there.
 pub fn cards(
@@ -68,7 +41,7 @@ pub fn cards(
             promise,
             standing,
             rate,
-            rule: note.unwrap_or(rule(promise)).to_owned(),
+            rule: note.unwrap_or(Card::usual_rule(promise)).to_owned(),
             evidence: harm.map(|harm| harm.sentence(run)),
         }
     };
@@ -85,7 +58,7 @@ fn rate(
         return (Standing::Untested, "…".to_owned());
     };
     let share = rates.lanes[lane];
-    let percent = share.percent().unwrap_or_default();
+    let percent = unbroken(&share.percent().unwrap_or_default());
     match share {
         Share { part: 1.., .. } if PICTURED[lane] == PromiseId::ReadYourWrites => (
             Standing::Broken,
@@ -114,14 +87,6 @@ fn has_broken_lately(run: &dyn Run, index: &SceneIndex, promise: PromiseId) -> b
             && lately.contains(&moment_of(run, number))
             && is_drawn(run, index, violation)
     })
-}
-
-fn rule(promise: PromiseId) -> &'static str {
-    match promise {
-        PromiseId::ReadYourWrites => tr!("Alice should see her own question."),
-        PromiseId::MonotonicReads => tr!("What you have seen should not vanish."),
-        _ => tr!("An answer should come after its question."),
-    }
 }
 
 /// Explains a rate that students don't expect. `is_rarer` says that a fault has lowered it.

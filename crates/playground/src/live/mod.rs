@@ -10,24 +10,25 @@
 mod caption;
 mod cards;
 mod chart;
-mod facts;
 mod lane_caption;
 mod rates;
 mod requests;
 mod summary;
 mod tolerance;
+mod two_writers;
 
 use replication::primitives::time::SimTime;
 
 use crate::Playground;
 pub use caption::caption;
-pub use cards::{Card, Standing, cards};
+pub use cards::cards;
 pub use chart::{ChartDrawing, Measure, RateChart};
-pub use facts::{Fact, TwoWriters, facts};
 pub(crate) use rates::next_seeds;
 pub use rates::{LiveRates, SEEDS};
 pub use requests::{Request, RequestResult, Requests};
+pub(crate) use summary::Finding;
 pub use tolerance::Tolerance;
+pub use two_writers::TwoWriters;
 
 /// Where playback of a round begins.
 pub const WARM_UP: SimTime = SimTime(10_000_000);

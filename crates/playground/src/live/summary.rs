@@ -1,15 +1,15 @@
-//! What matters most about some rates, and how the modes' buttons say it.
+//! What matters most about some rates, and how the tables of modes say it.
 
 use scene::quantity::wait_words;
 use text::tr;
 
 use super::LiveRates;
 use crate::summary::unbroken;
-use crate::{Detail, Mode, Playground, Setup, Situation, Summary};
+use crate::{Detail, Mode, Playground, Situation, Summary};
 
 /// The first of these that is true of the rates. Lost writes and failed requests come before everything else.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Finding {
+pub(crate) enum Finding {
     LosesWrites,
     /// Only the larger side of a split accepts writes.
     AliceCutOff,
@@ -37,12 +37,18 @@ impl Finding {
 
 impl LiveRates {
     pub(super) fn finding(&self, situation: Situation) -> Finding {
+        match self.runs_with_loss {
+            0 => self.finding_besides_loss(situation),
+            _ => Finding::LosesWrites,
+        }
+    }
+
+    pub(crate) fn finding_besides_loss(&self, situation: Situation) -> Finding {
         let failed = self.failed();
         let failures = failed
             .percent()
             .filter(|_| 100 * failed.part >= failed.whole);
         match (self.write_wait_us(), self.stale.percent()) {
-            _ if self.runs_with_loss > 0 => Finding::LosesWrites,
             _ if situation == Situation::NetworkSplits && self.is_alice_cut_off() => {
                 Finding::AliceCutOff
             }
@@ -57,7 +63,7 @@ impl LiveRates {
         }
     }
 
-    /// What a mode's button says about these rates of a playground.
+    /// What a cell of All modes says about these rates of a playground.
     pub fn summary(&self, playground: &Playground) -> Summary {
         let finding = self.finding(playground.situation());
         let (tone, sign) = match finding {
@@ -104,7 +110,9 @@ impl LiveRates {
             };
         }
         let detail = if playground.has_lasting_fault() {
-            Some(Detail::Service(self.service(&finding, playground.setup)))
+            Some(Detail::Service(
+                self.service(&finding, playground.setup.mode),
+            ))
         } else {
             let waits_us = self.write_wait_us().zip(self.read_wait_us());
             waits_us.map(|waits_us| Detail::Waits(waits_us.into()))
@@ -118,9 +126,13 @@ impl LiveRates {
         }
     }
 
+    /// Whether semi-sync has stopped waiting for its followers.
+    pub(crate) fn has_fallen_back(&self, mode: Mode) -> bool {
+        mode == Mode::SemiSync && self.fewest_copies == Some(1)
+    }
+
     /// Whether requests go on under a fault.
-    fn service(&self, finding: &Finding, setup: Setup) -> String {
-        let has_fallen_back = setup.mode == Mode::SemiSync && self.fewest_copies == Some(1);
+    fn service(&self, finding: &Finding, mode: Mode) -> String {
         match (finding, self.outage_us()) {
             (Finding::AliceCutOff, _) => {
                 tr!(context: "Alice can’t write", "the big side can").to_owned()
@@ -128,7 +140,7 @@ impl LiveRates {
             (Finding::NoService | Finding::NoWrites | Finding::NoReads, _) => {
                 tr!("until the repair").to_owned()
             }
-            _ if has_fallen_back => tr!("stalls, then async").to_owned(),
+            _ if self.has_fallen_back(mode) => tr!("stalls, then async").to_owned(),
             (Finding::RequestsFail(_), None) => tr!("until the repair").to_owned(),
             (_, None) => tr!("writes stop").to_owned(),
             (_, Some(0)) => tr!("no pause").to_owned(),

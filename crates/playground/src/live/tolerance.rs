@@ -7,10 +7,17 @@ use std::sync::Arc;
 use replication::primitives::ids::{NodeId, Place};
 use replication::scenario::{ProtocolKind, Scenario};
 use replication::trace::{Kind, Outcome};
+use scene::quantity::wait_words;
+use text::language::sentences;
+use text::{tr, trn};
 
 use crate::scenario::probe::{ATTEMPTS, with_copies_down};
 use crate::share::Durations;
-use crate::{Playground, Setup, run_to_end};
+use crate::summary::unbroken;
+use crate::{Mode, Playground, PlaygroundScene, Setup, run_to_end};
+
+/// A shorter stall is not worth a word, in microseconds.
+const STALL_MIN_US: u64 = 500_000;
 
 /// The crashes that some settings survive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,8 +31,12 @@ pub struct Tolerance {
 }
 
 impl Tolerance {
-    /// That of the settings of live traffic, without its faults.
+    /// That of some settings, whatever the activity and its faults are.
     pub fn of(playground: &Playground) -> Self {
+        let playground = Playground {
+            version: playground.version,
+            ..playground.in_scene(PlaygroundScene::Live)
+        };
         // The answer does not depend on the lag, but a long one makes the runs long.
         let setup = Setup {
             lag_ms: Setup::USUAL.lag_ms,
@@ -57,6 +68,41 @@ impl Tolerance {
             at_best,
             stall_us,
         }
+    }
+
+    /// The worst case, as the fact beside the slider for N.
+    pub fn fact(self) -> String {
+        match self.any {
+            0 => tr!("1 copy down can stop it").to_owned(),
+            any => trn!(
+                any,
+                "works with any {any} copy down",
+                "works with any {any} copies down"
+            ),
+        }
+    }
+
+    /// What that fact means, what holds in a better case, and whether writes first stall.
+    pub fn conditions(self, mode: Mode) -> String {
+        let Tolerance {
+            any,
+            at_best,
+            stall_us,
+        } = self;
+        let worst =
+            tr!("This is the worst case. It asks only if everybody can still write and read.");
+        let best = match mode {
+            _ if any == at_best => String::new(),
+            Mode::MultiLeader => tr!("If one leader stays up, {at_best} may be down."),
+            _ => tr!("If the leader stays up, {at_best} may be down."),
+        };
+        let stall = (stall_us >= STALL_MIN_US).then(|| {
+            tr!(
+                "With that many down, writes first stall for {time}.",
+                time = unbroken(&wait_words(stall_us))
+            )
+        });
+        sentences(&[worst, &best, &stall.unwrap_or_default()])
     }
 }
 

@@ -4,6 +4,7 @@
 //! result. If the visitor adds a write, the episode is about that one.
 
 pub(crate) mod caption;
+mod cards;
 mod counterexample;
 mod holders;
 mod rates;
@@ -13,6 +14,7 @@ mod result_caption;
 use replication::primitives::ids::WriteId;
 
 use crate::{Activity, Film, Playground, Situation};
+pub use cards::cards;
 pub use counterexample::{WEAKEST, why_kept};
 pub use holders::Holders;
 pub(crate) use holders::stored_write;

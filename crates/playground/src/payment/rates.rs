@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
+use playback::episode::{Episode, Finished};
 use replication::run::Run;
+use replication::trace::Outcome;
 use serde::{Deserialize, Serialize};
 use text::tr;
 
@@ -24,6 +26,7 @@ pub struct PaymentRates {
     /// Whether any of these results is not guaranteed.
     pub is_unproven: bool,
     write_waits: Durations,
+    read_waits: Durations,
     /// How long nobody could write in each run.
     outages: Durations,
 }
@@ -52,12 +55,28 @@ impl PaymentRates {
         if let Some(result) = result {
             self.write_waits.add(result.wait_us);
         }
+        let read = Episode::of(run).and_then(|episode| Finished::of(run, episode.read?));
+        if let Some(read) = read.filter(|read| read.outcome == Outcome::Answered) {
+            self.read_waits.add(read.took_us());
+        }
         self.outages.add_outage(run);
     }
 
     /// The median wait of the write. `None` if no run has a result.
     pub fn write_wait_us(&self) -> Option<u64> {
         self.write_waits.median_us()
+    }
+
+    /// The median wait of the last read. `None` if none was answered.
+    pub fn read_wait_us(&self) -> Option<u64> {
+        self.read_waits.median_us()
+    }
+
+    /// The runs in which a write was refused or timed out.
+    pub(crate) fn failed_writes(&self) -> Share {
+        let mut failed = self.share_of(Ending::Refused);
+        failed.part += self.share_of(Ending::NoAnswer).part;
+        failed
     }
 
     /// The median time in which nobody could write. `None` if writes do not resume.
@@ -81,7 +100,7 @@ impl PaymentRates {
         share
     }
 
-    /// What a mode's button says. `None` if no run has a result.
+    /// What a cell of All modes says. `None` if no run has a result.
     pub fn summary(&self) -> Option<Summary> {
         let (ending, share) = self.worst()?;
         let (word, percent, runs) = (ending.word(), share.percent()?, share.whole);

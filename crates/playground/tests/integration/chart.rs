@@ -1,7 +1,8 @@
 //! The chart of "How often" in live traffic, against the lanes and the facts.
 
-use playground::live::{Measure, RateChart, facts};
+use playground::live::{Measure, RateChart};
 use scene::Form;
+use scene::quantity::wait_words;
 
 use super::live::live;
 use super::*;
@@ -27,11 +28,9 @@ fn assert_as_lanes(parameters: &str, rest: &str, positions: &[&str], here: usize
             Some(false),
             "the page would measure {position} again"
         );
-        let (rates, round) = (
-            cache.complete_live(&there).expect(position),
-            there.scenario(),
-        );
-        let [write, read, ..] = facts(&round, Some(rates), None).map(|fact| fact.value);
+        let rates = cache.complete_live(&there).expect(position);
+        let [write, read] =
+            [rates.write_wait_us(), rates.read_wait_us()].map(|us| wait_words(us.expect(position)));
         for measure in Measure::ALL {
             let rate = match measure {
                 Measure::Stale => rates.stale.percent().expect("reads are answered"),

@@ -1,4 +1,4 @@
-//! Tests the facts beside the lanes against runs of live traffic and of payments.
+//! Tests the facts beside the sliders against runs of live traffic and of payments.
 
 use playback::episode::{BOB, CAROL};
 use playground::live::{Requests, Tolerance, TwoWriters};

@@ -1,12 +1,12 @@
 //! What the page says about live traffic, for the settings in `screens.txt`.
 
-use playground::Selection;
-use playground::live::{Tolerance, caption, cards, facts};
+use playground::live::{Tolerance, caption, cards};
+use playground::{Columns, ModeRow, Selection, slider_fact};
 
 use super::live::live;
 use super::*;
 
-/// The caption ten seconds into playback, the mode's button, the cards, and the facts.
+/// The caption ten seconds into playback, the mode's cell in All modes, its row, the cards, and the facts.
 fn screen(playground: &Playground, cache: &mut RateCache) -> String {
     let all = &Selection::default();
     while let Some(batch) = cache
@@ -32,14 +32,21 @@ fn screen(playground: &Playground, cache: &mut RateCache) -> String {
             .iter()
             .map(|card| format!("{} ({})", card.rate, card.rule)),
     );
-    let facts = facts(run.scenario(), Some(rates), Some(Tolerance::of(playground)));
+    let (setup, tolerance) = (Setup::of(run.scenario()), Tolerance::of(playground));
+    let facts = Parameter::ALL.map(|slider| slider_fact(slider, playground, setup, cache));
+    let facts = Vec::from_iter(
+        [tolerance.fact()]
+            .into_iter()
+            .chain(facts.into_iter().flatten()),
+    );
+    let heads = Columns::of(playground).heads(playground.activity());
     let lines = [
         format!("{headline} {text}"),
         format!("{} {}", summary.sign, summary.description()),
+        ModeRow::of(playground, playground.setup.mode, cache).description(heads),
         cards.join("; "),
-        facts
-            .map(|fact| format!("{} {}", fact.value, fact.note).trim().to_owned())
-            .join("; "),
+        facts.join("; "),
+        tolerance.conditions(setup.mode),
     ];
     String::from_iter(lines.map(|line| format!("  {}\n", line.trim())))
 }

@@ -233,7 +233,7 @@ fn the_monitor_finds_the_lost_payment_with_any_coordinator_and_siblings_cure_it(
 }
 
 #[test]
-fn a_split_lasts_if_bob_writes_during_it_and_then_no_button_claims_a_result() {
+fn a_split_lasts_if_bob_writes_during_it_and_then_no_row_claims_a_result() {
     let value =
         linked("whatif=network-splits&do=(client:Bob,write:(balance:25),during:write)").unwrap();
     // His write is acknowledged by the new leader, which lacks hers.

@@ -13,7 +13,7 @@ pub const WIDTH: i32 = 360;
 pub const HEIGHT: i32 = 280;
 
 const TOKENS: &str = include_str!("../../../../web/styles/tokens.css");
-const FONT: &str = "system-ui, Segoe UI, Roboto, Helvetica, Arial, sans-serif";
+const FONT: &str = "Inter, system-ui, Segoe UI, Roboto, Helvetica, Arial, sans-serif";
 
 /// The name of a colour in [`TOKENS`].
 pub type ColourName = &'static str;

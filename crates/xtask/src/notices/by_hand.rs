@@ -84,6 +84,16 @@ const STANDARD_LIBRARY: [(&str, &[&str]); 2] = [
     ("Unicode-3.0", &["Copyright © 1991-2024 Unicode, Inc."]),
 ];
 
+/// The fonts, each with its licence and the file that has the terms.
+const FONTS: [(&str, &str, &str); 2] = [
+    ("The font Inter", "OFL-1.1", "LICENSE-Inter"),
+    (
+        "The font DejaVu Sans Mono",
+        "Bitstream-Vera",
+        "LICENSE-DejaVu",
+    ),
+];
+
 /// Whether somebody has read this crate's other files.
 pub fn covers(subject: &str) -> bool {
     ADDITIONS.iter().any(|(it, _)| *it == subject)
@@ -126,11 +136,13 @@ pub fn add(project: &Project, all: &mut Vec<Attribution>) -> Result<(), String> 
         "Apache-2.0",
         &apache,
     )?);
-    all.push(Attribution {
-        subject: "The fonts DejaVu Sans and DejaVu Sans Mono".to_owned(),
-        licence: "Bitstream-Vera".to_owned(),
-        lines: Vec::new(),
-        terms: read(&project.root().join("crates/picture/fonts/LICENSE"))?,
-    });
+    for (subject, licence, file) in FONTS {
+        all.push(Attribution {
+            subject: subject.to_owned(),
+            licence: licence.to_owned(),
+            lines: Vec::new(),
+            terms: read(&project.root().join("crates/picture/fonts").join(file))?,
+        });
+    }
     Ok(())
 }

@@ -37,7 +37,8 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
     let mut text = page.clone();
     for (tag, name) in styles::links(&page) {
         let inline = if name.ends_with(".css") {
-            format!("<style>{}</style>", read(&dist.join(name))?)
+            let sheet = read(&dist.join(name))?;
+            format!("<style>{}</style>", styles::without_font(&sheet))
         } else {
             String::new()
         };
@@ -71,7 +72,7 @@ pub fn write(project: &Project, dist: &Path, script: &str) -> Result<(), String>
     );
     let program = script.trim_end_matches(".js");
     let main = format!("{program}_bg.wasm");
-    let mut files = vec![dist.join(&main)];
+    let mut files = vec![dist.join(&main), dist.join("inter.woff2")];
     files.extend(in_folder(&dist.join(program), "wasm")?);
     files.extend(in_folder(&dist.join("scenarios"), "json")?);
     // English needs no catalogue.

@@ -27,6 +27,8 @@ pub fn write(dist: &Path) -> Result<(), String> {
         let name = files.iter().find(|name| name.starts_with(sheet));
         styles += &read(name.ok_or_else(|| format!("the site has no style sheet {sheet}*.css"))?)?;
     }
+    // An image can load no other file.
+    let styles = super::styles::without_font(&styles);
     let mut pictures = vec![("playground.svg", PLAYGROUND.to_owned())];
     for path in files.iter().filter(|path| path.ends_with(".svg")) {
         if let Some(name) = path.strip_prefix("gallery/") {

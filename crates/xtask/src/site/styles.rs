@@ -19,6 +19,14 @@ pub(super) fn links(page: &str) -> impl Iterator<Item = (&str, &str)> {
     })
 }
 
+/// A style sheet without its `@font-face` rule, for a file that can't load another one.
+pub(super) fn without_font(sheet: &str) -> String {
+    let around = sheet
+        .split_once("@font-face")
+        .and_then(|(before, rule)| Some([before, rule.split_once('}')?.1]));
+    around.map_or_else(|| sheet.to_owned(), |around| around.concat())
+}
+
 /// Joins them, in their order. A single sheet stays only if another page names it.
 ///
 /// # Errors

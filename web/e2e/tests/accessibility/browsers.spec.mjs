@@ -37,8 +37,8 @@ test.describe('the top of the page names what runs', () => {
 test('a browser without light-dark() has the plain colours of the light theme', { tag: '@rare' }, async ({ page, axe }) => {
   await restyle(page, (css) => css.replaceAll('light-dark(', 'not-known('));
   await open(page);
-  expect(await colour(page, 'body', 'backgroundColor')).toBe('rgb(247, 245, 240)');
-  expect(await colour(page, '.topbar', 'backgroundColor')).toBe('rgb(255, 253, 249)');
+  expect(await colour(page, 'body', 'color')).toBe('rgb(27, 32, 41)');
+  expect(await colour(page, '.topbar', 'backgroundColor')).toBe('rgb(255, 255, 255)');
   const black = await page.locator('.scene .body:visible').evaluateAll((all) => all.filter((each) => getComputedStyle(each).fill === 'rgb(0, 0, 0)').length);
   expect(black, 'black shapes').toBe(0);
   await axe();
@@ -201,7 +201,7 @@ test.describe('on a first visit', () => {
     const before = await page.evaluate(() => scrollY);
     expect(before).toBeGreaterThan(250);
     deliver();
-    await expect(page.locator('.lamp.lit')).toBeAttached();
+    await expect(page.locator('button.promise-card.lit')).toBeAttached();
     await drawFrames(page);
     // What stands above may have grown.
     expect(await page.evaluate(() => scrollY)).toBeGreaterThanOrEqual(before);
@@ -236,7 +236,7 @@ test('at 400 % zoom, a menu does not hide the button that has the focus', async 
 test('with the system’s own colours, pictures follow the system and not the chosen theme', { tag: '@rare' }, async ({ page }) => {
   await page.emulateMedia({ forcedColors: 'active', colorScheme: 'light' });
   await page.goto('./#double-transfer?at=broken&theme=dark');
-  await expect(page.locator('.stage .node text', { hasText: /^Follower 1$/ }).first()).toHaveCSS('fill', 'rgb(29, 36, 48)');
+  await expect(page.locator('.stage .node text', { hasText: /^Follower 1$/ }).first()).toHaveCSS('fill', 'rgb(27, 32, 41)');
   await page.getByRole('button', { name: 'Menu' }).click();
   await expect(page.getByRole('button', { name: 'Help' })).toBeVisible();
   await expect(page.getByRole('button', { name: 'Dark' })).toBeHidden();

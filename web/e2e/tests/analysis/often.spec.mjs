@@ -26,7 +26,7 @@ test('a tap on the map moves the sliders, and only other settings renew it', { t
   await field(page, 'W 3 (Sync), lag 20 ms').click();
   await expect(field(page, 'W 3 (Sync), lag 20 ms')).toHaveAttribute('aria-current', 'true');
   expect(await made(page)).toBe(15_000);
-  await expect(page.locator('.dial b')).toHaveText(['3', '3', '1', '20 ms']);
+  await expect(page.locator('.slider b')).toHaveText(['3', '3', '1', '20 ms']);
   await page.getByRole('combobox', { name: 'Promise' }).selectOption('Consistent prefix');
   await expect(page.getByRole('grid').getByRole('button')).toHaveText(Array(15).fill('–'));
   if (isMobile) return;
@@ -39,7 +39,7 @@ test('a tap on the map moves the sliders, and only other settings renew it', { t
   await page.getByRole('combobox', { name: 'Promise' }).selectOption('Read your writes');
   await page.getByRole('slider', { name: 'Write W' }).fill('1');
   await page.getByRole('slider', { name: 'Lag' }).fill('9');
-  await page.locator('.lamp', { hasText: 'Read your writes' }).click();
+  await page.locator('.promise-card', { hasText: 'Read your writes' }).click();
   await expect(page.locator('.offer button').first()).toBeVisible();
   await filled(page);
   await page.getByRole('button', { name: 'Close the panel' }).click();
@@ -54,7 +54,7 @@ test('in live traffic it is a chart, whose points move the sliders, and which ca
   await point('W 1, R 1').press('ArrowUp');
   await expect(point('W 2, R 1')).toBeFocused();
   await expect(point('W 2, R 1')).toBeChecked();
-  await expect(page.locator('.dial b')).toHaveText(['2', '2', '1', '320 ms']);
+  await expect(page.locator('.slider b')).toHaveText(['2', '2', '1', '320 ms']);
   const saving = page.waitForEvent('download');
   await page.getByRole('button', { name: 'Save as SVG' }).click();
   expect(await readFile(await (await saving).path(), 'utf8')).toMatch(/N = 2 · Lag 320 ms.*W \+ R ≤ N/s);

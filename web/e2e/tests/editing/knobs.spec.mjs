@@ -160,7 +160,7 @@ for (const address of ['playground', 'quorum-no-overlap?at=broken', 'leader-afte
   test(`no slider of ${address} moves under the finger`, { tag: ['@desk', '@phone', ...(address === 'playground' ? [] : ['@rare'])] }, async ({ page }) => {
     await page.goto(`./#${address}`);
     await expect(page.locator('.offer button').first()).toBeVisible();
-    for (const slider of await page.locator('.dial input').all()) {
+    for (const slider of await page.locator(':is(.dial, .slider) input').all()) {
       await slider.scrollIntoViewIfNeeded();
       const box = await slider.boundingBox();
       await page.mouse.move(box.x + box.width / 2, box.y + box.height / 2);

@@ -107,9 +107,8 @@ test('a PNG from the command looks like the stage of the page', { tag: '@rare' }
     const stage = page.locator('.stage');
     await expect(stage.locator('.chips .chip').first()).toBeAttached();
     await expect(async () => {
-      // A picture has its own font, and nothing to press.
+      // A picture has nothing to press.
       const size = await stage.evaluate((stage) => {
-        stage.style.setProperty('--font', '"DejaVu Sans", sans-serif');
         for (const buttons of stage.querySelectorAll('.buttons')) /** @type {SVGElement} */ (buttons).style.display = 'none';
         return `${stage.clientWidth}x${stage.clientHeight}`;
       });
@@ -160,7 +159,7 @@ test('two runs, and the diagram, are pictures too', { tag: '@rare' }, async ({ p
   await openDiagram(page);
   const diagram = (await save(page, 'Space-time diagram (SVG)')).content.toString();
   // Dark only because the address says so.
-  expect([both, diagram].map((svg) => /<rect[^>]* fill="([^"]+)"/.exec(svg)[1])).toEqual(['rgb(255, 255, 255)', 'rgb(14, 17, 22)']);
+  expect([both, diagram].map((svg) => /<rect[^>]* fill="([^"]+)"/.exec(svg)[1])).toEqual(['rgb(255, 255, 255)', 'rgb(15, 18, 23)']);
 });
 
 test('a picture is well-formed, whatever characters the names have', { tag: '@rare' }, async ({ page }) => {
@@ -219,7 +218,7 @@ test('of live traffic, Share previews a figure, saves the picture with its cards
   await expect(page.locator('#share-element')).toHaveValue(/ knobs="n,w,r,lag,whatif" lanes="read-your-writes,consistent-prefix" /);
   const preview = page.frameLocator('iframe[title="Preview of the figure"]');
   await expect(preview.locator('.promise-card')).toHaveCount(2);
-  await expect(preview.locator('.modes')).toHaveCount(0);
+  await expect(preview.locator('.mode-table')).toHaveCount(0);
 });
 
 test('a story is saved as a file that the page opens again', async ({ page }) => {
@@ -260,7 +259,7 @@ for (const [what, view] of [['the page', 'page'], ['a figure', 'figure']]) {
     for (const gone of ['.play', '.toolbar', '.topbar', '.scrub']) await expect(page.locator(gone)).not.toBeVisible();
     const title = await page.locator('main').evaluate((main) => getComputedStyle(main, '::before').content);
     expect(title).toBe('"The double transfer"');
-    await expect(page.locator('body')).toHaveCSS('color', 'rgb(29, 36, 48)');
+    await expect(page.locator('body')).toHaveCSS('color', 'rgb(27, 32, 41)');
   });
 }
 

@@ -1,26 +1,9 @@
 // A figure fills the box that it is given. The window stands for its frame.
 import { test, expect } from '../../fixtures.mjs';
+import { misfits } from '../../misfits.mjs';
 
 /** The frames that version 1.1 gave to a phone and to a column, today's frame, and a slide. */
 const BOXES = [[328, 650], [720, 480], [720, 640], [1200, 760]];
-
-/** The controls that are outside the window, and the labels that are cut. This function runs in the page. */
-function misfits() {
-  const isShown = (/** @type {Element} */ element) => element.checkVisibility() && element.getBoundingClientRect().width > 2;
-  const all = (/** @type {string} */ selector) => [...document.querySelectorAll(selector)].filter(isShown);
-  const leaves = (/** @type {Element} */ element, /** @type {DOMRect} */ box) => {
-    const { left, top, right, bottom } = element.getBoundingClientRect();
-    return Math.max(box.left - left, box.top - top, right - box.right, bottom - box.bottom) > 1;
-  };
-  const frame = new DOMRect(0, 0, innerWidth, innerHeight);
-  const stage = document.querySelector('.stage').getBoundingClientRect();
-  return [
-    ...all('a, button, input, select, summary, .hit').filter((control) => leaves(control, frame)),
-    ...all('.stage > .scene:first-child text').filter((label) => leaves(label, stage)),
-    ...all('.track .who').filter((name) => name.textContent.endsWith('…')),
-    ...all('html, button:not(.term), .dial, .dial .name, .modes, .lamps, .extras').filter((box) => Math.max(box.scrollWidth - box.clientWidth, box.scrollHeight - box.clientHeight) > 1),
-  ].map((element) => `${element.tagName} ${element.ariaLabel ?? element.textContent.slice(0, 60)}`);
-}
 
 /** @param {import('@playwright/test').Page} page */
 async function expectToFit(page) {

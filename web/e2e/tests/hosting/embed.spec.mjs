@@ -108,7 +108,7 @@ test('a figure with one slider fits the size of its attributes, and reports one 
   await page.goto(host.url);
   const [element, figure] = [page.locator('replica-scope'), page.frameLocator('iframe')];
   await expect(figure.getByRole('heading', { name: /^\d+\s% of Alice’s reads miss her own write/ })).toBeVisible();
-  await expect(figure.locator('.toolbar').locator('input, button, select')).toHaveAccessibleName('Lag');
+  await expect(figure.locator('.sidebar').locator('input, button, select')).toHaveAccessibleName('Lag');
   await expect(figure.locator('.promise-card')).toHaveAccessibleName(/^Read your writes broken in \d+/);
   await expect(figure.locator('.stage [data-place^=c]')).toHaveCount(1);
   // The landmarks are those of the course page.
@@ -126,7 +126,7 @@ test('a figure with one slider fits the size of its attributes, and reports one 
   await expect(figure.getByRole('alert')).toContainText('autoplay');
   await host.close();
   await page.goto('./#playground?knobs=w,r&lanes=read-your-writes&mode=leaderless&view=figure');
-  await expect(page.locator('.facts > div')).toHaveText([/^A write waits \d/, /^A read waits \d/]);
+  await expect(page.locator('.fact')).toHaveText([/^needs 2 copies, waits \d/, /^asks 2 copies, waits \d/]);
   await axe();
 });
 
@@ -139,9 +139,9 @@ test('CSS sets the element’s height, the stage is one Tab stop, and Page Down 
   expect((await page.locator('iframe').boundingBox()).height).toBe(500);
   const figure = page.frameLocator('iframe');
   await expect(figure.locator('.printed-still > p').first()).toContainText('lost');
-  const [lamp, buttons] = [figure.locator('.caption ~ .lamps .lamp').last(), figure.locator('.stage .hit')];
-  await lamp.focus();
-  const stops = [buttons.nth(0), buttons.nth(1), lamp, buttons.nth(0), figure.locator('.play')];
+  const [before, buttons] = [figure.locator('.head-row a'), figure.locator('.stage .hit')];
+  await before.focus();
+  const stops = [buttons.nth(0), buttons.nth(1), before, buttons.nth(0), figure.locator('.play')];
   for (const [index, key] of ['Tab', 'ArrowRight', 'Shift+Tab', 'Tab', 'Tab'].entries()) {
     await page.keyboard.press(key);
     await expect(stops[index]).toBeFocused();
@@ -215,8 +215,8 @@ test('an element has the colours of the page around it', async ({ page, baseURL,
   const host = await course(baseURL, `<div style="background: #111; color: #eee">${figures.join('')}</div>`);
   await page.goto(host.url);
   const colour = (place) => page.locator('iframe').nth(place).contentFrame().locator('body');
-  await expect(colour(0)).toHaveCSS('color', 'rgb(232, 234, 238)');
-  await expect(colour(1)).toHaveCSS('color', 'rgb(29, 36, 48)');
+  await expect(colour(0)).toHaveCSS('color', 'rgb(233, 235, 239)');
+  await expect(colour(1)).toHaveCSS('color', 'rgb(27, 32, 41)');
   await host.close();
 });
 
@@ -376,7 +376,7 @@ test('an element follows the theme of its page, and keeps what the reader has do
   const host = await course(baseURL, `${styles}<main class="night"><replica-scope story="double-transfer"><a href="#">For pages without scripts</a></replica-scope></main>`);
   await page.goto(host.url);
   const figure = page.frameLocator('iframe');
-  const [dark, light] = ['rgb(232, 234, 238)', 'rgb(29, 36, 48)'];
+  const [dark, light] = ['rgb(233, 235, 239)', 'rgb(27, 32, 41)'];
   await ask(page, 'seek', 700);
   await expect(figure.locator('[data-now-us]')).toHaveAttribute('data-now-us', '700000');
   // Playwright also finds the slot in the shadow root, which holds the frame.

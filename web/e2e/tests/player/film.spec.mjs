@@ -85,10 +85,10 @@ test('the page goes on in the same place, and stays stopped if it was', { tag: [
   const deliver = await openWithoutCode(page);
   await holdAt(page, 3);
   await page.getByRole('button', { name: 'Play' }).focus();
-  const selectors = ['.node .lid', '.chip .k-replicate .body', '.modes label', '.dial input', '.lamp:last-child', '.caption'];
+  const selectors = ['.node .lid', '.chip .k-replicate .body', '.mode-table label', '.slider input', '.what-if button', '.promise-card', '.activities', '.play', '.caption'];
   const all = (within) => Promise.all(selectors.map((selector) => places(page, `${within} ${selector}:visible`)));
   const before = await all('.still');
-  expect(before.map((found) => found.length)).toEqual([3, 2, 6, 4, 1, 1]);
+  expect(before.map((found) => found.length)).toEqual([3, 2, 6, 4, 4, 3, 1, 1, 1]);
 
   deliver();
   await expect(page.locator('.still')).toHaveCount(0);
@@ -123,7 +123,7 @@ test('the page plays on where nobody has stopped it, up to the broken promise', 
   deliver();
   await expect(page.locator('.still')).toHaveCount(0);
   expect(await now_us(page)).toBeGreaterThan(START_US);
-  await expect(page.locator('.lamp.lit')).toContainText('Read your writes');
+  await expect(page.locator('button.promise-card.lit')).toContainText('Read your writes');
 });
 
 test('moves that are made while the code loads are carried out, and need no later part', { tag: ['@slow', '@firefox'] }, async ({ page }) => {
@@ -133,7 +133,7 @@ test('moves that are made while the code loads are carried out, and need no late
   await page.getByRole('radio', { name: 'Leaderless' }).check();
   await read.fill('3');
   await copies.fill('5');
-  await expect(page.locator('.dial b').first()).toHaveText('5');
+  await expect(page.locator('.slider b').first()).toHaveText('5');
 
   deliver();
   await expect(page.locator('.still')).toHaveCount(0);
@@ -149,7 +149,7 @@ test('a slider that is being dragged when the code comes is not torn away', { ta
   await page.mouse.down();
   deliver();
   await expect(page.locator('[data-stage-ready]')).toBeAttached();
-  await page.mouse.move(1400, 100);
+  await page.mouse.move(1439, 100);
   await page.mouse.up();
   await expect(page.locator('[data-stage-ready] .node')).toHaveCount(12);
 });
@@ -160,7 +160,7 @@ test('if the recording is over, the page begins at its broken promise', { tag: '
   const first = page.waitForFunction(() => document.querySelector('[data-stage-ready]')?.innerHTML);
   deliver();
   expect(await (await first).jsonValue()).toContain('harmed');
-  await expect(page.locator('.play')).toHaveText('Pause');
+  await expect(page.locator('.play')).toHaveText('Live traffic');
 });
 
 test.describe('where motion is reduced', () => {

@@ -27,14 +27,14 @@ test('each tab has an address and is a step for Back, which keeps the settings',
   await expect(openName(page)).toHaveText('Fixes');
   // It is closed on the next visit.
   await page.goto('./');
-  await expect(page.locator('[data-run-title=Playground] .lamps button').first()).toBeVisible();
+  await expect(page.locator('[data-run-title=Playground] .cards button').first()).toBeVisible();
   await expect(page.locator('.inspector')).toHaveCount(0);
 });
 
 for (const story of ['playground', 'double-transfer', 'exercise-cart']) {
   test(`beside each tab, the stage of ${story} has 45 % of the window`, { tag: story === 'playground' ? [] : '@rare' }, async ({ page }) => {
     await page.goto(`./#${story}?at=broken`);
-    await expect(page.locator('.lamp.lit')).toBeVisible();
+    await expect(page.locator(':is(.lamp, .promise-card).lit')).toBeVisible();
     for (const name of /** @type {const} */ (['Settings', 'Why', 'Fixes', 'How often'])) {
       await openTab(page, name);
       const { stage_percent } = await census(page);

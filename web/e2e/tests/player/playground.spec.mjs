@@ -1,45 +1,28 @@
-// The home page: modes, sliders and lamps around one stage.
+// The home page: a picture, its cards, and the controls beside it.
 import { census } from '../../census.mjs';
 import { test, expect } from '../../fixtures.mjs';
 import { choose, now_us, tabTo } from '../../helpers.mjs';
+import { misfits } from '../../misfits.mjs';
 
 /** @typedef {import('@playwright/test').Page} Page */
 
-const MODES = ['Async', 'Semi-sync', 'Sync', 'Majority', 'Leaderless', 'Multi-leader'];
-const SLIDERS = ['Copies N', 'Write W', 'Read R', 'Lag'];
-const PROMISES = { 'Read your writes': 'read_your_writes', 'Monotonic reads': 'monotonic_reads', 'Consistent prefix': 'consistent_prefix' };
-
 const mode = (/** @type {Page} */ page, name) => page.getByRole('radio', { name, exact: true });
 const slider = (/** @type {Page} */ page, name) => page.getByRole('slider', { name, exact: true });
-const lamp = (/** @type {Page} */ page, name) => page.getByRole('button', { name: new RegExp(`^${name} +(not tested|kept|broken)`) });
+const promise = (/** @type {Page} */ page, name) => page.getByRole('group', { name: 'Promises' }).getByRole('button', { name });
 const alice = (/** @type {Page} */ page) => page.locator('.stage [data-place=c0]');
 
 /** Opens the home page, and waits until it has played up to Alice's missing payment. */
 async function arrive(/** @type {Page} */ page) {
   await page.goto('./');
   await expect(page.locator('.still')).toHaveCount(0);
-  await expect(page.locator('.lamp.lit')).toBeVisible();
-}
-
-/** The same, and pauses there. The page presses the button itself, because it plays on after a few seconds. */
-async function pauseAtPayment(/** @type {Page} */ page) {
-  await page.goto('./');
-  await page.waitForFunction(() => {
-    if (document.querySelector('.still') || !document.querySelector('.lamp.lit')) return false;
-    const play = /** @type {HTMLElement} */ (document.querySelector('.play'));
-    play.focus();
-    play.click();
-    return true;
-  }, undefined, { polling: 50 });
-  await expect(page.locator('.play')).not.toHaveText('Pause');
-  await expect(page.locator('.caption h2')).toHaveText('Alice’s payment is missing.');
+  await expect(page.locator('button.promise-card.lit')).toBeVisible();
 }
 
 /** Opens the playground at that payment, without playing up to it. */
 async function openAtPayment(/** @type {Page} */ page) {
   await page.goto('./#playground?mode=async&at=broken');
   await expect(page.locator('.still')).toHaveCount(0);
-  await expect(page.locator('.lamp.lit')).toBeVisible();
+  await expect(page.locator('button.promise-card.lit')).toBeVisible();
   await expect(page.locator('.caption h2')).toHaveText('Alice’s payment is missing.');
 }
 
@@ -49,21 +32,29 @@ async function played(/** @type {Page} */ page) {
   await expect(page.locator('.play')).toHaveText('Live traffic', { timeout: 40_000 });
 }
 
-test('the modes, the sliders, the lamps and the stage are there without a click or scrolling', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, isMobile, axe }) => {
-  if (!isMobile) await page.setViewportSize({ width: 1366, height: 768 });
-  await pauseAtPayment(page);
-  const all = [
-    ...MODES.map((name) => mode(page, name)),
-    ...SLIDERS.map((name) => slider(page, name)),
-    ...Object.keys(PROMISES).map((name) => lamp(page, name)),
-    page.getByRole('group', { name: 'What if' }),
-    page.locator('.stage'),
-    page.locator('.play'),
-  ];
-  for (const each of all) await expect(each).toBeInViewport({ ratio: 0.99 });
+test('the opening rests on its result, with everything in sight', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, isMobile, axe }) => {
+  await page.setViewportSize(isMobile ? { width: 390, height: 844 } : { width: 1366, height: 650 });
+  await arrive(page);
+  await expect(page.locator('.caption h2')).toHaveText('Alice’s payment is missing.');
+  await expect(page.locator('.play')).toHaveText('Live traffic');
+  await expect(page.locator('.mode-table label > span')).toHaveCount(12);
+  await expect.poll(() => page.evaluate(misfits)).toEqual([]);
   expect(await page.evaluate(() => [scrollX, scrollY])).toEqual([0, 0]);
   await axe();
 });
+
+for (const language of ['en', 'es', 'zh']) {
+  test(`in each window, live traffic under a fault is in sight and nothing touches: ${language}`, { tag: language === 'es' ? [] : '@rare' }, async ({ page }) => {
+    await page.goto(`./#playground?v=3&whatif=live&mode=leaderless&w=1&r=3&fault=network-splits&at=14000&lang=${language}`);
+    await expect(page.locator('.mode-table label > span')).toHaveCount(12, { timeout: 30_000 });
+    for (const [width, height] of [[1366, 650], [1920, 1080], [820, 1180], [390, 844]]) {
+      await page.setViewportSize({ width, height });
+      await expect.poll(() => page.evaluate(misfits), `${width}x${height}`).toEqual([]);
+    }
+    await page.setViewportSize({ width: 844, height: 390 });
+    for (const each of await page.locator('.stage, .slider input').all()) await expect(each).toBeInViewport({ ratio: 0.99 });
+  });
+}
 
 test('on a phone, the offer lies in the player’s row, and makes room for the keyboard', { tag: '@phone' }, async ({ page }) => {
   await openAtPayment(page);
@@ -84,13 +75,16 @@ test('the first screen is mostly stage, and has no small type', async ({ page })
   expect(sizes[0]).toBeGreaterThanOrEqual(12);
 });
 
-test('untouched, it leads into live traffic, which flows on under a slider and replays a violation', { tag: ['@desk', '@firefox'] }, async ({ page, axe }) => {
-  await arrive(page);
+test('its main button leads into live traffic, which flows on under a slider and replays a violation', { tag: ['@desk', '@firefox'] }, async ({ page, axe }) => {
+  await openAtPayment(page);
+  await page.locator('.play').click();
   const [headline, card] = [page.locator('.caption h2'), page.locator('.promise-card').first()];
-  await expect(headline).toHaveText(/^About 1 read in \d is stale/, { timeout: 40_000 });
+  await expect(headline).toHaveText(/^36\s% of all reads are stale/, { timeout: 40_000 });
+  await expect(mode(page, 'Async')).toHaveAccessibleDescription(/^Stale, of all reads: 36\s%/);
   await slider(page, 'Write W').fill('3');
   await expect(card).toHaveAccessibleName(/^Read your writes ✓ always kept/);
-  await expect(page.locator('.facts')).toContainText(/3 of 3 copies.*0 copies down/);
+  await page.getByRole('button', { name: '1 copy down can stop it' }).click();
+  await expect(page.locator('.conditions')).toContainText('worst case');
   await expect(page.locator('.stage text', { hasText: 'Read your writes' })).toHaveCount(0);
   await expect(page.locator('.play')).toHaveText('Pause');
   await slider(page, 'Write W').fill('1');
@@ -105,7 +99,7 @@ test('untouched, it leads into live traffic, which flows on under a slider and r
   // The moment of the click decides whether the crash loses one write or several.
   await expect(headline).toHaveText(/\d is lost|writes get lost/, { timeout: 15_000 });
   await page.getByRole('button', { name: 'Repair' }).click();
-  await expect(page.getByRole('button', { name: 'Nothing fails' })).toHaveAttribute('aria-pressed', 'true');
+  await expect(page.getByRole('button', { name: 'The leader crashes' })).toHaveAttribute('aria-pressed', 'false');
 });
 
 test('paused traffic follows a drag and the arrow keys, and a red read opens its replay', { tag: ['@desk', '@firefox'] }, async ({ page }) => {
@@ -143,19 +137,11 @@ test('with reduced motion, live traffic steps and does not scroll, and a violati
   await expect(page.getByRole('log')).toContainText(/Read your writes: Alice wrote Q\d+/);
 });
 
-test('the opening says what comes next, and a movement keeps it at its result', async ({ page }) => {
-  await arrive(page);
-  await expect(page.locator('.caption')).toContainText('Live traffic comes next.');
-  await page.mouse.move(600, 400, { steps: 2 });
-  await expect(page.locator('.play')).toHaveText('Live traffic');
-  await expect(page.locator('.caption h2')).toHaveText('Alice’s payment is missing.');
-});
-
 test('on a phone, live traffic is all in sight, and a short drag moves a slider by one', { tag: '@phone' }, async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await page.goto('./#playground?v=3&whatif=live&at=12000');
   const copies = slider(page, 'Copies N');
-  for (const each of [page.locator('.stage'), page.locator('.facts'), slider(page, 'Lag')]) await expect(each).toBeInViewport({ ratio: 0.99 });
+  for (const each of [page.locator('.stage'), page.locator('.what-if')]) await expect(each).toBeInViewport({ ratio: 0.99 });
   const { x, y, width, height } = await copies.boundingBox();
   const at = (/** @type {number} */ n) => [{ x: x + 9 + ((width - 18) * (n - 2)) / 10, y: y + height / 2 }];
   const cdp = await page.context().newCDPSession(page);
@@ -166,26 +152,26 @@ test('on a phone, live traffic is all in sight, and a short drag moves a slider 
   await expect(copies).toHaveValue('4');
 });
 
-test('a mode plays the payment beside the run before, and the buttons follow a slider', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, axe }) => {
+test('a mode plays the payment beside the run before, and the rows follow a slider', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, axe }) => {
   await openAtPayment(page);
   await mode(page, 'Sync').check();
   await expect(alice(page)).toContainText(/saving.*53 ms/);
   await expect(page.locator('.track .who')).toHaveText(['Sync', 'Async']);
   await played(page);
-  await expect(page.locator('.modes small')).toHaveText(['✗ stale in 64 % 51 ms', '✗ stale in 15 % 307 ms', '✓ fresh 446 ms', '✗ stale in 17 % 307 ms', '✓ fresh 366 ms', '✗ stale in 51 % 51 ms']);
+  await expect(mode(page, 'Async')).toHaveAccessibleDescription(/^Her next read is stale: 64\s% · A write waits: 51\sms$/);
   await expect(page.locator('.figure > [role=status]')).toContainText('Result: fresh. The writer waits 588 ms.');
   await axe();
   await page.getByRole('button', { name: 'Again', exact: true }).click();
   await expect(alice(page)).toContainText(/saving.*53 ms/);
   await slider(page, 'Lag').fill('0');
-  await expect(page.locator('.modes small').first()).toHaveText('(✓) fresh 51 ms');
+  await expect(page.locator('.mode-table label > span').first()).toHaveText('not seen');
 });
 
-test('the lamp of consistent prefix opens the chat, and Back returns to the bank', async ({ page }) => {
+test('the card of consistent prefix opens the chat, and Back returns to the bank', async ({ page }) => {
   await openAtPayment(page);
   // The second click comes before the page is rendered, with the index of a violation in the old run.
   await page.getByRole('button', { name: 'Why?' }).evaluate((/** @type {HTMLElement} */ why) => {
-    /** @type {HTMLElement} */ (document.querySelector('.lamp[data-promise=consistent_prefix]')).click();
+    /** @type {HTMLElement} */ (document.querySelector('.promise-card[data-promise=consistent_prefix]')).click();
     why.click();
   });
   await expect(page.locator('.stage .person')).toHaveCount(3);
@@ -204,11 +190,11 @@ test('under the finger, less lag turns Alice’s $100 into $40', { tag: '@smoke'
   await page.mouse.down();
   await page.mouse.move(quick, y + height / 2, { steps: 8 });
   await expect(alice(page)).toContainText(/sees.*\$40/);
-  await expect(lamp(page, 'Read your writes')).toHaveAccessibleName(/kept/);
+  await expect(promise(page, 'Read your writes')).toHaveAccessibleName(/kept/);
   await page.mouse.move(lagging, y + height / 2, { steps: 8 });
   await expect(alice(page)).toContainText(/saw.*\$100/);
   await page.mouse.up();
-  await expect(page.locator('.lamp.lit')).toContainText('Read your writes');
+  await expect(page.locator('button.promise-card.lit')).toContainText('Read your writes');
 });
 
 test('when a slider rests, the time line and the words for screen readers follow it', async ({ page }) => {
@@ -222,7 +208,7 @@ test('when a slider rests, the time line and the words for screen readers follow
 test('in a story, the lamp of a promise that it keeps opens Why, and the story stays', async ({ page }) => {
   await page.goto('./#double-transfer?set=/reads/policy:leader');
   await expect(page.locator('[data-run-title="The double transfer"]')).toBeVisible();
-  await lamp(page, 'Read your writes').click();
+  await promise(page, 'Read your writes').click();
   await expect(page.getByRole('tabpanel', { name: 'Why' })).toBeVisible();
   await expect(page.locator('[data-run-title="The double transfer"]')).toBeVisible();
 });
@@ -250,8 +236,7 @@ test('the table follows the sliders, a cell plays, and What if leads on from the
   await table.getByRole('button', { name: 'conflict' }).first().click();
   await expect(mode(page, 'Leaderless')).toBeChecked();
   await expect(page).toHaveURL(/two-pay/);
-  if (isMobile) await page.getByRole('combobox', { name: 'What if' }).selectOption('A copy is down');
-  else await page.getByRole('button', { name: 'A copy is down' }).click();
+  await page.getByRole('button', { name: 'A copy is down' }).click();
   await expect(page).toHaveURL(/mode=leaderless&lag=5&whatif=follower-down/);
   await page.goBack();
   await expect(page).toHaveURL(/two-pay/);
@@ -266,23 +251,23 @@ test('on a phone, a person’s Write takes one tap', { tag: '@phone' }, async ({
   await expect(page.locator('.play')).toHaveText('Pause');
 });
 
-test('a lamp asks before it changes the mode', { tag: ['@desk', '@phone'] }, async ({ page, axe }) => {
+test('a card asks before it changes the mode', { tag: ['@desk', '@phone'] }, async ({ page, axe }) => {
   await openAtPayment(page);
   await slider(page, 'Write W').fill('3');
   await expect(alice(page)).toContainText(/sees.*\$40/);
   const question = page.getByRole('alertdialog', { name: /did not break with Sync/ });
-  await lamp(page, 'Read your writes').press('Enter');
+  await promise(page, 'Read your writes').press('Enter');
   await expect(question.getByRole('button', { name: 'Switch to Async' })).toBeFocused();
   await expect(question).toBeInViewport({ ratio: 1 });
   await axe();
   await page.keyboard.press('Escape');
   await expect(question).toHaveCount(0);
-  await expect(lamp(page, 'Read your writes')).toBeFocused();
+  await expect(promise(page, 'Read your writes')).toBeFocused();
   await expect(mode(page, 'Sync')).toBeChecked();
   await page.keyboard.press('Enter');
   await question.getByRole('button', { name: 'Switch to Async' }).click();
   await expect(page.locator('.caption')).toContainText('To break it, the mode is now Async.');
-  await expect(lamp(page, 'Read your writes')).toBeFocused();
+  await expect(promise(page, 'Read your writes')).toBeFocused();
 });
 
 test('its address opens the same settings at the same moment', async ({ page, context }) => {
@@ -297,7 +282,7 @@ test('its address opens the same settings at the same moment', async ({ page, co
   await other.goto(page.url());
   await expect(mode(other, 'Leaderless')).toBeChecked();
   await expect(slider(other, 'Copies N')).toHaveValue('5');
-  await expect(other.locator('.lamp.lit')).toBeVisible();
+  await expect(other.locator('button.promise-card.lit')).toBeVisible();
   expect(await now_us(other)).toBe(at_us);
   await expect(other.getByRole('alert')).toHaveCount(0);
 });
@@ -311,10 +296,10 @@ test('an address with parts but without a name still opens the double transfer',
   await expect(mode(page, 'Async')).toBeChecked();
 });
 
-test('the keyboard reaches modes, sliders, lamps and the buttons on the stage', { tag: '@firefox' }, async ({ page }) => {
+test('the keyboard reaches modes, sliders, cards and the buttons on the stage', { tag: '@firefox' }, async ({ page }) => {
   await openAtPayment(page);
   await page.getByRole('button', { name: 'Menu' }).focus();
-  await tabTo(page, '.modes input');
+  await tabTo(page, '.mode-table input');
   await page.keyboard.press('ArrowRight');
   await expect(mode(page, 'Semi-sync')).toBeChecked();
   await page.keyboard.press('Space');
@@ -323,9 +308,9 @@ test('the keyboard reaches modes, sliders, lamps and the buttons on the stage', 
   await page.keyboard.press('ArrowRight');
   await expect(page.locator('.stage .node')).toHaveCount(4);
   await expect(slider(page, 'Copies N')).toBeFocused();
-  await tabTo(page, '.lamp', 'Monotonic reads');
+  await tabTo(page, '.promise-card', 'Monotonic reads');
   await page.keyboard.press('Enter');
-  await expect(page.locator('.lamp.lit')).toBeFocused();
+  await expect(page.locator('button.promise-card.lit')).toBeFocused();
   await expect(page.locator('.figure > [role=status]')).toContainText('Bob');
   await tabTo(page, '[aria-label="Let Bob write"]');
   await page.keyboard.press('Enter');
@@ -337,10 +322,10 @@ test.describe('where motion is reduced', () => {
 
   test('it waits with full copies until it is asked', async ({ page }) => {
     await page.goto('./');
-    await expect(lamp(page, 'Read your writes')).toBeVisible();
+    await expect(promise(page, 'Read your writes')).toBeVisible();
     await expect(page.locator('.play')).toHaveText('Play');
     await expect(page.locator('.stage .node')).toContainText(['$100', '$100', '$100']);
-    await lamp(page, 'Read your writes').click();
+    await promise(page, 'Read your writes').click();
     await expect(alice(page)).toContainText(/saw.*\$100/);
   });
 });

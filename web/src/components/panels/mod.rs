@@ -1,5 +1,6 @@
 //! What stands around the stage: the toolbar, the lamps and the offer of a fix.
 
+pub mod activities;
 pub mod exercise;
 pub mod extras;
 pub mod lamps;
@@ -7,4 +8,3 @@ pub mod offer;
 pub mod places;
 pub mod toolbar;
 pub mod topbar;
-pub mod wait_bar;

@@ -10,6 +10,7 @@ use crate::app::catalogue;
 use crate::app::context::{AppContext, AppProps};
 use crate::app::language::LanguageChoice;
 use crate::app::stories;
+use crate::components::panels::activities::activities;
 use crate::components::panels::places::{self, Link};
 use crate::components::stage::caption::language_of;
 use crate::components::widgets::after_sliding::after_sliding;
@@ -22,11 +23,13 @@ use controls::store::Open;
 pub struct Props {
     /// The context.
     pub app: AppContext,
+    /// Whether the open run is below it, and no other page.
+    pub shows_run: bool,
 }
 
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
-        self.app.has_same_state(&other.app)
+        self.shows_run == other.shows_run && self.app.has_same_state(&other.app)
     }
 }
 
@@ -44,6 +47,8 @@ pub fn Topbar(props: &Props) -> Html {
                 </svg>
                 <span class="name">{ "Replicascope" }</span>
             </h1>
+            // A narrow window has no room for it beside the headline.
+            if props.shows_run { { activities(&props.app) } }
             { after_sliding(&props.app, |app| html! { <Ways {app}/> }) }
         </header>
     }

@@ -1,18 +1,42 @@
-//! The cards of live traffic, one for each promise. A card shows its rate, lights up during a violation, and replays one.
+//! The playground's cards, one for each promise. A card says how its promise stands, lights up during a violation, and shows one.
 
 use controls::clicks::Click;
+use controls::store::Open;
 use controls::texts::announcements::ViolationAnnouncer;
-use playground::live::{self, Card, SEEDS, Standing};
+use playground::live::{self, SEEDS};
+use playground::{Card, Standing, payment};
 use scene::stage::traffic::lit_harms;
 use text::tr;
 use yew::prelude::*;
 
-use super::facts::Facts;
+use super::mode_question::ModeQuestion;
 use crate::app::context::{AppContext, Turning, use_turns};
 
-/// The cards at the cursor, the facts below them, and a live region that speaks each violation.
+/// The cards at the cursor of a film.
+pub fn film_cards(app: &AppContext) -> Html {
+    let (cards, lit) = app.with_lit(|run, _, lit| {
+        let cards = payment::cards((!app.is_exam).then_some(run));
+        (cards, lit.map(|violation| violation.promise))
+    });
+    let view = |card: Card| {
+        let (promise, is_lit) = (card.promise, lit == Some(card.promise));
+        view(
+            card,
+            is_lit,
+            app.callback(move |app| app.show_promise(promise)),
+        )
+    };
+    html! {
+        <>
+            <div class="cards" role="group" aria-label={tr!("Promises")}>{ for cards.map(view) }</div>
+            if let Open::Lamp(promise) = app.store().open { <ModeQuestion key={promise.name()} app={app.clone()} {promise}/> }
+        </>
+    }
+}
+
+/// The cards at the cursor of live traffic, and a live region that speaks each violation.
 #[component]
-pub fn Cards(props: &Turning) -> Html {
+pub fn TrafficCards(props: &Turning) -> Html {
     let app = &use_turns(&props.app, props.part);
     let announcer = use_mut_ref(ViolationAnnouncer::default);
     let store = app.store();
@@ -45,21 +69,25 @@ pub fn Cards(props: &Turning) -> Html {
         .rates
         .live(playground)
         .is_none_or(|rates| rates.runs < SEEDS);
+    let view = |card: Card| {
+        let (promise, is_lit) = (card.promise, card.evidence.is_some());
+        let onclick = app.callback(move |app| app.click(Click::Lamp(promise, payment::WEAKEST)));
+        view(card, is_lit, onclick)
+    };
     html! {
-        <div class="traffic" aria-busy={is_counting.to_string()}>
-            <div class="cards" role="group" aria-label={tr!("Promises")}>
-                for card in cards { { view(app, card) } }
+        <>
+            <div class="cards" role="group" aria-label={tr!("Promises")} aria-busy={is_counting.to_string()}>
+                { for cards.into_iter().map(view) }
             </div>
-            <Facts app={props.app.clone()}/>
             // Each violation has an element of its own, so that it is spoken even if the last one had the same words.
-            <div class="unseen" role="log" aria-busy="false">
+            <div class="unseen" role="log">
                 for (violation, words) in news { <p key={violation}>{ words }</p> }
             </div>
-        </div>
+        </>
     }
 }
 
-fn view(app: &AppContext, card: Card) -> Html {
+fn view(card: Card, is_lit: bool, onclick: Callback<MouseEvent>) -> Html {
     let Card {
         promise,
         rate,
@@ -73,14 +101,12 @@ fn view(app: &AppContext, card: Card) -> Html {
         Standing::Lucky => "lucky",
         Standing::Untested => "unknown",
     };
-    let class = classes!("promise-card", standing, evidence.as_ref().map(|_| "lit"));
-    let onclick =
-        app.callback(move |app| app.click(Click::Lamp(promise, playground::payment::WEAKEST)));
+    let class = classes!("promise-card", standing, is_lit.then_some("lit"));
     html! {
         <button type="button" {class} data-promise={promise.name()} title={tr(promise.meaning())} {onclick}>
             <b>{ tr(promise.title()) }</b>{ " " }
             <span class="rate">{ rate }</span>{ " " }
-            <small>{ rule }</small>
+            <small class="rule">{ rule }</small>
             // The name stays as it is while the card is lit, because the live region speaks the violation.
             if let Some(evidence) = evidence { <small class="evidence" aria-hidden="true">{ evidence }</small> }
         </button>

@@ -2,11 +2,11 @@
 
 pub mod cards;
 pub mod ended;
-mod facts;
 pub mod lecture;
 pub mod luck;
 pub mod making;
 mod marks;
+mod mode_question;
 pub mod notices;
 pub mod timeline;
 pub mod tools;
@@ -18,10 +18,11 @@ use scene::quantity::{clock, moment};
 use text::tr;
 use yew::prelude::*;
 
-use crate::app::context::AppContext;
+use crate::app::context::{AppContext, Part};
 use crate::app::late::{Late, LateView};
 use crate::app::stories;
 use crate::components::widgets::after_sliding::after_sliding;
+use crate::components::widgets::in_turn::in_turn;
 use crate::platform;
 use controls::store::{PanelTab, RunPicture, Stopped};
 use timeline::Timeline;
@@ -49,16 +50,16 @@ pub fn transport(app: &AppContext) -> Html {
             }
         })
     };
+    let is_at_result = store.is_playground() && !store.is_going() && is_at_result(simulation);
+    let leads_on = is_at_result && store.leads_to_traffic();
     let (play, picture) = match (
         store.is_going(),
         store.playback.stopped(),
         simulation.over().is_some(),
     ) {
         (true, _, _) => (tr!(context: "button of the player", "Pause"), PAUSE),
-        _ if store.is_playground() && is_at_result(simulation) => match store.leads_to_traffic() {
-            true => (scene_name(PlaygroundScene::Live), PLAY),
-            false => (tr!("Play again"), AGAIN),
-        },
+        _ if leads_on => (scene_name(PlaygroundScene::Live), PLAY),
+        _ if is_at_result => (tr!("Play again"), AGAIN),
         (false, _, true) => (tr!("Play again"), AGAIN),
         (false, Some(Stopped::Violation | Stopped::Result), _) => {
             (tr!(context: "button of the player", "Go on"), PLAY)
@@ -66,29 +67,27 @@ pub fn transport(app: &AppContext) -> Html {
         (false, Some(Stopped::Told), _) => (tr!(context: "button of the player", "Next"), PLAY),
         _ => (tr!(context: "button of the player", "Play"), PLAY),
     };
-    let has_cards = store.live().is_some() && store.picture != RunPicture::AllModes;
+    let is_traffic = has_cards(app) && store.live().is_some();
     let class = classes!(
         "transport",
         shows_tools(app).then_some("with-tools"),
-        has_cards.then_some("of-traffic"),
+        is_traffic.then_some("of-traffic"),
         (!store.is_playground() && store.scenario.clients.len() > 2).then_some("of-many")
     );
     html! {
         <div {class} role="group" aria-label={tr!(context: "the controls that play a run", "Player")}>
-            <button type="button" class="primary play" onclick={app.callback(AppContext::toggle)}>
+            <button type="button" class={classes!("primary", "play", leads_on.then_some("leads-on"))} onclick={app.callback(AppContext::toggle)}>
                 <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={picture} fill="currentColor"/></svg>
                 <span>{ play }</span>
             </button>
-            if has_cards {
-                <Late app={app.clone()} view={LateView::Cards}/>
-            } else if store.is_playground() {
+            if store.is_playground() && !is_traffic {
                 <button type="button" class="again" title={tr!("Play the same write and read again")} onclick={app.callback(|app| app.click(Click::Again))}>
                     <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={AGAIN} fill="currentColor"/></svg>
                     <span>{ tr!(context: "button of the player", "Again") }</span>
                 </button>
             }
             <div class="scrub">
-                if !has_cards { { after_sliding(app, |app| html! { <Timeline {app}/> }) } }
+                if !is_traffic { { after_sliding(app, |app| html! { <Timeline {app}/> }) } }
                 <input
                     type="range"
                     aria-label={tr!("Moment of the run")}
@@ -102,8 +101,22 @@ pub fn transport(app: &AppContext) -> Html {
             </div>
             <span class={classes!("time", (store.panel == Some(PanelTab::Settings)).then_some("of-settings"))} data-now-us={now.0.to_string()}>{ clock(now.0) }</span>
             { after_sliding(app, |app| html! { <PlayerTools {app}/> }) }
+            if is_traffic {
+                <Late app={app.clone()} view={LateView::Cards}/>
+            } else if has_cards(app) {
+                { in_turn(app, Part::Said, cards::film_cards) }
+            }
         </div>
     }
+}
+
+/// Whether the player has the playground's cards. Those of a film lead to other settings, which a figure with only some controls
+/// could not undo.
+pub fn has_cards(app: &AppContext) -> bool {
+    let store = app.store();
+    store.is_playground()
+        && store.picture != RunPicture::AllModes
+        && (store.live().is_some() || store.selection.controls.is_none())
 }
 
 /// Whether the tools are always in sight. Visitors who compare two runs need them all the time.

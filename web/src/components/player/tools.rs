@@ -73,7 +73,7 @@ pub fn PlayerTools(props: &AppProps) -> Html {
 }
 
 /// The switch between stage and diagram. It calls `then` after each choice.
-fn switch(app: &AppContext, then: Callback<()>) -> Html {
+pub fn switch(app: &AppContext, then: Callback<()>) -> Html {
     let side = |subject: RunPicture, name: &'static str| {
         let then = then.clone();
         let onclick = app.callback(move |app| {

@@ -40,7 +40,7 @@ pub(super) fn promises(
     };
     html! {
         <section class="promises" aria-labelledby="promises-title">
-            <h3 id="promises-title">{ tr!("All promises") }</h3>
+            <h3 id="promises-title">{ tr!("All promises, in this run only") }</h3>
             { caveat }
             <div>{ for verdicts.broken.iter().map(|row| broken(app, row)) }</div>
             <div class="all-unsure">{ for verdicts.unsure.iter().map(unbroken) }</div>

@@ -1,6 +1,6 @@
 //! The sentence above the stage, which says what it shows.
 
-use controls::clicks::{is_at_result, is_before_traffic};
+use controls::clicks::is_at_result;
 use scene::Caption;
 use scene::language::{ENGLISH, of_story};
 use text::language::sentences;
@@ -37,12 +37,10 @@ pub fn caption(app: &AppContext) -> Html {
         );
     }
     let mut caption = at_cursor(app);
-    // The playground has no row for notices, such as what a lamp has changed. They take the place of the rule, but not of a cause.
+    // The playground has no row for notices, such as what a card has changed. They take the place of the rule, but not of a cause.
     let arrangement = store.playground().and_then(|value| value.arrangement());
     let notice = arrangement.or(store.notice.as_deref()).unwrap_or_default();
-    if is_before_traffic(&store) {
-        caption.text = sentences(&[&*caption.text, notice, tr!("Live traffic comes next.")]);
-    } else if is_at_result(&app.run()) {
+    if is_at_result(&app.run()) {
         caption.text = sentences(&[&*caption.text, notice]);
     } else if !notice.is_empty() {
         notice.clone_into(&mut caption.text);

@@ -26,10 +26,10 @@ const WINDOW_US: f64 = 2_400_000.0;
 /// The least and the most pixels for a millisecond.
 const SCALE: (f64, f64) = (0.17, 0.36);
 /// The least and the most height of a person's row, and its share of a copy's.
-const PERSON_H: (f64, f64) = (26.0, 56.0);
+const PERSON_H: (f64, f64) = (26.0, 76.0);
 const PERSON_SHARE: f64 = 0.66;
 /// The most height of a copy's row.
-const COPY_H_MAX: f64 = 96.0;
+const COPY_H_MAX: f64 = 132.0;
 /// If the legend would leave less than this for a copy's row, there is none.
 const COPY_H_WITH_LEGEND: f64 = 19.0;
 /// From this height of a row on, a copy's two values stand one above the other.
@@ -86,7 +86,7 @@ impl Layout {
             let copy_h = (room - person_h * people as f64) / replicas as f64;
             (person_h, copy_h.min(COPY_H_MAX))
         };
-        let margin = if is_narrow { 4.0 } else { 18.0 };
+        let margin = if is_narrow { 8.0 } else { 20.0 };
         let legend_w = size.0 - 2.0 * margin;
         let legend_h = Some(legend::height(now, cast, legend_w, is_narrow))
             .filter(|legend_h| heights(*legend_h).1 >= COPY_H_WITH_LEGEND)
@@ -104,13 +104,18 @@ impl Layout {
         }
         let has_two_columns = cast.keys > 1 && copy_h < STACKED_H;
         let (names_w, icon_w, flights_w, buttons_w) = match size.0 {
-            ..NARROW_W if has_two_columns => (60.0, 74.0, 24.0, 0.0),
-            ..NARROW_W => (60.0, 48.0, 36.0, 0.0),
+            ..NARROW_W if has_two_columns => (64.0, 74.0, 24.0, 0.0),
+            ..NARROW_W => (64.0, 48.0, 36.0, 0.0),
             ..WIDE_W => (112.0, 104.0, 84.0, 0.0),
             _ => (140.0, 108.0, 124.0, BUTTONS_W - 40.0),
         };
         let icons_x = size.0 - buttons_w - flights_w - icon_w;
-        let past = Rect::new(names_w, top, icons_x - margin.min(8.0) - names_w, rows_h);
+        let past = Rect::new(
+            names_w,
+            top,
+            icons_x - 0.5 * margin.min(16.0) - names_w,
+            rows_h,
+        );
         Layout {
             size,
             past,

@@ -1,0 +1,43 @@
+//! The card of a promise. Both activities have one for each of the three promises.
+
+use replication::promise::PromiseId;
+use text::tr;
+
+/// How a promise stands under some settings.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Standing {
+    /// Some read has broken it.
+    Broken,
+    /// No read can.
+    Guaranteed,
+    /// No read has, but one could.
+    Lucky,
+    /// No read has tested it, or the runs are not counted yet.
+    Untested,
+}
+
+/// The card of one promise.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Card {
+    /// The promise.
+    pub promise: PromiseId,
+    /// How it stands.
+    pub standing: Standing,
+    /// How often it breaks, with what that is a share of. In a film, what this run shows.
+    pub rate: String,
+    /// What it asks for, or why its rate is not what a student would expect.
+    pub rule: String,
+    /// While a violation of live traffic lights it: who is harmed, and how.
+    pub evidence: Option<String>,
+}
+
+impl Card {
+    /// What one of the three promises asks for, in the words of the chat.
+    pub(crate) fn usual_rule(promise: PromiseId) -> &'static str {
+        match promise {
+            PromiseId::ReadYourWrites => tr!("Alice should see her own question."),
+            PromiseId::MonotonicReads => tr!("What you have seen should not vanish."),
+            _ => tr!("An answer should come after its question."),
+        }
+    }
+}

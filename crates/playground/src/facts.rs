@@ -1,0 +1,59 @@
+//! The fact beside a slider: what its position asks for, and how long that takes.
+
+use scene::quantity::wait_words;
+use text::{tr, trn};
+
+use crate::summary::unbroken;
+use crate::{Parameter, Playground, RateCache, Rates, Setup};
+
+/// The fact of a slider. It has a wait once that is measured, unless such requests fail. `setup` is that of the open round.
+///
+/// The fact of N takes runs of its own, so it is a [`Tolerance`](crate::live::Tolerance), and `None` here.
+pub fn slider_fact(
+    parameter: Parameter,
+    playground: &Playground,
+    setup: Setup,
+    cache: &RateCache,
+) -> Option<String> {
+    let (fewest_copies, write_us, read_us) = match cache.of_mode(playground, playground.setup.mode)
+    {
+        Some(Rates::Live(rates)) => (
+            rates.fewest_copies,
+            rates.write_wait_us(),
+            rates.read_wait_us(),
+        ),
+        Some(Rates::Payment(rates)) => (
+            None,
+            rates
+                .write_wait_us()
+                .filter(|_| rates.failed_writes().part == 0),
+            rates.read_wait_us(),
+        ),
+        None => (None, None, None),
+    };
+    let (copies, wait_us) = match parameter {
+        Parameter::Copies => return None,
+        Parameter::Lag => return Some(tr!("from copy to copy").to_owned()),
+        Parameter::Write => {
+            // Semi-sync settles for fewer copies when its followers are down.
+            let w = fewest_copies.unwrap_or(setup.w).min(setup.w);
+            (
+                trn!(context: "a write", w, "needs {w} copy", "needs {w} copies"),
+                write_us,
+            )
+        }
+        Parameter::Read => {
+            let r = setup.r;
+            (
+                trn!(context: "a read", r, "asks {r} copy", "asks {r} copies"),
+                read_us,
+            )
+        }
+    };
+    Some(match wait_us {
+        Some(us) => {
+            tr!(context: "a request", "{copies}, waits {time}", time = unbroken(&wait_words(us)))
+        }
+        None => copies,
+    })
+}

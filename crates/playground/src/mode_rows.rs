@@ -1,0 +1,225 @@
+//! The small table beside the picture. Each mode is a row with two results over many seeds: a gain, and its price.
+
+use scene::Tone;
+use scene::quantity::wait_words;
+use text::tr;
+
+use crate::live::{Finding, LiveRates};
+use crate::payment::{Ending, PaymentRates};
+use crate::summary::unbroken;
+use crate::{Activity, Mode, Playground, RateCache, Rates, Setup, Share, Situation};
+
+/// The row of one mode.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ModeRow {
+    /// The mode.
+    pub mode: Mode,
+    /// W and R, if the mode's name does not imply them.
+    pub quorums: Option<String>,
+    /// Its results, once they are measured.
+    pub cells: Option<[Cell; 2]>,
+}
+
+/// One result of a mode.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Cell {
+    /// Its colour.
+    pub tone: Tone,
+    /// As "36 %" or "✓ safe". A tick is a guarantee.
+    pub words: String,
+    /// The length of its bar, in percent of the longest possible one. Only a quantity has one.
+    pub bar: Option<u32>,
+}
+
+/// What the two columns measure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Columns {
+    /// Stale reads, and the wait of a write.
+    Freshness,
+    /// What a fault loses, and whether writes go on.
+    Survival,
+    /// Whether two payments both count, and the wait of a write.
+    TwoPayments,
+}
+
+impl Playground {
+    /// Whether other seeds can be compared with its run. The visitor's own actions in a film are timed for one run.
+    pub fn has_mode_results(&self) -> bool {
+        self.activity == Activity::Live || self.actions.is_empty()
+    }
+}
+
+impl Columns {
+    /// Those for a playground's situation.
+    pub fn of(playground: &Playground) -> Self {
+        match (playground.activity, playground.situation) {
+            (Activity::Live, _) if playground.has_lasting_fault() => Self::Survival,
+            (Activity::Live, _) | (_, Situation::NothingFails) => Self::Freshness,
+            (_, Situation::TwoPay) => Self::TwoPayments,
+            _ => Self::Survival,
+        }
+    }
+
+    /// Their heads. Traffic counts all reads, and a payment only the one that follows it, so their shares differ.
+    pub fn heads(self, activity: Activity) -> [&'static str; 2] {
+        match (self, activity) {
+            (Self::Freshness, Activity::Live) => [tr!("Stale, of all reads"), tr!("A write waits")],
+            (Self::Freshness, _) => [tr!("Her next read is stale"), tr!("A write waits")],
+            (Self::Survival, Activity::Live) => [tr!("Saved writes"), tr!("New writes")],
+            (Self::Survival, _) => [tr!("Her payment"), tr!("New writes")],
+            (Self::TwoPayments, _) => [tr!("The two payments"), tr!("A write waits")],
+        }
+    }
+}
+
+impl ModeRow {
+    /// A mode's row under the visitor's settings. Only that of the chosen mode shows incomplete rates.
+    pub fn of(playground: &Playground, mode: Mode, cache: &RateCache) -> Self {
+        let (setup, columns) = (playground.in_mode(mode).setup, Columns::of(playground));
+        let cells = match cache.of_mode(playground, mode) {
+            Some(Rates::Payment(rates)) => of_payment(rates, columns, setup),
+            Some(Rates::Live(rates)) if rates.is_complete() || mode == playground.setup.mode => {
+                Some(of_traffic(rates, columns, playground.situation(), setup))
+            }
+            _ => None,
+        };
+        let Setup { n, w, r, .. } = setup;
+        let has_majorities = [w, r] == [crate::setup::majority(n); 2];
+        ModeRow {
+            mode,
+            quorums: (mode == Mode::Leaderless && !has_majorities).then(|| format!("W={w} R={r}")),
+            cells,
+        }
+    }
+
+    /// The row as one text under these heads, for a tooltip and a screen reader.
+    pub fn description(&self, heads: [&str; 2]) -> String {
+        let cells = heads.into_iter().zip(self.cells.iter().flatten());
+        let cells = cells.map(|(name, cell)| tr!("{name}: {value}", value = cell.words));
+        let all = self.quorums.clone().into_iter().chain(cells);
+        all.reduce(|one, next| tr!("{one} · {next}"))
+            .unwrap_or_default()
+    }
+}
+
+fn of_traffic(
+    rates: &LiveRates,
+    columns: Columns,
+    situation: Situation,
+    setup: Setup,
+) -> [Cell; 2] {
+    let lost = Share {
+        part: rates.runs_with_loss,
+        whole: rates.runs,
+    };
+    let gain = match columns {
+        _ if lost.part > 0 => Cell::harm(tr!(context: "result of a mode", "lost"), lost),
+        Columns::Survival => Cell::not_lost(rates.is_durable),
+        _ => Cell::stale(rates.stale, rates.is_never_stale),
+    };
+    let price = match rates.finding_besides_loss(situation) {
+        Finding::AliceCutOff => Cell::new(Tone::Warn, tr!("blocked for Alice")),
+        Finding::NoService | Finding::NoWrites => Cell::outage(None),
+        Finding::NoReads => Cell::new(Tone::Warn, tr!("reads stop")),
+        _ if columns == Columns::Survival && rates.has_fallen_back(setup.mode) => {
+            Cell::new(Tone::Warn, tr!("stall, then async"))
+        }
+        Finding::RequestsFail(percent) => Cell::new(Tone::Warn, tr!("{percent} fail")),
+        _ if columns == Columns::Survival => Cell::outage(rates.outage_us()),
+        _ => Cell::wait(rates.write_wait_us(), setup),
+    };
+    [gain, price]
+}
+
+/// `None` if no run has a result.
+fn of_payment(rates: &PaymentRates, columns: Columns, setup: Setup) -> Option<[Cell; 2]> {
+    let (worst, share) = rates.worst()?;
+    let is_proven = !rates.is_unproven;
+    let gain = match (worst, columns) {
+        (Ending::Stale | Ending::Fresh, Columns::Freshness) => {
+            Cell::stale(rates.share_of(Ending::Stale), is_proven)
+        }
+        (Ending::Conflict, _) => Cell::harm(tr!("one lost"), share),
+        (Ending::Lost | Ending::Stuck, _) => Cell::harm(worst.word(), share),
+        (Ending::Refused | Ending::NoAnswer, _) | (Ending::NoRead, Columns::Freshness) => {
+            Cell::new(Tone::Warn, worst.word())
+        }
+        _ => Cell::not_lost(is_proven),
+    };
+    let failed = rates.failed_writes();
+    let price = match columns {
+        Columns::Survival if failed.part == failed.whole => Cell::outage(None),
+        Columns::Survival if failed.part > 0 => Cell::new(
+            Tone::Warn,
+            tr!("{percent} fail", percent = failed.percent()?),
+        ),
+        Columns::Survival if worst == Ending::NoRead && rates.outage_us().is_some() => {
+            Cell::new(Tone::Warn, tr!("reads stop"))
+        }
+        Columns::Survival => Cell::outage(rates.outage_us()),
+        _ => Cell::wait(rates.write_wait_us(), setup),
+    };
+    Some([gain, price])
+}
+
+impl Cell {
+    fn new(tone: Tone, words: impl Into<String>) -> Self {
+        Cell {
+            tone,
+            words: words.into(),
+            bar: None,
+        }
+    }
+
+    fn stale(share: Share, is_never_stale: bool) -> Self {
+        match share.percent() {
+            None => Cell::new(Tone::Muted, "–"),
+            Some(percent) if share.part > 0 => Cell {
+                bar: Some((100 * share.part).div_ceil(share.whole)),
+                ..Cell::new(Tone::Ink, percent)
+            },
+            _ if is_never_stale => Cell::new(Tone::Ok, tr!(context: "stale", "✓ never")),
+            _ => Cell::new(Tone::Ink, tr!(context: "stale", "not seen")),
+        }
+    }
+
+    /// The harm that a share of the runs have.
+    fn harm(word: &str, runs: Share) -> Self {
+        let words = match runs.percent().filter(|_| runs.part < runs.whole) {
+            Some(percent) => tr!("{word} in {percent}", percent = unbroken(&percent)),
+            None => word.to_owned(),
+        };
+        Cell::new(Tone::Bad, format!("✗\u{a0}{words}"))
+    }
+
+    fn not_lost(is_guaranteed: bool) -> Self {
+        match is_guaranteed {
+            true => Cell::new(Tone::Ok, format!("✓\u{a0}{}", Ending::Safe.word())),
+            false => Cell::new(Tone::Ink, tr!(context: "writes", "not lost")),
+        }
+    }
+
+    fn wait(wait_us: Option<u64>, setup: Setup) -> Self {
+        // A write that waits for all copies takes about twice the lag. Below the usual lag, all bars shrink.
+        let full_us = 1000 * (2 * u64::from(setup.lag_ms.max(Setup::USUAL.lag_ms)) + 100);
+        wait_us.map_or_else(
+            || Cell::outage(None),
+            |us| Cell {
+                bar: Some((100 * us).div_ceil(full_us).min(100) as u32),
+                ..Cell::new(Tone::Ink, unbroken(&wait_words(us)))
+            },
+        )
+    }
+
+    /// `None` stands for writes that do not resume.
+    fn outage(outage_us: Option<u64>) -> Self {
+        match outage_us {
+            None => Cell::new(Tone::Warn, tr!(context: "writes", "blocked")),
+            Some(0) => Cell::new(Tone::Ink, tr!(context: "writes", "go on")),
+            Some(us) => {
+                let time = unbroken(&wait_words(us));
+                Cell::new(Tone::Ink, tr!(context: "writes", "pause {time}"))
+            }
+        }
+    }
+}

@@ -1,0 +1,48 @@
+//! The three cards below a film. They are about this run, and a click on one plays a film that breaks its promise.
+
+use playback::lamps::{lamp, readers};
+use replication::guarantees::is_guaranteed;
+use replication::promise::PromiseId;
+use replication::run::Run;
+use scene::PICTURED;
+use text::tr;
+
+use crate::{Card, Standing};
+
+/// The cards at the cursor of a film. Without a run, as in a picture for an exam, they give no verdict.
+pub fn cards(run: Option<&dyn Run>) -> [Card; 3] {
+    PICTURED.map(|promise| {
+        let standing = run.map_or(Standing::Untested, |run| standing(run, promise));
+        let rate = match standing {
+            Standing::Broken => tr!("✗ in this run"),
+            Standing::Guaranteed => tr!("✓ always kept"),
+            Standing::Lucky => tr!("kept in this run"),
+            Standing::Untested => tr!("show me"),
+        };
+        let rule = match promise {
+            PromiseId::ReadYourWrites => tr!("Alice should see her own payment."),
+            _ => Card::usual_rule(promise),
+        };
+        Card {
+            promise,
+            standing,
+            rate: rate.to_owned(),
+            rule: rule.to_owned(),
+            evidence: None,
+        }
+    })
+}
+
+fn standing(run: &dyn Run, promise: PromiseId) -> Standing {
+    let lamp = lamp(run, promise);
+    let is_kept_for = |reader| is_guaranteed(run.scenario(), promise, reader);
+    if lamp.count > 0 {
+        Standing::Broken
+    } else if !lamp.is_tested {
+        Standing::Untested
+    } else if readers(run).into_iter().all(is_kept_for) {
+        Standing::Guaranteed
+    } else {
+        Standing::Lucky
+    }
+}

@@ -1,0 +1,38 @@
+//! The switch between the playground's two activities.
+
+use controls::clicks::Click;
+use playground::{Activity, PlaygroundScene, Setup, scene_name};
+use text::tr;
+use yew::prelude::*;
+
+use crate::app::context::AppContext;
+use crate::components::widgets::after_sliding::after_sliding;
+
+/// The switch, unless an author has chosen the controls. Each side keeps the settings and the situation.
+pub fn activities(app: &AppContext) -> Html {
+    after_sliding(app, switch)
+}
+
+fn switch(app: AppContext) -> Html {
+    let store = app.store();
+    let Some(playground) = store
+        .playground()
+        .filter(|_| store.selection.controls.is_none())
+    else {
+        return Html::default();
+    };
+    let side = |name: &str, scene: PlaygroundScene, is_pressed: bool| {
+        // A slider may have changed the mode since this was rendered.
+        let onclick = app.callback(move |app| {
+            app.click(Click::Scene(scene, Setup::of(&app.store().scenario).mode));
+        });
+        html! { <button type="button" aria-pressed={is_pressed.to_string()} {onclick}>{ name }</button> }
+    };
+    let is_live = playground.activity() == Activity::Live;
+    html! {
+        <div class="switch activities">
+            { side(scene_name(PlaygroundScene::Live), PlaygroundScene::Live, is_live) }
+            { side(tr!("One payment"), playground.situation().scene(), !is_live) }
+        </div>
+    }
+}

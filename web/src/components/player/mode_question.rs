@@ -1,0 +1,57 @@
+//! The question that a card asks if its promise can't break in the chosen mode.
+
+use controls::clicks::Click;
+use playground::Setup;
+use playground::payment::{WEAKEST, why_kept};
+use replication::promise::PromiseId;
+use text::language::sentences;
+use text::tr;
+use yew::prelude::*;
+
+use crate::app::context::AppContext;
+use crate::platform;
+
+/// The properties of the question.
+#[derive(PartialEq, Properties)]
+pub struct Props {
+    /// The context.
+    pub app: AppContext,
+    /// The promise of the card.
+    pub promise: PromiseId,
+}
+
+/// Asks whether the mode may change, so that a promise can break. It takes the focus, and gives it back to its card.
+#[component]
+pub fn ModeQuestion(props: &Props) -> Html {
+    let (app, promise) = (&props.app, props.promise);
+    use_effect_with((), |()| platform::focus_on(".mode-question button"));
+    let to_card =
+        move || platform::focus_on(&format!(".promise-card[data-promise={}]", promise.name()));
+    let switch = app.callback(move |app| {
+        to_card();
+        app.click(Click::Lamp(promise, WEAKEST));
+    });
+    let stay = app.callback(move |app| {
+        to_card();
+        app.close();
+    });
+    // The page closes it then.
+    let onkeydown = Callback::from(move |event: KeyboardEvent| {
+        if event.key() == "Escape" {
+            to_card();
+        }
+    });
+    let mode = Setup::of(&app.store().scenario).mode;
+    let (title, why, mode) = (tr(promise.title()), why_kept(mode, promise), mode.name());
+    let question = sentences(&[
+        why.unwrap_or_default(),
+        &tr!("“{title}” did not break with {mode}. Try another mode?"),
+    ]);
+    html! {
+        <div class="mode-question" role="alertdialog" aria-labelledby="mode-question" {onkeydown}>
+            <p id="mode-question">{ question }</p>
+            <button type="button" class="primary" onclick={switch}>{ tr!("Switch to {mode}", mode = WEAKEST.name()) }</button>
+            <button type="button" onclick={stay}>{ tr!("Stay with {mode}") }</button>
+        </div>
+    }
+}

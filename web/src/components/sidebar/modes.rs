@@ -1,0 +1,63 @@
+//! The modes as a small table, whose rows are radio buttons.
+
+use controls::clicks::Click;
+use controls::store::RunPicture;
+use playground::{Cell, Columns, Mode, ModeRow, RateCache, Setup};
+use text::tr;
+use yew::prelude::*;
+
+use crate::app::context::AppProps;
+
+/// The length of the longest bar, in pixels.
+const BAR_PX: u32 = 48;
+
+/// The modes, each with its two results. An exam and the table of all modes leave those out.
+#[component]
+pub fn Modes(props: &AppProps) -> Html {
+    let (app, store) = (&props.app, props.app.store());
+    let Some(playground) = store.playground() else {
+        return Html::default();
+    };
+    let has_results =
+        playground.has_mode_results() && !app.is_exam && store.picture != RunPicture::AllModes;
+    let unmeasured = RateCache::default();
+    let rates = if has_results {
+        &store.rates
+    } else {
+        &unmeasured
+    };
+    let heads = Columns::of(playground).heads(playground.activity());
+    let chosen = Setup::of(&store.scenario).mode;
+    let row = |mode: Mode| {
+        let row = ModeRow::of(playground, mode, rates);
+        let title = Some(row.description(heads)).filter(|title| !title.is_empty());
+        html! {
+            <>
+            if mode == Mode::Leaderless { <p class="conflicts">{ tr!("No single leader: writes can conflict") }</p> }
+            <label>
+                <input type="radio" name="mode" checked={mode == chosen} {title} onclick={app.callback(move |app| app.click(Click::Mode(mode)))}/>
+                <strong>{ mode.name() }if let Some(quorums) = row.quorums { <small aria-hidden="true">{ quorums }</small> }</strong>
+                { for row.cells.iter().flatten().map(cell) }
+            </label>
+            </>
+        }
+    };
+    html! {
+        <div class="mode-table" role="radiogroup" aria-label={tr!(context: "of replication", "Mode")}>
+            <p class="heads" aria-hidden="true">
+                <b>{ tr!(context: "of replication", "Mode") }</b>
+                if has_results { for head in heads { <span>{ head }</span> } }
+            </p>
+            { for Mode::ALL.map(row) }
+        </div>
+    }
+}
+
+fn cell(cell: &Cell) -> Html {
+    html! {
+        <span class={cell.tone.class()} aria-hidden="true">
+            if let Some(percent) = cell.bar { <svg width={(BAR_PX * percent / 100).to_string()} height="8"/> }
+            { &cell.words }
+        </span>
+    }
+}

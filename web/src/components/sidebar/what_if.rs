@@ -1,0 +1,55 @@
+//! What if: a button for each situation. The pressed one ends its situation.
+
+use controls::clicks::Click;
+use controls::store::RunPicture;
+use playground::{Activity, Setup, Situation};
+use text::tr;
+use yew::prelude::*;
+
+use crate::app::context::AppContext;
+
+/// The situations that the activity can meet.
+pub(super) fn what_if(app: AppContext) -> Html {
+    let store = app.store();
+    let Some(playground) = store.playground() else {
+        return Html::default();
+    };
+    // In traffic, a situation stays in force beside the visitor's own faults.
+    let in_force = match playground.activity() {
+        _ if store.picture == RunPicture::AllModes => None,
+        Activity::Live => Some(playground.situation()),
+        Activity::Payment(_) => playground.chosen_situation(),
+    };
+    let button = |situation: Situation| {
+        let is_pressed = in_force == Some(situation);
+        let next = if is_pressed {
+            Situation::NothingFails
+        } else {
+            situation
+        };
+        // A slider may have changed the mode since this was rendered.
+        let onclick = app.callback(move |app| {
+            app.click(Click::Situation(
+                next,
+                Setup::of(&app.store().scenario).mode,
+            ));
+        });
+        let end = match situation {
+            Situation::TwoPay => tr!(context: "button", "Undo"),
+            _ => tr!(context: "button", "Repair"),
+        };
+        html! {
+            <button type="button" aria-pressed={is_pressed.to_string()} {onclick}>
+                { situation.name(playground.setup.mode) }
+                if is_pressed { { " " }<u>{ end }</u> }
+            </button>
+        }
+    };
+    let situations = playground.activity().situations().iter().copied();
+    html! {
+        <div class="what-if" role="group" aria-label={tr!("What if")}>
+            <b aria-hidden="true">{ tr!("What if") }</b>
+            { for situations.filter(|it| *it != Situation::NothingFails).map(button) }
+        </div>
+    }
+}
