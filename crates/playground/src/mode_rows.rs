@@ -156,10 +156,21 @@ fn of_payment(rates: &PaymentRates, columns: Columns, setup: Setup) -> Option<[C
         Columns::Survival if worst == Ending::NoRead && rates.outage_us().is_some() => {
             Cell::new(Tone::Warn, tr!("reads stop"))
         }
-        Columns::Survival => Cell::outage(rates.outage_us()),
+        Columns::Survival => {
+            // Her own write may stall while those on the other side of a split go on.
+            let stall_us = rates
+                .write_wait_us()
+                .filter(|us| *us > 2 * longest_wait_us(setup));
+            Cell::outage(rates.outage_us().map(|us| us.max(stall_us.unwrap_or(0))))
+        }
         _ => Cell::wait(rates.write_wait_us(), setup),
     };
     Some([gain, price])
+}
+
+/// A write that waits for all copies takes about twice the lag. Below the usual lag, this stays, so that all bars shrink.
+fn longest_wait_us(setup: Setup) -> u64 {
+    1000 * (2 * u64::from(setup.lag_ms.max(Setup::USUAL.lag_ms)) + 100)
 }
 
 impl Cell {
@@ -200,12 +211,10 @@ impl Cell {
     }
 
     fn wait(wait_us: Option<u64>, setup: Setup) -> Self {
-        // A write that waits for all copies takes about twice the lag. Below the usual lag, all bars shrink.
-        let full_us = 1000 * (2 * u64::from(setup.lag_ms.max(Setup::USUAL.lag_ms)) + 100);
         wait_us.map_or_else(
             || Cell::outage(None),
             |us| Cell {
-                bar: Some((100 * us).div_ceil(full_us).min(100) as u32),
+                bar: Some((100 * us).div_ceil(longest_wait_us(setup)).min(100) as u32),
                 ..Cell::new(Tone::Ink, unbroken(&wait_words(us)))
             },
         )

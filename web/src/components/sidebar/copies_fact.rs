@@ -23,8 +23,14 @@ pub fn CopiesFact(props: &AppProps) -> Html {
         let is_open = is_open.setter();
         Callback::from(move |()| is_open.set(false))
     };
-    let onkeydown =
-        close.filter_reform(|event: KeyboardEvent| (event.key() == "Escape").then_some(()));
+    let onkeydown = {
+        let close = close.clone();
+        Callback::from(move |event: KeyboardEvent| {
+            if event.key() == "Escape" {
+                close.emit(());
+            }
+        })
+    };
     let mode = Setup::of(&props.app.store().scenario).mode;
     html! {
         <>
