@@ -417,11 +417,18 @@ pub fn is_at_result(simulation: &Simulation) -> bool {
                 .is_some_and(|episode| episode.end <= simulation.now())
 }
 
-/// Says why a slider has changed the mode, where that would surprise.
+/// What a move of R changes that the picture does not show.
 fn slider_notice(parameter: Parameter, last: &Playground, next: &Playground) -> Option<String> {
-    (parameter == Parameter::Read && next.setup.mode != last.setup.mode).then(|| {
-        tr!("With a leader, a read asks one copy. So raising R switches to Leaderless.").to_owned()
-    })
+    let notice = match parameter {
+        Parameter::Read if next.setup.mode != last.setup.mode => {
+            tr!("With a leader, a read asks one copy. So raising R switches to Leaderless.")
+        }
+        Parameter::Read if next.activity() != Activity::Live => {
+            tr!("A higher R makes reads slower, as Live traffic shows.")
+        }
+        _ => return None,
+    };
+    Some(notice.to_owned())
 }
 
 /// Tells the visitor which of their settings and actions a click has removed.

@@ -11,7 +11,9 @@ use std::sync::Arc;
 use playback::episode::START;
 use playback::simulation::Simulation;
 use playback::violations::most_telling;
-use playground::{Columns, Mode, Parameter, Playground, Situation, Standing, payment};
+use playground::{
+    Columns, Mode, ModeRow, Parameter, Playground, RateCache, Situation, Standing, payment,
+};
 use replication::run;
 use replication::scenario::Scenario;
 use scene::export::film::{Film, film};
@@ -101,17 +103,22 @@ fn sidebar(playground: &Playground) -> String {
 "#
     );
     for mode in Mode::ALL {
-        if mode == Mode::Leaderless {
-            out += "<p class=\"conflicts\">No single leader: writes can conflict</p>\n";
-        }
+        let conflicts = ModeRow::of(playground, mode, &RateCache::default()).conflicts;
+        let conflicts = conflicts.map_or_else(String::new, |words| {
+            format!("<em aria-hidden=\"true\">{words}</em>")
+        });
         let checked = if mode == setup.mode { " checked" } else { "" };
         let name = mode.name();
         let _ = writeln!(
             out,
-            r#"<label><input type="radio" name="early" autocomplete="off"{checked}><strong>{name}</strong></label>"#
+            r#"<label><input type="radio" name="early" autocomplete="off"{checked}><strong>{name}</strong>{conflicts}</label>"#
         );
     }
-    out += "</div>\n<div class=\"sliders\">\n";
+    let conflicts = playground.conflict_warning();
+    let _ = writeln!(
+        out,
+        "<p class=\"conflicts\" aria-hidden=\"true\">{conflicts}</p>\n</div>\n<div class=\"sliders\">"
+    );
     for parameter in Parameter::ALL {
         let ([first, now, last], written) =
             (setup.slider_range(parameter), setup.written(parameter));

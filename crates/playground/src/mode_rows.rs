@@ -16,6 +16,8 @@ pub struct ModeRow {
     pub mode: Mode,
     /// W and R, if the mode's name does not imply them.
     pub quorums: Option<String>,
+    /// The price of having no single leader, which neither column shows.
+    pub conflicts: Option<&'static str>,
     /// Its results, once they are measured.
     pub cells: Option<[Cell; 2]>,
 }
@@ -47,6 +49,14 @@ impl Playground {
     pub fn has_mode_results(&self) -> bool {
         self.activity == Activity::Live || self.actions.is_empty()
     }
+
+    /// What two writes to one key risk without a single leader. A preset or a setting may keep both.
+    pub fn conflict_warning(&self) -> &'static str {
+        match self.extras.is_empty() {
+            true => tr!("✗ writes can conflict, and get lost"),
+            false => tr!("writes can conflict"),
+        }
+    }
 }
 
 impl Columns {
@@ -63,11 +73,13 @@ impl Columns {
     /// Their heads. Traffic counts all reads, and a payment only the one that follows it, so their shares differ.
     pub fn heads(self, activity: Activity) -> [&'static str; 2] {
         match (self, activity) {
-            (Self::Freshness, Activity::Live) => [tr!("Stale, of all reads"), tr!("A write waits")],
-            (Self::Freshness, _) => [tr!("Her next read is stale"), tr!("A write waits")],
+            (Self::Freshness, Activity::Live) => {
+                [tr!("Stale, of all reads"), tr!("A write usually waits")]
+            }
+            (Self::Freshness, _) => [tr!("Her next read is stale"), tr!("A write usually waits")],
             (Self::Survival, Activity::Live) => [tr!("Saved writes"), tr!("New writes")],
             (Self::Survival, _) => [tr!("Her payment"), tr!("New writes")],
-            (Self::TwoPayments, _) => [tr!("The two payments"), tr!("A write waits")],
+            (Self::TwoPayments, _) => [tr!("The two payments"), tr!("A write usually waits")],
         }
     }
 }
@@ -88,6 +100,8 @@ impl ModeRow {
         ModeRow {
             mode,
             quorums: (mode == Mode::Leaderless && !has_majorities).then(|| format!("W={w} R={r}")),
+            conflicts: matches!(mode, Mode::Leaderless | Mode::MultiLeader)
+                .then(|| playground.conflict_warning()),
             cells,
         }
     }
@@ -96,7 +110,8 @@ impl ModeRow {
     pub fn description(&self, heads: [&str; 2]) -> String {
         let cells = heads.into_iter().zip(self.cells.iter().flatten());
         let cells = cells.map(|(name, cell)| tr!("{name}: {value}", value = cell.words));
-        let all = self.quorums.clone().into_iter().chain(cells);
+        let all = (self.quorums.clone().into_iter().chain(cells))
+            .chain(self.conflicts.map(str::to_owned));
         all.reduce(|one, next| tr!("{one} · {next}"))
             .unwrap_or_default()
     }

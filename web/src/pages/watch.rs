@@ -119,11 +119,19 @@ fn whole(app: &AppContext, is_small: bool) -> Html {
     // A figure in somebody else's page shows only the run.
     let (is_lecture, is_survey) = (store.lecture && !is_small, store.shows_survey && !is_small);
     let panel = store.panel.filter(|_| !is_small);
+    let is_own_page = !is_lecture && !is_survey && !is_small;
+    // A figure with only some controls keeps them below its picture.
+    let is_sided = store.is_playground() && (!is_small || store.selection.controls.is_none());
     let class = classes!(
         "watch",
         is_lecture.then_some("lecture"),
         is_survey.then_some("surveyed"),
-        (!is_lecture && !is_survey && !is_small && !store.is_playground()).then_some("story-page"),
+        is_own_page.then_some(if store.is_playground() {
+            "playground-page"
+        } else {
+            "story-page"
+        }),
+        is_sided.then_some("sided"),
         panel.map(|_| "inspected"),
         store.is_playground().then_some("of-playground"),
         store.live().map(|_| "of-live"),

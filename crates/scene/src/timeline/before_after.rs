@@ -11,7 +11,7 @@ use crate::picture::label::{Face, fit, width};
 use crate::quantity::wait_words;
 
 /// The shares of the strip's width that names and a read may have, and that the rest of the run has.
-const NAMES_SHARE: f64 = 0.37;
+const NAMES_SHARE: f64 = 0.48;
 const READ_SHARE: f64 = 0.3;
 const MARGIN_SHARE: f64 = 0.02;
 

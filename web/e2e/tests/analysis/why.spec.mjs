@@ -27,7 +27,7 @@ test('it tells who was told what, and each broken promise leads to its violation
 test('promises are listed until one breaks, and then folded, with their meanings on request', async ({ page, axe }) => {
   await open(page);
   const why = await openTab(page, 'Why');
-  await expect(why.getByRole('heading').first()).toHaveText('No promise is broken so far.');
+  await expect(why.getByRole('heading').first()).toHaveText('So far, this run breaks no promise.');
   const shown = why.locator('.promise').filter({ visible: true });
   const all = await why.locator('.promise').count();
   await expect(shown).toHaveCount(all);

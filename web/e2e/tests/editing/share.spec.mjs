@@ -89,7 +89,10 @@ test('a saved picture looks like the stage, as SVG and as PNG', async ({ page, c
   await viewer.setViewportSize({ width: Math.ceil(width), height: Math.ceil(height) + 300 });
   const y = Number(/<svg [^>]*y="([\d.]+)"/.exec(text.slice(5))[1]);
   const clip = { x: 0, y, width, height };
-  await alone(viewer, svg.content, 'svg+xml');
+  // An SVG only names its typeface. This stands for a computer that has it.
+  const font = await readFile(new URL('../../../static/inter.woff2', import.meta.url), 'base64');
+  const installed = `<style>@font-face { font-family: Inter; font-weight: 400 700; src: url(data:font/woff2;base64,${font}) } * { text-rendering: geometricPrecision }</style>`;
+  await alone(viewer, Buffer.from(text.replace(/<\/svg>\s*$/, `${installed}</svg>`)), 'svg+xml');
   const ofSvg = await viewer.screenshot({ clip });
   expect(await difference(viewer, [stage, ofSvg])).toBeLessThan(0.01);
   await alone(viewer, png.content, 'png', 0.5);
@@ -181,9 +184,9 @@ test('a picture is well-formed, whatever characters the names have', { tag: '@ra
 });
 
 test('a picture for an exam does not show what went wrong', async ({ page }) => {
-  const red = /"rgb\(178, 53, 18\)"/;
+  const red = /"rgb\(193, 35, 24\)"/;
   // A message to a dead replica ends in a red cross, which is a fact and stays. Only harm has a red ground.
-  const harm = /"rgb\(253, 233, 226\)"/;
+  const harm = /"rgb\(254, 240, 238\)"/;
   for (const { address, picture, answer } of [
     { address: 'double-transfer?at=broken', picture: 'Picture of the stage (SVG)', answer: red },
     { address: 'double-transfer?at=3000&show=diagram', picture: 'Space-time diagram (SVG)', answer: red },
@@ -206,7 +209,7 @@ test('a picture for an exam does not show what went wrong', async ({ page }) => 
 
 test('of live traffic, Share previews a figure, saves the picture with its cards, and has the run that the command makes of its URL', async ({ page }) => {
   await page.goto('./#playground?v=3&whatif=live&mode=semi-sync&lag=500&fault=follower-down@11000&seed=9&at=15000');
-  await expect(page.locator('.traffic')).toHaveAttribute('aria-busy', 'false');
+  await expect(page.locator('.cards')).toHaveAttribute('aria-busy', 'false');
   const { content: picture } = await save(page, 'Picture of the stage (SVG)');
   expect(picture.toString()).toMatch(/Semi-sync · N = 3 · W = 2 · R = 1 · Lag 500 ms · A follower is down.*Consistent prefix/s);
   const { content: trace } = await save(page, 'All records: JSON Lines');

@@ -139,7 +139,7 @@ test('CSS sets the element’s height, the stage is one Tab stop, and Page Down 
   expect((await page.locator('iframe').boundingBox()).height).toBe(500);
   const figure = page.frameLocator('iframe');
   await expect(figure.locator('.printed-still > p').first()).toContainText('lost');
-  const [before, buttons] = [figure.locator('.head-row a'), figure.locator('.stage .hit')];
+  const [before, buttons] = [figure.locator('.heading button').last(), figure.locator('.stage .hit')];
   await before.focus();
   const stops = [buttons.nth(0), buttons.nth(1), before, buttons.nth(0), figure.locator('.play')];
   for (const [index, key] of ['Tab', 'ArrowRight', 'Shift+Tab', 'Tab', 'Tab'].entries()) {

@@ -222,6 +222,9 @@ test('a worker goes on as it was told, and no further', () => {
     Path2D: class {
       roundRect() {}
     },
+    FontFace: class {
+      load = () => new Promise(nothing);
+    },
   });
   const tell = (data) => heard({ data });
   /** The drawing at a time of the worker's own clock, and whether the worker asks for another frame. */

@@ -44,7 +44,7 @@ pub fn Why(props: &Turning) -> Html {
             if let Some(case) = case {
                 { violation(app, case) }
             } else {
-                <h2>{ tr!("No promise is broken in this run so far.") }</h2>
+                <h2>{ tr!("So far, this run breaks no promise.") }</h2>
             }
             <div class="lists">
                 if let Some(case) = case { { exactly(app, case) } }

@@ -32,14 +32,13 @@ pub fn Modes(props: &AppProps) -> Html {
         let row = ModeRow::of(playground, mode, rates);
         let title = Some(row.description(heads)).filter(|title| !title.is_empty());
         html! {
-            <>
-            if mode == Mode::Leaderless { <p class="conflicts">{ tr!("No single leader: writes can conflict") }</p> }
             <label>
                 <input type="radio" name="mode" checked={mode == chosen} {title} onclick={app.callback(move |app| app.click(Click::Mode(mode)))}/>
-                <strong>{ mode.name() }if let Some(quorums) = row.quorums { <small aria-hidden="true">{ quorums }</small> }</strong>
+                <strong>{ mode.name() }</strong>
+                if let Some(quorums) = row.quorums { <small aria-hidden="true">{ quorums }</small> }
                 { for row.cells.iter().flatten().map(cell) }
+                if let Some(conflicts) = row.conflicts { <em aria-hidden="true">{ conflicts }</em> }
             </label>
-            </>
         }
     };
     html! {
@@ -49,6 +48,8 @@ pub fn Modes(props: &AppProps) -> Html {
                 if has_results { for head in heads { <span>{ head }</span> } }
             </p>
             { for Mode::ALL.map(row) }
+            // Where the rows are too narrow for it, the last two share it.
+            <p class="conflicts" aria-hidden="true">{ playground.conflict_warning() }</p>
         </div>
     }
 }
