@@ -12,14 +12,14 @@ use playback::episode::START;
 use playback::simulation::Simulation;
 use playback::violations::most_telling;
 use playground::{
-    Columns, Mode, ModeRow, Parameter, Playground, RateCache, Situation, Standing, payment,
+    Cell, Columns, Mode, ModeRow, Parameter, Playground, RateCache, Situation, Standing, payment,
 };
 use replication::run;
 use replication::scenario::Scenario;
 use scene::export::film::{Film, film};
 
 /// The size of the stage on a desk with a window of 1440 by 900, and on a phone with one of 390 by 844.
-const SIZES: [(&str, (f64, f64)); 2] = [("on-desk", (1100.0, 624.0)), ("on-phone", (378.0, 321.0))];
+const SIZES: [(&str, (f64, f64)); 2] = [("on-desk", (1100.0, 624.0)), ("on-phone", (378.0, 322.0))];
 /// The recording is between these lines of the page.
 const BEGIN: &str = "<!-- film: begin -->\n";
 const END: &str = "<!-- film: end -->";
@@ -103,22 +103,17 @@ fn sidebar(playground: &Playground) -> String {
 "#
     );
     for mode in Mode::ALL {
-        let conflicts = ModeRow::of(playground, mode, &RateCache::default()).conflicts;
-        let conflicts = conflicts.map_or_else(String::new, |words| {
-            format!("<em aria-hidden=\"true\">{words}</em>")
-        });
+        let notes = ModeRow::of(playground, mode, &RateCache::default()).notes;
+        let notes = String::from_iter(notes.iter().map(|note| remark("em", "", note)));
         let checked = if mode == setup.mode { " checked" } else { "" };
         let name = mode.name();
         let _ = writeln!(
             out,
-            r#"<label><input type="radio" name="early" autocomplete="off"{checked}><strong>{name}</strong>{conflicts}</label>"#
+            r#"<label><input type="radio" name="early" autocomplete="off"{checked}><strong>{name}</strong>{notes}</label>"#
         );
     }
-    let conflicts = playground.conflict_warning();
-    let _ = writeln!(
-        out,
-        "<p class=\"conflicts\" aria-hidden=\"true\">{conflicts}</p>\n</div>\n<div class=\"sliders\">"
-    );
+    out += &remark("p", "conflicts ", &playground.conflict_warning());
+    out += "\n</div>\n<div class=\"sliders\">\n";
     for parameter in Parameter::ALL {
         let ([first, now, last], written) =
             (setup.slider_range(parameter), setup.written(parameter));
@@ -140,6 +135,11 @@ fn sidebar(playground: &Playground) -> String {
         );
     }
     out + "</div>\n<button type=\"button\" class=\"more-settings\">More settings</button>\n</div>\n"
+}
+
+fn remark(tag: &str, classes: &str, Cell { tone, words, .. }: &Cell) -> String {
+    let tone = tone.class();
+    format!(r#"<{tag} class="{classes}{tone}" aria-hidden="true">{words}</{tag}>"#)
 }
 
 /// The captions, and the cards, at the start and at the end of the recording.

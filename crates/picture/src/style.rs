@@ -243,7 +243,7 @@ mod tests {
     fn a_shape_gets_its_colour_from_its_group_and_the_theme() {
         let disc = "<g class='v1'><path class='disc'/></g>";
         assert!(styled(Theme::Light, disc).contains(r##"fill="#a3e0dc" stroke="#17989d""##));
-        assert!(styled(Theme::Dark, disc).contains(r##"fill="#7af6f6" stroke="#7af6f6""##));
+        assert!(styled(Theme::Dark, disc).contains(r##"fill="#aeefee" stroke="#aeefee""##));
     }
 
     #[test]

@@ -48,9 +48,7 @@ pub fn ack_rule(run: &dyn Run) -> String {
         Mode::MultiLeader if w == 1 => {
             tr!("A leader says “done” without waiting for the other.").to_owned()
         }
-        Mode::Async => {
-            tr!("The leader says “done” at once. It waits for no other copy.").to_owned()
-        }
+        Mode::Async => tr!("The leader says “done” at once.").to_owned(),
         Mode::SemiSync if w == 2 => tr!("“Done” waits for one follower.").to_owned(),
         Mode::Sync
             if matches!(

@@ -2,7 +2,7 @@
 
 use scene::Tone;
 use scene::quantity::wait_words;
-use text::tr;
+use text::{tr, trn};
 
 use crate::live::{Finding, LiveRates};
 use crate::payment::{Ending, PaymentRates};
@@ -16,8 +16,8 @@ pub struct ModeRow {
     pub mode: Mode,
     /// W and R, if the mode's name does not imply them.
     pub quorums: Option<String>,
-    /// The price of having no single leader, which neither column shows.
-    pub conflicts: Option<&'static str>,
+    /// What it pays for having no single leader, which neither column shows.
+    pub notes: Vec<Cell>,
     /// Its results, once they are measured.
     pub cells: Option<[Cell; 2]>,
 }
@@ -50,11 +50,12 @@ impl Playground {
         self.activity == Activity::Live || self.actions.is_empty()
     }
 
-    /// What two writes to one key risk without a single leader. A preset or a setting may keep both.
-    pub fn conflict_warning(&self) -> &'static str {
-        match self.extras.is_empty() {
-            true => tr!("✗ writes can conflict, and get lost"),
-            false => tr!("writes can conflict"),
+    /// What two writes to one key risk without a single leader. A preset or a setting may keep both, and under a fault the
+    /// first column is about other losses.
+    pub fn conflict_warning(&self) -> Cell {
+        match self.extras.is_empty() && Columns::of(self) != Columns::Survival {
+            true => Cell::new(Tone::Bad, tr!("✗ writes can conflict, and get lost")),
+            false => Cell::new(Tone::Warn, tr!("writes can conflict")),
         }
     }
 }
@@ -96,12 +97,26 @@ impl ModeRow {
             _ => None,
         };
         let Setup { n, w, r, .. } = setup;
+        let mut notes = Vec::new();
+        if mode == Mode::Leaderless {
+            let words = trn!(
+                r,
+                "each read waits for {r} copy",
+                "each read waits for {r} copies"
+            );
+            notes.push(Cell::new(
+                if r > 1 { Tone::Warn } else { Tone::Muted },
+                words,
+            ));
+        }
+        if matches!(mode, Mode::Leaderless | Mode::MultiLeader) {
+            notes.push(playground.conflict_warning());
+        }
         let has_majorities = [w, r] == [crate::setup::majority(n); 2];
         ModeRow {
             mode,
             quorums: (mode == Mode::Leaderless && !has_majorities).then(|| format!("W={w} R={r}")),
-            conflicts: matches!(mode, Mode::Leaderless | Mode::MultiLeader)
-                .then(|| playground.conflict_warning()),
+            notes,
             cells,
         }
     }
@@ -111,7 +126,7 @@ impl ModeRow {
         let cells = heads.into_iter().zip(self.cells.iter().flatten());
         let cells = cells.map(|(name, cell)| tr!("{name}: {value}", value = cell.words));
         let all = (self.quorums.clone().into_iter().chain(cells))
-            .chain(self.conflicts.map(str::to_owned));
+            .chain(self.notes.iter().map(|note| note.words.clone()));
         all.reduce(|one, next| tr!("{one} · {next}"))
             .unwrap_or_default()
     }
@@ -241,7 +256,9 @@ impl Cell {
             None => Cell::new(Tone::Warn, tr!(context: "writes", "blocked")),
             Some(0) => Cell::new(Tone::Ink, tr!(context: "writes", "go on")),
             Some(us) => {
-                let time = unbroken(&wait_words(us));
+                // A narrow row has room only for tenths of a second.
+                let step_us = if us < 1_000_000 { 1 } else { 100_000 };
+                let time = unbroken(&wait_words((us + step_us / 2) / step_us * step_us));
                 Cell::new(Tone::Ink, tr!(context: "writes", "pause {time}"))
             }
         }

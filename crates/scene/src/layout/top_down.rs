@@ -11,7 +11,7 @@ use crate::picture::geometry::{Point, Rect};
 const PEOPLE_MAX: usize = 3;
 
 /// On a lower stage, as above the open panel, three rows would be too small for a finger.
-const HEIGHT_MIN: f64 = 300.0;
+const HEIGHT_MIN: f64 = 280.0;
 
 /// The least height of the wires above and below the leader together, in lines of text.
 const WIRE_LINES_MIN: f64 = 5.0;

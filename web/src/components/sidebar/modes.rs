@@ -27,6 +27,7 @@ pub fn Modes(props: &AppProps) -> Html {
         &unmeasured
     };
     let heads = Columns::of(playground).heads(playground.activity());
+    let conflicts = playground.conflict_warning();
     let chosen = Setup::of(&store.scenario).mode;
     let row = |mode: Mode| {
         let row = ModeRow::of(playground, mode, rates);
@@ -37,7 +38,7 @@ pub fn Modes(props: &AppProps) -> Html {
                 <strong>{ mode.name() }</strong>
                 if let Some(quorums) = row.quorums { <small aria-hidden="true">{ quorums }</small> }
                 { for row.cells.iter().flatten().map(cell) }
-                if let Some(conflicts) = row.conflicts { <em aria-hidden="true">{ conflicts }</em> }
+                for note in row.notes { <em class={note.tone.class()} aria-hidden="true">{ note.words }</em> }
             </label>
         }
     };
@@ -48,8 +49,8 @@ pub fn Modes(props: &AppProps) -> Html {
                 if has_results { for head in heads { <span>{ head }</span> } }
             </p>
             { for Mode::ALL.map(row) }
-            // Where the rows are too narrow for it, the last two share it.
-            <p class="conflicts" aria-hidden="true">{ playground.conflict_warning() }</p>
+            // Where the rows are too narrow for notes, the last two share this one.
+            <p class={classes!("conflicts", conflicts.tone.class())} aria-hidden="true">{ conflicts.words }</p>
         </div>
     }
 }
