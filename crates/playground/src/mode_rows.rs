@@ -16,7 +16,7 @@ pub struct ModeRow {
     pub mode: Mode,
     /// W and R, if the mode's name does not imply them.
     pub quorums: Option<String>,
-    /// What it pays for having no single leader, which neither column shows.
+    /// What else it pays, which neither column shows.
     pub notes: Vec<Cell>,
     /// Its results, once they are measured.
     pub cells: Option<[Cell; 2]>,
@@ -98,6 +98,10 @@ impl ModeRow {
         };
         let Setup { n, w, r, .. } = setup;
         let mut notes = Vec::new();
+        // A preset may drop a copy that does not answer.
+        if mode == Mode::Sync && playground.extras.is_empty() {
+            notes.push(Cell::new(Tone::Warn, tr!("1 copy down blocks all writes")));
+        }
         if mode == Mode::Leaderless {
             let words = trn!(
                 r,

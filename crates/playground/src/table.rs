@@ -145,7 +145,15 @@ impl Column {
             }
             _ => String::new(),
         };
-        Some((rates.summary()?, note))
+        let mut summary = rates.summary()?;
+        // A payment that survives is no success if nobody can write afterwards.
+        if situation == Situation::LeaderCrashes
+            && rates.outage_us().is_none()
+            && rates.worst()?.0.is_good()
+        {
+            summary.tone = "t-warn";
+        }
+        Some((summary, note))
     }
 }
 
