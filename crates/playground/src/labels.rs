@@ -1,4 +1,4 @@
-//! The labels below the toolbar: one for each extra, with its price, and one for the visitor's actions.
+//! The labels below the picture: one for each extra, with its price, and one for the visitor's actions.
 
 use playback::episode::{Episode, Finished};
 use replication::fixes::has_unchecked_times;

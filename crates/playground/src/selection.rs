@@ -6,7 +6,7 @@ use text::tr;
 
 use crate::Parameter;
 
-/// Something in the toolbar.
+/// Something in the sidebar.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Control {
     /// The buttons of the modes.
@@ -22,7 +22,7 @@ pub enum Control {
 /// The controls and the lanes that are shown. It never changes a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Selection {
-    /// The only controls. Without it, the toolbar is whole.
+    /// The only controls. Without it, the sidebar is whole.
     pub controls: Option<Vec<Control>>,
     /// The only promises of live traffic, which its picture, its cards and its headline are then about. Without it, the
     /// headline is about stale reads.
@@ -30,7 +30,7 @@ pub struct Selection {
 }
 
 impl Control {
-    /// Those of the whole toolbar, in the order of the screen.
+    /// Those of the whole sidebar, in the order of the screen.
     pub const USUAL: [Control; 6] = [
         Control::Mode,
         Control::Slider(Parameter::Copies),

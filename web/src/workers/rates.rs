@@ -22,7 +22,7 @@ const IDLE_MS: u32 = 3_000;
 
 struct Measuring {
     app: AppContext,
-    /// Whether it measures what the modes' buttons and the cards show, and one half of the table of all modes or of
+    /// Whether it measures what the modes' rows and the cards show, and one half of the table of all modes or of
     /// the chart. Otherwise it measures the other half.
     is_main: bool,
     worker: RefCell<Option<Worker>>,

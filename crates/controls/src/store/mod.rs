@@ -215,7 +215,7 @@ pub enum Open {
     Link(Place, Place),
     /// What one can do to a message on the wire, by the record of its sending.
     Message(Seq),
-    /// The question of a lamp: whether the mode may change, so that its promise can break.
+    /// The question of a card: whether the mode may change, so that its promise can break.
     Lamp(PromiseId),
     /// What the keys do.
     Keys,

@@ -68,7 +68,7 @@ pub(super) fn read(address: &Address, round: &Scenario, problems: &mut Vec<Strin
 
 fn read_control(name: &str, round: &Scenario) -> Result<Control, String> {
     let named = CONTROLS.into_iter().zip(Control::USUAL);
-    // The settings that the toolbar has a control for, in its order.
+    // The settings that the sidebar has a control for, in its order.
     let pointers = [
         fields::ACK_MODE.pointer,
         fields::NODES.pointer,
