@@ -49,7 +49,9 @@
     if (given.scheme === 'light') holder.style.setProperty('--bg', '#fff');
     const lookOf = (element) => {
       const style = getComputedStyle(element);
-      return Object.fromEntries(LOOKS.map((name) => [name, style.getPropertyValue(name)]));
+      const look = Object.fromEntries(LOOKS.map((name) => [name, style.getPropertyValue(name)]));
+      // The command has only these two weights.
+      return { ...look, 'font-weight': Number(look['font-weight']) > 500 ? 'bold' : 'normal' };
     };
     for (let line = 0; line < lines.length; line += 2) {
       const picture = begin(lines[line + 1], 1);
@@ -114,6 +116,7 @@
       if (element.tagName === 'circle') path.arc(number('cx', 0), number('cy', 0), number('r', 0), 0, 2 * Math.PI);
       const words = element.tagName === 'text' && element.textContent;
       context.font = `${said('font-weight', 400)} ${number('font-size', 16)}px ${said('font-family')}`;
+      context.textRendering = 'geometricPrecision';
       context.textAlign = said('text-anchor', 'start').replace('middle', 'center');
       context.lineWidth = number('stroke-width', 1);
       context.lineCap = said('stroke-linecap', 'butt');

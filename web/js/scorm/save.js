@@ -25,8 +25,8 @@ const isPageOnly = (/** @type {string} */ path) => ['editor.js', 'offline.js', .
 /** A file in the page that is a single file: its name, and its content. */
 const PACKED_FILE = /<script [^>]*data-file="([^"]+)">([^<]*)<\/script>/g;
 
-/** What no lesson loads either: the gallery's scripts, and the one that saves a picture. */
-const NOT_FOR_LESSONS = /^(gallery\/(?!lessons|pictures|words)\w+|picture)\.js$/;
+/** What no lesson of a package loads either: what draws the gallery's pictures, and the script that saves a picture. */
+const NOT_FOR_LESSONS = /^(gallery\/\w+\.js|picture\.js|stage-.*\.css)$/;
 
 /** How styles and scripts name the file of the font. */
 const FONT_FILE = /url\("?inter\.woff2"?\)/;
@@ -138,10 +138,10 @@ async function lessons() {
   const pages = await Promise.all(['learn.html', ...chapters].map(async (name) => [name, graded(strFromU8(await bytes(name)))]));
   const text = pages.map(([, page]) => page).join('');
   const isOfProgram = (name) => /^(web-|index\.html$)|^[^/]*\.svg$|\.(css|js)$/.test(name) && !isPageOnly(name);
-  // A story and its picture are named without their folder and their ending.
+  // A story is named without its folder and its extension.
   const isNamed = (name) => {
-    const story = /^(scenarios|gallery)\/(.*)\.(json|svg)$/.exec(name);
-    const ways = !story ? [name] : story[1] === 'gallery' ? [`picture="${story[2]}"`] : [`story="${story[2]}"`, `#${story[2]}?`];
+    const story = /^scenarios\/(.*)\.json$/.exec(name);
+    const ways = story ? [`story="${story[1]}"`, `#${story[1]}?`] : [name];
     return ways.some((way) => text.includes(way));
   };
   const needed = names.filter((name) => (isOfProgram(name) && !NOT_FOR_LESSONS.test(name)) || (!name.endsWith('.html') && isNamed(name)));
@@ -165,6 +165,8 @@ function graded(html) {
   const page = new DOMParser().parseFromString(html, 'text/html');
   page.body.dataset.graded = '';
   for (const element of page.querySelectorAll('.not-in-package, link[hreflang]')) element.remove();
+  // With the pictures of the list of chapters, a package would be over Moodle's limit.
+  for (const element of page.querySelectorAll('.key-moment, script[src^="gallery/"], link[href^="stage-"]')) element.remove();
   // Platforms have no page for a folder.
   for (const { content } of page.querySelectorAll('template')) content.querySelector('replica-scope')?.setAttribute('site', 'index.html');
   page.querySelector('.ways').replaceChildren(page.querySelector('.ways [href="learn.html"]'));

@@ -243,7 +243,7 @@ fn lane(lane: &StripLane, strip: &Strip) -> Html {
 fn bar(bar: &StripBar) -> Html {
     html! {
         <g class={classes!(bar.kind.class(), bar.hue.map(Hue::class))}>
-            <rect x={number(bar.from)} width={number(bar.until - bar.from)} y="6%" height="88%" rx="5"/>
+            <rect x={number(bar.from)} width={number((bar.until - bar.from).max(0.0))} y="6%" height="88%" rx="5"/>
             <text x={number(bar.middle)} y="50%" dy=".36em">{ &bar.label }</text>
         </g>
     }
