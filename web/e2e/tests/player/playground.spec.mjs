@@ -299,7 +299,9 @@ test('an address with parts but without a name still opens the double transfer',
 
 test('the keyboard reaches modes, sliders, cards and the buttons on the stage', { tag: '@firefox' }, async ({ page }) => {
   await openAtPayment(page);
-  await page.getByRole('button', { name: 'Menu' }).focus();
+  // In Firefox, Tab does not lead from the end of the page back to its start.
+  const toStart = () => page.getByRole('button', { name: 'Menu' }).focus();
+  await toStart();
   await tabTo(page, '.mode-table input');
   await page.keyboard.press('ArrowRight');
   await expect(mode(page, 'Semi-sync')).toBeChecked();
@@ -309,10 +311,12 @@ test('the keyboard reaches modes, sliders, cards and the buttons on the stage', 
   await page.keyboard.press('ArrowRight');
   await expect(page.locator('.stage .node')).toHaveCount(4);
   await expect(slider(page, 'Copies N')).toBeFocused();
+  await toStart();
   await tabTo(page, '.promise-card', 'Monotonic reads');
   await page.keyboard.press('Enter');
   await expect(page.locator('button.promise-card.lit')).toBeFocused();
   await expect(page.locator('.figure > [role=status]')).toContainText('Bob');
+  await toStart();
   await tabTo(page, '[aria-label="Let Bob write"]');
   await page.keyboard.press('Enter');
   await expect(page.locator('.stage [data-place=c1]')).toContainText('saved');
