@@ -126,15 +126,16 @@ fn the_real_systems_pay_different_prices_for_a_crash() {
         .iter()
         .map(|row| row.scores.each_ref().map(|it| it.is_none));
     let expected = [
-        [false, false, false, false],
-        [false, false, true, false],
-        [true, false, false, true],
-        [true, false, true, false],
+        [false, false, false, true, false],
+        [false, false, true, true, false],
+        // Cassandra overwrites writes in conflicts, but the crash loses none.
+        [true, false, true, false, true],
+        [true, false, true, true, false],
     ];
     assert_eq!(Vec::from_iter(nones), expected);
     assert_eq!(
         board.headline,
-        "Only one of these had no stale read and lost no write."
+        "Only one of these had no stale read and kept every write."
     );
     assert!(
         board.price.starts_with("“etcd (Raft)” pays"),

@@ -141,6 +141,25 @@ pub(super) fn percent(estimate: Option<Estimate>) -> (String, String) {
     (written(value), range(&written(low), &written(high)))
 }
 
+/// A percentage that stands without its range: "22 %". It has a decimal place only if the range is narrower than one unit of the
+/// place before, or if it would otherwise read as 0 % or 100 %.
+pub(super) fn rounded_percent(Estimate { value, low, high }: Estimate) -> String {
+    let parts = |of: u64| (value * 100.0 * of as f64).round() as u64;
+    let is_exact = value <= 0.0 || value >= 1.0;
+    let is_enough = |of: &u64| {
+        let is_last_sure_place = (high - low) * 100.0 * *of as f64 >= 1.0;
+        is_exact || is_last_sure_place && (1..100 * of).contains(&parts(*of))
+    };
+    match [1, 10, 100, 1000]
+        .into_iter()
+        .find(is_enough)
+        .unwrap_or(10_000)
+    {
+        1 => format!("{} %", parts(1)),
+        of => format!("{} %", decimal(parts(of), of)),
+    }
+}
+
 /// "2.9 to 3.3 %". The unit is written only once if both have the same.
 fn range(low: &str, high: &str) -> String {
     match (low.rsplit_once(' '), high.rsplit_once(' ')) {
@@ -159,6 +178,21 @@ pub(super) fn with_commas<T: AsRef<str>>(parts: &[T]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_percentage_without_its_range_has_only_the_digits_that_the_range_supports() {
+        for (value, low, high, written) in [
+            (0.8105, 0.757, 0.854, "81 %"),
+            (0.2243, 0.217, 0.232, "22 %"),
+            (0.0354, 0.033, 0.038, "3.5 %"),
+            (0.03542, 0.0351, 0.0357, "3.54 %"),
+            (0.0012, 0.0002, 0.02, "0.1 %"),
+            (0.9988, 0.98, 0.9998, "99.9 %"),
+            (1.0, 0.996, 1.0, "100 %"),
+        ] {
+            assert_eq!(rounded_percent(Estimate { value, low, high }), written);
+        }
+    }
 
     #[test]
     fn a_range_without_an_upper_end_says_so() {

@@ -4,15 +4,16 @@ use replication::promise::{Promise, PromiseId};
 use replication::survey::{Period, Proportion, Survey, Timed};
 use text::{msg, tr, trn};
 
-use super::cells::{percent, time};
+use super::cells::{rounded_percent, time};
 use super::charts::slowest;
 use crate::quantity::duration;
 
 /// The questions. Less is always better.
-pub const SCORES: [&str; 4] = [
+pub const SCORES: [&str; 5] = [
     msg!("Stale reads"),
     msg!("A write takes"),
-    msg!("Writes lost"),
+    msg!("Writes lost by a failure"),
+    msg!("Writes overwritten in a conflict"),
     msg!("No writes for"),
 ];
 
@@ -35,7 +36,7 @@ pub struct Scoreboard {
 #[derive(Clone, Debug, PartialEq)]
 pub struct ScoreRow {
     /// Its answer to each of [`SCORES`].
-    pub scores: [Score; 4],
+    pub scores: [Score; SCORES.len()],
     /// The seed of a run with the worst kind of harm, and the promise that this breaks. An outage breaks none.
     pub worst: Option<(u64, Option<Promise>)>,
 }
@@ -56,7 +57,7 @@ pub struct Score {
 /// The scoreboard of these surveys, which have these names. `unsure` has the promises of each that get no tick.
 pub fn scoreboard(surveys: &[&Survey], names: &[&str], unsure: &[Vec<PromiseId>]) -> Scoreboard {
     let row = |survey: &&Survey| ScoreRow {
-        scores: [stale, write, lost, outage].map(|score| {
+        scores: [stale, write, lost, overwritten, outage].map(|score| {
             let score = score(survey);
             if score.is_none && survey.seeds.len() < RUNS_MIN {
                 Score::default()
@@ -69,10 +70,11 @@ pub fn scoreboard(surveys: &[&Survey], names: &[&str], unsure: &[Vec<PromiseId>]
     let mut rows: Vec<ScoreRow> = surveys.iter().map(row).collect();
     let mut is_unsure = false;
     for (row, unsure) in rows.iter_mut().zip(unsure) {
-        let [stale, _, lost, _] = &mut row.scores;
+        let [stale, _, lost, overwritten, _] = &mut row.scores;
         for (score, promise) in [
             (stale, PromiseId::Linearizable),
             (lost, PromiseId::NoAckedWriteLost),
+            (overwritten, PromiseId::NoSilentOverwrite),
         ] {
             if score.is_none && unsure.contains(&promise) {
                 *score = Score {
@@ -107,34 +109,41 @@ pub fn scoreboard(surveys: &[&Survey], names: &[&str], unsure: &[Vec<PromiseId>]
 }
 
 impl ScoreRow {
-    /// Whether no read was stale and no write was lost.
+    /// The scores for stale reads, lost writes and overwritten writes.
+    fn harms(&self) -> [&Score; 3] {
+        let [stale, _, lost, overwritten, _] = &self.scores;
+        [stale, lost, overwritten]
+    }
+
+    /// Whether no read was stale, and no write was lost or overwritten.
     fn is_clean(&self) -> bool {
-        let [stale, _, lost, _] = &self.scores;
-        stale.is_none && lost.is_none
+        self.harms().iter().all(|score| score.is_none)
     }
 }
 
 fn headline(rows: &[ScoreRow]) -> String {
-    let is_measured = |row: &ScoreRow| row.scores[..3].iter().all(|it| !it.value.is_empty());
+    let is_measured = |row: &ScoreRow| row.harms().iter().all(|score| !score.value.is_empty());
     let clean = rows.iter().filter(|row| row.is_clean()).count();
     let words = match (rows, clean) {
         _ if !rows.iter().all(is_measured) => {
             tr!("These runs have too few reads or writes for a verdict.")
         }
-        ([only], _) => match [0, 2].map(|question| only.scores[question].is_none) {
-            [true, true] => tr!("This design had no stale read and lost no write."),
-            [true, false] => tr!("This design had no stale read, but it lost writes."),
-            [false, true] => tr!("This design had stale reads, but it lost no write."),
-            [false, false] => tr!("This design had stale reads, and it lost writes."),
+        ([only], _) => match only.harms().map(|score| score.is_none) {
+            [true, true, true] => tr!("This design had no stale read and kept every write."),
+            [true, false, _] => tr!("This design had no stale read, but it lost writes."),
+            [true, true, false] => tr!("This design had no stale read, but it overwrote writes."),
+            [false, true, true] => tr!("This design had stale reads, but it kept every write."),
+            [false, false, _] => tr!("This design had stale reads, and it lost writes."),
+            [false, true, false] => tr!("This design had stale reads, and it overwrote writes."),
         },
-        (_, 0) => tr!("Each of these had stale reads or lost writes."),
-        (_, 1) => tr!("Only one of these had no stale read and lost no write."),
-        _ if clean == rows.len() => tr!("None of these had a stale read or lost a write."),
+        (_, 0) => tr!("Each of these had stale reads, or did not keep every write."),
+        (_, 1) => tr!("Only one of these had no stale read and kept every write."),
+        _ if clean == rows.len() => tr!("All of these had no stale read and kept every write."),
         _ => {
             return trn!(
                 clean,
-                "{clean} of these had no stale read and lost no write.",
-                "{clean} of these had no stale read and lost no write."
+                "{clean} of these had no stale read and kept every write.",
+                "{clean} of these had no stale read and kept every write."
             );
         }
     };
@@ -182,26 +191,20 @@ fn write(survey: &Survey) -> Score {
     }
 }
 
-/// The share of runs that lose a write, in a fault or in a conflict. A survey does not know how many runs have both.
+/// The share of runs in which a failure loses an acknowledged write. Each run has one failure, so this is a share of failures.
 fn lost(survey: &Survey) -> Score {
-    let (runs, in_conflicts) = (&survey.lost_writes.some, survey.dropped.runs_hit);
-    let note = match (runs.hits, in_conflicts) {
-        (_, 0) => tr!(context: "after a percentage", "of runs"),
-        (0, _) => tr!(context: "after a percentage", "of runs, in conflicts"),
-        _ => tr!(context: "after a percentage", "of runs, at least"),
-    };
-    if in_conflicts <= runs.hits {
-        return share(runs, note);
-    }
-    let bar = in_conflicts as f64 / survey.seeds.len() as f64;
-    let mut estimate = survey.dropped.estimate();
-    estimate.iter_mut().for_each(|it| it.value = bar);
-    Score {
-        value: percent(estimate).0,
-        note: note.to_owned(),
-        is_none: false,
-        bar,
-    }
+    share(
+        &survey.lost_writes.some,
+        tr!(context: "after a percentage", "of runs"),
+    )
+}
+
+/// The share of acknowledged writes that a conflict discards. A share of runs would depend on how long they are.
+fn overwritten(survey: &Survey) -> Score {
+    share(
+        &survey.dropped,
+        tr!(context: "after a percentage", "of writes"),
+    )
 }
 
 /// The longest outage of a run: the median of the runs that have one.
@@ -216,11 +219,10 @@ fn outage(survey: &Survey) -> Score {
             false => duration(us),
         },
         note: match () {
-            () if runs.some.hits < runs.some.tests => {
-                tr!(
-                    "in {percent} of runs",
-                    percent = percent(runs.some.estimate()).0
-                )
+            () if runs.some.hits < runs.some.tests
+                && let Some(estimate) = runs.some.estimate() =>
+            {
+                tr!("in {percent} of runs", percent = rounded_percent(estimate))
             }
             () if survey.premises.client_regions > 1 => tr!("in one region").to_owned(),
             () => String::new(),
@@ -240,7 +242,7 @@ fn share(of: &Proportion, note: &str) -> Score {
             bar: 0.0,
         },
         Some(estimate) => Score {
-            value: percent(Some(estimate)).0,
+            value: rounded_percent(estimate),
             note: note.to_owned(),
             is_none: false,
             bar: estimate.value,

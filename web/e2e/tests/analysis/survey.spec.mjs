@@ -62,12 +62,12 @@ test('“Compare” opens with real systems, and one number in each cell', { tag
   await expect(names(page)).toHaveText(['PostgreSQL, async', 'PostgreSQL, remote_apply', 'Cassandra, QUORUM', 'etcd (Raft)']);
   const places = () => page.locator('.designs :is(select, .worst, .opener)').evaluateAll((all) => all.map((it) => it.getBoundingClientRect().top));
   const before = await places();
-  await expect(rows(page).nth(0).locator('.scored b')).toHaveText([/^[1-9][\d.]* %/, /^\d+ ms/, /^[1-9][\d.]* %/, /^5.* s/]);
+  await expect(rows(page).nth(0).locator('.scored b')).toHaveText([/^[1-9][\d.]* %/, /^\d+ ms/, /^[1-9]\d? %/, 'none', /^5.* s/]);
   await expect(rows(page).nth(2).locator('.scored').last()).toContainText(/none\s*in \d+ runs/);
-  await expect(rows(page).nth(3).locator('.scored b')).toHaveText(['none', /^\d+ ms/, 'none', /^1\.\d+ s/]);
+  await expect(rows(page).nth(3).locator('.scored b')).toHaveText(['none', /^\d+ ms/, 'none', 'none', /^1\.\d+ s/]);
   await expect(rows(page).locator('.named small')).toContainText(['checked', 'checked', 'documentation', 'checked']);
   await expect(page.getByText('not checked against a real server').locator('visible=true')).toHaveCount(1);
-  await expect(page.getByRole('heading', { name: 'Only one of these had no stale read and lost no write.' })).toBeInViewport();
+  await expect(page.getByRole('heading', { name: 'Only one of these had no stale read and kept every write.' })).toBeInViewport();
   expect(await places()).toEqual(before);
   await stop(page);
   await axe();

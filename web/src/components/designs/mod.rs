@@ -125,7 +125,6 @@ pub fn Designs(props: &AppProps) -> Html {
                             <p>{ &board.price }</p>
                         }
                     </div>
-                    <div>{ for caveats.into_iter().map(caveat::paragraph) }</div>
                     { rows::table(lab, &board, &presets, &menu, &handle) }
                     <div class="below">
                         if lab.has_room() { <button type="button" onclick={add}>{ tr!("+ Add a design") }</button> }
@@ -133,6 +132,7 @@ pub fn Designs(props: &AppProps) -> Html {
                         { unfolds(tr!("What this assumes"), |it| &mut it.assumptions) }
                         { runs::controls(lab, &work) }
                     </div>
+                    <div class="caveats">{ for caveats.into_iter().map(caveat::paragraph) }</div>
                     if let Some(notice) = notice { <p role="status">{ notice }</p> }
                     if lab.unfolded.figures { { folds::figures(lab, &surveys, &handle) } }
                     { folds::assumed(lab, &surveys, app) }

@@ -1,4 +1,4 @@
-//! What stands above the verdicts if their preset does not count as measured.
+//! The caveat on verdicts whose preset does not count as measured.
 
 use std::sync::Arc;
 

@@ -422,7 +422,7 @@ fn the_headline_says_only_what_the_runs_have_shown() {
     assert!(said(&[&stale, &stale]).starts_with("Each of these"));
     assert!(said(&[&stale, &fresh]).starts_with("Only one of these"));
     assert!(said(&[&fresh, &stale, &fresh]).starts_with("2 of these"));
-    assert!(said(&[&fresh, &fresh]).starts_with("None of these"));
+    assert!(said(&[&fresh, &fresh]).starts_with("All of these"));
     assert!(said(&[&fresh, &unread]).contains("too few reads"));
     assert!(said(&[&fresh, &unmade]).starts_with("Making"));
     let unsure = scoreboard(&[&fresh], &["a"], &[vec![Promise::Linearizable.into()]]);
@@ -450,9 +450,17 @@ fn each_score_is_a_figure_of_the_table() {
         "Time in which nobody can write: median",
     ];
     let board = scoreboard(&[&survey], &["a"], &[]);
-    for (score, name) in board.rows[0].scores.iter().zip(names) {
+    // With one leader, the table has no rows about conflicts.
+    let [stale, write, lost, overwritten, outage] = &board.rows[0].scores;
+    assert!(overwritten.is_none);
+    for (score, name) in [stale, write, lost, outage].into_iter().zip(names) {
         let value = score.value.replace('≥', "at least").replace("none", "0 %");
-        let is_it = |row: &SurveyRow| row.name == name && row.cells[0].value == value;
+        // The table gives a range, and so has more digits.
+        let rounded = |cell: &str| match cell.strip_suffix(" %").map(str::parse::<f64>) {
+            Some(Ok(percent)) => format!("{percent:.0} %"),
+            _ => cell.to_owned(),
+        };
+        let is_it = |row: &SurveyRow| row.name == name && rounded(&row.cells[0].value) == value;
         assert!(rows().any(is_it), "{name}: {score:?}");
     }
 }
