@@ -85,9 +85,8 @@ pub fn said(attempt: &Attempt, board: &Board) -> String {
         None => String::new(),
         Some(AttemptOutcome::Reached) => trn!(
             seeds,
-            "Solved: it works in all {seeds} runs.{next_sentence}",
-            "Solved: it works in all {seeds} runs.{next_sentence}",
-            next_sentence = flaw(attempt) + &unsure(attempt) + &not_asked_for(attempt)
+            "Solved: it works in all {seeds} runs.",
+            "Solved: it works in all {seeds} runs."
         ),
         Some(AttemptOutcome::Broken { promise, runs, .. }) => trn!(
             seeds,
@@ -122,6 +121,14 @@ pub fn said(attempt: &Attempt, board: &Board) -> String {
     }
 }
 
+/// What else there is to know about a solution. Empty unless the attempt has reached the goal.
+pub fn remarks(attempt: &Attempt) -> String {
+    if attempt.outcome() != Some(AttemptOutcome::Reached) {
+        return String::new();
+    }
+    sentences(&[flaw(attempt), unsure(attempt), not_asked_for(attempt)])
+}
+
 fn is_asked_for(attempt: &Attempt, promise: Promise) -> bool {
     let goal = attempt.scenario().goal.as_ref();
     goal.is_some_and(|goal| goal.keep.contains(&promise))
@@ -130,10 +137,7 @@ fn is_asked_for(attempt: &Attempt, promise: Promise) -> bool {
 /// What is wrong with a solution, if the exercise allows no better one.
 fn flaw(attempt: &Attempt) -> String {
     attempt.flaw().map_or_else(String::new, |why| {
-        format!(
-            " {}",
-            tr!("This exercise allows nothing better, but {why}.")
-        )
+        tr!("This exercise allows nothing better, but {why}.")
     })
 }
 
@@ -148,12 +152,9 @@ fn unsure(attempt: &Attempt) -> String {
     );
     match titles.is_empty() {
         true => String::new(),
-        false => format!(
-            " {}",
-            tr!(
-                "But the real system can still break {promises}.",
-                promises = listed(&titles)
-            )
+        false => tr!(
+            "But the real system can still break {promises}.",
+            promises = listed(&titles)
         ),
     }
 }
@@ -170,9 +171,7 @@ fn not_asked_for(attempt: &Attempt) -> String {
         true => String::new(),
         false => {
             let promises = listed(&titles);
-            let said =
-                tr!("Some runs still break {promises}, but this exercise does not ask for that.");
-            format!(" {said}")
+            tr!("Some runs still break {promises}, but this exercise does not ask for that.")
         }
     }
 }
@@ -237,7 +236,7 @@ mod tests {
             let scenario = Arc::new(Scenario::from_document(document).unwrap());
             let said = unsure(&Attempt::new(&scenario, None));
             assert_eq!(
-                said.starts_with(" But the real system can still break “Causal"),
+                said.starts_with("But the real system can still break “Causal"),
                 is_unsure,
                 "{said}"
             );

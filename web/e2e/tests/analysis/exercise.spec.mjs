@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { test, expect } from '../../fixtures.mjs';
 import { openTab, unfoldAll } from '../../helpers.mjs';
 
-test('a wrong try shows a run that went wrong, a costly one says so, and the solution is found', async ({ page, axe }) => {
+test('a wrong try plays a run that went wrong, a costly one says so, and the solution is found', async ({ page, axe }) => {
   await page.goto('./#exercise-quorums');
   const exercise = page.getByRole('region', { name: 'Exercise' });
   const check = exercise.getByRole('button', { name: 'Check my settings' });
@@ -12,7 +12,6 @@ test('a wrong try shows a run that went wrong, a costly one says so, and the sol
   await check.click();
   await expect(said).toHaveText(/^Not yet: in 50 runs, \d+ reads missed a write that was already “done”\.$/);
   await axe('.exercise');
-  await exercise.getByRole('button', { name: 'Show me such a run' }).click();
   await expect(page.locator('.stage .screen.harmed').first()).toBeVisible();
 
   for (const name of ['Copies for a write (W)', 'Copies for a read (R)']) await page.getByRole('slider', { name }).fill('3');
@@ -22,6 +21,8 @@ test('a wrong try shows a run that went wrong, a costly one says so, and the sol
   for (const name of ['Copies for a write (W)', 'Copies for a read (R)']) await page.getByRole('slider', { name }).fill('2');
   await check.click();
   await expect(said).toContainText('Solved: it works in all 50 runs.');
+  await expect(exercise).toHaveClass(/solved/);
+  await expect(page.locator('.play')).toHaveText('Pause');
 });
 
 test('a check right after an arrow key is about the new setting', { tag: '@rare' }, async ({ page }) => {

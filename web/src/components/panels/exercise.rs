@@ -1,14 +1,15 @@
-//! An exercise: the goal, a button that checks the settings, and the result.
+//! An exercise: the goal, a button that checks the settings, and the result. A check ends by playing a run that shows its result.
 
 use std::sync::Arc;
 
 use controls::knobs::Board;
 use controls::links::host::HostEvent;
 use controls::next_run::Edit;
-use controls::searches::exercise::{LOCKED, breaks_a_lock, said, task};
+use controls::searches::exercise::{LOCKED, breaks_a_lock, remarks, said, task};
 use controls::searches::fixes::{Job, WorkProgress};
 use controls::writing::story_of;
-use replication::fixes::Attempt;
+use gloo_timers::callback::Timeout;
+use replication::fixes::{Attempt, AttemptOutcome};
 use replication::primitives::time::SimTime;
 use text::language::in_english;
 use text::tr;
@@ -19,6 +20,19 @@ use crate::components::host::say;
 use crate::platform;
 use crate::workers::fixes::{FixWorker, use_runner};
 use controls::store::Intent;
+
+/// The check of the current settings.
+struct Check {
+    progress: WorkProgress,
+    /// How many runs were made, and how many may be needed.
+    runs: (usize, usize),
+    /// The verdict. It is empty until the end.
+    verdict: String,
+    remarks: String,
+    outcome: Option<AttemptOutcome>,
+    /// A seed that misses the goal.
+    failing_seed: Option<u64>,
+}
 
 /// The exercise, if the scenario is one.
 #[component]
@@ -38,16 +52,35 @@ pub fn Exercise(props: &Turning) -> Html {
         }
     });
     let exercise = use_memo(app.store().written.clone(), |_| story_of(&app.store()));
+    let board = app.with(|run, _| Board::of(scenario, run));
+    // Another seed or moment does not count as another attempt. Other settings do.
+    let check = attempt.look(|job| {
+        let work = job.work();
+        (work.scenario().document == scenario.document).then(|| Check {
+            progress: job.progress(),
+            runs: work.runs(),
+            verdict: said(work, &board),
+            remarks: remarks(work),
+            outcome: work.outcome(),
+            failing_seed: work.example(),
+        })
+    });
+    let check = check.flatten();
+    // The verdict returns with the settings that it is about, but only a click plays a run.
+    let is_play_due = use_mut_ref(|| false);
+    let done = check
+        .as_ref()
+        .filter(|check| check.progress == WorkProgress::Done);
+    if let Some(check) = done
+        && is_play_due.take()
+    {
+        let (outcome, failing_seed) = (check.outcome.clone(), check.failing_seed);
+        let play = app.run_callback(move |app, ()| play(app, outcome.as_ref(), failing_seed));
+        Timeout::new(0, move || play.emit(())).forget();
+    }
     let Some(goal) = &scenario.goal else {
         return Html::default();
     };
-    let board = app.with(|run, _| Board::of(scenario, run));
-    // Another seed or moment does not count as another attempt. Other settings do.
-    let found = attempt.look(|job| {
-        let is_it = job.work().scenario().document == scenario.document;
-        let (runs, said) = (job.work().runs(), said(job.work(), &board));
-        is_it.then(|| (job.progress(), runs, said, job.work().example()))
-    });
     let start = {
         let (attempt, scenario, exercise) =
             (attempt.clone(), Arc::clone(scenario), exercise.clone());
@@ -55,31 +88,38 @@ pub fn Exercise(props: &Turning) -> Html {
             app.pause();
             let work = Attempt::at(&exercise, &scenario, None);
             attempt.start(Job::new(&scenario, 0, work));
+            is_play_due.replace(true);
         })
     };
     let stop = {
         let attempt = attempt.clone();
         Callback::from(move |_: MouseEvent| attempt.forget())
     };
-    let is_going = matches!(found, Some(Some((WorkProgress::Going, ..))));
+    let going = check
+        .as_ref()
+        .filter(|check| check.progress == WorkProgress::Going);
     let is_void = breaks_a_lock(&exercise, scenario);
+    let is_solved = check
+        .as_ref()
+        .is_some_and(|check| check.outcome == Some(AttemptOutcome::Reached));
     html! {
-        <section class="exercise" aria-label={tr!("Exercise")}>
-            <p>{ task(goal, &board) }</p>
+        <section class={classes!("exercise", is_solved.then_some("solved"))} aria-label={tr!("Exercise")}>
+            <p class="goal">{ task(goal, &board) }</p>
+            <p role="status">
+                if is_void {
+                    <b>{ tr(LOCKED) }</b>
+                } else if let Some(check) = check.as_ref().filter(|check| !check.verdict.is_empty()) {
+                    <b>{ &check.verdict }</b>{ " " }{ &check.remarks }
+                }
+            </p>
             <div class="row">
                 // Both actions use the same button, so that it keeps the focus.
-                <button type="button" onclick={if is_going { stop } else { start }}>{ if is_going { tr!(context: "button", "Cancel") } else { tr!("Check my settings") } }</button>
-                if let Some(Some((_, (made, of), ..))) = found.as_ref().filter(|_| is_going) {
+                <button type="button" onclick={if going.is_some() { stop } else { start }}>{ if going.is_some() { tr!(context: "button", "Cancel") } else { tr!("Check my settings") } }</button>
+                if let Some(Check { runs: (made, of), .. }) = going {
                     <progress max={of.to_string()} value={made.to_string()} aria-label={tr!("Runs tried")}></progress>
                 }
-                <p role="status">
-                    if is_void { { tr(LOCKED) } } else if let Some(Some((_, _, said, _))) = &found { { said } }
-                </p>
                 if is_void {
                     <button type="button" class="link" onclick={app.callback(start_again)}>{ tr!("Start again") }</button>
-                }
-                if let Some(Some((_, _, _, Some(seed)))) = found {
-                    <button type="button" class="link" onclick={app.callback(move |app| show(app, seed))}>{ tr!("Show me such a run") }</button>
                 }
             </div>
         </section>
@@ -95,10 +135,22 @@ fn start_again(app: &AppContext) {
     platform::focus_on(".exercise button");
 }
 
-/// Goes to the first broken promise under a seed.
-fn show(app: &AppContext, seed: u64) {
-    app.reseed(&seed.to_string());
-    app.next_violation();
+/// Plays the open run from its start, or one that has failed if the open one does not. With reduced motion, it goes straight to
+/// the result.
+fn play(app: &AppContext, outcome: Option<&AttemptOutcome>, failing_seed: Option<u64>) {
+    let fails_here = matches!(outcome, Some(AttemptOutcome::Broken { promise, .. })
+        if app.with(|run, _| scene::first_of(run, (*promise).into())).is_some());
+    match failing_seed.filter(|seed| !fails_here && *seed != app.store().seed) {
+        Some(seed) => app.reseed(&seed.to_string()),
+        None => app.restart(),
+    }
+    if !platform::prefers_still() {
+        app.play();
+    } else if failing_seed.is_some() {
+        app.next_violation();
+    } else {
+        app.key_moment();
+    }
 }
 
 /// Makes runs under many seeds. At the end, the page around a figure gets the result.
