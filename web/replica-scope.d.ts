@@ -86,7 +86,7 @@ export interface ReplicaScopeAttributes {
   /** Its size: a number of pixels, or any CSS size. The page's own styles win. */
   width?: number | string;
   height?: number | string;
-  /** The values that its menus offer, with commas between them. */
+  /** The modes and the values of menus that it offers, with commas between them. */
   choices?: string;
   /** Your own captions, one on each line: a time, the settings that the reader has changed, a bar and the text. */
   captions?: string;

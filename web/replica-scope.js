@@ -47,6 +47,13 @@
   /** The height of a frame until its figure asks for one, in pixels. */
   const HEIGHT = 640;
 
+  /**
+   * A low window, as on a phone held sideways, and the most that a figure takes of it. A page in a frame may be low only because that
+   * frame follows its content, so there it also takes a touch screen.
+   */
+  const LOW = `screen and (max-height: 499px) and (orientation: landscape)${window === window.parent ? '' : ' and (pointer: coarse)'}`;
+  const LOW_HEIGHT = 'max(95svh, 280px)';
+
   /** The slot of the frame, and of a notice. No other child of the element is shown. */
   const SLOT = 'replicascope';
 
@@ -231,6 +238,7 @@
     sheet.replaceSync(`:host(:not([hidden])) { display: block; break-inside: avoid }
       slot { display: flex; flex-direction: column; height: 100%; min-height: inherit; max-height: inherit }
       ::slotted(iframe) { flex: auto; min-height: 0 }
+      @media ${LOW} { ::slotted(iframe) { height: min(var(--asked), ${LOW_HEIGHT}) !important } }
       @media print { ::slotted(iframe) { height: 460px !important } }`);
     root.adoptedStyleSheets = [sheet, new CSSStyleSheet()];
   }
@@ -246,13 +254,23 @@
   }
 
   /**
-   * Gives the element the size of its attributes. It is never wider than its room, and on paper it has its usual height.
+   * Gives the element the size of its attributes. It is never wider than its room or higher than a low window, and on paper it has its usual height.
    * @param {Element} element
    */
   function applySize(element) {
     const [width, height] = SIZES.map((name) => sizeOf(element, name));
     element.shadowRoot.adoptedStyleSheets?.[1].replaceSync(`${width ? `:host { width: ${width}; max-width: 100% }` : ''}
-      ${height ? `@media screen { :host { height: ${height} } }` : ''}`);
+      ${height ? `@media screen { :host { height: ${height} } } @media ${LOW} { :host { max-height: ${LOW_HEIGHT} } }` : ''}`);
+  }
+
+  /**
+   * Gives a frame the height that its figure asks for.
+   * @param {HTMLIFrameElement} frame
+   * @param {string} height
+   */
+  function setHeight(frame, height) {
+    frame.style.height = height;
+    frame.style.setProperty('--asked', height);
   }
 
   /**
@@ -265,7 +283,9 @@
     const keyCode = { PageUp: 33, PageDown: 34 }[key];
     const init = { key, code: key, keyCode, bubbles: true, cancelable: true, composed: true };
     // If the page has used it, the figure's slide may be gone. Then the next keys are the page's too.
-    if (keyCode && !frame.dispatchEvent(new KeyboardEvent('keydown', init))) frame.blur();
+    if (!keyCode || frame.dispatchEvent(new KeyboardEvent('keydown', init))) return;
+    frame.blur();
+    if (document.fullscreenElement === frame) document.exitFullscreen();
   }
 
   /**
@@ -465,10 +485,11 @@
       const frame = document.createElement('iframe');
       frame.slot = SLOT;
       frame.loading = 'lazy';
+      frame.allowFullscreen = true;
       frame.title = this.getAttribute('title') ?? 'Replicascope: a run of a replicated database';
       // Two runs are higher. Some pages, such as slides, centre the figure before it says how high it is, and limit their frames.
-      const height = this.hasAttribute('beside') ? 670 : HEIGHT;
-      frame.style.cssText = `display:block;width:100%;max-width:none;height:${height}px;max-height:none;border:0`;
+      frame.style.cssText = 'display:block;width:100%;max-width:none;max-height:none;border:0';
+      setHeight(frame, `${this.hasAttribute('beside') ? 670 : HEIGHT}px`);
       // Pages change their theme in many ways, but each changes the colour that the frame inherits.
       frame.style.setProperty('transition', 'color 1ms', 'important');
       frame.addEventListener('transitionend', this.#followTheme);
@@ -614,7 +635,7 @@
       if (type === 'error' && String(detail.text).startsWith('type: "theme"')) return;
       const height = `${Math.min(Number(detail.height) || HEIGHT, 2000)}px`;
       if (type === 'resize' && height !== this.#frame.style.height) {
-        this.#frame.style.height = height;
+        setHeight(this.#frame, height);
         // Slides are centred again only if their window seems to have another size.
         dispatchEvent(new Event('resize'));
       }

@@ -12,7 +12,8 @@ use playback::episode::START;
 use playback::simulation::Simulation;
 use playback::violations::most_telling;
 use playground::{
-    Cell, Columns, Mode, ModeRow, Parameter, Playground, RateCache, Situation, Standing, payment,
+    Cell, ModeRow, ModeRows, Parameter, Playground, RateCache, Selection, Situation, Standing,
+    payment,
 };
 use replication::run;
 use replication::scenario::Scenario;
@@ -95,15 +96,15 @@ fn part_of_page() -> String {
 /// bring the old values back, unless `autocomplete` is off. What has to be measured comes with the program.
 fn sidebar(playground: &Playground) -> String {
     let setup = playground.setup;
-    let [gain, price] = Columns::of(playground).heads(playground.activity());
+    let modes = ModeRows::of(playground, &Selection::default(), &RateCache::default());
+    let [gain, price] = modes.heads;
     let mut out = format!(
         r#"<div class="sidebar tabular">
 <div class="mode-table" role="radiogroup" aria-label="Mode">
 <p class="heads" aria-hidden="true"><b>Mode</b><span>{gain}</span><span>{price}</span></p>
 "#
     );
-    for mode in Mode::ALL {
-        let notes = ModeRow::of(playground, mode, &RateCache::default()).notes;
+    for ModeRow { mode, notes, .. } in modes.rows {
         let notes = String::from_iter(notes.iter().map(|note| remark("em", "", note)));
         let checked = if mode == setup.mode { " checked" } else { "" };
         let name = mode.name();
@@ -112,11 +113,7 @@ fn sidebar(playground: &Playground) -> String {
             r#"<label><input type="radio" name="early" autocomplete="off"{checked}><strong>{name}</strong>{notes}</label>"#
         );
     }
-    out += &remark(
-        "p",
-        "conflicts ",
-        &playground.conflict_warning().expect("a warning"),
-    );
+    out += &remark("p", "conflicts ", &modes.conflicts.expect("a warning"));
     out += "\n</div>\n<div class=\"sliders\">\n";
     for parameter in Parameter::ALL {
         let ([first, now, last], written) =

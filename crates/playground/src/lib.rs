@@ -61,7 +61,7 @@ pub use extras::{Extra, ExtraSource, ExtraStatus};
 pub use facts::slider_fact;
 pub use injections::{INJECTIONS_MAX, Injection};
 pub use labels::ExtraLabel;
-pub use mode_rows::{Cell, Columns, ModeRow};
+pub use mode_rows::{Cell, ModeRow, ModeRows};
 pub use offer::{Harm, Remedy, offer};
 pub use rates::{Batch, RateCache, Rates};
 pub use scenario::patches::is_stretched_timeout;

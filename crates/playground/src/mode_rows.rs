@@ -1,15 +1,27 @@
 //! The small table beside the picture. Each mode is a row with two results over many seeds: a gain, and its price.
 
+use replication::promise::PromiseId;
 use replication::protocol::write_wait::write_quorum;
 use replication::scenario::{Ack, ProtocolKind, Scenario};
-use scene::Tone;
 use scene::quantity::wait_words;
+use scene::{PICTURED, Tone};
 use text::{tr, trn};
 
 use crate::live::{Finding, LiveRates, TwoWriters};
 use crate::payment::{Ending, PaymentRates};
 use crate::summary::unbroken;
-use crate::{Activity, Mode, Playground, RateCache, Rates, Setup, Share, Situation};
+use crate::{Activity, Mode, Playground, RateCache, Rates, Selection, Setup, Share, Situation};
+
+/// The table, with the modes that a figure's author has chosen.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ModeRows {
+    /// The heads of the two results.
+    pub heads: [&'static str; 2],
+    /// In the order of the screen.
+    pub rows: Vec<ModeRow>,
+    /// What two writes to one key risk in the modes without a single leader, for a layout without room for each row's notes.
+    pub conflicts: Option<Cell>,
+}
 
 /// The row of one mode.
 #[derive(Clone, Debug, PartialEq)]
@@ -37,9 +49,11 @@ pub struct Cell {
 
 /// What the two columns measure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Columns {
+enum Columns {
     /// Stale reads, and the wait of a write.
     Freshness,
+    /// The reads that break the promise at this index of [`PICTURED`], and the wait of a write.
+    Lane(usize),
     /// What a fault loses, and whether writes go on.
     Survival,
     /// Whether two payments both count, and the wait of a write.
@@ -52,12 +66,16 @@ impl Playground {
         self.activity == Activity::Live || self.actions.is_empty()
     }
 
-    /// What two writes to one key risk in both modes without a single leader.
-    pub fn conflict_warning(&self) -> Option<Cell> {
-        let [one, other] = [Mode::Leaderless, Mode::MultiLeader]
-            .map(|mode| self.conflict_warning_of(&self.settings_in(mode)));
-        let (one, other) = one.zip(other)?;
-        Some(if one.tone == Tone::Bad { other } else { one })
+    /// What two writes to one key risk in all of these modes that have no single leader.
+    fn conflict_warning(&self, modes: &[Mode]) -> Option<Cell> {
+        let warnings = modes
+            .iter()
+            .filter(|mode| matches!(mode, Mode::Leaderless | Mode::MultiLeader))
+            .map(|mode| self.conflict_warning_of(&self.settings_in(*mode)));
+        warnings.reduce(|one, other| {
+            let (one, other) = one.zip(other)?;
+            Some(if one.tone == Tone::Bad { other } else { one })
+        })?
     }
 
     /// Under a fault, the first column is about other losses.
@@ -82,9 +100,33 @@ impl Playground {
     }
 }
 
+impl ModeRows {
+    /// The table under the visitor's settings. Its results come from the `cache`.
+    pub fn of(playground: &Playground, selection: &Selection, cache: &RateCache) -> Self {
+        // The headline of a figure with lanes is about those, and its buttons must not show another percentage.
+        let first_lane = selection
+            .lanes
+            .as_ref()
+            .and_then(|_| selection.shown_lanes().first().copied());
+        let columns = match (Columns::of(playground), first_lane) {
+            (Columns::Freshness, Some(lane)) if playground.activity == Activity::Live => {
+                Columns::Lane(lane)
+            }
+            (columns, _) => columns,
+        };
+        let modes = selection.shown_modes(playground.setup.mode);
+        let row = |mode: &Mode| ModeRow::of(playground, *mode, columns, cache);
+        ModeRows {
+            heads: columns.heads(playground.activity),
+            rows: modes.iter().map(row).collect(),
+            conflicts: playground.conflict_warning(&modes),
+        }
+    }
+}
+
 impl Columns {
     /// Those for a playground's situation.
-    pub fn of(playground: &Playground) -> Self {
+    fn of(playground: &Playground) -> Self {
         match (playground.activity, playground.situation) {
             (Activity::Live, _) if playground.has_lasting_fault() => Self::Survival,
             (Activity::Live, _) | (_, Situation::NothingFails) => Self::Freshness,
@@ -94,12 +136,20 @@ impl Columns {
     }
 
     /// Their heads. Traffic counts all reads, and a payment only the one that follows it, so their shares differ.
-    pub fn heads(self, activity: Activity) -> [&'static str; 2] {
+    fn heads(self, activity: Activity) -> [&'static str; 2] {
         match (self, activity) {
             (Self::Freshness, Activity::Live) => {
                 [tr!("Stale, of all reads"), tr!("A write usually waits")]
             }
             (Self::Freshness, _) => [tr!("Her next read is stale"), tr!("A write usually waits")],
+            (Self::Lane(lane), _) => {
+                let broken = match PICTURED[lane] {
+                    PromiseId::ReadYourWrites => tr!("Reads that miss her write"),
+                    PromiseId::MonotonicReads => tr!("Reads that go back in time"),
+                    _ => tr!("Reads with the answer first"),
+                };
+                [broken, tr!("A write usually waits")]
+            }
             (Self::Survival, Activity::Live) => [tr!("Saved writes"), tr!("New writes")],
             (Self::Survival, _) => [tr!("Her payment"), tr!("New writes")],
             (Self::TwoPayments, _) => [tr!("The two payments"), tr!("A write usually waits")],
@@ -109,8 +159,8 @@ impl Columns {
 
 impl ModeRow {
     /// A mode's row under the visitor's settings. Only that of the chosen mode shows incomplete rates.
-    pub fn of(playground: &Playground, mode: Mode, cache: &RateCache) -> Self {
-        let (setup, columns) = (playground.in_mode(mode).setup, Columns::of(playground));
+    fn of(playground: &Playground, mode: Mode, columns: Columns, cache: &RateCache) -> Self {
+        let setup = playground.in_mode(mode).setup;
         let round = playground.settings_in(mode);
         let cells = match cache.of_mode(playground, mode) {
             Some(Rates::Payment(rates)) => {
@@ -178,6 +228,7 @@ fn of_traffic(
     let gain = match columns {
         _ if lost.part > 0 => Cell::harm(tr!(context: "result of a mode", "lost"), lost),
         Columns::Survival => Cell::not_lost(rates.is_durable),
+        Columns::Lane(lane) => Cell::stale(rates.lanes[lane], rates.guaranteed[lane]),
         _ => Cell::stale(rates.stale, rates.is_never_stale),
     };
     let price = match rates.finding_besides_loss(situation) {

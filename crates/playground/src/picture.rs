@@ -8,6 +8,7 @@ use playback::simulation::Simulation;
 use playback::violations::violation_at_cursor;
 use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
+use replication::trace::{Kind, Record};
 use scene::diagram::Window;
 use scene::export::frames::Surround;
 use scene::export::still::Still;
@@ -20,6 +21,7 @@ use text::tr;
 
 use crate::caption::with_arrangement;
 use crate::live::{self, Request, RequestResult, Requests, WARM_UP};
+use crate::scenario::detection_us;
 use crate::{
     Activity, Card, ExtraSource, Parameter, Playground, RateCache, Selection, Situation, Standing,
     Status, start_of,
@@ -27,6 +29,8 @@ use crate::{
 
 /// How long a moving picture of live traffic plays, in milliseconds.
 const LOOP_MS: f64 = 10_000.0;
+/// How long after a loss the picture has room for the crash and its label, in microseconds.
+const AFTER_LOSS_US: u64 = 600_000;
 /// The height of a card, and the size of its type.
 const CARD_H: u32 = 62;
 const TYPE: f64 = 13.0;
@@ -44,6 +48,11 @@ pub struct RoundSurround {
 }
 
 impl Playground {
+    /// Its mode, sliders, situation and fixes on one line.
+    pub fn settings_line(&self) -> String {
+        self.settings_without(&[])
+    }
+
     /// Its settings on one line, without those sliders that a chart varies.
     pub(crate) fn settings_without(&self, varied: &[Parameter]) -> String {
         let setup = self.setup;
@@ -82,6 +91,31 @@ pub fn key_moment(run: &dyn Run, selection: &Selection) -> SimTime {
         Some(episode) if !is_live(run) => episode.end,
         _ => first_harm(run, selection).unwrap_or(WARM_UP),
     }
+}
+
+/// The moment that shows how a round ends. Under a lasting fault in live traffic, that is a lost write, or else the first write that
+/// ends once the system has had time to recover. `run` is known to its end.
+pub fn outcome_moment(playground: &Playground, run: &dyn Run, selection: &Selection) -> SimTime {
+    let is_fault =
+        |record: &&Record| matches!(record.kind, Kind::Crashed { .. } | Kind::Cut { .. });
+    let fault = run.records().iter().rfind(is_fault);
+    let Some(fault) = fault.filter(|_| is_live(run) && playground.has_lasting_fault()) else {
+        return key_moment(run, selection);
+    };
+    let requests = Requests::of(run);
+    let recovered = fault
+        .at
+        .after_us(detection_us(run.scenario(), playground.situation()));
+    let loss = requests.losses.iter().find(|at| **at >= fault.at);
+    let next_write = requests
+        .ended
+        .iter()
+        .find(|request| request.is_write && request.end >= recovered);
+    let at = match loss {
+        Some(loss) => loss.after_us(AFTER_LOSS_US),
+        None => next_write.map_or(recovered, |write| write.end),
+    };
+    at.max(WARM_UP).min(run.scenario().limits.time)
 }
 
 /// The first loss after the warm-up, or else the end of the first wrong read that a figure draws.
@@ -169,7 +203,7 @@ impl RoundSurround {
 
 impl Surround for RoundSurround {
     fn settings(&self, still: &Still) -> String {
-        self.status(still).settings.settings_without(&[])
+        self.status(still).settings.settings_line()
     }
 
     fn caption(&self, still: &Still) -> Caption {

@@ -87,11 +87,16 @@ impl RateCache {
 
     /// The next runs that the page needs: the selected mode, in traffic the same without faults, and then the other modes.
     pub fn next_batch(&self, playground: &Playground) -> Option<Batch> {
+        self.next_batch_in(playground, &Mode::ALL)
+    }
+
+    /// The next runs of a page that has rows only for these modes.
+    pub fn next_batch_in(&self, playground: &Playground, modes: &[Mode]) -> Option<Batch> {
         let row = |mode| row_settings(playground, mode);
         let fault_free = (playground.activity == Activity::Live)
             .then(|| cache_key(&playground.fault_free_traffic()));
         let first = row(playground.setup.mode).into_iter().chain(fault_free);
-        let mut all = first.chain(Mode::ALL.into_iter().filter_map(row));
+        let mut all = first.chain(modes.iter().copied().filter_map(row));
         all.find_map(|settings| self.batch_for(&settings))
     }
 

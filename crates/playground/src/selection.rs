@@ -1,10 +1,10 @@
-//! What the author of a figure has chosen to show: some of the controls, and some of the lanes.
+//! What the author of a figure has chosen to show: some of the controls, of the modes and of the lanes.
 
 use replication::promise::PromiseId;
 use scene::PICTURED;
 use text::tr;
 
-use crate::Parameter;
+use crate::{Mode, Parameter};
 
 /// Something in the sidebar.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,11 +19,15 @@ pub enum Control {
     Setting(String),
 }
 
-/// The controls and the lanes that are shown. It never changes a run.
+/// The controls, the modes and the lanes that are shown. It never changes a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Selection {
     /// The only controls. Without it, the sidebar is whole.
     pub controls: Option<Vec<Control>>,
+    /// The only modes that the buttons and the table of all modes offer. Without it, they offer all.
+    pub modes: Option<Vec<Mode>>,
+    /// The only values that the menus of [other settings](Control::Setting) offer.
+    pub menu_choices: Vec<String>,
     /// The only promises of live traffic, which its picture, its cards and its headline are then about. Without it, the
     /// headline is about stale reads.
     pub lanes: Option<Vec<PromiseId>>,
@@ -57,6 +61,14 @@ impl Selection {
         self.controls
             .as_ref()
             .is_none_or(|chosen| chosen.contains(control))
+    }
+
+    /// The modes on offer, in the order of the screen. A slider or a fix can lead to another one, so the `current` one is among them.
+    pub fn shown_modes(&self, current: Mode) -> Vec<Mode> {
+        let is_shown = |mode: &Mode| {
+            *mode == current || self.modes.as_ref().is_none_or(|modes| modes.contains(mode))
+        };
+        Mode::ALL.into_iter().filter(is_shown).collect()
     }
 
     /// The JSON pointers of the other controls.

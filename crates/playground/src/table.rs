@@ -18,7 +18,7 @@ pub struct ModeTable {
     /// What the clients do in each cell.
     pub activity: Activity,
     /// In the order of [`Mode::ALL`].
-    pub columns: [Column; Mode::ALL.len()],
+    pub columns: Vec<Column>,
     /// Why a preset's column does not count as measured.
     pub caveat: Option<String>,
 }
@@ -40,10 +40,10 @@ pub struct Column {
 }
 
 impl ModeTable {
-    /// The table without its results.
-    pub fn of(playground: &Playground) -> Self {
+    /// The table of these modes, without its results.
+    pub fn of(playground: &Playground, modes: &[Mode]) -> Self {
         let mut caveat = None;
-        let columns = Mode::ALL.map(|mode| {
+        let columns = Vec::from_iter(modes.iter().map(|&mode| {
             let playground = playground
                 .in_situation(Situation::NothingFails)
                 .in_mode(mode);
@@ -64,7 +64,7 @@ impl ModeTable {
                 },
                 playground,
             }
-        });
+        }));
         ModeTable {
             activity: playground.activity,
             columns,

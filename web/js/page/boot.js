@@ -42,11 +42,22 @@
   });
 
   // Only a figure in somebody else's page needs its styles.
-  if (!program && /view(%20)*=(%20)*figure/i.test(location.href)) {
+  const isFigure = /view(%20)*=(%20)*figure/i.test(location.href);
+  if (isFigure && !program) {
     const styles = document.createElement('link');
     styles.rel = 'stylesheet';
     styles.href = new URL('figure.css', document.baseURI).href;
     document.head.append(styles);
+  }
+
+  // A figure grows with its frame. CSS can't divide one length by another in all browsers, so it gets the size as numbers.
+  const measure = () => {
+    document.documentElement.style.setProperty('--frame-w', `${innerWidth}`);
+    document.documentElement.style.setProperty('--frame-h', `${innerHeight}`);
+  };
+  if (isFigure) {
+    measure();
+    addEventListener('resize', measure);
   }
 
   // The page around a figure may ask for something before the program can listen, as reveal.js does.

@@ -170,7 +170,7 @@ async function lessons() {
   for (const name of needed.filter((name) => /\.(css|js)$/.test(name))) files[name] = strToU8(strFromU8(files[name]).replace(FONT_FILE, 'local(Inter)'));
   files['figure.css'] = strToU8(strFromU8(files['figure.css']) + NO_WAY_OUT);
   const points = text.match(/class="question"|data-challenge=/g).length;
-  const body = `<iframe title="The lessons" data-src="learn.html" data-chapters="${chapters.length}" data-points="${points}"></iframe>`;
+  const body = `<iframe title="The lessons" allowfullscreen data-src="learn.html" data-chapters="${chapters.length}" data-points="${points}"></iframe>`;
   return { title: 'Learn replication', body, files, deflated };
 }
 

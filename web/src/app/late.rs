@@ -43,6 +43,7 @@ use crate::components::player::lecture::lecture;
 use crate::components::player::luck::Luck;
 use crate::components::player::notices::notices;
 use crate::components::results::fixes::FixesTab;
+use crate::components::results::printed_round::PrintedRound;
 use crate::components::results::printed_still::PrintedStill;
 use crate::components::results::why::Why;
 use crate::components::sidebar::copies_fact::CopiesFact;
@@ -244,6 +245,9 @@ static TOOLS: Offered = Offered {
             <Menu {app} whose={*whose} beside={*beside} width={*width} height={*height}/>
         },
         LateView::Page(Page::Glossary) => html! { <Glossary/> },
+        LateView::PrintedStill if app.store().is_playground() => {
+            html! { <PrintedRound {app} part={Part::Read}/> }
+        }
         LateView::PrintedStill => html! { <PrintedStill {app} part={Part::Player}/> },
         _ => Html::default(),
     },

@@ -225,11 +225,11 @@ pub fn follow_panel(app: &AppContext) -> bool {
     step.is_some()
 }
 
-/// The address of the same run in the whole page. There the playground has all its controls and lanes.
+/// The address of the same run in the whole page. There the playground has all its controls, modes and lanes.
 pub fn whole_page(app: &AppContext) -> String {
     let mut page = platform::fragment().with("view", "page");
     if app.store().is_playground() && is_shown() {
-        page = page.with("knobs", "").with("lanes", "");
+        page = page.with("knobs", "").with("choices", "").with("lanes", "");
     }
     format!("#{page}")
 }

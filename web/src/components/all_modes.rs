@@ -20,7 +20,10 @@ const WIDE_MIN: f64 = 680.0;
 pub fn AllModes(props: &AppProps) -> Html {
     let (app, area) = (&props.app, use_node_ref());
     let (width, _) = use_size(&area, |_| ());
-    let derived = use_derived(app, ModeTable::of);
+    let selection = app.store().selection.clone();
+    let derived = use_derived(app, move |playground| {
+        ModeTable::of(playground, &selection.shown_modes(playground.setup.mode))
+    });
     let headline = derived
         .as_ref()
         .filter(|(_, is_current)| *is_current)

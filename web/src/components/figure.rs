@@ -42,9 +42,8 @@ pub fn Figure(props: &Props) -> Html {
     let has_lamps = !app.store().is_playground() && !props.is_small;
     let has_extras = (app.store().playground())
         .is_some_and(|playground| !playground.extras.is_empty() || !playground.actions.is_empty());
-    // Paper shows live traffic as it is on the screen, with its cards.
-    let has_still =
-        (props.is_small || !app.store().is_playground()) && app.store().live().is_none();
+    // The full playground prints what is on the screen.
+    let has_still = props.is_small || !app.store().is_playground();
     html! {
         <section class="figure" role={stories::section_role()} aria-label={tr!("The run")}>
             if app.store().picture == RunPicture::AllModes {

@@ -5,6 +5,7 @@ pub mod designs;
 pub mod diagram;
 pub mod dialogs;
 pub mod figure;
+pub mod figure_head;
 pub mod host;
 pub mod inspector;
 pub mod knobs;

@@ -8,7 +8,6 @@ use scene::language::ENGLISH;
 use text::address::Page;
 use text::tr;
 use wasm_bindgen::JsCast;
-use web_sys::HtmlAnchorElement;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, use_app};
@@ -21,10 +20,12 @@ use crate::app::recording::use_recording;
 use crate::app::stories;
 use crate::components::dialogs::terms::TermCard;
 use crate::components::figure::Figure;
+use crate::components::figure_head::figure_head;
 use crate::components::inspector::Inspector;
-use crate::components::panels::activities::activities;
 use crate::components::panels::toolbar::Toolbar;
 use crate::components::panels::topbar::Topbar;
+use crate::components::player::cards::is_compact;
+use crate::components::player::has_cards;
 use crate::components::sidebar::Sidebar;
 use crate::components::title::Title;
 use crate::components::widgets::after_sliding::after_sliding;
@@ -66,7 +67,7 @@ pub fn Watch() -> Html {
     html! {
         <div class={classes!("app", is_small.then_some("small"), (store.revision == 0 && store.refused.is_none() && beside.is_none() && !stories::is_opening()).then_some("awaits"))}>
             <div key={language}>
-                if is_small { { head(&app) } } else if !store.lecture { <Topbar app={app.clone()} shows_run={beside.is_none() && !has_failed}/> }
+                if is_small { { figure_head(&app) } } else if !store.lecture { <Topbar app={app.clone()} shows_run={beside.is_none() && !has_failed}/> }
                 if !is_small && !store.lecture && is_return && stories::is_return() {
                     <nav class="return" aria-label={tr!("Next story")}><Unseen/></nav>
                 }
@@ -137,6 +138,7 @@ fn whole(app: &AppContext, is_small: bool) -> Html {
         store.is_playground().then_some("of-playground"),
         store.live().map(|_| "of-live"),
         store.selection.controls.as_ref().map(|_| "few-controls"),
+        (is_compact(&store) && has_cards(app)).then_some("compact"),
     );
     let has_toolbar = !is_survey && !is_lecture && !store.is_playground();
     let has_more = !is_lecture && !is_small;
@@ -168,31 +170,6 @@ fn notices(app: &AppContext) -> Html {
             // In the playground, the caption and the sidebar say all that.
             if !app.store().is_playground() { <Late app={app.clone()} view={LateView::Notices}/> }
         </div>
-    }
-}
-
-/// The head of a figure: its title, and what leads to the whole page.
-fn head(app: &AppContext) -> Html {
-    let onclick = {
-        let app = app.clone();
-        // The address may not have followed yet.
-        Callback::from(move |event: MouseEvent| {
-            let link = event
-                .target()
-                .map(|link| link.unchecked_into::<HtmlAnchorElement>());
-            stories::write_address(&app);
-            link.iter()
-                .for_each(|link| link.set_href(&stories::whole_page(&app)));
-        })
-    };
-    html! {
-        <@{stories::landmark("header")} class="head-row">
-            if stories::failure(app).is_none() {
-                <h1>{ text::language::title(&app.store().scenario.title) }</h1>
-                { activities(app) }
-                <a class="quiet" href={stories::whole_page(app)} {onclick} target="_blank" rel="noopener">{ tr!("Open in Replicascope") }</a>
-            }
-        </@>
     }
 }
 

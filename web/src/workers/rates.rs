@@ -119,13 +119,17 @@ impl Measuring {
             .playground()
             .filter(|_| self.pending.borrow().is_none());
         let Some(batch) = idle.and_then(|playground| {
+            let mut modes = store.selection.shown_modes(playground.setup.mode);
             if store.picture == RunPicture::AllModes {
                 // The first row is usually known from the buttons, so its half may be the larger one.
                 let rows = playground.activity().situations();
                 let (first, second) = rows.split_at(rows.len().div_ceil(2));
                 let own = if self.is_main { first } else { second };
-                own.iter()
-                    .find_map(|row| store.rates.next_batch(&playground.in_situation(*row)))
+                own.iter().find_map(|row| {
+                    store
+                        .rates
+                        .next_batch_in(&playground.in_situation(*row), &modes)
+                })
             } else {
                 let in_force = store.status()?.settings;
                 let has_chart = store.panel == Some(PanelTab::Often) && store.live().is_some();
@@ -133,15 +137,14 @@ impl Measuring {
                     let chart = has_chart.then(|| RateChart::of(&in_force))?;
                     chart.next_batch(&store.rates, self.is_main.into())
                 };
-                let is_shown = |batch: &Batch| {
-                    batch.settings.setup == playground.setup
-                        || store.selection.offers(&Control::Mode)
-                };
+                if !store.selection.offers(&Control::Mode) {
+                    modes.clear();
+                }
                 // The faults at the end of the round come next, so that their rates are there in time.
-                let of_buttons = [&in_force, playground].into_iter().filter(|_| self.is_main);
-                let mut batches =
-                    of_buttons.filter_map(|settings| store.rates.next_batch(settings));
-                batches.find(is_shown).or_else(of_chart)
+                let mut of_buttons = [&in_force, playground].into_iter().filter(|_| self.is_main);
+                of_buttons
+                    .find_map(|settings| store.rates.next_batch_in(settings, &modes))
+                    .or_else(of_chart)
             }
         }) else {
             return;

@@ -39,7 +39,7 @@ fn each_unused_part_of_a_url_gets_one_warning() {
         "do=!((crash:F3),(crash:F1),(crash:F4),(crash:F2,after:Bob-3))",
         "whatif=live&do=(crash:F1,after:read)&do=(crash:F2,during:write,wait_us:45000000)",
         "mode=sync&made=1.00000000",
-        "mode=sync&knobs=mode&choices=async",
+        "mode=sync&knobs=lag&choices=async",
         "preset=etcd&fix=leader_reads&with=(/network/jitter:5)&do=(crash:F1,after:write)",
     ] {
         let url = format!("127.0.0.1:8080/#playground?{parameters}");

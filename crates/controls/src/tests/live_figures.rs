@@ -3,7 +3,11 @@
 use std::collections::BTreeSet;
 
 use playground::live::WARM_UP;
-use playground::{Activity, Control, Mode, Parameter, PlaygroundScene, Selection, Situation};
+use playground::picture::outcome_moment;
+use playground::{
+    Activity, Attempt, Control, Mode, ModeRows, Parameter, PlaygroundScene, RateCache, Selection,
+    Situation,
+};
 use replication::primitives::ids::{ClientId, KeyId, Place};
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
@@ -42,7 +46,7 @@ impl Visitor {
 
     fn traffic_headline(&self) -> String {
         let (status, store) = (self.store.status().unwrap(), &self.store);
-        let mut rates = playground::RateCache::default();
+        let mut rates = RateCache::default();
         rates.complete(&status.settings);
         let said = |run: &dyn replication::run::Run, index: &scene::SceneIndex| {
             playground::live::caption(&status, &store.selection, run, index, &rates)
@@ -64,6 +68,7 @@ fn knobs_have_names_or_pointers_in_any_spelling_and_lanes_imply_live_traffic() {
     let chosen = Selection {
         controls: Some(controls),
         lanes: Some(vec![PromiseId::ReadYourWrites]),
+        ..Selection::default()
     };
     assert_eq!(*visitor.store.selection, chosen);
     assert_eq!(visitor.value(), Visitor::at("#v=3&whatif=live").value());
@@ -97,7 +102,8 @@ fn a_valid_parameter_without_effect_gets_one_warning() {
         "#whatif=live&v=1",
         "#fault=network-splits&v=1",
         "#lanes=monotonic-reads&v=1",
-        "#playground?knobs=mode&choices=async,sync",
+        "#playground?knobs=mode&choices=async,synk",
+        "#playground?knobs=lag&choices=async,sync",
         "#whatif=live&captions=45s | Hello",
         "#mode=sync&moves=1",
     ];
@@ -105,12 +111,14 @@ fn a_valid_parameter_without_effect_gets_one_warning() {
         v=1: version 1 has no live traffic, so version 2 opens; allowed are 2 and later
         v=1: version 1 has no live traffic, so version 2 opens; allowed are 2 and later
         v=1: version 1 has no live traffic, so version 2 opens; allowed are 2 and later
-        choices=async,sync: the playground always offers all modes; allowed are the values of another setting that knobs names, as knobs=/reads/policy&choices=any,leader
+        choices=synk: allowed are async, semi-sync, sync, majority, leaderless, multi-leader, or the values of a setting that knobs names, as knobs=/reads/policy&choices=any,leader
+        choices=async,sync: this figure offers no modes; add mode to knobs
         captions=45000 | Hello: a time up to 30000 is allowed, where this run ends
         moves=1: only a puzzle has moves
     "#]].assert_eq(&(all.map(warnings).concat().join("\n") + "\n"));
     for url in [
         "#mode=async&knobs=/reads/policy&choices=any,leader",
+        "#mode=async&knobs=&show=modes&choices=async,sync",
         "#fault=leader-crashes@40s&captions=45s | Hello",
     ] {
         assert_eq!(warnings(url), [""; 0], "{url}");
@@ -120,6 +128,83 @@ fn a_valid_parameter_without_effect_gets_one_warning() {
             [1, 2].map(|v| Visitor::at(&format!("#{implying}&preset=riak&v={v}")).value());
         assert_eq!(first, second);
     }
+}
+
+#[test]
+fn choices_restrict_the_modes_and_the_menus_and_stay_in_the_link() {
+    let modes = |visitor: &Visitor| {
+        visitor
+            .store
+            .selection
+            .shown_modes(visitor.value().setup.mode)
+    };
+    let mut visitor =
+        Visitor::at("#whatif=live&knobs=mode,w,/reads/policy&choices=Quorum,any,sync,leader");
+    assert_eq!(visitor.value(), Visitor::at("#whatif=live").value());
+    assert_eq!(visitor.store.selection.menu_choices, ["any", "leader"]);
+    visitor.click(Click::Mode(Mode::Sync));
+    assert_eq!(modes(&visitor), [Mode::Async, Mode::Sync, Mode::Majority]);
+    let again = Visitor::at(&visitor.link());
+    assert_eq!(modes(&again), modes(&visitor));
+    assert_eq!(again.store.selection.menu_choices, ["any", "leader"]);
+    visitor.click(Click::Slide(Parameter::Write, 2));
+    assert!(modes(&visitor).contains(&visitor.value().setup.mode));
+    assert_eq!(modes(&visitor).len(), 4);
+}
+
+#[test]
+fn the_buttons_of_two_modes_have_the_measure_of_the_headline_and_the_wait() {
+    let visitor = Visitor::at("#knobs=mode&choices=async,sync&lanes=read-your-writes&v=4");
+    let (value, selection) = (visitor.value(), &visitor.store.selection);
+    let mut rates = RateCache::default();
+    while let Some(batch) = rates.next_batch_in(&value, &selection.shown_modes(Mode::Async)) {
+        rates.add(&batch, batch.measure());
+    }
+    let ModeRows {
+        heads,
+        rows,
+        conflicts,
+    } = ModeRows::of(&value, selection, &rates);
+    let rows = String::from_iter(
+        rows.iter()
+            .map(|row| format!("{}: {}\n", row.mode.name(), row.description(heads))),
+    );
+    expect_test::expect![[r#"
+        Async: Reads that miss her write: 42 % · A write usually waits: 53 ms
+        Sync: Reads that miss her write: ✓ never · A write usually waits: 441 ms · 1 copy down blocks all writes
+    "#]].assert_eq(&rows);
+    assert_eq!(conflicts, None);
+    assert_eq!(rates.live(&value.in_mode(Mode::SemiSync)), None);
+}
+
+#[test]
+fn paper_shows_what_a_fault_has_done() {
+    let printed = |parameters: &str| {
+        let visitor = Visitor::at(&url_of(&format!("lanes=&v=4&{parameters}")));
+        let (value, store) = (visitor.value(), &visitor.store);
+        store.run.run_to_end();
+        store.run.seek(
+            store
+                .run
+                .with(|run, _| outcome_moment(&value, run, &store.selection)),
+        );
+        let status = store.status().unwrap();
+        (
+            status.settings.situation(),
+            status.losses.len(),
+            status.service.write,
+        )
+    };
+    let (crash, losses, _) = printed("fault=leader-crashes");
+    assert_eq!((crash, losses), (Situation::LeaderCrashes, 1));
+    assert_eq!(
+        printed("fault=leader-crashes&mode=majority"),
+        (Situation::LeaderCrashes, 0, Some(Attempt::Succeeded))
+    );
+    assert!(matches!(
+        printed("fault=follower-down@25s&mode=sync"),
+        (Situation::FollowerDown, 0, Some(Attempt::Failed(_)))
+    ));
 }
 
 #[test]

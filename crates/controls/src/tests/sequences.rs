@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use playback::episode::action_times;
-use playground::{Mode, ModeRow, OPENING, Parameter, Setup, Situation};
+use playground::{Mode, ModeRows, OPENING, Parameter, Setup, Situation};
 use replication::fixes::{Fix, candidates_for};
 use replication::primitives::ids::{ClientId, NodeId};
 use replication::primitives::time::SimTime;
@@ -92,9 +92,8 @@ fn known_sequences_give_their_screens() {
         line.split(", ").for_each(|step| follow(&mut visitor, step));
         rates = visitor.measure().store.rates.clone();
         let (value, said, (down, cuts)) = (visitor.value(), visitor.caption(), faults(&visitor));
-        let cells = Mode::ALL
-            .into_iter()
-            .filter_map(|mode| ModeRow::of(&value, mode, &rates).cells);
+        let modes = ModeRows::of(&value, &visitor.store.selection, &rates);
+        let cells = modes.rows.into_iter().filter_map(|row| row.cells);
         let rows = String::from_iter(
             cells.map(|[gain, price]| format!(", {} | {}", gain.words, price.words)),
         );

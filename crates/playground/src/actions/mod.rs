@@ -140,7 +140,8 @@ impl Playground {
     }
 
     /// The same with only the faults that are still in force at the end, and these from the start.
-    pub(crate) fn with_lasting_faults(&self) -> Self {
+    #[must_use]
+    pub fn with_lasting_faults(&self) -> Self {
         let mut actions = self.unrepaired_actions();
         actions.retain(|TimedAction { action, .. }| {
             action.kind.needs_repair() || matches!(action.kind, ActionKind::Skew(_))

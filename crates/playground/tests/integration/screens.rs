@@ -1,7 +1,7 @@
 //! What the page says about live traffic, for the settings in `screens.txt`.
 
 use playground::live::{Tolerance, caption, cards};
-use playground::{Columns, ModeRow, Selection, slider_fact};
+use playground::{ModeRows, Selection, slider_fact};
 
 use super::live::live;
 use super::*;
@@ -45,11 +45,15 @@ fn screen(parameters: &str, cache: &mut RateCache) -> String {
             .into_iter()
             .chain(facts.into_iter().flatten()),
     );
-    let heads = Columns::of(playground).heads(playground.activity());
+    let only_its_mode = Selection {
+        modes: Some(Vec::new()),
+        ..Selection::default()
+    };
+    let modes = ModeRows::of(playground, &only_its_mode, cache);
     let lines = [
         format!("{headline} {text}"),
         format!("{} {}", summary.sign, summary.description()),
-        ModeRow::of(playground, playground.setup.mode, cache).description(heads),
+        modes.rows[0].description(modes.heads),
         cards.join("; "),
         facts.join("; "),
         tolerance.conditions(setup.mode),

@@ -45,9 +45,12 @@ fn worst(playground: &Playground, situation: Situation, seeds: u32) -> Ending {
 #[test]
 #[ignore = "slow"]
 fn a_preset_changes_one_column_and_a_click_plays_the_result_of_its_cell() {
-    let (usual, mut cache) = (ModeTable::of(&Playground::default()), RateCache::default());
+    let (usual, mut cache) = (
+        ModeTable::of(&Playground::default(), &Mode::ALL),
+        RateCache::default(),
+    );
     measure(&Playground::default(), SEEDS, &mut cache);
-    let lines = usual.columns.each_ref().map(|column| line(column, &cache));
+    let lines = Vec::from_iter(usual.columns.iter().map(|column| line(column, &cache)));
     let mut all = format!("{}\n{}\n", usual.headline(&cache).unwrap(), lines.concat());
     for preset in presets() {
         let (value, mut cache) = (
@@ -55,7 +58,7 @@ fn a_preset_changes_one_column_and_a_click_plays_the_result_of_its_cell() {
             cache.clone(),
         );
         measure(&value, 20, &mut cache);
-        for (column, usual) in ModeTable::of(&value).columns.iter().zip(&lines) {
+        for (column, usual) in ModeTable::of(&value, &Mode::ALL).columns.iter().zip(&lines) {
             if column.playground == value {
                 all += &line(column, &cache);
             } else {
@@ -187,7 +190,7 @@ fn no_mode_wins_with_two_copies_and_no_lag_alone_makes_a_request_fail() {
     let (two, mut cache) = (linked("n=2").unwrap(), RateCache::default());
     measure(&two, 2, &mut cache);
     assert_eq!(
-        ModeTable::of(&two).headline(&cache).unwrap(),
+        ModeTable::of(&two, &Mode::ALL).headline(&cache).unwrap(),
         "No mode wins in every situation."
     );
     assert_eq!(

@@ -209,6 +209,11 @@ impl Frames {
         }
     }
 
+    /// The run, at the moment of the last picture.
+    pub fn still(&self) -> &Still {
+        &self.still
+    }
+
     /// The width and the height of each picture.
     pub fn size(&self) -> (u32, u32) {
         let needed = (f64::from(self.rows.iter().sum::<u32>()) * self.zoom) as u32;

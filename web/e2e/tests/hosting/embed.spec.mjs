@@ -1,6 +1,7 @@
 // Figures in other people's pages.
 import { test, expect, scratchFolder } from '../../fixtures.mjs';
 import { choose, drawFrames, now_us } from '../../helpers.mjs';
+import { misfits } from '../../misfits.mjs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { serve } from '../../../tools/server.mjs';
@@ -109,11 +110,11 @@ test('a figure with one slider fits the size of its attributes, and reports one 
   const [element, figure] = [page.locator('replica-scope'), page.frameLocator('iframe')];
   await expect(figure.getByRole('heading', { name: /^\d+\s% of Alice’s reads miss her own write/ })).toBeVisible();
   await expect(figure.locator('.sidebar').locator('input, button, select')).toHaveAccessibleName('Lag');
-  await expect(figure.locator('.promise-card')).toHaveAccessibleName(/^Read your writes broken in \d+/);
+  await expect(figure.locator('.promise-card')).toHaveCount(0);
   await expect(figure.locator('.stage [data-place^=c]')).toHaveCount(1);
   // The landmarks are those of the course page.
   for (const role of /** @type {const} */ (['main', 'banner', 'region'])) await expect(figure.getByRole(role)).toHaveCount(0);
-  for (const [width, height] of [[700, 560], [358, 650]]) {
+  for (const [width, height] of [[700, 400], [358, 650]]) {
     await element.evaluate((it, size) => Object.entries(size).forEach(([name, value]) => { it.setAttribute(name, `${value}`); }), { width, height });
     expect(await page.locator('iframe').boundingBox()).toMatchObject({ width, height });
     await expect.poll(() => figure.locator('html').evaluate((it) => [it.scrollWidth, it.scrollHeight])).toEqual([width, height]);
@@ -130,10 +131,33 @@ test('a figure with one slider fits the size of its attributes, and reports one 
   await axe();
 });
 
+test('a figure of two modes fits a phone on its side, grows in full screen, and prints the outcome of its fault', { tag: '@rare' }, async ({ page, baseURL, complaints }) => {
+  complaints.expect(/another host/);
+  const host = await course(baseURL, '<replica-scope fault="leader-crashes" knobs="mode" choices="async,sync" lanes="" height="560"></replica-scope>');
+  await page.setViewportSize({ width: 844, height: 390 });
+  await page.goto(host.url);
+  const figure = page.frameLocator('iframe');
+  await expect(figure.getByRole('radio')).toHaveCount(2);
+  expect((await page.locator('replica-scope').boundingBox()).height).toBeLessThan(390);
+  await expect.poll(() => figure.locator('html').evaluate(misfits)).toEqual([]);
+
+  await page.setViewportSize({ width: 1400, height: 800 });
+  await figure.getByRole('button', { name: 'Full screen' }).click();
+  await expect(figure.locator('.watch')).toHaveCSS('zoom', '2');
+  await figure.getByRole('button', { name: 'Leave full screen' }).click();
+  await expect(figure.locator('.watch')).toHaveCSS('zoom', '1');
+
+  await page.emulateMedia({ media: 'print' });
+  await expect(figure.getByText(/^Alice’s Question \d+ is lost/)).toBeVisible();
+  await expect(figure.getByRole('row', { name: /^Saved writes/ })).toHaveText(/lost.*safe/);
+  await page.emulateMedia({ media: null });
+  await host.close();
+});
+
 test('a figure of an older release just plays, in any CSS size', async ({ page, baseURL, complaints }) => {
   complaints.expect(/another host/);
-  const host = await course(baseURL, '<replica-scope v="2" mode="leaderless" whatif="live" choices="sync" width="min(700px, 100%)" height="calc(100vh - 200px)"></replica-scope>');
-  const warned = page.waitForEvent('console', (message) => message.text().startsWith('choices=sync'));
+  const host = await course(baseURL, '<replica-scope v="2" mode="leaderless" whatif="live" choices="sticky" width="min(700px, 100%)" height="calc(100vh - 200px)"></replica-scope>');
+  const warned = page.waitForEvent('console', (message) => message.text().startsWith('choices=sticky'));
   await page.goto(host.url);
   const figure = page.frameLocator('iframe');
   await warned;

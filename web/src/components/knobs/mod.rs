@@ -78,7 +78,13 @@ pub fn told_knobs(app: &AppContext) -> Html {
             false => in_toolbar(&board),
         }
     });
-    let refusal = match stories::chosen_choices().filter(|_| is_small) {
+    let store = app.store();
+    let choices = if store.is_playground() {
+        Some(store.selection.menu_choices.join(",")).filter(|choices| !choices.is_empty())
+    } else {
+        stories::chosen_choices()
+    };
+    let refusal = match choices.filter(|_| is_small) {
         Some(choices) => narrow(&mut knobs, &choices).err(),
         // The tab “Settings” leaves the knobs of this bar out, so while it is open, they have all their choices.
         None if renewing.is_none() => None,

@@ -1,7 +1,7 @@
 //! The playground's cards, one for each promise. A card says how its promise stands, lights up during a violation, and shows one.
 
 use controls::clicks::Click;
-use controls::store::Open;
+use controls::store::{Open, PageState};
 use controls::texts::announcements::ViolationAnnouncer;
 use playground::live::{self, SEEDS};
 use playground::{Card, Standing, payment};
@@ -11,6 +11,7 @@ use yew::prelude::*;
 
 use super::mode_question::ModeQuestion;
 use crate::app::context::{AppContext, Turning, use_turns};
+use crate::app::stories;
 
 /// The cards at the cursor of a film.
 pub fn film_cards(app: &AppContext) -> Html {
@@ -70,15 +71,27 @@ pub fn TrafficCards(props: &Turning) -> Html {
     };
     html! {
         <>
-            <div class="cards" role="group" aria-label={tr!("Promises")} aria-busy={is_counting.to_string()}>
-                { for cards.into_iter().map(view) }
-            </div>
+            if !is_compact(&store) {
+                <div class="cards" role="group" aria-label={tr!("Promises")} aria-busy={is_counting.to_string()}>
+                    { for cards.into_iter().map(view) }
+                </div>
+            }
             // Each violation has an element of its own, so that it is spoken even if the last one had the same words.
             <div class="unseen" role="log">
                 for (violation, words) in news { <p key={violation}>{ words }</p> }
             </div>
         </>
     }
+}
+
+/// Whether this is a figure of live traffic with chosen controls and at most one lane. Its card would only repeat the headline, so
+/// it has none, and its player shares the row of the controls.
+pub fn is_compact(store: &PageState) -> bool {
+    let selection = &store.selection;
+    stories::is_small()
+        && store.live().is_some()
+        && selection.controls.is_some()
+        && selection.shown_lanes().len() <= 1
 }
 
 fn view(card: Card, is_lit: bool, onclick: Callback<MouseEvent>) -> Html {

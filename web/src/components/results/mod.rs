@@ -4,6 +4,7 @@ pub mod caveat;
 pub mod fixes;
 mod measured;
 pub mod paper;
+pub mod printed_round;
 pub mod printed_still;
 mod promises;
 mod violation;

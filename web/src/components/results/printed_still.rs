@@ -1,4 +1,4 @@
-//! What paper shows of a figure that nobody has played: its key moment, with its words and its settings. With the parameter
+//! What paper shows of a story that nobody has played: its key moment, with its words and its settings. With the parameter
 //! `print`, it always shows the state that its author has chosen.
 
 use std::sync::Arc;
@@ -6,8 +6,8 @@ use std::sync::Arc;
 use controls::knobs::{Board, story_knobs};
 use controls::links::address::{StorySource, listed_key_moment, printed};
 use controls::writing::still_of;
-use playback::simulation::Simulation;
 use replication::primitives::time::SimTime;
+use scene::Caption;
 use scene::export::frames::{Frames, PictureStyle, Subject};
 use scene::export::shots::rest;
 use scene::export::still::Still;
@@ -18,6 +18,8 @@ use crate::app::context::{AppContext, Turning, use_turns};
 use crate::app::{language, links, stories};
 use controls::store::RunPicture;
 
+/// The size of a figure on paper. At this size, the type of a stage is not scaled down.
+pub(super) const WHOLE: (u32, u32) = (720, 420);
 /// The size of one of two runs side by side.
 const HALF: (u32, u32) = (420, 420);
 
@@ -26,9 +28,7 @@ const HALF: (u32, u32) = (420, 420);
 pub fn PrintedStill(props: &Turning) -> Html {
     let app = &use_turns(&props.app, props.part);
     let store = app.store();
-    let is_unplayed = app.run().now() == app.start()
-        && !store.is_going()
-        && store.picture != RunPicture::AllModes;
+    let is_unplayed = app.run().now() == app.start() && !store.is_going();
     let print = stories::chosen_print();
     let shown = (is_unplayed || print.is_some()).then(|| {
         // A changed story gets its words only when it is known to its end.
@@ -50,66 +50,73 @@ pub fn PrintedStill(props: &Turning) -> Html {
 
 fn draw(app: &AppContext) -> Html {
     let store = app.store();
-    let chosen = stories::chosen_print()
-        .filter(|_| !store.is_playground())
-        .and_then(|state| printed(&store, &state));
+    let chosen = stories::chosen_print().and_then(|state| printed(&store, &state));
     let chosen_at = chosen.as_ref().map(|still| still.run().now());
     let mut still = chosen.unwrap_or_else(|| app.with(Still::again));
-    let round = store.is_playground().then(|| at_result(app));
-    let at = (round.as_ref().map(Simulation::now))
-        .or(chosen_at)
+    let at = chosen_at
         .or_else(|| chosen_moment(app))
         .unwrap_or_else(|| still.key_moment());
     still.seek(at);
     let knobs = story_knobs(&Board::of(still.run().scenario(), still.run()));
-    let readings = knobs
-        .iter()
-        .filter(|_| round.is_none())
-        .filter_map(|knob| knob.reading());
+    let readings = knobs.iter().filter_map(|knob| knob.reading());
     let settings = readings
         .map(|(_, name, value)| tr!("{name}: {value}"))
         .reduce(|one, next| tr!("{one} · {next}"))
         .unwrap_or_default();
     // A diagram's own words sum up the whole run, and not the chosen state.
     let is_chosen_diagram = chosen_at.is_some() && store.picture == RunPicture::Diagram;
-    let words = round
-        .map(|round| playground::caption(&round, None, None))
-        .or_else(|| is_chosen_diagram.then(|| still.caption()))
-        .filter(|_| !app.is_exam);
-    let look = PictureStyle {
-        subject: match store.picture {
+    let words = (is_chosen_diagram && !app.is_exam).then(|| still.caption());
+    let size = if app.is_only_watched() {
+        Some(HALF)
+    } else {
+        (store.picture == RunPicture::Stage).then_some(WHOLE)
+    };
+    let size = size.filter(|_| stories::is_small());
+    let mut frames = frames(app, still, words.is_none(), size);
+    html! {
+        <div class="printed-still">
+            { for words.map(caption) }
+            { picture(&mut frames, at) }
+            <p class="printed-settings">{ settings }</p>
+        </div>
+    }
+}
+
+/// What draws the stage or the diagram at the cursor of a `still`.
+pub(super) fn frames(
+    app: &AppContext,
+    mut still: Still,
+    has_words: bool,
+    size: Option<(u32, u32)>,
+) -> Frames {
+    let style = PictureStyle {
+        subject: match app.store().picture {
             RunPicture::Stage | RunPicture::AllModes => Subject::Stage,
             RunPicture::Diagram => Subject::Diagram(still.diagram_view(None)),
         },
-        has_words: words.is_none(),
+        has_words,
         hides_verdicts: app.is_exam,
-        size: (app.is_only_watched() && stories::is_small()).then_some(HALF),
+        size,
     };
+    let at = still.run().now();
     let shot = rest(&mut still, at, true);
-    let mut frames = Frames::new(still, &[shot], look);
+    Frames::new(still, &[shot], style)
+}
+
+/// The picture of a moment, which scales to the paper.
+pub(super) fn picture(frames: &mut Frames, at: SimTime) -> Html {
     let (width, height) = frames.size();
     // The author's words are escaped in it.
     let svg = format!(
         "<svg viewBox=\"0 0 {width} {height}\">{}</svg>",
         frames.svg(at)
     );
-    html! {
-        <div class="printed-still">
-            if let Some(words) = words { <p><b>{ words.headline }</b>{ " " }{ words.text }</p> }
-            { Html::from_html_unchecked(svg.into()) }
-            <p class="printed-settings">{ settings }</p>
-        </div>
-    }
+    Html::from_html_unchecked(svg.into())
 }
 
-/// The playground's round once more, with its cursor at the result.
-fn at_result(app: &AppContext) -> Simulation {
-    let round = Simulation::of(app.store().simulate(&app.run().scenario, app.run().seed));
-    round.seek(SimTime(u64::MAX));
-    if let Some(episode) = round.episode() {
-        round.seek(episode.end);
-    }
-    round
+/// A caption above the picture.
+pub(super) fn caption(caption: Caption) -> Html {
+    html! { <p><b>{ caption.headline }</b>{ " " }{ caption.text }</p> }
 }
 
 /// The key moment that the author of a text or the library has chosen, if the story is unchanged.

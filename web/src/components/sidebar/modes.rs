@@ -2,7 +2,7 @@
 
 use controls::clicks::Click;
 use controls::store::RunPicture;
-use playground::{Cell, Columns, Mode, ModeRow, RateCache, Setup};
+use playground::{Cell, ModeRow, ModeRows, RateCache, Setup};
 use text::tr;
 use yew::prelude::*;
 
@@ -27,11 +27,14 @@ pub fn Modes(props: &AppProps) -> Html {
     } else {
         &unmeasured
     };
-    let heads = Columns::of(playground).heads(playground.activity());
-    let conflicts = playground.conflict_warning();
+    let ModeRows {
+        heads,
+        rows,
+        conflicts,
+    } = ModeRows::of(playground, &store.selection, rates);
     let chosen = Setup::of(&store.scenario).mode;
-    let row = |mode: Mode| {
-        let row = ModeRow::of(playground, mode, rates);
+    let row = |row: ModeRow| {
+        let mode = row.mode;
         let title = Some(row.description(heads)).filter(|title| !title.is_empty());
         html! {
             <label>
@@ -49,7 +52,7 @@ pub fn Modes(props: &AppProps) -> Html {
                 <b>{ tr!(context: "of replication", "Mode") }</b>
                 if has_results { for head in heads { <span>{ head }</span> } }
             </p>
-            { for Mode::ALL.map(row) }
+            { for rows.into_iter().map(row) }
             // Where the rows are too narrow for notes, the last two share this one.
             if let Some(conflicts) = conflicts {
                 <p class={classes!("conflicts", conflicts.tone.class())} aria-hidden="true">{ conflicts.words }</p>

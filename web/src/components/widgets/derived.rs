@@ -47,17 +47,18 @@ where
 
 /// The last result of `derive`, and whether it is that of the open playground.
 #[hook]
-pub fn use_derived<T: 'static>(
-    app: &AppContext,
-    derive: fn(&Playground) -> T,
-) -> Option<(Rc<T>, bool)> {
+pub fn use_derived<T, F>(app: &AppContext, derive: F) -> Option<(Rc<T>, bool)>
+where
+    T: 'static,
+    F: Fn(&Playground) -> T + 'static,
+{
     let wait_ms = if app.player().is_sliding() {
         SLIDER_MS
     } else {
         0
     };
     let current = use_deferred(app, Some(()), wait_ms, move |run, ()| {
-        run.playground.as_deref().map(derive).map(Rc::new)
+        run.playground.as_deref().map(&derive).map(Rc::new)
     });
     let last = use_mut_ref(|| None);
     if let Some(current) = &current {

@@ -68,7 +68,7 @@ pub struct Address {
     pub knobs: Option<Vec<String>>,
     /// The lanes of live traffic, if its author has chosen them.
     pub lanes: Option<Vec<PromiseId>>,
-    /// The values that the menus of a figure offer, with commas between them, if they are not all.
+    /// The modes and the values of menus that a figure offers, with commas between them, if they are not all.
     pub choices: Option<String>,
     /// The author's captions for a figure, one on each line.
     pub captions: Option<String>,

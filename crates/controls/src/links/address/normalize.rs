@@ -262,7 +262,7 @@ fn joined(text: &str, separator: &str) -> String {
 }
 
 /// The one of `all` that a text spells.
-fn among(text: &str, all: &[&'static str]) -> Option<&'static str> {
+pub(super) fn among(text: &str, all: &[&'static str]) -> Option<&'static str> {
     let text = folded(text);
     let is_meant = |name: &&str| {
         name.bytes().filter(|byte| *byte != b'-').eq(text.bytes())

@@ -1,12 +1,14 @@
-//! The parameters `knobs` and `lanes` in the playground, as `knobs=w,r&lanes=read-your-writes`.
+//! The parameters `knobs`, `choices` and `lanes` in the playground, as `knobs=mode&choices=async,sync&lanes=read-your-writes`.
 
-use playground::{Activity, Control, Mode, Playground, Selection};
+use playground::{Activity, Control, Mode, Playground, Selection, Setup};
 use replication::promise::PromiseId;
 use replication::scenario::{Scenario, fields, limits};
 use text::address::refusal;
 
+use super::normalize::among;
+use super::playground::MODES;
 use super::{Address, name_of, one_of};
-use crate::knobs::{Board, story_knobs};
+use crate::knobs::{Board, narrow, story_knobs};
 
 /// The names of [`Control::USUAL`], which are those of the parameters that they set.
 pub(super) const CONTROLS: [&str; 6] = ["mode", "n", "w", "r", "lag", "whatif"];
@@ -25,7 +27,15 @@ impl Address {
             None => control.name().to_owned(),
         };
         let controls = selection.controls.as_ref();
+        let modes = selection
+            .modes
+            .iter()
+            .flatten()
+            .map(|mode| name_of(mode, &MODES));
+        let choices =
+            Vec::from_iter(modes.chain(selection.menu_choices.iter().map(String::as_str)));
         Address {
+            choices: (!choices.is_empty()).then(|| choices.join(",")),
             knobs: controls.map(|controls| controls.iter().map(name).collect()),
             lanes: (selection.lanes.clone()).filter(|_| activity == Activity::Live),
             ..self
@@ -63,7 +73,43 @@ pub(super) fn read(address: &Address, round: &Scenario, problems: &mut Vec<Strin
         // A mistake does not leave the reader without any control.
         (knobs.is_empty() || !controls.is_empty()).then_some(controls)
     });
-    Selection { controls, lanes }
+    let mut selection = Selection {
+        controls,
+        lanes,
+        ..Selection::default()
+    };
+    if let Some(choices) = activity.and(address.choices.as_deref()) {
+        add_choices(&mut selection, choices, round);
+    }
+    selection
+}
+
+/// Sorts `choices` into modes and the values of menus. A word such as `majority` can be both, and then belongs to the menu.
+fn add_choices(selection: &mut Selection, choices: &str, round: &Scenario) {
+    for choice in choices.split(',').filter(|choice| !choice.is_empty()) {
+        let mode =
+            among(choice, &MODES.map(|(name, _)| name)).and_then(|name| one_of(name, &MODES).ok());
+        match mode.filter(|_| !is_in_menu(choice, selection, round)) {
+            Some(mode) => {
+                // The reader can always go back to the mode in which the figure begins.
+                let modes = selection
+                    .modes
+                    .get_or_insert_with(|| vec![Setup::of(round).mode]);
+                if !modes.contains(&mode) {
+                    modes.push(mode);
+                }
+            }
+            None => selection.menu_choices.push(choice.to_owned()),
+        }
+    }
+}
+
+/// Whether one of the selected settings has a menu with this value.
+pub(super) fn is_in_menu(choice: &str, selection: &Selection, round: &Scenario) -> bool {
+    let mut offering = round.clone();
+    offering.knobs = selection.settings();
+    !offering.knobs.is_empty()
+        && narrow(&mut story_knobs(&Board::at_start(&offering)), choice).is_ok()
 }
 
 fn read_control(name: &str, round: &Scenario) -> Result<Control, String> {

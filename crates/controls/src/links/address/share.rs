@@ -49,11 +49,11 @@ impl FigureHeight {
     }
 
     /// The same in CSS. Canvas removes `container-type`, which the formula needs, and `block-size` too. Then the height for
-    /// a phone remains.
+    /// a phone remains. In a window below 500 px, as on a phone held sideways, the frame is no higher than the window.
     fn style(self) -> String {
         let (FigureHeight { wide, narrow }, from) = (self, Self::WIDE_FROM);
         format!(
-            "height: {narrow}px; block-size: clamp({wide}px, ({from}px - 100cqw) * 9999, {narrow}px)"
+            "height: {narrow}px; block-size: clamp({wide}px, ({from}px - 100cqw) * 9999, {narrow}px); max-block-size: max(95svh, 280px, (100svh - 499px) * 9999)"
         )
     }
 }
@@ -131,7 +131,7 @@ pub fn shared(address: &Address, site: &str, title: &str, is_exercise: bool) -> 
     ShareTexts {
         link,
         frame: format!(
-            "<div style=\"{AROUND}\"><iframe src=\"{}\" title=\"{title}\" loading=\"lazy\" height=\"{least}\" style=\"{style}\" {EXTERNAL}>{fallback}</iframe></div>",
+            "<div style=\"{AROUND}\"><iframe src=\"{}\" title=\"{title}\" loading=\"lazy\" allowfullscreen height=\"{least}\" style=\"{style}\" {EXTERNAL}>{fallback}</iframe></div>",
             escape::markup(&figure_url),
         ),
         figure_url,
@@ -194,7 +194,7 @@ mod tests {
         assert_eq!(
             shared.frame,
             format!(
-                "<div style=\"{AROUND}\"><iframe src=\"https://example.org/sim/index.html#double-transfer?{parts}&amp;view=figure&amp;theme=light&amp;made=1.0000000a\" title=\"{title}\" loading=\"lazy\" height=\"640\" style=\"width: 100%; height: 700px; block-size: clamp(640px, (600px - 100cqw) * 9999, 700px); border: 0\" {EXTERNAL}>{fallback}</iframe></div>"
+                "<div style=\"{AROUND}\"><iframe src=\"https://example.org/sim/index.html#double-transfer?{parts}&amp;view=figure&amp;theme=light&amp;made=1.0000000a\" title=\"{title}\" loading=\"lazy\" allowfullscreen height=\"640\" style=\"width: 100%; height: 700px; block-size: clamp(640px, (600px - 100cqw) * 9999, 700px); max-block-size: max(95svh, 280px, (100svh - 499px) * 9999); border: 0\" {EXTERNAL}>{fallback}</iframe></div>"
             )
         );
         assert_eq!(
@@ -231,7 +231,7 @@ mod tests {
         let address = Address::read("a?beside=/reads/policy:any&beside=/seed:7").unwrap();
         let shared = shared(&address, "https://example.org/", "A", false);
         assert!(shared.frame.contains(
-            "#a?beside=/reads/policy:any&amp;beside=/seed:7&amp;view=figure\" title=\"A\" loading=\"lazy\" height=\"670\""
+            "#a?beside=/reads/policy:any&amp;beside=/seed:7&amp;view=figure\" title=\"A\" loading=\"lazy\" allowfullscreen height=\"670\""
         ));
         assert!(
             shared

@@ -4,7 +4,7 @@ use std::cell::LazyCell;
 
 use playback::episode::time_of;
 use playground::{
-    Activity, Extra, ExtraStatus, Playground, Round, Selection, TimedAction, Version,
+    Activity, Control, Extra, ExtraStatus, Playground, Round, Selection, TimedAction, Version,
 };
 use replication::run::Run;
 use replication::scenario::Scenario;
@@ -12,9 +12,11 @@ use serde_json::{Value as Json, json};
 use text::address::refusal;
 use text::language::in_english;
 
-use super::playground::{items, patches, read_fix, write_action, write_extra};
+use super::playground::{MODES, items, patches, read_fix, write_action, write_extra};
+use super::selection::is_in_menu;
 use super::{Address, Patch, notation, written_change};
-use crate::knobs::{Board, narrow, setting_name, story_knobs};
+use crate::knobs::setting_name;
+use crate::store::RunPicture;
 
 /// A warning for each parameter that leaves no trace in the playground. `value` is `None` for a legacy round.
 pub(super) fn parameters(
@@ -30,13 +32,28 @@ pub(super) fn parameters(
         let why = "version 1 has no live traffic, so version 2 opens; allowed are 2 and later";
         warnings.push(refusal("v", "1", why));
     }
-    if let Some(choices) = &address.choices {
-        let mut offering = round.clone();
-        offering.knobs = selection.settings();
-        if narrow(&mut story_knobs(&Board::at_start(&offering)), choices).is_err() {
-            let why = "the playground always offers all modes; allowed are the values of another setting that knobs names, as knobs=/reads/policy&choices=any,leader";
-            warnings.push(refusal("choices", choices, why));
-        }
+    let unknown = selection
+        .menu_choices
+        .iter()
+        .filter(|choice| !is_in_menu(choice, selection, round));
+    for choice in unknown {
+        let modes = MODES.map(|(name, _)| name).join(", ");
+        let why = format!(
+            "allowed are {modes}, or the values of a setting that knobs names, as knobs=/reads/policy&choices=any,leader"
+        );
+        warnings.push(refusal("choices", choice, &why));
+    }
+    let shows_modes = selection.offers(&Control::Mode) || address.picture == RunPicture::AllModes;
+    if let Some(choices) = address
+        .choices
+        .as_ref()
+        .filter(|_| selection.modes.is_some() && !shows_modes)
+    {
+        warnings.push(refusal(
+            "choices",
+            choices,
+            "this figure offers no modes; add mode to knobs",
+        ));
     }
     let moves = address.moves.iter();
     warnings.extend(moves.map(|moves| refusal("moves", moves, "only a puzzle has moves")));

@@ -52,12 +52,13 @@ pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) {
         end_x = label.bounds().right();
         sheet.stand_all([label.shape()]);
     }
-    let now_at = Point::new(
-        layout.past.right() + 12.0,
-        area.bottom() - 2.0 - 0.5 * ROW_H,
-    );
-    let axis = label(now_at, tr!("time → now").to_owned()).anchored(TextAnchor::End);
-    sheet.stand_all((axis.bounds().x > end_x + GAP).then(|| axis.shape()));
+    // It ends at the line of "now", unless the entries reach that far.
+    let words = tr!("time → now");
+    let axis_w = width(words, Face::Plain, TYPE);
+    let left = (layout.past.right() + 12.0 - axis_w).max(end_x + 2.0 * GAP);
+    let right = Point::new(left + axis_w, area.bottom() - 2.0 - 0.5 * ROW_H);
+    let axis = label(right, words.to_owned()).anchored(TextAnchor::End);
+    sheet.stand_all((right.x <= area.right()).then(|| axis.shape()));
 }
 
 fn label(left: Point, words: String) -> Label {

@@ -160,7 +160,12 @@ impl<'a> LiveFigure<'a> {
         }
         let (mut name, mut inside) = ("", String::new());
         let story = match &self.source {
-            FigureSource::Playground => Some("playground"),
+            FigureSource::Playground => {
+                if address.part("lanes").is_some() {
+                    marks += " data-traffic";
+                }
+                Some("playground")
+            }
             FigureSource::Named(story) => {
                 if story.starts_with(PUZZLE) {
                     marks += " data-puzzle";

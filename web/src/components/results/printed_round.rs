@@ -1,0 +1,136 @@
+//! What paper shows of a figure of the playground: the outcome of its round, the results of its modes, and its settings. If the reader
+//! has paused at another moment, it shows that.
+
+use std::rc::Rc;
+
+use controls::store::RunPicture;
+use playback::simulation::Simulation;
+use playground::picture::outcome_moment;
+use playground::{Control, ModeRows, Playground, Status, live};
+use replication::primitives::time::SimTime;
+use scene::Caption;
+use scene::export::frames::Frames;
+use scene::export::still::Still;
+use text::tr;
+use yew::prelude::*;
+
+use super::printed_still::{WHOLE, caption, frames, picture};
+use crate::app::context::{AppContext, Turning, use_turns};
+use crate::app::language;
+use crate::components::player::cards::is_compact;
+
+/// The height of live traffic without copies, and what each copy adds.
+const HEIGHT: (u32, u32) = (200, 32);
+
+/// A round at the printed moment.
+struct Drawn {
+    playground: Rc<Playground>,
+    frames: Frames,
+    picture: Html,
+    /// The caption of a payment. That of live traffic waits for the rates.
+    film_caption: Option<Caption>,
+}
+
+/// It is drawn ahead of time, because a browser does not wait for a frame when it prints.
+#[component]
+pub fn PrintedRound(props: &Turning) -> Html {
+    let app = &use_turns(&props.app, props.part);
+    let store = app.store();
+    let paused_at = Some(app.run().now()).filter(|now| *now != app.start() && !store.is_going());
+    // One round of live traffic stands for all that follow it, which saves a run while the picture moves.
+    let traffic = store.live().filter(|_| paused_at.is_none());
+    let settings = traffic.map(|playground| playground.with_lasting_faults().with_seed(0));
+    let run = settings.is_none().then_some((store.generation, paused_at));
+    let shown = (
+        settings,
+        run,
+        store.picture,
+        app.is_exam,
+        language::wanted(app).to_string(),
+    );
+    let drawn = use_memo(shown.clone(), |_| draw(app, paused_at));
+    let printed = use_memo((shown, store.rates.batches), |_| {
+        Option::as_ref(&drawn).map(|drawn| view(app, drawn))
+    });
+    (*printed).clone().unwrap_or_default()
+}
+
+/// `None` for the table of all modes, which prints itself.
+fn draw(app: &AppContext, paused_at: Option<SimTime>) -> Option<Drawn> {
+    let store = app.store();
+    let playground = Rc::clone(
+        store
+            .playground()
+            .filter(|_| store.picture != RunPicture::AllModes)?,
+    );
+    let mut still = app.with(Still::again);
+    still.seek(SimTime(u64::MAX));
+    let at =
+        paused_at.unwrap_or_else(|| outcome_moment(&playground, still.run(), &store.selection));
+    still.seek(at);
+    let film_caption = store.live().is_none().then(|| {
+        let film = Simulation::of(store.simulate(&store.scenario, store.seed));
+        film.run_to_end();
+        film.seek(at);
+        playground::caption(&film, None, None)
+    });
+    let size = store
+        .live()
+        .map(|_| (WHOLE.0, HEIGHT.0 + HEIGHT.1 * playground.setup.n));
+    let mut frames = frames(app, still, false, size);
+    let picture = picture(&mut frames, at);
+    Some(Drawn {
+        playground,
+        frames,
+        picture,
+        film_caption,
+    })
+}
+
+fn view(app: &AppContext, drawn: &Drawn) -> Html {
+    let (store, still) = (app.store(), drawn.frames.still());
+    let (run, index) = (still.run(), still.index());
+    let (selection, rates) = (&store.selection, &store.rates);
+    let status = Status::at(&drawn.playground, run, index);
+    let words = (drawn.film_caption.clone())
+        .or_else(|| scene::figure_caption(run, index))
+        .unwrap_or_else(|| live::caption(&status, selection, run, index, rates));
+    let has_cards = store.live().is_some() && !is_compact(&store);
+    let cards = has_cards.then(|| live::cards(&status, selection, (run, index), rates, &[]));
+    let has_modes = selection.offers(&Control::Mode) && status.settings.has_mode_results();
+    html! {
+        <div class="printed-still">
+            if !app.is_exam { { caption(words) } }
+            { drawn.picture.clone() }
+            if !app.is_exam {
+                if let Some(cards) = cards {
+                    <ul>for card in cards { <li><b>{ tr(card.promise.title()) }</b>{ card.rate }</li> }</ul>
+                }
+                if has_modes { { results(&ModeRows::of(&status.settings, selection, rates)) } }
+            }
+            <p class="printed-settings">{ status.settings.settings_line() }</p>
+        </div>
+    }
+}
+
+/// A column for each mode.
+fn results(modes: &ModeRows) -> Html {
+    let line = |(index, head): (usize, &'static str)| {
+        let cells = modes.rows.iter().map(|row| match &row.cells {
+            Some(cells) => {
+                html! { <td class={cells[index].tone.class()}>{ &cells[index].words }</td> }
+            }
+            None => html! { <td>{ "…" }</td> },
+        });
+        html! { <tr><th>{ head }</th>{ for cells }</tr> }
+    };
+    html! {
+        <table>
+            <tr><td></td>for row in &modes.rows { <th>{ row.mode.name() }</th> }</tr>
+            { for modes.heads.into_iter().enumerate().map(line) }
+            if let Some(conflicts) = &modes.conflicts {
+                <tr><td class="conflicts" colspan={(modes.rows.len() + 1).to_string()}>{ &conflicts.words }</td></tr>
+            }
+        </table>
+    }
+}
