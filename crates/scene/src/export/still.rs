@@ -14,7 +14,10 @@ use crate::messages::{Flight, flights, marks};
 use crate::narration::captions::{Caption, caption};
 use crate::narration::retold::{ChangedBy, retell};
 use crate::query::indexes::index::SceneIndex;
-use crate::query::story::beats::{first_of, key_moment, own_promises, own_violation, told_breaks};
+use crate::query::moment::Moment;
+use crate::query::story::beats::{
+    first_of, last_line_at, own_promises, own_violation, told_breaks,
+};
 use crate::stage::{Stage, stage};
 
 /// A run that has stopped at one moment.
@@ -80,9 +83,25 @@ impl Still {
         Some(self.moment_of(own.or_else(|| told_breaks(run).next())?))
     }
 
-    /// The moment to show, unless an author has chosen one. Ask while the cursor is at the end.
-    pub fn key_moment(&self) -> SimTime {
-        key_moment(self.run(), &self.index).unwrap_or(self.run.now())
+    /// The moment to show, unless an author has chosen one: the story's own violation, or else its last line or its end.
+    /// If all copies agree by then, the picture would not show how they got there. So it is the last update that a copy
+    /// still lacks, halfway to that copy.
+    ///
+    /// Ask while the cursor is at the end. It stays there.
+    pub fn key_moment(&mut self) -> SimTime {
+        if let Some(number) = own_violation(self.run()) {
+            return self.moment_of(&self.run.all_violations()[number]);
+        }
+        let end = self.run.now();
+        let last = last_line_at(self.run(), &self.index).unwrap_or(end);
+        self.run.seek(last);
+        let updates = Moment::of(self.run(), &self.index).updates_in_flight();
+        let differing = std::iter::once(last).chain(updates).find(|at| {
+            self.run.seek(*at);
+            Moment::of(self.run(), &self.index).copies_differ()
+        });
+        self.run.seek(end);
+        differing.unwrap_or(last)
     }
 
     /// Goes to another moment. If a promise breaks there for the first time, it is highlighted, as on the page.

@@ -59,7 +59,7 @@ pub enum ChipShape {
     Request,
     /// A write on its way to a copy: its value on its colour.
     Replicate,
-    /// A new leader's first entry, which changes nothing, on its way to a copy: a small bar.
+    /// A new leader's first entry, which changes nothing, on its way to a copy: a grey pill with “no-op”.
     NoOp,
     /// An acknowledgement by a replica: a green circle with a check mark.
     AckCheck,
@@ -81,15 +81,15 @@ pub enum ChipShape {
     Ask,
     /// The reply to that question: a small hollow pill.
     Told,
-    /// A refusal with its reason: a hollow pill with a word.
+    /// A refusal: a hollow pill with “no”.
     Refusal,
     /// A write that is kept for a replica that is away: its value in a box.
     Hint,
     /// Such a write on its way to that replica: the same with an outline.
     Handoff,
-    /// A write that a replica lacks: a filled circle with a plus.
+    /// A write that a replica lacks: a pill in its colour with “repair”.
     Repair,
-    /// The question whether a replica has the same data: a small hollow circle with an equals sign.
+    /// The question whether a replica has the same data: a hollow pill with “compare”.
     Compare,
     /// All data at once: a filled square on two more.
     Snapshot,
@@ -180,6 +180,8 @@ impl Flight {
             | ChipShape::Replicate
             | ChipShape::Answer
             | ChipShape::Refusal
+            | ChipShape::Repair
+            | ChipShape::Compare
             | ChipShape::NoOp => {
                 shapes.extend((self.more > 0).then(|| behind(0.3, h)));
                 shapes.push(Shape::new("body", Form::Rect(body, h)));
@@ -214,12 +216,10 @@ impl Flight {
                 let crown = glyphs::crown(Rect::around(middle, 1.15 * r, 0.75 * r));
                 shapes.push(Shape::path("glyph filled", crown));
             }
-            ChipShape::Repair => shapes.push(Shape::path("glyph", glyphs::plus(middle, 0.5 * w))),
             ChipShape::ReadRequest
             | ChipShape::Ask
             | ChipShape::VoteRequest
             | ChipShape::Inspect => shapes.push(written("?")),
-            ChipShape::Compare => shapes.push(written("=")),
             _ => {}
         }
         if !self.text.is_empty() {
@@ -273,9 +273,8 @@ pub(super) fn half_size(shape: ChipShape, text: &str, r: f64, text_size: f64) ->
             r.max(width(text, Face::Title, text_size) / 2.0 + 0.5 * r),
             r,
         ),
-        ChipShape::NoOp => (0.92 * r, 0.24 * r),
         ChipShape::Heartbeat | ChipShape::Pulse => (0.2 * r, 0.2 * r),
-        ChipShape::Ask | ChipShape::Told | ChipShape::Compare => (0.7 * r, 0.7 * r),
+        ChipShape::Ask | ChipShape::Told => (0.7 * r, 0.7 * r),
         _ => (0.85 * r, 0.85 * r),
     }
 }

@@ -33,8 +33,8 @@ const ROWS: [(ChipShape, &str, &str, &str); 16] = [
     ),
     (
         ChipShape::NoOp,
-        msg!(context: "what a sign looks like", "Small bar"),
-        "",
+        msg!(context: "what a sign looks like", "Grey oval with a word"),
+        msg!(context: "on a message", "no-op"),
         msg!(
             "The first log entry of a new leader, on its way to another copy. It changes no data."
         ),
@@ -67,8 +67,8 @@ const ROWS: [(ChipShape, &str, &str, &str); 16] = [
     ),
     (
         ChipShape::Refusal,
-        msg!(context: "what a sign looks like", "Oval with a reason"),
-        msg!(context: "on a message", "too few"),
+        msg!(context: "what a sign looks like", "Hollow oval with a word"),
+        msg!(context: "on a message", "no"),
         msg!("A refusal: no answer rather than a wrong one."),
     ),
     (
@@ -109,8 +109,8 @@ const ROWS: [(ChipShape, &str, &str, &str); 16] = [
     ),
     (
         ChipShape::Repair,
-        msg!(context: "what a sign looks like", "Circle with a plus"),
-        "",
+        msg!(context: "what a sign looks like", "Coloured oval with a word"),
+        msg!(context: "on a message", "repair"),
         msg!("A repair: a value that a copy misses."),
     ),
     (

@@ -24,6 +24,7 @@ use crate::picture::label::{Face, fit, width};
 use crate::picture::tone::Hue;
 use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
+use crate::query::requests::refusals::Refusal;
 use crate::query::requests::trip::Trip;
 use crate::query::story::focus::Focus;
 use crate::records::{Message, is_chatter};
@@ -175,7 +176,10 @@ pub fn marks(run: &dyn Run, index: &SceneIndex, stage: &Stage) -> Vec<LossMark> 
                 .nodes()
                 .iter()
                 .any(|it| it.up && message.to == Place::Node(it.id));
-        if is_back || is_chatter(message.kind, moment.asks_for_lag()) {
+        if is_back
+            || is_chatter(message.kind, moment.asks_for_lag())
+            || is_wire_working_again(&moment, record, &message)
+        {
             return None;
         }
         let (share, cut) = match record.kind {
@@ -187,6 +191,11 @@ pub fn marks(run: &dyn Run, index: &SceneIndex, stage: &Stage) -> Vec<LossMark> 
             _ => (1.0, false),
         };
         let flight = flight(&moment, &stage.layout, &Focus::default(), sent.seq)?;
+        let ends = (flight.from.min(flight.to), flight.from.max(flight.to));
+        // Without its wire, a cross would float.
+        if stage.wires.iter().all(|wire| (wire.from, wire.to) != ends) {
+            return None;
+        }
         let r = 0.6 * stage.chip_radius;
         let way = match record.kind {
             Kind::Lost { .. } => stage.layout.route(flight.from, flight.to)?,
@@ -206,6 +215,23 @@ pub fn marks(run: &dyn Run, index: &SceneIndex, stage: &Stage) -> Vec<LossMark> 
     fresh.filter_map(mark).collect()
 }
 
+/// Whether the link on which a message was lost has healed since, or has brought the answer to a read. The message's cross
+/// would then seem to say that the link is cut, or that the read has failed.
+fn is_wire_working_again(moment: &Moment<'_>, loss: &Record, lost: &Message) -> bool {
+    if loss.kind == (Kind::Lost { cut: true }) {
+        let links = moment.run.links();
+        let mut cuts = links.iter().filter(|link| link.cut);
+        return !cuts.any(|link| (link.from, link.to) == (lost.from, lost.to));
+    }
+    let since = moment.recent().take_while(|record| record.seq > loss.seq);
+    since
+        .filter_map(|record| moment.delivered(record))
+        .any(|(_, message)| {
+            matches!(message.kind, MessageKind::Answer | MessageKind::Fetched)
+                && (message.to, message.from) == (lost.from, lost.to)
+        })
+}
+
 /// The flight of the message that a record sent; `None` if it is not drawn.
 fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Option<Flight> {
     let (record, message) = moment
@@ -214,7 +240,13 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
     let (from, to) = layout.ends(&message)?;
     let wire = layout.route(from, to)?;
     let m = &layout.metrics;
-    let shape = shape(&message, moment.asks_for_lag());
+    let refused = moment.refusal(record);
+    let shape = match refused {
+        Some(_) => ChipShape::Refusal,
+        // Unless a story compares logs, a new leader's first entry matters only as a sign of life.
+        None if message.carries_no_op() && !layout.cast.compares_logs => ChipShape::Heartbeat,
+        None => shape(&message, moment.asks_for_lag()),
+    };
     let mut write = moment.write_carried(&message);
     let text = match (shape, write) {
         (ChipShape::Answer, _) => {
@@ -232,11 +264,10 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
             moment.written(write)
         }
         (ChipShape::Snapshot, _) => tr!(context: "on a message", "all").to_owned(),
-        (ChipShape::Refusal, _) if moment.has_many_leaders() => {
-            tr!(context: "a request", "refused").to_owned()
-        }
-        (ChipShape::Refusal, _) => refusal(message.kind).to_owned(),
-        _ => String::new(),
+        (ChipShape::NoOp, _) => tr!(context: "on a message", "no-op").to_owned(),
+        (ChipShape::Repair, _) => tr!(context: "on a message", "repair").to_owned(),
+        (ChipShape::Compare, _) => tr!(context: "on a message", "compare").to_owned(),
+        _ => refused.map_or("", refusal).to_owned(),
     };
     let aria = aria(moment, shape, write, &text, &message);
     // On a long wire, a chip may be longer.
@@ -327,10 +358,11 @@ fn shape(message: &Message, asks: bool) -> ChipShape {
         MessageKind::Answer | MessageKind::Fetched => ChipShape::Answer,
         MessageKind::Ask if asks => ChipShape::Heartbeat,
         MessageKind::Told if asks => ChipShape::Pulse,
-        MessageKind::NotLeader | MessageKind::Told => ChipShape::Told,
-        MessageKind::TooStale | MessageKind::PositionLost | MessageKind::Refused => {
-            ChipShape::Refusal
-        }
+        MessageKind::Told => ChipShape::Told,
+        MessageKind::NotLeader
+        | MessageKind::TooStale
+        | MessageKind::PositionLost
+        | MessageKind::Refused => ChipShape::Refusal,
         MessageKind::Ask => ChipShape::Ask,
         // Without entries, it only asks where the logs diverge.
         MessageKind::Append if message.carries.entries == 0 => ChipShape::Ask,
@@ -341,7 +373,7 @@ fn shape(message: &Message, asks: bool) -> ChipShape {
         | MessageKind::Replicate
         | MessageKind::Certify => ChipShape::Replicate,
         MessageKind::Snapshot => ChipShape::Snapshot,
-        // Without a position it asks for entries, or refuses an old leader.
+        // Without a position it asks for entries, unless it is a refusal.
         MessageKind::Ack if message.carries.upto.is_none() => ChipShape::Told,
         MessageKind::Ack
         | MessageKind::Stored
@@ -364,12 +396,11 @@ fn shape(message: &Message, asks: bool) -> ChipShape {
     }
 }
 
-/// Why a client gets no answer, in a word or two.
-fn refusal(kind: MessageKind) -> &'static str {
-    match kind {
-        MessageKind::TooStale => tr!(context: "on a message", "misses it"),
-        MessageKind::PositionLost => tr!(context: "on a message", "lost"),
-        _ => tr!(context: "on a message", "too few"),
+/// The words on a refusal. A coordinator may not be drawn, and then only its message can give the reason.
+fn refusal(refusal: Refusal) -> &'static str {
+    match refusal {
+        Refusal::NoQuorum => tr!(context: "on a message", "no: too few"),
+        _ => tr!(context: "on a message", "no"),
     }
 }
 

@@ -65,12 +65,6 @@ pub fn hatch(cell: Rect) -> String {
     strokes
 }
 
-/// A plus whose arms have this length.
-pub fn plus(at: Point, r: f64) -> String {
-    let numbers = [at.x - r, at.y, 2.0 * r, at.x, at.y - r, 2.0 * r];
-    path("M# #h#M# #v#", &numbers)
-}
-
 /// Two bars: something is paused.
 pub fn pause(at: Rect) -> String {
     let bar = 0.36 * at.w;

@@ -185,7 +185,7 @@ fn still_shows(now: &Moment<'_>, node: NodeId, key: KeyId, answers: &[Answer]) -
 }
 
 /// Whether a copy has shown a write that it has acknowledged, and no longer does.
-fn has_lost(now: &Moment<'_>, it: &Exchange, node: NodeId, write: WriteId) -> bool {
+pub(super) fn has_lost(now: &Moment<'_>, it: &Exchange, node: NodeId, write: WriteId) -> bool {
     let view = &now.nodes()[usize::from(node.0)];
     let Some(key) = now.index.write(write).map(|facts| facts.key) else {
         return false;

@@ -11,6 +11,7 @@ mod changed;
 mod cuts;
 mod cylinder;
 mod failover;
+mod inequality;
 pub(crate) mod notes;
 mod pen;
 pub(crate) mod people;

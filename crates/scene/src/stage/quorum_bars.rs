@@ -1,26 +1,21 @@
-//! W + R > N as a picture: two bars along a ruler of N cells, from opposite ends. That is the worst case, so they overlap only if every
-//! read has to meet every write.
+//! An [`Inequality`] as a picture: two bars along a ruler of N cells, from opposite ends. That is the worst case, so they
+//! overlap only if the two quorums always do.
 
-use replication::primitives::ids::{KeyId, NodeId};
-use replication::scenario::{Quorum, QuorumScope};
-use replication::trace::{Kind, Outcome};
-use text::{tr, trn};
+use text::tr;
 
 use super::Context;
+use super::inequality::{Inequality, Other, QuorumSize};
 use super::pen::{Pen, Style};
+use super::quorums::write_class;
 use crate::picture::geometry::{Rect, path};
 use crate::picture::label::{Face, TextAnchor, width};
-use crate::query::moment::Moment;
-use crate::query::requests::exchange::Exchange;
 
-/// The sizes of the two quorums, and the number of copies.
-#[derive(Clone, Copy)]
-pub(super) struct Inequality {
-    w: u8,
-    r: u8,
-    n: u8,
-    /// Why it decides nothing here, if it does not.
-    caveat: Option<&'static str>,
+/// The bar of one quorum.
+struct Bar {
+    size: QuorumSize,
+    is_read: bool,
+    /// The classes of the bar, and of the words on it.
+    classes: (String, String),
 }
 
 /// Draws the bars and their verdict, if the stage has room for them.
@@ -61,24 +56,26 @@ pub(super) fn draw(context: &Context<'_>, pen: &mut Pen<'_>) {
             },
         ]
     };
-    let mut inequality = Inequality::of(context.now, context.quorums.write, context.quorums.read);
-    if inequality.shared() > 0 && misses_open_write(context) {
-        (inequality.caveat).get_or_insert(tr!("but the write was not “done”"));
-    }
-    inequality.draw_bars(
-        pen,
-        bars,
-        &context.quorums.write_class(),
-        context.now.shows.verdicts,
-    );
+    let inequality = Inequality::on_stage(context);
+    draw_bars(context, pen, bars, &inequality);
     if context.now.shows.verdicts {
         let (tone, sum, verdict) = inequality.verdict();
-        pen.text(
+        let sum_w = pen.text(
             Style(Face::Title, m.name, &format!("quorum-sum {tone}")),
             sum_at,
             TextAnchor::Start,
             sum,
         );
+        let (numbers, taken) = (inequality.numbers(), sum_w + m.gap);
+        if taken + width(&numbers, Face::Plain, m.small) <= sum_at.w {
+            let class = format!("quorum-numbers {tone}");
+            let at = Rect {
+                x: sum_at.x + taken,
+                w: sum_at.w - taken,
+                ..sum_at
+            };
+            pen.note(&class, at, TextAnchor::Start, &numbers);
+        }
         pen.note(
             &format!("quorum-verdict {tone}"),
             verdict_at,
@@ -88,154 +85,123 @@ pub(super) fn draw(context: &Context<'_>, pen: &mut Pen<'_>) {
     }
 }
 
-impl Inequality {
-    /// That of the settings. A request that has its own W or R counts while its marks are drawn.
-    pub fn of(now: &Moment<'_>, write: Option<Exchange>, read: Option<Exchange>) -> Inequality {
-        let settings = now.run.settings();
-        let n = now.structure.copies;
-        let changed = now.last_turn(|kind| matches!(kind, Kind::Changed { .. }));
-        let size = |request: Option<Exchange>, scope: QuorumScope, usual: u8| {
-            let request = request
-                .filter(|request| changed.is_none_or(|changed| changed.seq < request.invoked));
-            let own = request.and_then(|request| request.need);
-            own.unwrap_or_else(|| {
-                Quorum::new(scope, usual, KeyId(0), NodeId(0), now.structure).need()
-            })
-            .min(n)
-        };
-        let w = size(write, settings.write_quorum, settings.w);
-        let r = size(read, settings.read_quorum, settings.r);
-        let caveat = if settings.sloppy.is_some() {
-            Some(tr!("no promise: the quorum is sloppy"))
-        } else if [settings.write_quorum, settings.read_quorum] != [QuorumScope::All; 2] {
-            Some(tr!("but quorums count by region"))
-        } else {
-            None
-        };
-        Inequality { w, r, n, caveat }
+fn draw_bars(context: &Context<'_>, pen: &mut Pen<'_>, at: Rect, inequality: &Inequality) {
+    let (w, other, n) = (
+        inequality.write.copies,
+        inequality.other_copies(),
+        inequality.n,
+    );
+    let (m, step) = (pen.m, at.w / f64::from(n));
+    let cells = |from: u8, count: u8| Rect {
+        x: at.x + f64::from(from) * step,
+        w: f64::from(count) * step,
+        ..at
+    };
+    match inequality.shared() {
+        _ if inequality.caveat.is_some() || other == 0 || !context.now.shows.verdicts => {}
+        0 => {
+            let x = cells(w, n - w - other).centre().x;
+            pen.path("quorum-gap", path("M# #v#", &[x, at.y, at.h]));
+        }
+        shared => pen.rect(
+            "quorum-shared",
+            cells(n - other, shared).inset(0.0, -0.3 * m.gap),
+            0.6 * m.gap,
+        ),
     }
 
-    /// How many cells are under both bars.
-    fn shared(&self) -> u8 {
-        (self.w + self.r).saturating_sub(self.n)
+    // Ticks, and no cylinders: the cells count copies, and must not be taken for the replicas below them.
+    let (y, h) = (at.centre().y, 0.4 * (at.h - 2.0 * m.line));
+    for cell in 0..n {
+        let Rect { x, w, .. } = cells(cell, 1);
+        pen.path(
+            "quorum-cell",
+            path(
+                "M# #v#m0 #h#m0 #v#",
+                &[x, y - 0.5 * h, h, -0.5 * h, w, -0.5 * h, h],
+            ),
+        );
     }
-
-    /// The class of its colour, the inequality, and what that means.
-    pub fn verdict(&self) -> (&'static str, &'static str, String) {
-        let count = self.shared();
-        let sum = if count > 0 {
-            "W + R > N"
-        } else {
-            "W + R ≤ N"
-        };
-        match (self.caveat, count) {
-            (Some(caveat), _) => ("t-muted", sum, caveat.to_owned()),
-            (None, 0) => (
-                "t-warn",
-                sum,
-                tr!("at worst, no copy is in both").to_owned(),
-            ),
-            (None, _) => (
-                "t-ok",
-                sum,
-                trn!(
-                    count,
-                    "at least {count} copy is in both",
-                    "at least {count} copies are in both"
-                ),
-            ),
-        }
-    }
-
-    pub fn draw_bars(
-        &self,
-        pen: &mut Pen<'_>,
-        at: Rect,
-        (by_w, ink): &(String, String),
-        shows_verdicts: bool,
-    ) {
-        let by_w = by_w.as_str();
-        let (Inequality { w, r, n, .. }, m) = (*self, pen.m);
-        let step = at.w / f64::from(n);
-        let cells = |from: u8, count: u8| Rect {
-            x: at.x + f64::from(from) * step,
-            w: f64::from(count) * step,
-            ..at
-        };
-        match self.shared() {
-            _ if self.caveat.is_some() || !shows_verdicts => {}
-            0 => {
-                let x = cells(w, n - w - r).centre().x;
-                pen.path("quorum-gap", path("M# #v#", &[x, at.y, at.h]));
-            }
-            shared => pen.rect(
-                "quorum-shared",
-                cells(n - r, shared).inset(0.0, -0.3 * m.gap),
-                0.6 * m.gap,
-            ),
-        }
-
-        // Ticks, and no cylinders: the cells count copies, and must not be taken for the replicas below them.
-        let (y, h) = (at.centre().y, 0.4 * (at.h - 2.0 * m.line));
-        for cell in 0..n {
-            let Rect { x, w, .. } = cells(cell, 1);
-            pen.path(
-                "quorum-cell",
-                path(
-                    "M# #v#m0 #h#m0 #v#",
-                    &[x, y - 0.5 * h, h, -0.5 * h, w, -0.5 * h, h],
-                ),
-            );
-        }
-        let write = [tr!("Write W = {w}"), format!("W = {w}"), "W".to_owned()];
-        let read = [tr!("Read R = {r}"), format!("R = {r}"), "R".to_owned()];
-        for (side, span, y, anchor, labels) in [
-            (by_w, cells(0, w), at.y, TextAnchor::Start, write),
+    let write = Bar {
+        size: inequality.write,
+        is_read: false,
+        classes: context.quorums.write_class(),
+    };
+    let (first, second) = match inequality.other {
+        Other::Read(size) => {
+            let classes = ("by-r".to_owned(), "on-quorum".to_owned());
             (
-                "by-r",
-                cells(n - r, r),
-                at.bottom() - m.line,
-                TextAnchor::End,
-                read,
-            ),
-        ] {
-            let bar = Rect {
-                y,
-                h: m.line,
-                ..span
-            }
-            .inset(0.4 * m.gap, 0.0);
-            pen.rect(&format!("quorum-bar {side}"), bar, 0.3 * bar.h);
-            let inside = bar.inset(0.4 * m.small, 0.0);
-            if let Some(label) = labels
-                .iter()
-                .find(|label| width(label, Face::Title, m.small) <= inside.w)
-            {
-                pen.text(
-                    Style(
-                        Face::Title,
-                        m.small,
-                        &if side == by_w {
-                            ink.clone()
-                        } else {
-                            "on-quorum".to_owned()
-                        },
-                    ),
-                    inside,
-                    anchor,
-                    label,
-                );
-            }
+                write,
+                Some(Bar {
+                    size,
+                    is_read: true,
+                    classes,
+                }),
+            )
         }
+        // The earlier write comes first.
+        Other::Write(size) => {
+            let classes = write_class(context.quorums.rival);
+            (
+                Bar {
+                    size,
+                    is_read: false,
+                    classes,
+                },
+                Some(write),
+            )
+        }
+        Other::Nothing => (write, None),
+    };
+    let row = |y| Rect { y, h: m.line, ..at };
+    first.draw(pen, row(at.y), step, TextAnchor::Start);
+    if let Some(second) = second {
+        second.draw(pen, row(at.bottom() - m.line), step, TextAnchor::End);
     }
 }
 
-/// Whether the marked write was not "done" when the marked read began. Quorums promise nothing about such a write.
-fn misses_open_write(context: &Context<'_>) -> bool {
-    let Some((write, read)) = context.quorums.write.zip(context.quorums.read) else {
-        return false;
-    };
-    let ended = context.now.index.op(write.op).and_then(|facts| facts.ended);
-    let was_done = matches!(ended, Some((end, Outcome::Written { .. })) if end < read.invoked);
-    !was_done
+impl Bar {
+    /// Draws it at one end of a row, whose cells are `step` wide.
+    fn draw(&self, pen: &mut Pen<'_>, row: Rect, step: f64, anchor: TextAnchor) {
+        let (m, (side, ink)) = (pen.m, &self.classes);
+        let w = f64::from(self.size.copies) * step;
+        let (x, rest_x) = match anchor {
+            TextAnchor::Start => (row.x, row.x + w),
+            _ => (row.right() - w, row.x),
+        };
+        let bar = Rect { x, w, ..row }.inset(0.4 * m.gap, 0.0);
+        pen.rect(&format!("quorum-bar {side}"), bar, 0.3 * bar.h);
+        let inside = bar.inset(0.4 * m.small, 0.0);
+        let fits = |label: &str, room: Rect| width(label, Face::Title, m.small) <= room.w;
+        let labels = self.labels();
+        if let Some(label) = labels.iter().find(|label| fits(label, inside)) {
+            pen.text(Style(Face::Title, m.small, ink), inside, anchor, label);
+        }
+        // Otherwise the number would seem to contradict the setting.
+        let rest = Rect {
+            x: rest_x,
+            w: row.w - w,
+            ..row
+        };
+        let own = if self.is_read {
+            tr!("this read")
+        } else {
+            tr!("this write")
+        };
+        if self.size.is_own && !fits(&labels[0], inside) && fits(own, rest) {
+            pen.note("t-muted", rest, anchor, own);
+        }
+    }
+
+    /// What it may say, the fullest first.
+    fn labels(&self) -> [String; 3] {
+        let (w, r) = (self.size.copies, self.size.copies);
+        let (full, letter) = match (self.is_read, self.size.is_own) {
+            (false, false) => (tr!("Write W = {w}"), "W"),
+            (false, true) => (tr!("This write: W = {w}"), "W"),
+            (true, false) => (tr!("Read R = {r}"), "R"),
+            (true, true) => (tr!("This read: R = {r}"), "R"),
+        };
+        [full, format!("{letter} = {w}"), letter.to_owned()]
+    }
 }

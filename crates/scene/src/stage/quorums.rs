@@ -2,6 +2,7 @@
 //! read. A copy with both is lit.
 
 use replication::primitives::ids::{KeyId, NodeId, Place};
+use replication::scenario::Does;
 use replication::trace::{Action, Kind};
 use text::tr;
 
@@ -26,22 +27,15 @@ pub(super) struct Quorums {
     pub read: Option<Exchange>,
     /// The last write, even if its quorum is no longer drawn.
     pub last_write: Option<Exchange>,
+    /// An earlier write to the same key, which takes the place of the read: one that is lost, or another person's if nobody
+    /// has read since.
+    pub rival: Option<Exchange>,
 }
 
 impl Quorums {
-    /// The classes of what stands for W, and of the words on it. It has the colour of its write.
+    /// The classes of what stands for W, and of the words on it.
     pub fn write_class(&self) -> (String, String) {
-        match self
-            .write
-            .or(self.last_write)
-            .and_then(|write| write.write())
-        {
-            None => ("by-w".to_owned(), "on-quorum".to_owned()),
-            write => (
-                format!("by-w {}", hue_class(write)),
-                format!("on-hue {}", hue_class(write)),
-            ),
-        }
+        write_class(self.write.or(self.last_write))
     }
 
     /// The last read and the last write to a key that it asks for, until the next write sets off.
@@ -95,10 +89,22 @@ impl Quorums {
         let read =
             read.and_then(|read| Exchange::of(now, read.invoked, write.and_then(key_written)));
         let write = write.and_then(|write| Exchange::of(now, write.invoked, None));
+        let rival = write.and_then(|write| {
+            let on_screen = || newest_of_others(now, &write).filter(|_| read.is_none());
+            let lost = focus
+                .lost
+                .and_then(|lost| now.index.op(now.index.write(lost)?.op));
+            let rival = lost
+                .filter(|it| it.invoked != write.invoked)
+                .or_else(on_screen)?;
+            let is_same_key = key_written(rival) == key_written(now.index.op(write.op)?);
+            Exchange::of(now, rival.invoked, None).filter(|_| is_same_key)
+        });
         Quorums {
             write,
-            read,
+            read: read.filter(|_| rival.is_none()),
             last_write: write,
+            rival,
         }
     }
 
@@ -107,6 +113,29 @@ impl Quorums {
         self.write.take_if(|it| changes.is_gone(it));
         self.read.take_if(|it| changes.is_gone(it));
     }
+}
+
+/// The classes of what stands for the W of a write, and of the words on it. It has the colour of that write.
+pub(super) fn write_class(write: Option<Exchange>) -> (String, String) {
+    match write.and_then(|write| write.write()) {
+        None => ("by-w".to_owned(), "on-quorum".to_owned()),
+        write => (
+            format!("by-w {}", hue_class(write)),
+            format!("on-hue {}", hue_class(write)),
+        ),
+    }
+}
+
+/// The newest operation of anybody but the writer. Among random requests there is none, because the picture would
+/// change its subject with each of them.
+fn newest_of_others<'a>(now: &'a Moment<'_>, write: &Exchange) -> Option<&'a OpFacts> {
+    let mut people = now.run.scenario().clients.iter();
+    if people.any(|person| matches!(person.does, Does::Random { .. })) {
+        return None;
+    }
+    let others = now.clients().iter().filter(|it| it.id != write.op.client);
+    let last = others.filter_map(|client| now.index.ops_back(client.id, now.happened).next());
+    last.max_by_key(|facts| facts.invoked)
 }
 
 fn key_written(facts: &OpFacts) -> Option<KeyId> {
@@ -189,13 +218,40 @@ records.rfind(|record| matches!(record.kind, Kind::Served { node: by, op, .. } i
         .all(|word| width(word, Face::Title, m.small) <= cell(0).w);
     let [stored, answered] = if fits { words } else { ["W", "R"] };
     let (by_w, ink) = context.quorums.write_class();
-    draw_mark(pen, cell(0), [&by_w, &ink], has_stored.then_some(stored));
-    draw_mark(
-        pen,
-        cell(1),
-        ["by-r", "on-quorum"],
-        has_answered.then_some(answered),
-    );
+    // An empty slot says that a copy has not taken part in an operation. So it needs both.
+    let is_copy = |it: Exchange| match it.action {
+        Action::Write { key, .. } => now.copies(key).contains(&node),
+        Action::Read { keys } => keys.iter().any(|key| now.copies(key).contains(&node)),
+    };
+    let rival = quorums.rival.filter(|_| quorums.write.is_some());
+    let has_rival = (rival.and_then(|it| it.write()))
+        .is_some_and(|it| now.index.was_stored(it, node, now.happened));
+    let (by_rival, rival_ink) = write_class(rival);
+    let slots = [
+        (
+            rival,
+            0,
+            [&*by_rival, &rival_ink],
+            has_rival.then_some(stored),
+        ),
+        (
+            quorums.write,
+            usize::from(rival.is_some()),
+            [&by_w, &ink],
+            has_stored.then_some(stored),
+        ),
+        (
+            quorums.read,
+            1,
+            ["by-r", "on-quorum"],
+            has_answered.then_some(answered),
+        ),
+    ];
+    for (operation, number, classes, word) in slots {
+        if word.is_some() || operation.is_some_and(is_copy) {
+            draw_mark(pen, cell(number), classes, word);
+        }
+    }
     if !has_stored && had_stored(now.happened) {
         pen.note(
             "t-muted",

@@ -1,14 +1,19 @@
 //! Every story at its key moment: it can be read, and what decides it is drawn.
 
+use replication::primitives::ids::{KeyId, NodeId, Value};
 use replication::primitives::time::SimTime;
+use replication::run::Run;
+use replication::scenario::ProtocolKind;
+use replication::trace::{Kind, Record};
 use scene::export::still::Still;
 use scene::picture::geometry::Rect;
 use scene::stage::{Stage, without_verdicts};
-use scene::{Form, SceneIndex, Shape, position};
+use scene::{Flight, Form, SceneIndex, Shape, marks, position, stale_answers, told_lines};
 use serde_json::Value as Json;
 
 use crate::common::reading::{faults, having, texts};
 use crate::common::shipped;
+use crate::gallery::{self, card::at_key_moment};
 
 /// The stage on a desk, on a phone and in a figure of 700 px.
 const STAGES: [(f64, f64); 3] = [(1440.0, 568.0), (390.0, 460.0), (700.0, 271.0)];
@@ -29,7 +34,9 @@ const OBJECTS: &[(&str, &str)] = &[
     ("the-clock-decides", "clock t-warn"), ("the-clock-decides", "struck"), ("highest-version", "struck"),
     ("the-cart-merges", "conflict t-ok"), ("two-people-type", "conflict t-ok"), ("ask-the-user", "conflict t-warn"),
     ("ring-with-a-gap", "arrow"), ("star-hub", "hub"), ("home-region", "home"), ("cut-ocean", "cable is-cut"),
-    ("read-repair-background", "repair"), ("write-back", "repair"), ("anti-entropy", "repair"),
+    ("read-repair-background", "k-repair"), ("write-back", "k-repair"), ("anti-entropy", "k-compare"),
+    ("read-repairs-a-copy", "k-repair"), ("failed-but-there", "k-repair"), ("backup-refuses-old-primary", "refusal"),
+    ("leader-crash-quorum", "refusal"), ("stuck-pool", "refusal"), ("position-lost", "refusal"),
     ("hinted-handoff", "hint"), ("dynamo-stale-read", "disc parked"), ("hint-expires", "struck"),
     ("repaired-only-where-read", "missed"), ("deleted-and-back", "tombstone"), ("two-carts", "conflict t-warn"),
     ("failed-but-there", "unanswered"), ("trap-two-writes", "conflict t-bad"), ("trap-restored-replica", "restore"),
@@ -38,25 +45,35 @@ const OBJECTS: &[(&str, &str)] = &[
     ("chain", "chain t-leader"), ("chain", "arrow"), ("the-answer-waits", "held-back"),
 ];
 
-fn stills() -> Vec<(String, Still)> {
-    let list = include_str!("../../../../web/stories/index.json");
-    let list: Json = serde_json::from_str(list).expect("the list of stories");
-    let all = |of: &Json| of.as_array().cloned().expect("a list");
-    let stories: Vec<Json> = all(&list["chapters"])
-        .iter()
-        .flat_map(|chapter| all(&chapter["stories"]))
-        .collect();
-    let still = |(name, scenario): (String, _)| {
-        let story = stories
-            .iter()
-            .find(|story| story["file"] == name)
-            .expect("it is listed");
-        let at = story["at_ms"]
-            .as_f64()
-            .map(|ms| SimTime((1000.0 * ms).round() as u64));
-        (name, Still::of(scenario, at))
+/// The stories whose point is what all copies have in the end. Their copies may agree at the key moment, if a shape with
+/// these classes shows how that came about.
+#[rustfmt::skip]
+const AGREEING: &[(&str, &str)] = &[
+    ("the-cart-merges", "conflict"), ("two-people-type", "conflict"), ("ask-the-user", "conflict"), ("two-carts", "conflict"),
+    ("five-versions", "conflict"), ("phone-in-a-tunnel", "struck"), ("exercise-cart", "struck"),
+    ("duplicates-and-reordering", "struck"), ("the-lost-done", "retry"), ("not-a-backup", "backups"),
+];
+
+/// The stories and the figures with these names, each at its key moment.
+fn stills_of(is_wanted: impl Fn(&str) -> bool) -> Vec<(String, Still)> {
+    let entries = gallery::entries().expect("the list of stories");
+    let still = |entry: &Json| {
+        let name = entry["file"].as_str().filter(|name| is_wanted(name))?;
+        let folder = entry["folder"].as_str().unwrap_or("scenarios");
+        ["scenarios", "figures"].contains(&folder).then(|| {
+            let text = gallery::text(folder, name).expect("a file");
+            (name.to_owned(), at_key_moment(&text, entry).expect(name))
+        })
     };
-    shipped().into_iter().map(still).collect()
+    entries.iter().filter_map(still).collect()
+}
+
+fn stills() -> Vec<(String, Still)> {
+    stills_of(|_| true)
+}
+
+fn still(story: &str) -> Still {
+    stills_of(|name| name == story).pop().expect("a story").1
 }
 
 fn shapes(stage: &Stage) -> Vec<Shape> {
@@ -109,6 +126,198 @@ fn covering(still: &Still, stage: &Stage) -> Vec<String> {
     found
 }
 
+/// Whether a shape or a message has these classes.
+fn is_drawn(still: &Still, stage: &Stage, classes: &str) -> bool {
+    let is_it = |flight: &Flight| flight.shape.class() == classes;
+    !having(&shapes(stage), classes).is_empty() || still.flights(stage).iter().any(is_it)
+}
+
+/// The copies that show another value for some key than another copy does, at the cursor.
+fn differing(run: &dyn Run) -> Vec<NodeId> {
+    let (structure, nodes) = (&run.scenario().structure, run.nodes());
+    let mut found = Vec::new();
+    for key in (0..structure.keys).map(KeyId) {
+        let copies: Vec<NodeId> = match structure.kind {
+            ProtocolKind::Leaderless => structure.copies_of(key).collect(),
+            _ => structure.replicas().collect(),
+        };
+        let values = |copy: &NodeId| -> Vec<Value> {
+            let node = &nodes[usize::from(copy.0)];
+            let siblings = node.siblings.iter().filter(|(of, _)| *of == key);
+            let first = node.held[usize::from(key.0)].value;
+            siblings
+                .map(|(_, held)| held.value)
+                .chain([first])
+                .collect()
+        };
+        let has_all_of = |one, other| values(other).iter().all(|it| values(one).contains(it));
+        let differs =
+            |one| (copies.iter()).any(|other| !has_all_of(one, other) || !has_all_of(other, one));
+        found.extend(copies.iter().filter(|copy| differs(*copy)));
+    }
+    found
+}
+
+/// How a key moment fails to show the difference that its caption is about, if it does.
+///
+/// A caption is about what happens from its line on. It points at a copy that restarts with that line, and at the copies
+/// that gave a wrong read its value. Such a copy may have caught up if a tag says what it was.
+fn hidden_difference(still: &mut Still) -> Option<String> {
+    let (run, key) = (still.run(), still.run().now());
+    let lines = told_lines(run, still.index()).into_iter().map(|(at, _)| at);
+    let said = lines.filter(|at| *at <= key).max().unwrap_or_default();
+    let during = |record: &&Record| (said..=key).contains(&record.at);
+    let records: Vec<Record> = run.records().iter().filter(during).copied().collect();
+    let restarted = records.iter().filter_map(|record| match record.kind {
+        Kind::Restarted { node } if record.at == said => Some(node),
+        _ => None,
+    });
+    let wrong = run.all_violations().iter();
+    let wrong = wrong.filter(|it| [said, key].contains(&run.records()[it.at.index()].at));
+    let stale = wrong.flat_map(|it| stale_answers(run, it).map(|(_, node)| node));
+    let pointed_at: Vec<NodeId> = restarted.chain(stale).collect();
+    let at_key = differing(run);
+    let is_tagged = !having(&still.stage(1440.0, 568.0).signs, "of-past").is_empty();
+    if is_tagged && !pointed_at.is_empty() {
+        return None;
+    }
+    let changes = records
+        .iter()
+        .filter(|it| matches!(it.kind, Kind::Stored { .. } | Kind::Applied { .. }));
+    let hidden = [said]
+        .into_iter()
+        .chain(changes.map(|it| it.at))
+        .find_map(|at| {
+            still.seek(at);
+            let then = differing(still.run());
+            let is_hidden = |copy: &&NodeId| {
+                !at_key.contains(copy) && (at_key.is_empty() || pointed_at.contains(copy))
+            };
+            let copy = then.iter().find(is_hidden)?;
+            Some(format!(
+                "copy {} differs at {} µs, but not at the key moment",
+                copy.0, at.0
+            ))
+        });
+    still.seek(key);
+    hidden
+}
+
+#[test]
+fn a_key_moment_shows_the_copies_that_differ_under_its_caption() {
+    let mut found = Vec::new();
+    for (name, mut still) in stills() {
+        let instead = AGREEING.iter().find(|(story, _)| *story == name);
+        match (hidden_difference(&mut still), instead) {
+            (None, None) => {}
+            (Some(_), Some((_, classes)))
+                if is_drawn(&still, &still.stage(1440.0, 568.0), classes) => {}
+            (Some(hidden), _) => found.push(format!("{name}: {hidden}")),
+            (None, Some(_)) => found.push(format!("{name} needs no exception")),
+        }
+    }
+    assert!(found.is_empty(), "{}", found.join("\n"));
+}
+
+#[test]
+fn a_key_moment_after_the_copies_agree_is_noticed() {
+    for (story, too_late_us) in [
+        ("quorum-overlap", 294_200),
+        ("read-repair-background", 3_900_000),
+        ("which-values-can-be-read", u64::MAX),
+    ] {
+        let mut still = still(story);
+        still.seek(SimTime(too_late_us));
+        assert!(hidden_difference(&mut still).is_some(), "{story}");
+    }
+}
+
+#[test]
+fn the_quorum_bars_are_about_the_operations_on_the_stage() {
+    for (story, words) in [
+        (
+            "quorum-overlap",
+            ["W + R > N", "2 + 2 > 3", "at least 1 copy is in both"],
+        ),
+        (
+            "two-writes-that-never-meet",
+            ["W ≤ N / 2", "4 ≤ 9 / 2", "at worst, no copy gets both"],
+        ),
+        (
+            "trap-two-writes",
+            ["W > N / 2", "3 > 5 / 2", "but a write is lost"],
+        ),
+        (
+            "read-repairs-a-copy",
+            ["W + R > N", "2 + 3 > 3", "at least 2 copies are in both"],
+        ),
+        (
+            "trap-restored-replica",
+            ["W + R > N", "2 + 2 > 3", "but a copy has lost the write"],
+        ),
+        (
+            "repaired-only-where-read",
+            ["W < N", "2 < 3", "1 copy can miss a write"],
+        ),
+    ] {
+        let signs = still(story).stage(1440.0, 568.0).signs;
+        let shown =
+            ["quorum-sum", "quorum-numbers", "quorum-verdict"].map(|it| texts(&signs, it).concat());
+        assert_eq!(shown, words, "{story}");
+    }
+}
+
+#[test]
+fn a_request_with_its_own_quorum_is_marked_from_its_start() {
+    let scenario = replication::scenario::Scenario::from_document(serde_json::json!({
+        "version": 1, "title": "T", "protocol": { "kind": "leaderless", "nodes": 5, "copies": 5, "w": 3, "r": 3 },
+        "clients": [{ "name": "Ann", "does": [{ "write": { "x": 1 }, "w": 5 }] }],
+        "script": [{ "at_ms": 2000, "client": "Ann", "read": ["x"], "r": 1 }],
+    }));
+    let mut still = Still::of(scenario.expect("valid"), None);
+    for (us, numbers, own) in [
+        (1, "5 + 3 > 5", "This write: W = 5"),
+        (2_000_001, "5 + 1 > 5", "this read"),
+    ] {
+        still.seek(SimTime(us));
+        let signs = still.stage(1440.0, 568.0).signs;
+        assert_eq!(texts(&signs, "quorum-numbers"), [numbers]);
+        assert!(texts(&signs, "").contains(&own), "{own}");
+    }
+}
+
+#[test]
+fn a_refusal_is_a_no_at_its_copy_and_a_healed_link_has_no_cross() {
+    let mut still = still("backup-refuses-old-primary");
+    // Lima refuses Oslo's heartbeat at 283 ms. So Oslo refuses Mia's read at 303 ms, and she asks again at 343 ms.
+    for (ms, chips, refusing) in [
+        (273, 0, &[][..]),
+        (293, 1, &["Lima"]),
+        (313, 1, &["Oslo", "Lima"]),
+        (324, 0, &["Oslo", "Lima"]),
+        (400, 0, &[]),
+    ] {
+        still.seek(SimTime(1000 * ms));
+        let stage = still.stage(1440.0, 568.0);
+        let nodes = stage
+            .nodes
+            .iter()
+            .filter(|node| !having(&node.shapes, "refusal").is_empty());
+        assert_eq!(
+            Vec::from_iter(nodes.map(|node| &node.name)),
+            refusing,
+            "{ms} ms"
+        );
+        let flights = still.flights(&stage);
+        assert_eq!(
+            flights.iter().filter(|it| it.text == "no").count(),
+            chips,
+            "{ms} ms"
+        );
+        assert_eq!(marks(still.run(), still.index(), &stage), [], "{ms} ms");
+    }
+}
+
 #[test]
 fn no_label_touches_another_and_none_is_clipped_or_small() {
     let mut found = Vec::new();
@@ -149,7 +358,7 @@ fn what_decides_a_story_is_drawn_at_every_size() {
             .find(|(name, _)| name == story)
             .expect("a story");
         for (width, height) in STAGES {
-            if having(&shapes(&still.stage(width, height)), classes).is_empty() {
+            if !is_drawn(still, &still.stage(width, height), classes) {
                 missing.push(format!("{story} on {width}x{height}: {classes}"));
             }
         }
@@ -159,8 +368,7 @@ fn what_decides_a_story_is_drawn_at_every_size() {
 
 #[test]
 fn in_a_split_brain_each_leader_has_a_crown_and_its_own_name() {
-    let stills = stills();
-    let (_, still) = stills.iter().find(|it| it.0 == "split-brain").unwrap();
+    let still = still("split-brain");
     for (width, height) in STAGES {
         let mut nodes = still.stage(width, height).nodes;
         nodes.retain(|node| !having(&node.shapes, "crown").is_empty());
@@ -171,8 +379,7 @@ fn in_a_split_brain_each_leader_has_a_crown_and_its_own_name() {
 
 #[test]
 fn a_write_that_waits_for_its_cause_is_drawn_with_a_vector_clock() {
-    let stills = stills();
-    let (_, still) = stills.iter().find(|it| it.0 == "the-answer-waits").unwrap();
+    let still = still("the-answer-waits");
     for (width, height) in STAGES {
         let shapes = shapes(&still.stage(width, height));
         let all = texts(&shapes, "");

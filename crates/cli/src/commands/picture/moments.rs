@@ -38,7 +38,7 @@ impl Moments {
     pub fn of(still: &mut Still, story: &Scenario, key: Option<SimTime>) -> Moments {
         still.seek(SimTime(u64::MAX));
         let (broken, end) = (still.broken_at(story), still.run().now());
-        let key = key.or(broken).unwrap_or(end);
+        let key = key.or(broken).unwrap_or_else(|| still.key_moment());
         Moments {
             broken,
             key,

@@ -47,7 +47,7 @@ fn the_library_names_the_key_moment_only_of_a_story_as_it_is() {
         assert_eq!(address.to_string(), link);
         open(&address, &text).unwrap().at
     };
-    let listed = Some(LinkedMoment::Time(SimTime(3_400_000)));
+    let listed = Some(LinkedMoment::Time(SimTime(3_826_000)));
     assert_eq!(at("leader-crash-quorum?at=key"), listed);
     assert_eq!(at("leader-crash-quorum?at=key&knobs=/protocol/ack"), listed);
     assert_eq!(at("leader-crash-quorum"), None);

@@ -1,5 +1,6 @@
 //! What the replicas have at the cursor, and who leads.
 
+mod agreement;
 pub(crate) mod behind;
 pub(crate) mod contents;
 pub(crate) mod copies;

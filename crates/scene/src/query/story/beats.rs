@@ -67,14 +67,11 @@ pub(crate) fn has_own_lines(run: &dyn Run, index: &SceneIndex) -> bool {
     !run.scenario().narration.is_empty() || !index.step_lines().is_empty()
 }
 
-/// The moment that one picture of a run shows, unless its author names one: its own violation, or else its last line. `None` is the end.
-pub fn key_moment(run: &dyn Run, index: &SceneIndex) -> Option<SimTime> {
-    let broken = own_violation(run).map(|it| run.records()[run.all_violations()[it].at.index()].at);
+/// When the author's last line is said, apart from those for the start and the end.
+pub(crate) fn last_line_at(run: &dyn Run, index: &SceneIndex) -> Option<SimTime> {
     let last =
-        authors_lines(&Moment::of(run, index), index).max_by_key(|line| (line.after, line.at));
-    broken.or(last
-        .filter(|line| !matches!(line.after, 0 | usize::MAX))
-        .map(|line| line.at))
+        authors_lines(&Moment::of(run, index), index).max_by_key(|line| (line.after, line.at))?;
+    (!matches!(last.after, 0 | usize::MAX)).then_some(last.at)
 }
 
 /// Whether a run has any narration.

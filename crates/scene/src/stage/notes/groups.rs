@@ -100,7 +100,9 @@ fn refusal(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         tr!("gives no vote"),
         tr!("no vote"),
     ];
-    let note = Note::new("votes", Tone::Warn, &wordings).since_us(at.0);
+    let note = Note::new("votes", Tone::Warn, &wordings)
+        .icon(Icon::NoEntry)
+        .since_us(at.0);
     let note = note.said(tr!("it gives {name} no vote, because its own log is newer"));
     is_over.is_none_or(|record| record.at < at).then_some(note)
 }
@@ -171,7 +173,8 @@ fn promoted(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         }
     };
     Some(
-        note.read_out()
+        note.object()
+            .read_out()
             .since(now.last_turn(|kind| matches!(kind, Kind::Promoted { .. }))),
     )
 }

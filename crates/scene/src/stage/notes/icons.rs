@@ -16,6 +16,8 @@ pub(super) enum Icon {
     Lock,
     Log,
     Memory,
+    /// The traffic sign. A cross would look like a cut.
+    NoEntry,
     Pencil,
     Pin,
     Repair,
@@ -44,6 +46,7 @@ impl Icon {
                 "m -5 -5 h 10 v 10 h -10 v -10 m 3 0 v -2.5 m 4 0 v 2.5 m 0 10 v 2.5 m -4 0 v -2.5 \
                  m -3 -3 h -2.5 m 0 -4 h 2.5 m 10 0 h 2.5 m 0 4 h -2.5"
             }
+            Icon::NoEntry => "m -7 0 a 7 7 0 1 0 14 0 a 7 7 0 1 0 -14 0 m 3.5 0 h 7",
             Icon::Pencil => "m -6.5 6.5 l 1 -4 l 9 -9 l 3 3 l -9 9 l -4 1",
             Icon::Pin => "m 0 7 v -5 m -5 0 h 10 l -2.5 -3 v -6 h -5 v 6 l -2.5 3",
             Icon::Repair => "m -6 0 h 12 m -6 -6 v 12",

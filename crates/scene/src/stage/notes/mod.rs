@@ -14,6 +14,7 @@ mod groups;
 pub(crate) mod health;
 mod icons;
 pub(crate) mod queues;
+mod refusals;
 mod sessions;
 mod storage;
 pub(crate) mod timers;
@@ -50,8 +51,9 @@ const SUBJECTS_MAX: usize = 2;
 /// The most pairs of places whose wires notes avoid although they are not there yet.
 const LIKELY_MAX: usize = 25;
 
-/// The subjects that the playground does not draw: timers, votes and logs.
-const LEFT_TO_STORIES: [&str; 9] = [
+/// The subjects that the playground does not draw: timers, votes, refusals and logs.
+const LEFT_TO_STORIES: [&str; 10] = [
+    "refusal",
     "timeout",
     "waiting",
     "unanswered",
@@ -95,6 +97,8 @@ enum Sort {
     Object,
     /// An object that comes and goes with each write. It never takes the words from another note, which would flicker.
     Passing,
+    /// An event that nothing else shows at its copy. It is drawn however many objects there are.
+    Always,
 }
 
 /// A part of a line of a note.
@@ -167,6 +171,13 @@ impl Note {
         }
     }
 
+    fn always(self) -> Note {
+        Note {
+            sort: Sort::Always,
+            ..self
+        }
+    }
+
     fn passing(self) -> Note {
         Note {
             sort: Sort::Passing,
@@ -229,6 +240,7 @@ pub(super) fn draw(
         // The note of a conflict has the vectors already.
         let vector = vectors::note(now, node).filter(|_| conflict.is_none());
         let first = [
+            refusals::note(now, node),
             vectors::held_back(now, node),
             chain::note(now, node),
             conflict,
@@ -301,7 +313,7 @@ pub(super) fn draw(
     let objects_max = (stage.w * stage.h / AREA_PER_OBJECT) as usize;
     let (mut is_written, mut owners, mut subjects) = (false, Vec::new(), Vec::new());
     for (_, owner, note) in all {
-        let is_object = note.sort != Sort::Remark;
+        let is_object = matches!(note.sort, Sort::Object | Sort::Passing);
         // In a close row, a second note would stand below another copy.
         let is_crowded = context.layout.is_top_down && context.layout.cast.replicas > 4;
         let is_wanted = is_object
@@ -309,7 +321,7 @@ pub(super) fn draw(
             && owners.len() < objects_max
             && !owners.contains(&owner)
             && (subjects.len() < SUBJECTS_MAX || subjects.contains(&note.subject));
-        if is_written && !is_wanted {
+        if is_written && !is_wanted && note.sort != Sort::Always {
             continue;
         }
         // In a column of people, the side of one's screen is just below the person above.

@@ -14,7 +14,7 @@ use crate::picture::label::{Face, Label, TextAnchor, width};
 use crate::picture::shape::{Form, Shape};
 use crate::picture::tone::Tone;
 use crate::query::moment::Moment;
-use crate::stage::quorum_bars::Inequality;
+use crate::stage::inequality::Inequality;
 
 /// The width of a sign with the room after it, and the room after its words.
 const SIGN_W: f64 = 22.0;
@@ -131,7 +131,7 @@ fn entries(now: &Moment<'_>, cast: Cast, is_narrow: bool) -> Vec<(Sign, String)>
     let shown = all.into_iter().filter(|(is_shown, ..)| *is_shown);
     let mut entries = Vec::from_iter(shown.map(|(_, sign, words)| (sign, words.to_owned())));
     if is_leaderless && now.shows.verdicts && !is_narrow {
-        let (_, sum, verdict) = Inequality::of(now, None, None).verdict();
+        let (_, sum, verdict) = Inequality::of_settings(now).verdict();
         entries.push((
             Sign::Nothing,
             tr!("{name}: {value}", name = sum, value = verdict),

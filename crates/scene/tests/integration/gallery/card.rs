@@ -55,25 +55,35 @@ fn mode(scenario: &Scenario) -> (&'static str, &'static str) {
     ("Single-leader", mode)
 }
 
-/// The stage at the entry's `at_ms`, or where the story's promise breaks. A puzzle is at its start, so it gives nothing away.
-/// The picture has only shapes with their classes: the page that shows it has the style sheets, and says in words what it is.
-pub fn picture(scenario: Scenario, entry: &Json) -> Result<String, String> {
-    let at = match &entry["at_ms"] {
-        Json::Null => scenario.is_puzzle().then_some(SimTime::ZERO),
+/// A story at its key moment: the entry's `at_ms`, or else the one that its text or its run gives. A puzzle is at its
+/// start, so it gives nothing away.
+pub fn at_key_moment(text: &str, entry: &Json) -> Result<Still, String> {
+    let (scenario, written) = scenario(text)?;
+    let chosen = match &entry["at_ms"] {
+        Json::Null if scenario.is_puzzle() => Some(SimTime::ZERO),
+        Json::Null => written,
         at => {
             let ms = at.as_f64().filter(|ms| *ms >= 0.0);
             let ms = ms.ok_or_else(|| format!("at_ms is {at}, and not a number from 0 on"))?;
             Some(SimTime((ms * 1000.0).round() as u64))
         }
     };
-    let svg = Still::of(scenario, at).svg(STAGE.0, STAGE.1);
+    let mut still = Still::of(scenario, Some(SimTime(u64::MAX)));
+    let at = chosen.unwrap_or_else(|| still.key_moment());
+    still.seek(at);
+    Ok(still)
+}
+
+/// The picture has only shapes with their classes: the page that shows it has the style sheets, and says in words what it is.
+pub fn picture(still: &Still) -> String {
+    let svg = still.svg(STAGE.0, STAGE.1);
     let is_shape = |line: &&str| !line.starts_with("<?") && !line.starts_with("<title>");
-    Ok(svg.lines().filter(is_shape).collect())
+    svg.lines().filter(is_shape).collect()
 }
 
 #[test]
 fn the_promise_and_the_mode_are_those_of_the_scenario() {
-    let story = scenario(&text("scenarios", "quorum-overlap").unwrap()).unwrap();
+    let (story, _) = scenario(&text("scenarios", "quorum-overlap").unwrap()).unwrap();
     let said = |entry: Json| {
         let facts = facts(&story, &entry)?;
         Ok::<_, String>(json!([facts["mode"], facts["promise"], facts["isBroken"]]))
@@ -92,7 +102,7 @@ fn the_promise_and_the_mode_are_those_of_the_scenario() {
 #[test]
 fn the_entry_chooses_the_moment_of_the_picture() {
     let story = text("scenarios", "double-transfer").unwrap();
-    let at = |ms: Json| picture(scenario(&story)?, &json!({ "at_ms": ms }));
+    let at = |ms: Json| at_key_moment(&story, &json!({ "at_ms": ms })).map(|it| picture(&it));
     let broken = at(Json::Null).unwrap();
     assert!(broken.starts_with("<svg ") && broken.contains("$40"));
     assert!(!at(json!(500.5)).unwrap().contains("$40"));

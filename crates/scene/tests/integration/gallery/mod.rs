@@ -5,17 +5,18 @@
 //! Beside `file` and `title`, a story's entry in `web/stories/index.json` may have:
 //!
 //! - `terms`: the field's words for what it shows. The search finds them, and the card shows the first one.
-//! - `at_ms`: the moment of its picture.
+//! - `at_ms`: its key moment, if the one that its text or its run gives is not the best.
 //! - `promise`: which of the promises that it expects is on its card.
 //! - `also_in`: another chapter whose filter shows it.
 //! - `twin_of`: a story that makes the same point. The gallery lists only that one.
 
-mod card;
+pub mod card;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::{env, fs};
 
+use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use scene::glossary::TERMS;
 use serde_json::{Map, Value as Json, json};
@@ -73,10 +74,9 @@ fn files() -> Result<BTreeMap<String, String>, String> {
         let mut facts = match entry["folder"] == "histories" {
             true => card::facts_of_history(&text),
             false => {
-                let scenario = scenario(&text).map_err(in_file)?;
-                let facts = card::facts(&scenario, &entry).map_err(in_file)?;
-                let picture = card::picture(scenario, &entry).map_err(in_file)?;
-                files.insert(format!("{file}.svg"), picture);
+                let still = card::at_key_moment(&text, &entry).map_err(in_file)?;
+                let facts = card::facts(still.run().scenario(), &entry).map_err(in_file)?;
+                files.insert(format!("{file}.svg"), card::picture(&still));
                 facts
             }
         };
@@ -98,7 +98,7 @@ fn files() -> Result<BTreeMap<String, String>, String> {
 }
 
 /// The entries of all chapters in the index, each with the `folder` of its chapter.
-fn entries() -> Result<Vec<Json>, String> {
+pub fn entries() -> Result<Vec<Json>, String> {
     let index: Json = serde_json::from_str(&read("web/stories/index.json")?)
         .map_err(|error| format!("index.json: {error}"))?;
     let all = |list: &Json| list.as_array().cloned().unwrap_or_default();
@@ -112,18 +112,19 @@ fn entries() -> Result<Vec<Json>, String> {
     Ok(entries)
 }
 
-fn text(folder: &str, file: &str) -> Result<String, String> {
+pub fn text(folder: &str, file: &str) -> Result<String, String> {
     let with = |ending: &str| read(&format!("{folder}/{file}.{ending}"));
     with("txt").or(with(text_form::EXTENSION)).or(with("json"))
 }
 
-fn scenario(text: &str) -> Result<Scenario, String> {
-    match text_form::is_text_form(text) {
-        true => Ok(text_form::read(text)
-            .map_err(|error| error.to_string())?
-            .scenario),
-        false => Scenario::from_bytes(text.as_bytes()).map_err(|error| error.to_string()),
+/// The scenario of a file, and the key moment that the text form gives it.
+fn scenario(text: &str) -> Result<(Scenario, Option<SimTime>), String> {
+    if text_form::is_text_form(text) {
+        let figure = text_form::read(text).map_err(|error| error.to_string())?;
+        return Ok((figure.scenario, Some(figure.picture_at)));
     }
+    let scenario = Scenario::from_bytes(text.as_bytes()).map_err(|error| error.to_string())?;
+    Ok((scenario, None))
 }
 
 fn read(path: &str) -> Result<String, String> {

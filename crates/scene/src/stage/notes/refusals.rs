@@ -1,0 +1,28 @@
+//! The “no” of a copy that refuses a message, with its reason.
+
+use replication::run::NodeView;
+use text::tr;
+
+use super::Note;
+use super::icons::Icon;
+use crate::picture::tone::Tone;
+use crate::query::moment::Moment;
+use crate::query::requests::refusals::Refusal;
+
+pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let (sent, refusal) = now.standing_refusal(node.id).filter(|_| node.up)?;
+    let reason = match refusal {
+        Refusal::NotLeader if now.run.scenario().is_chain() => tr!("no: wrong end of the chain"),
+        Refusal::NotLeader if now.has_logs() => tr!("no: I don’t lead"),
+        Refusal::NotLeader => tr!("no: I take no requests"),
+        Refusal::TooStale => tr!("no: I am behind"),
+        Refusal::PositionLost => tr!("no: that write is lost"),
+        Refusal::NoQuorum => tr!("no: too few copies"),
+        Refusal::Conflict => tr!("no: a conflict"),
+        Refusal::StaleEpoch => tr!("no: you don’t lead"),
+        Refusal::LogMismatch => tr!("no: a gap in my log"),
+    };
+    let wordings = [reason, tr!(context: "on a message", "no")];
+    let note = Note::new("refusal", Tone::Warn, &wordings).icon(Icon::NoEntry);
+    Some(note.always().since(sent).said(tr!("it says “{reason}”")))
+}
