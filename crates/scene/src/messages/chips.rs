@@ -59,7 +59,7 @@ pub enum ChipShape {
     Request,
     /// A write on its way to a copy: its value on its colour.
     Replicate,
-    /// A new leader's first entry, which changes nothing, on its way to a copy: a grey pill with “no-op”.
+    /// A new leader's first entry, which changes nothing, on its way to a copy: a grey pill with “I lead”.
     NoOp,
     /// An acknowledgement by a replica: a green circle with a check mark.
     AckCheck,

@@ -34,7 +34,7 @@ const ROWS: [(ChipShape, &str, &str, &str); 16] = [
     (
         ChipShape::NoOp,
         msg!(context: "what a sign looks like", "Grey oval with a word"),
-        msg!(context: "on a message", "no-op"),
+        msg!(context: "on a message", "I lead"),
         msg!(
             "The first log entry of a new leader, on its way to another copy. It changes no data."
         ),

@@ -264,7 +264,7 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
             moment.written(write)
         }
         (ChipShape::Snapshot, _) => tr!(context: "on a message", "all").to_owned(),
-        (ChipShape::NoOp, _) => tr!(context: "on a message", "no-op").to_owned(),
+        (ChipShape::NoOp, _) => tr!(context: "on a message", "I lead").to_owned(),
         (ChipShape::Repair, _) => tr!(context: "on a message", "repair").to_owned(),
         (ChipShape::Compare, _) => tr!(context: "on a message", "compare").to_owned(),
         _ => refused.map_or("", refusal).to_owned(),

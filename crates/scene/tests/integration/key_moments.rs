@@ -25,7 +25,7 @@ const OBJECTS: &[(&str, &str)] = &[
     ("quorum-overlap", "overlap"), ("semi-sync-falls-back", "fallback"), ("sync-one-dead-follower", "waiting"),
     ("standby-takes-its-place", "standby t-ok"), ("in-sync-set-of-one", "in-sync"), ("power-cut", "crash"),
     ("the-lost-done", "retry t-warn"), ("the-lost-done", "retry t-ok"), ("persisted-is-not-visible", "inside"),
-    ("leader-after-write", "ring"), ("session-token", "token t-ok"), ("position-lost", "token t-warn"),
+    ("leader-after-write", "ring"), ("session-token", "token t-ok"), ("session-token", "session"), ("position-lost", "token t-warn"),
     ("the-reported-lag", "amount used t-warn"), ("five-budgets", "amount used t-ok"), ("sticky-replica-dies", "session"),
     ("answer-before-question", "partitions"), ("question-and-answer-together", "partitions"),
     ("fencing-stops-the-old-leader", "lease t-bad"), ("fencing-stops-the-old-leader", "ring left"), ("long-pause", "pause"),
@@ -230,6 +230,16 @@ fn a_key_moment_after_the_copies_agree_is_noticed() {
         still.seek(SimTime(too_late_us));
         assert!(hidden_difference(&mut still).is_some(), "{story}");
     }
+}
+
+#[test]
+fn a_key_moment_does_not_go_back_behind_a_failover() {
+    let mut still = still("session-token");
+    still.seek(SimTime(u64::MAX));
+    let key = still.key_moment();
+    let mut records = still.run().records().iter();
+    let promoted = records.find(|it| matches!(it.kind, Kind::Promoted { epoch: 2.., .. }));
+    assert!(promoted.expect("a failover").at <= key);
 }
 
 #[test]

@@ -173,8 +173,7 @@ fn promoted(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         }
     };
     Some(
-        note.object()
-            .read_out()
+        note.read_out()
             .since(now.last_turn(|kind| matches!(kind, Kind::Promoted { .. }))),
     )
 }

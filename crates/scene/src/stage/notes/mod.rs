@@ -4,7 +4,7 @@
 //! and `drawing` draws the notes.
 //!
 //! Only one note is written out: the newest that matters. A few more appear in brief if they are objects that decide,
-//! such as a timer, a queue or a token. Screen readers get all of them.
+//! such as a timer, a queue or a token. A refusal is always drawn. Screen readers get all of them.
 
 mod applications;
 pub(super) mod chain;
@@ -97,7 +97,7 @@ enum Sort {
     Object,
     /// An object that comes and goes with each write. It never takes the words from another note, which would flicker.
     Passing,
-    /// An event that nothing else shows at its copy. It is drawn however many objects there are.
+    /// An event that nothing else shows at its copy. It is written out besides the others, and displaces none.
     Always,
 }
 
@@ -321,7 +321,8 @@ pub(super) fn draw(
             && owners.len() < objects_max
             && !owners.contains(&owner)
             && (subjects.len() < SUBJECTS_MAX || subjects.contains(&note.subject));
-        if is_written && !is_wanted && note.sort != Sort::Always {
+        let is_extra = note.sort == Sort::Always;
+        if is_written && !is_wanted && !is_extra {
             continue;
         }
         // In a column of people, the side of one's screen is just below the person above.
@@ -344,8 +345,8 @@ pub(super) fn draw(
                 false => Urgency::High,
             },
         };
-        let shapes = drawing::place(note, !is_written, &wish, signs);
-        if !shapes.is_empty() {
+        let shapes = drawing::place(note, !is_written || is_extra, &wish, signs);
+        if !shapes.is_empty() && !is_extra {
             // A person has too little room for two notes. The second one would seem to belong to a copy.
             owners.extend((is_written || owner >= context.layout.nodes.len()).then_some(owner));
             subjects
