@@ -326,7 +326,8 @@ fn is_dot(
     let is_one_of_many = matches!(
         shape,
         ChipShape::Replicate | ChipShape::AckCheck | ChipShape::Repair
-    ) || matches!(message.kind, MessageKind::Fetch | MessageKind::Fetched);
+    ) || matches!(message.kind, MessageKind::Fetch | MessageKind::Fetched)
+        || shape == ChipShape::Compare && layout.cast.replicas > WRITTEN_OUT_MAX;
     let matters = || {
         focus
             .evidence

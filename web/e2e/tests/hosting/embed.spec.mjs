@@ -78,7 +78,7 @@ test('a figure shows the diagram at the key moment, and says what is wrong with 
   const time = figure.locator('[data-now-us]');
   await expect(figure.locator('.lanes .lane').first()).toBeAttached();
   // This story breaks nothing, so the library names its key moment.
-  await expect(time).toHaveAttribute('data-now-us', '3400000');
+  await expect(time).toHaveAttribute('data-now-us', '3826000');
   await ask(page, 'setAttribute', 'story', 'double-transfer');
   await expect(time).toHaveAttribute('data-now-us', '1189956');
   await ask(page, 'setAttribute', 'set', '/reads/policy:leader');

@@ -97,7 +97,7 @@ enum Sort {
     Object,
     /// An object that comes and goes with each write. It never takes the words from another note, which would flicker.
     Passing,
-    /// An event that nothing else shows at its copy. It is written out besides the others, and displaces none.
+    /// An event that nothing else shows at its copy. It is drawn after the others, however many they are.
     Always,
 }
 
@@ -209,7 +209,8 @@ impl Note {
             _ => 2,
         };
         let class = match gravity {
-            _ if self.sort == Sort::Passing => 4,
+            _ if self.sort == Sort::Passing => 5,
+            _ if self.sort == Sort::Always => 4,
             0 | 1 if is_in_focus => gravity,
             _ => gravity.max(2),
         };
@@ -321,8 +322,7 @@ pub(super) fn draw(
             && owners.len() < objects_max
             && !owners.contains(&owner)
             && (subjects.len() < SUBJECTS_MAX || subjects.contains(&note.subject));
-        let is_extra = note.sort == Sort::Always;
-        if is_written && !is_wanted && !is_extra {
+        if is_written && !is_wanted && note.sort != Sort::Always {
             continue;
         }
         // In a column of people, the side of one's screen is just below the person above.
@@ -345,8 +345,8 @@ pub(super) fn draw(
                 false => Urgency::High,
             },
         };
-        let shapes = drawing::place(note, !is_written || is_extra, &wish, signs);
-        if !shapes.is_empty() && !is_extra {
+        let shapes = drawing::place(note, !is_written, &wish, signs);
+        if !shapes.is_empty() {
             // A person has too little room for two notes. The second one would seem to belong to a copy.
             owners.extend((is_written || owner >= context.layout.nodes.len()).then_some(owner));
             subjects
