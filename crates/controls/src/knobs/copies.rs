@@ -21,9 +21,11 @@ pub fn knobs(board: &Board) -> Knob {
 
 fn of_one(board: &Board) -> Knob {
     let structure = board.structure();
+    // An exercise may begin with a single copy. Its slider keeps that position, or the thumb would stay where it is for the second.
+    let least = if board.scenario.goal.is_some() { 1 } else { 2 };
     let mut knobs = vec![Knob::Slider(Slider {
         note: Some(tr!("The leader is one of them.").to_owned()),
-        ..copies(board, 2, structure.nodes)
+        ..copies(board, least, structure.nodes)
     })];
     if structure.keys > 1 && !board.scenario.is_chain() {
         knobs.extend(partitions(board));

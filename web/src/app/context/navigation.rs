@@ -7,6 +7,7 @@ use replication::fixes::Fix;
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
 use replication::run::Run;
+use scene::export::still::Still;
 use scene::{first_of, own_promises, own_violation};
 use yew::Callback;
 
@@ -48,7 +49,7 @@ impl AppContext {
         self.first_violation_of(promise);
     }
 
-    /// Goes to the violation that the story is told for, or to the end if there is none.
+    /// Goes to the moment that one picture of the run would show.
     pub fn key_moment(&self) {
         let app = self.clone();
         let found = Callback::from(move |_| match app.with(|run, _| own_violation(run)) {
@@ -58,7 +59,12 @@ impl AppContext {
                 app.light_here();
             }
             Some(number) => app.show_violation(number),
-            None => app.wait_at(SimTime(app.run().length_us())),
+            None => {
+                // A long run is copied only in part, and has its end as its key moment.
+                let mut still = app.with(Still::again);
+                let key = still.run().ended().map(|_| still.key_moment());
+                app.wait_at(key.unwrap_or(SimTime(app.run().length_us())));
+            }
         });
         // Only the whole run shows which violation that is.
         self.player.wait_for(|_| None, found);

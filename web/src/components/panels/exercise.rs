@@ -149,7 +149,7 @@ fn play(app: &AppContext, outcome: Option<&AttemptOutcome>, failing_seed: Option
     } else if failing_seed.is_some() {
         app.next_violation();
     } else {
-        app.key_moment();
+        app.wait_at(SimTime(app.run().length_us()));
     }
 }
 
