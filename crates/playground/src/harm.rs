@@ -9,7 +9,7 @@ use scene::narration::stale_read::why_old;
 use scene::{Caption, SceneIndex};
 use text::tr;
 
-use crate::payment::QUESTION;
+use crate::payment::{QUESTION, stored_write};
 use crate::{Activity, Film};
 
 /// The caption while a violation is on the screen.
@@ -28,6 +28,9 @@ fn cause(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> Option<
     if lost_post(run, violation).is_some() {
         let cause = match run.records()[violation.at.index()].kind {
             Kind::Crashed { .. } => tr!("It was saved only on a disk that is now gone."),
+            _ if met_two_faults(run, violation) => {
+                tr!("A copy that had it lost its disk, and then a second fault came.")
+            }
             _ => tr!("It was saved, but the copies that go on do not have it."),
         };
         return Some(cause.to_owned());
@@ -45,6 +48,18 @@ fn cause(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> Option<
     let overtaken = overtaken_copy(run, violation).map(|copy| names.node(copy));
     let overtaken = overtaken.map(|name| tr!("It overtook the question on the way to {name}."));
     overtaken.or_else(|| why_old(run, &names, violation))
+}
+
+/// Whether a copy of the lost write had lost its disk, and another fault followed before the loss.
+fn met_two_faults(run: &dyn Run, violation: &AnyViolation) -> bool {
+    let (mut holders, mut is_wiped) = (Vec::new(), false);
+    run.records()[..violation.at.index()].iter().any(|record| {
+        let is_second_fault = is_wiped && matches!(record.kind, Kind::Crashed { .. } | Kind::Cut { .. });
+        let stored = stored_write(record.kind).filter(|(_, write)| violation.writes.contains(write));
+        holders.extend(stored.map(|(node, _)| node));
+        is_wiped |= matches!(record.kind, Kind::Crashed { node, disk_lost: true, .. } if holders.contains(&node));
+        is_second_fault
+    })
 }
 
 /// In the chat: the copy that served the wrong read, if it still holds the answer without the question at the cursor.

@@ -10,7 +10,9 @@ use text::{tr, trn};
 use crate::live::{Finding, LiveRates, TwoWriters};
 use crate::payment::{Ending, PaymentRates};
 use crate::summary::unbroken;
-use crate::{Activity, Mode, Playground, RateCache, Rates, Selection, Setup, Share, Situation};
+use crate::{
+    Activity, Mode, Playground, RateCache, Rates, Selection, Setup, Share, Situation, Status,
+};
 
 /// The table, with the modes that a figure's author has chosen.
 #[derive(Clone, Debug, PartialEq)]
@@ -101,6 +103,35 @@ impl Playground {
 }
 
 impl ModeRows {
+    /// The table at the cursor of a playground's round, which has this status.
+    pub fn at(
+        status: &Status,
+        playground: &Playground,
+        selection: &Selection,
+        cache: &RateCache,
+    ) -> Self {
+        let mut table = Self::of(
+            status.compared_settings(playground, selection),
+            selection,
+            cache,
+        );
+        // The rates are about one fault. Two in a row can lose a write in a mode that is safe under each.
+        let current = table
+            .rows
+            .iter_mut()
+            .find(|row| row.mode == status.settings.setup.mode);
+        if let Some([gain, _]) = current.and_then(|row| row.cells.as_mut())
+            && gain.tone != Tone::Bad
+            && !status.losses.is_empty()
+        {
+            *gain = Cell::new(
+                Tone::Bad,
+                format!("✗\u{a0}{}", tr!(context: "result of a mode", "lost here")),
+            );
+        }
+        table
+    }
+
     /// The table under the visitor's settings. Its results come from the `cache`.
     pub fn of(playground: &Playground, selection: &Selection, cache: &RateCache) -> Self {
         // The headline of a figure with lanes is about those, and its buttons must not show another percentage.

@@ -12,7 +12,7 @@ use scene::{Leadership, SceneIndex};
 
 use crate::live::{EARLIER_FAULTS_MS, LATELY_US, Request, Requests};
 use crate::scenario::detection_us;
-use crate::{Activity, Playground, Situation, TimedAction};
+use crate::{Activity, Playground, Selection, Situation, TimedAction};
 
 /// The state of a round at its cursor.
 #[derive(Clone, Debug, PartialEq)]
@@ -91,6 +91,23 @@ impl Status {
     /// The situation that the other activity meets, if the visitor switches to it now.
     pub fn situation(&self) -> Situation {
         self.chosen.unwrap_or(self.settings.situation())
+    }
+
+    /// The settings under which the table of modes compares. A figure with chosen controls is about its crash from the start, because a
+    /// reader would take the ticks for stale reads as the answer to it.
+    pub fn compared_settings<'a>(
+        &'a self,
+        playground: &'a Playground,
+        selection: &Selection,
+    ) -> &'a Playground {
+        let is_about_crash = self.awaits_crash
+            && selection.controls.is_some()
+            && playground.situation() == Situation::LeaderCrashes;
+        if is_about_crash {
+            playground
+        } else {
+            &self.settings
+        }
     }
 
     /// Whether requests with this last result take as long as the rates say. Those leave out the recovery from a fault.

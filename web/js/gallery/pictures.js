@@ -40,7 +40,8 @@ async function draw(place) {
  * @param {SVGSVGElement} picture
  */
 function translate(picture) {
-  const labels = [...picture.querySelectorAll('text')].filter((label) => /\p{L}{3}/u.test(label.textContent));
+  // Shorter labels are names and units, except for a refusal.
+  const labels = [...picture.querySelectorAll('text')].filter((label) => /\p{L}{3}|^no$/u.test(label.textContent));
   // All are measured before any is changed, so that the browser lays the page out only twice.
   const widths = () => labels.map((label) => label.getComputedTextLength());
   const before = widths();

@@ -131,17 +131,24 @@ impl Measuring {
                         .next_batch_in(&playground.in_situation(*row), &modes)
                 })
             } else {
-                let in_force = store.status()?.settings;
+                let status = store.status()?;
+                let in_force = &status.settings;
                 let has_chart = store.panel == Some(PanelTab::Often) && store.live().is_some();
                 let of_chart = || {
-                    let chart = has_chart.then(|| RateChart::of(&in_force))?;
+                    let chart = has_chart.then(|| RateChart::of(in_force))?;
                     chart.next_batch(&store.rates, self.is_main.into())
                 };
                 if !store.selection.offers(&Control::Mode) {
                     modes.clear();
                 }
                 // The faults at the end of the round come next, so that their rates are there in time.
-                let mut of_buttons = [&in_force, playground].into_iter().filter(|_| self.is_main);
+                let mut of_buttons = [
+                    status.compared_settings(playground, &store.selection),
+                    in_force,
+                    playground,
+                ]
+                .into_iter()
+                .filter(|_| self.is_main);
                 of_buttons
                     .find_map(|settings| store.rates.next_batch_in(settings, &modes))
                     .or_else(of_chart)

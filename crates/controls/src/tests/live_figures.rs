@@ -178,6 +178,35 @@ fn the_buttons_of_two_modes_have_the_measure_of_the_headline_and_the_wait() {
 }
 
 #[test]
+fn the_modes_of_a_figure_are_about_its_crash_from_the_start_and_admit_a_loss_by_two_faults() {
+    let faults = "fault=leader-crashes";
+    let second = format!("{faults}&fault=follower-down@11500");
+    for (faults, at_ms, gain) in [
+        (faults, 10_000, "✓\u{a0}safe"),
+        (&second, 14_000, "✗\u{a0}lost here"),
+    ] {
+        let visitor = Visitor::at(&url_of(&format!(
+            "mode=majority&knobs=mode&choices=majority&lanes=&v=4&{faults}"
+        )));
+        let (value, store) = (visitor.value(), &visitor.store);
+        store.run.run_to_end();
+        store.run.seek(SimTime(1000 * at_ms));
+        let (status, mut rates) = (store.status().unwrap(), RateCache::default());
+        rates.complete(&value);
+        let table = ModeRows::at(&status, &value, &store.selection, &rates);
+        assert_eq!(table.rows[0].cells.as_ref().unwrap()[0].words, gain);
+        let caption = store.run.with(|run, index| {
+            playground::live::caption(&status, &store.selection, run, index, &rates)
+        });
+        assert_eq!(
+            caption.text.contains("a second fault"),
+            faults == second,
+            "{caption:?}"
+        );
+    }
+}
+
+#[test]
 fn paper_shows_what_a_fault_has_done() {
     let printed = |parameters: &str| {
         let visitor = Visitor::at(&url_of(&format!("lanes=&v=4&{parameters}")));

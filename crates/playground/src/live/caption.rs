@@ -250,12 +250,19 @@ pub(crate) fn quorums_overlap(round: &Scenario) -> Option<bool> {
 /// Why reads can be stale, or why they can't.
 pub(super) fn read_rule(round: &Scenario, rates: &LiveRates) -> String {
     let is_leaderless = round.structure.kind == ProtocolKind::Leaderless;
-    let waits_for_all = rates.fewest_copies == Some(Setup::of(round).n);
+    let Setup { n, w, r, .. } = Setup::of(round);
+    let waits_for_all = rates.fewest_copies == Some(n);
     let rule = match (quorums_overlap(round), round.settings.reads) {
         (Some(true), _) if rates.is_never_stale => {
-            tr!("W + R > N, so every read asks a copy that has the last saved write.")
+            return tr!(
+                "W + R > N ({w} + {r} > {n}), so every read asks a copy with the last saved write."
+            );
         }
-        (Some(false), _) => tr!("W + R ≤ N, so a read can miss every copy that has the write."),
+        (Some(false), _) => {
+            return tr!(
+                "W + R ≤ N ({w} + {r} ≤ {n}), so a read can miss every copy with the write."
+            );
+        }
         _ if is_leaderless && round.settings.sloppy.is_some() => {
             tr!("With a sloppy quorum, even W + R > N is no guarantee.")
         }

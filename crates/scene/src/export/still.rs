@@ -85,7 +85,7 @@ impl Still {
 
     /// The moment to show, unless an author has chosen one: the story's own violation, or else its last line or its end.
     /// If all copies agree by then, the picture would not show how they got there. So it is the last update that a copy
-    /// still lacks, halfway to that copy.
+    /// still lacks, halfway to that copy, but never before the end of the last request.
     ///
     /// Ask while the cursor is at the end. It stays there.
     pub fn key_moment(&mut self) -> SimTime {
@@ -95,8 +95,8 @@ impl Still {
         let end = self.run.now();
         let last = last_line_at(self.run(), &self.index).unwrap_or(end);
         self.run.seek(last);
-        let updates = Moment::of(self.run(), &self.index).updates_in_flight();
-        let differing = std::iter::once(last).chain(updates).find(|at| {
+        let earlier = Moment::of(self.run(), &self.index).moments_before_agreement();
+        let differing = std::iter::once(last).chain(earlier).find(|at| {
             self.run.seek(*at);
             Moment::of(self.run(), &self.index).copies_differ()
         });

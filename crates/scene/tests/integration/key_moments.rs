@@ -243,6 +243,21 @@ fn a_key_moment_does_not_go_back_behind_a_failover() {
 }
 
 #[test]
+fn the_key_moment_of_a_fixed_story_has_the_result_of_its_last_request() {
+    let story = still("double-transfer")
+        .run()
+        .scenario()
+        .with("/reads/policy", "leader".into());
+    let mut still = Still::of(story.expect("valid"), None);
+    let key = still.key_moment();
+    still.seek(key);
+    let mut records = still.run().records().iter();
+    let last = records.rfind(|it| matches!(it.kind, Kind::Ended { .. }));
+    assert!(last.expect("a request").at <= key);
+    assert!(!differing(still.run()).is_empty());
+}
+
+#[test]
 fn the_quorum_bars_are_about_the_operations_on_the_stage() {
     for (story, words) in [
         (

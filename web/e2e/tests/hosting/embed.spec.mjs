@@ -82,7 +82,7 @@ test('a figure shows the diagram at the key moment, and says what is wrong with 
   await ask(page, 'setAttribute', 'story', 'double-transfer');
   await expect(time).toHaveAttribute('data-now-us', '1189956');
   await ask(page, 'setAttribute', 'set', '/reads/policy:leader');
-  await expect(figure.locator('.play')).toHaveText('Play again');
+  await expect(time).not.toHaveAttribute('data-now-us', /^(0|1189956)$/);
   await ask(page, 'setAttribute', 'show', 'chart');
   await expect(figure.getByRole('alert')).toContainText('show=chart: allowed are stage, diagram');
   await host.close();

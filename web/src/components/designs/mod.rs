@@ -132,7 +132,7 @@ pub fn Designs(props: &AppProps) -> Html {
                         { unfolds(tr!("What this assumes"), |it| &mut it.assumptions) }
                         { runs::controls(lab, &work) }
                     </div>
-                    <div class="caveats">{ for caveats.into_iter().map(caveat::paragraph) }</div>
+                    { for caveats.into_iter().map(caveat::paragraph) }
                     if let Some(notice) = notice { <p role="status">{ notice }</p> }
                     if lab.unfolded.figures { { folds::figures(lab, &surveys, &handle) } }
                     { folds::assumed(lab, &surveys, app) }

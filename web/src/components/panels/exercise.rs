@@ -109,7 +109,7 @@ pub fn Exercise(props: &Turning) -> Html {
                 if is_void {
                     <b>{ tr(LOCKED) }</b>
                 } else if let Some(check) = check.as_ref().filter(|check| !check.verdict.is_empty()) {
-                    <b>{ &check.verdict }</b>{ " " }{ &check.remarks }
+                    <b>if is_solved { <span aria-hidden="true">{ "✓ " }</span> }{ &check.verdict }</b>{ &check.remarks }
                 }
             </p>
             <div class="row">

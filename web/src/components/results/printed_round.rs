@@ -106,7 +106,7 @@ fn view(app: &AppContext, drawn: &Drawn) -> Html {
                 if let Some(cards) = cards {
                     <ul>for card in cards { <li><b>{ tr(card.promise.title()) }</b>{ card.rate }</li> }</ul>
                 }
-                if has_modes { { results(&ModeRows::of(&status.settings, selection, rates)) } }
+                if has_modes { { results(&ModeRows::at(&status, &drawn.playground, selection, rates)) } }
             }
             <p class="printed-settings">{ status.settings.settings_line() }</p>
         </div>

@@ -15,12 +15,11 @@ const BAR_PX: u32 = 48;
 #[component]
 pub fn Modes(props: &AppProps) -> Html {
     let (app, store) = (&props.app, props.app.store());
-    let Some(status) = store.status() else {
+    let Some((playground, status)) = store.playground().zip(store.status()) else {
         return Html::default();
     };
-    let playground = &status.settings;
     let has_results =
-        playground.has_mode_results() && !app.is_exam && store.picture != RunPicture::AllModes;
+        status.settings.has_mode_results() && !app.is_exam && store.picture != RunPicture::AllModes;
     let unmeasured = RateCache::default();
     let rates = if has_results {
         &store.rates
@@ -31,7 +30,7 @@ pub fn Modes(props: &AppProps) -> Html {
         heads,
         rows,
         conflicts,
-    } = ModeRows::of(playground, &store.selection, rates);
+    } = ModeRows::at(&status, playground, &store.selection, rates);
     let chosen = Setup::of(&store.scenario).mode;
     let row = |row: ModeRow| {
         let mode = row.mode;

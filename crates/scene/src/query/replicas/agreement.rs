@@ -2,7 +2,7 @@
 
 use replication::primitives::ids::KeyId;
 use replication::primitives::time::SimTime;
-use replication::trace::Kind;
+use replication::trace::{Kind, Record};
 
 use crate::query::moment::Moment;
 
@@ -22,11 +22,14 @@ impl Moment<'_> {
         })
     }
 
-    /// When each message that has updated a copy was halfway there, the newest first. The list ends at a failover, because
-    /// a picture from before that would lack the new leader.
-    pub fn updates_in_flight(&self) -> Vec<SimTime> {
+    /// Earlier moments at which the copies may have differed, the newest first: when each update was halfway to its copy, and
+    /// when the last request ended. A picture from before that request or a failover would lack its result or the new leader.
+    pub fn moments_before_agreement(&self) -> Vec<SimTime> {
+        let is_limit =
+            |record: &&Record| matches!(record.kind, Kind::Promoted { .. } | Kind::Ended { .. });
+        let limit = self.recent().find(is_limit).map(|record| record.at);
         self.recent()
-            .take_while(|record| !matches!(record.kind, Kind::Promoted { .. }))
+            .take_while(|record| !is_limit(record))
             .filter(|record| {
                 matches!(
                     record.kind,
@@ -38,7 +41,9 @@ impl Moment<'_> {
                 let (sent, _) = self.delivered(delivered)?;
                 Some(SimTime(sent.at.0.midpoint(delivered.at.0)))
             })
+            .filter(|at| Some(*at) >= limit)
             .take(UPDATES_MAX)
+            .chain(limit)
             .collect()
     }
 }

@@ -143,7 +143,7 @@ fn entries(now: &Moment<'_>, cast: Cast, is_narrow: bool) -> Vec<(Sign, String)>
 impl Sign {
     fn width(self) -> f64 {
         if matches!(self, Sign::Nothing) {
-            0.0
+            GAP
         } else {
             SIGN_W
         }
