@@ -145,7 +145,7 @@ test('a figure of two modes fits a phone on its side, grows in full screen, and 
   await figure.getByRole('button', { name: 'Full screen' }).click();
   await expect(figure.locator('.watch')).toHaveCSS('zoom', '2');
   await figure.getByRole('button', { name: 'Leave full screen' }).click();
-  await expect(figure.locator('.watch')).toHaveCSS('zoom', '1');
+  await expect(figure.locator('.watch')).toHaveCSS('zoom', '1.4');
 
   await page.emulateMedia({ media: 'print' });
   await expect(figure.getByText(/^Alice’s Question \d+ is lost/)).toBeVisible();
