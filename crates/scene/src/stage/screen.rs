@@ -212,7 +212,10 @@ impl PersonScreen<'_> {
             WrongRead::Gap { missing, shown } => {
                 let gap = upper.inset(0.0, 0.15 * m.gap);
                 pen.rect(&format!("gap {wrong}"), gap, 0.8 * m.gap);
-                let words = tr!("{key} missing", key = now.names.key(missing));
+                let words = match &self.labelled(now, missing, gap.w / m.small)[..] {
+                    [(old, _)] if self.has_seen(missing) => old.clone(),
+                    _ => tr!("{key} missing", key = now.names.key(missing)),
+                };
                 pen.note(wrong, gap, TextAnchor::Middle, &words);
                 row(pen, lower, "", &seen(shown));
             }
@@ -227,7 +230,10 @@ impl PersonScreen<'_> {
                     pen,
                     Rect::new(body.x, body.y + m.line, body.w, body.h - m.line),
                     "",
-                    &seen(key),
+                    &match now.structure.keys {
+                        1 => seen(key),
+                        _ => self.labelled(now, key, body.w / m.small),
+                    },
                 );
             }
         }
@@ -237,17 +243,9 @@ impl PersonScreen<'_> {
     fn draw_values(&self, now: &Moment<'_>, pen: &mut Pen<'_>, body: Rect, keys: KeySet) {
         let size = pen.m.small;
         let keys: Vec<KeyId> = keys.iter().take(KEYS_MAX).collect();
-        let seen = |key: KeyId| match &self.seen(now, key)[..] {
-            [(value, write)]
-                if keys.len() == 1
-                    && self.client.seen[usize::from(key.0)].value != Value::Absent =>
-            {
-                vec![(
-                    now.labelled(key, value.clone(), 0.84 * body.w / size - 1.0),
-                    *write,
-                )]
-            }
-            all => all.to_vec(),
+        let seen = |key: KeyId| match keys.len() {
+            1 => self.labelled(now, key, 0.84 * body.w / size),
+            _ => self.seen(now, key),
         };
         let rows = keys.len().min(2);
         let values = keys.iter().flat_map(|key| seen(*key));
@@ -273,6 +271,21 @@ impl PersonScreen<'_> {
     fn seen(&self, now: &Moment<'_>, key: KeyId) -> Vec<Shown> {
         let all = Moment::all_held(&self.client.seen, &self.client.siblings, key);
         all.map(|held| shown(now, key, held)).collect()
+    }
+
+    fn has_seen(&self, key: KeyId) -> bool {
+        self.client.seen[usize::from(key.0)].value != Value::Absent
+    }
+
+    /// What the client saw. A single value has its key's name before it, if both fit.
+    fn labelled(&self, now: &Moment<'_>, key: KeyId, width_em: f64) -> Vec<Shown> {
+        let mut seen = self.seen(now, key);
+        if let [(value, _)] = &mut seen[..]
+            && self.has_seen(key)
+        {
+            *value = now.labelled(key, std::mem::take(value), width_em - 1.0);
+        }
+        seen
     }
 }
 

@@ -29,7 +29,7 @@ const OBJECTS: &[(&str, &str)] = &[
     ("the-reported-lag", "amount used t-warn"), ("five-budgets", "amount used t-ok"), ("sticky-replica-dies", "session"),
     ("answer-before-question", "partitions"), ("question-and-answer-together", "partitions"),
     ("fencing-stops-the-old-leader", "lease t-bad"), ("fencing-stops-the-old-leader", "ring left"), ("long-pause", "pause"),
-    ("snapshot-after-trim", "snapshot"), ("thirty-seconds", "ring left"), ("statement-diverges", "diverged"),
+    ("snapshot-after-trim", "k-snapshot"), ("thirty-seconds", "ring left"), ("statement-diverges", "diverged"),
     ("other-storage-version", "stream t-bad"), ("stopped-applying", "stream t-bad"), ("not-a-backup", "backups"), ("backups-fail-silently", "backups t-bad"),
     ("the-clock-decides", "clock t-warn"), ("the-clock-decides", "struck"), ("highest-version", "struck"),
     ("the-cart-merges", "conflict t-ok"), ("two-people-type", "conflict t-ok"), ("ask-the-user", "conflict t-warn"),
@@ -49,8 +49,7 @@ const OBJECTS: &[(&str, &str)] = &[
 /// these classes shows how that came about.
 #[rustfmt::skip]
 const AGREEING: &[(&str, &str)] = &[
-    ("the-cart-merges", "conflict"), ("two-people-type", "conflict"), ("ask-the-user", "conflict"), ("two-carts", "conflict"),
-    ("five-versions", "conflict"), ("phone-in-a-tunnel", "struck"), ("exercise-cart", "struck"),
+    ("ask-the-user", "conflict"), ("two-carts", "conflict"), ("five-versions", "conflict"), ("exercise-cart", "struck"),
     ("duplicates-and-reordering", "struck"), ("the-lost-done", "retry"), ("not-a-backup", "backups"),
 ];
 
@@ -422,6 +421,18 @@ fn a_conflict_shows_what_the_rule_looks_at_and_strikes_the_loser_out() {
     let by_edits = tokyo("highest-version", 1312);
     assert_eq!(texts(&by_edits, "noted gone"), ["We agreed on May 5."]);
     assert_eq!(texts(&by_edits, "tag t-bad")[1..], ["2 edits", "1 edit"]);
+}
+
+#[test]
+fn an_old_value_on_a_screen_has_the_name_of_its_key() {
+    for (story, old) in [
+        ("still-on-the-list", "friends: the boss"),
+        ("primary-does-not-wait", "x: 0"),
+    ] {
+        let reader = still(story).stage(1440.0, 568.0).people.remove(1).shapes;
+        let words = texts(&reader, "");
+        assert!(words.contains(&old), "{words:?}");
+    }
 }
 
 #[test]

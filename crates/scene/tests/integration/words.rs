@@ -288,13 +288,13 @@ fn a_write_without_an_answer_that_stands_is_told_beside_the_last_that_was_acknow
         note("failed-but-there", 7_700),
         expect![[r#"
             paid: #2, never “done”, but seen, on 3 of 3 copies
-            A read that finds it copies it to the others."#]],
+            Its late answer to Shop’s next read makes the proxy repair B and C."#]],
     );
     check(
         note("the-lost-done", 1_500),
         expect![[r#"
             40: #3, “done”, on 3 of 3 copies, but Alice got no answer
-            Only his payment has a name (an idempotency key), so it counts once."#]],
+            Bob’s has a name (an idempotency key) and counts once, but Alice’s counts twice."#]],
     );
     check(
         note("statement-diverges", 4_000),

@@ -114,7 +114,7 @@ fn taken_over(now: &Moment<'_>, handed: &Handed) -> Note {
     let giver = now.names.client(handed.plan.from.client);
     let long = match now.now_us < handed.arrives_us {
         true => tr!("waits for {giver}"),
-        false => tr!("took over from {giver}"),
+        false => tr!("heard from {giver}"),
     };
     let note = Note::new(
         "handover",
@@ -128,7 +128,7 @@ fn taken_over(now: &Moment<'_>, handed: &Handed) -> Note {
     match handed.plan.carries_token {
         true => note
             .icon(Icon::Token)
-            .said(tr!("{took_over}, with the token", took_over = long)),
+            .said(tr!("{heard}, with the token", heard = long)),
         false => note.said(long),
     }
 }

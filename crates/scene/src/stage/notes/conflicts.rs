@@ -156,10 +156,7 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
                     tr!("the newer write has the older time"),
                     tr!("the later clock wins"),
                 ],
-                _ => [
-                    tr!("came late, and is ignored"),
-                    tr!(context: "a write", "came late"),
-                ],
+                _ => [tr!("the older write is ignored"), tr!("older: ignored")],
             };
             let tone = if is_conflict || second > first {
                 Tone::Bad
