@@ -6,6 +6,7 @@ use std::ops::Range;
 use replication::primitives::ids::{Change, ClientId, Held, KeyId, OpId, Value, WriteId};
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
+use replication::scenario::Does;
 use replication::trace::{Action, Kind, Outcome, Record};
 use text::language::joined;
 use text::tr;
@@ -224,9 +225,20 @@ fn writes(now: &Moment<'_>, write: WriteId, change: Change, key: Option<KeyId>) 
         (Change::Remove(item), _) => tr!("removes {item}", item = now.item(item)),
         // What it leaves depends on the other payment.
         (Change::Add(_), _) if now.shows.values != Values::WithKeys => now.requested(write),
+        // A second try shows the same amount as the first, whatever each of them leaves.
+        (Change::Add(_), _) if has_retries(now) => {
+            tr!(context: "what a person does", "writes {value}", value = now.requested(write))
+        }
         (Change::Set(_), Some(key)) => tr!("writes {key} = {value}", value = now.written(write)),
         _ => tr!(context: "what a person does", "writes {value}", value = now.written(write)),
     }
+}
+
+/// Whether a client has a step for the case that it gets no answer.
+fn has_retries(now: &Moment<'_>) -> bool {
+    now.run.scenario().clients.iter().any(|client| {
+        matches!(&client.does, Does::Steps(steps) if steps.iter().any(|step| step.when.unanswered))
+    })
 }
 
 /// "$100", or with keys "x = 1, y = 0".

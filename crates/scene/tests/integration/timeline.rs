@@ -235,6 +235,16 @@ fn the_read_that_broke_a_promise_has_a_cross_and_the_colour_of_the_old_write() {
 }
 
 #[test]
+fn a_payment_that_is_sent_again_shows_its_amount_each_time() {
+    let run = Stripped::of(whole("scenarios/the-lost-done.json", &[]));
+    let strip = run.around(SimTime(1_500_000), DESK);
+    let mut payments = labels(&strip);
+    payments.retain(|label| label.contains("−$60"));
+    let tries = ["writes −$60 ?", "writes −$60"];
+    assert_eq!(payments, [tries, tries].concat());
+}
+
+#[test]
 fn a_violation_that_is_not_shown_leaves_its_read_ordinary() {
     let mut run = Stripped::of(whole(OPENING, &[]));
     run.shows_violations = false;
