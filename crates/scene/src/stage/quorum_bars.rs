@@ -46,15 +46,7 @@ pub(super) fn draw(context: &Context<'_>, pen: &mut Pen<'_>) {
             ..bars
         };
         (bars.y, bars.h) = (bars.y + line.h, bars.h - line.h);
-        let w = 6.6 * m.name;
-        [
-            Rect { w, ..line },
-            Rect {
-                x: line.x + w,
-                w: line.w - w,
-                ..line
-            },
-        ]
+        [line, line]
     };
     let inequality = Inequality::on_stage(context);
     draw_bars(context, pen, bars, &inequality);
@@ -66,16 +58,30 @@ pub(super) fn draw(context: &Context<'_>, pen: &mut Pen<'_>) {
             TextAnchor::Start,
             sum,
         );
-        let (numbers, taken) = (inequality.numbers(), sum_w + m.gap);
-        if taken + width(&numbers, Face::Plain, m.small) <= sum_at.w {
-            let class = format!("quorum-numbers {tone}");
-            let at = Rect {
-                x: sum_at.x + taken,
-                w: sum_at.w - taken,
-                ..sum_at
-            };
-            pen.note(&class, at, TextAnchor::Start, &numbers);
+        let after = |at: Rect, taken: f64| Rect {
+            x: at.x + taken + m.gap,
+            w: at.w - taken - m.gap,
+            ..at
+        };
+        let (numbers, mut rest) = (format!("({})", inequality.numbers()), after(sum_at, sum_w));
+        let is_one_line = sum_at == verdict_at;
+        let numbers_w = width(&numbers, Face::Plain, m.small);
+        // On one line, the verdict comes first, because the bars have W and R too.
+        let verdict_w = if is_one_line {
+            m.gap + width(&verdict, Face::Plain, m.small)
+        } else {
+            0.0
+        };
+        if numbers_w + verdict_w <= rest.w {
+            pen.note(
+                &format!("quorum-numbers {tone}"),
+                rest,
+                TextAnchor::Start,
+                &numbers,
+            );
+            rest = after(rest, numbers_w);
         }
+        let verdict_at = if is_one_line { rest } else { verdict_at };
         pen.note(
             &format!("quorum-verdict {tone}"),
             verdict_at,

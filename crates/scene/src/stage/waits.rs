@@ -3,6 +3,7 @@
 use replication::primitives::ids::{ClientId, NodeId};
 use replication::run::NodeView;
 use replication::scenario::Ack;
+use replication::trace::Kind;
 use text::{tr, trn};
 
 use super::Context;
@@ -29,13 +30,29 @@ struct NamedSlot {
     is_filled: bool,
 }
 
+/// Whether a leader's last write had ended before another leader took over. Its ticks would seem to say that the others still
+/// follow this one.
+fn is_from_before_failover(now: &Moment<'_>, node: &NodeView, acks: &Acks) -> bool {
+    let ended = acks
+        .write
+        .and_then(|write| now.index.op(now.index.write(write)?.op)?.ended);
+    let promoted = now.last_turn(|kind| matches!(kind, Kind::Promoted { .. }));
+    let replaced = promoted.filter(|record| {
+        now.structure.has_one_log()
+            && !matches!(record.kind, Kind::Promoted { node: leader, .. } if leader == node.id)
+    });
+    ended
+        .zip(replaced)
+        .is_some_and(|((ended, _), promoted)| ended < promoted.seq)
+}
+
 impl Wait {
     /// The copies that a leader waits for. The slots stay filled by the last write until the next one sets off.
     pub fn of_leader(now: &Moment<'_>, node: &NodeView) -> Option<Wait> {
         // A new leader gets them with its first write.
         let is_new = node.id.0 > 0 && !now.has_many_leaders();
         let acks = Acks::at_leader(now, node).filter(|acks| !is_new || acks.write.is_some())?;
-        Some(Wait::new(now, &acks))
+        (!is_from_before_failover(now, node, &acks)).then(|| Wait::new(now, &acks))
     }
 
     /// Without a leader: the copies that a client's write waits for. The last writer keeps its slots until it

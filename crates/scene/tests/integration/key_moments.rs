@@ -261,27 +261,27 @@ fn the_quorum_bars_are_about_the_operations_on_the_stage() {
     for (story, words) in [
         (
             "quorum-overlap",
-            ["W + R > N", "2 + 2 > 3", "at least 1 copy is in both"],
+            ["W + R > N", "(2 + 2 > 3)", "at least 1 copy is in both"],
         ),
         (
             "two-writes-that-never-meet",
-            ["W ≤ N / 2", "4 ≤ 9 / 2", "at worst, no copy gets both"],
+            ["W ≤ N / 2", "(4 ≤ 9 / 2)", "at worst, no copy gets both"],
         ),
         (
             "trap-two-writes",
-            ["W > N / 2", "3 > 5 / 2", "but a write is lost"],
+            ["W > N / 2", "(3 > 5 / 2)", "but a write is lost"],
         ),
         (
             "read-repairs-a-copy",
-            ["W + R > N", "2 + 3 > 3", "at least 2 copies are in both"],
+            ["W + R > N", "(2 + 3 > 3)", "at least 2 copies are in both"],
         ),
         (
             "trap-restored-replica",
-            ["W + R > N", "2 + 2 > 3", "but a copy has lost the write"],
+            ["W + R > N", "(2 + 2 > 3)", "but a copy has lost the write"],
         ),
         (
             "repaired-only-where-read",
-            ["W < N", "2 < 3", "1 copy can miss a write"],
+            ["W < N", "(2 < 3)", "1 copy can miss a write"],
         ),
     ] {
         let signs = still(story).stage(1440.0, 568.0).signs;
@@ -300,8 +300,8 @@ fn a_request_with_its_own_quorum_is_marked_from_its_start() {
     }));
     let mut still = Still::of(scenario.expect("valid"), None);
     for (us, numbers, own) in [
-        (1, "5 + 3 > 5", "This write: W = 5"),
-        (2_000_001, "5 + 1 > 5", "this read"),
+        (1, "(5 + 3 > 5)", "This write: W = 5"),
+        (2_000_001, "(5 + 1 > 5)", "this read"),
     ] {
         still.seek(SimTime(us));
         let signs = still.stage(1440.0, 568.0).signs;
@@ -339,6 +339,11 @@ fn a_refusal_is_a_no_at_its_copy_and_a_healed_link_has_no_cross() {
             "{ms} ms"
         );
         assert_eq!(marks(still.run(), still.index(), &stage), [], "{ms} ms");
+        // Lima's tick for the write before the failover would contradict its refusal.
+        assert!(
+            !texts(&shapes(&stage), "").contains(&"waits for 2 copies"),
+            "{ms} ms"
+        );
     }
 }
 
