@@ -106,6 +106,7 @@ impl Current<'_> {
         use Activity::{Live, Payment};
         let (playground, old_mode) = (self.playground, self.playground.setup.mode);
         match (click, playground.activity()) {
+            (Click::Mode(mode), Live) if self.is_figure_of_crash() => self.crash_again(mode),
             (Click::Mode(mode), Live) => self.keep_moment(playground.in_mode(mode), None, None),
             (Click::Try(next), Live) => self.keep_moment(next, None, None),
             (Click::GoOn | Click::Scene(PlaygroundScene::Live, _), Live) => self.resume_traffic(),
@@ -171,6 +172,23 @@ impl Current<'_> {
 
     fn status(&self) -> Status {
         (self.state.run).with(|run, index| Status::at(self.playground, run, index))
+    }
+
+    fn is_figure_of_crash(&self) -> bool {
+        self.state.selection.controls.is_some()
+            && self.status().chosen == Some(Situation::LeaderCrashes)
+    }
+
+    /// Goes back to just before the crash, in another mode. What a mode saves is decided in that instant, and can't be seen later.
+    fn crash_again(&self, mode: Mode) -> Transition {
+        let next = self
+            .playground
+            .traffic_in(Situation::LeaderCrashes)
+            .in_mode(mode);
+        Transition {
+            cursor: WARM_UP,
+            ..self.keep_moment(next, None, None)
+        }
     }
 
     fn again(&self) -> Transition {

@@ -146,7 +146,7 @@ impl ModeRows {
             (columns, _) => columns,
         };
         let modes = selection.shown_modes(playground.setup.mode);
-        let row = |mode: &Mode| ModeRow::of(playground, *mode, columns, cache);
+        let row = |mode: &Mode| ModeRow::of(playground, *mode, columns, selection, cache);
         ModeRows {
             heads: columns.heads(playground.activity),
             rows: modes.iter().map(row).collect(),
@@ -190,7 +190,13 @@ impl Columns {
 
 impl ModeRow {
     /// A mode's row under the visitor's settings. Only that of the chosen mode shows incomplete rates.
-    fn of(playground: &Playground, mode: Mode, columns: Columns, cache: &RateCache) -> Self {
+    fn of(
+        playground: &Playground,
+        mode: Mode,
+        columns: Columns,
+        selection: &Selection,
+        cache: &RateCache,
+    ) -> Self {
         let setup = playground.in_mode(mode).setup;
         let round = playground.settings_in(mode);
         let cells = match cache.of_mode(playground, mode) {
@@ -219,10 +225,11 @@ impl ModeRow {
             ));
         }
         notes.extend(playground.conflict_warning_of(&round));
-        let has_majorities = [w, r] == [crate::setup::majority(n); 2];
+        // The sliders show majorities once the mode is chosen, but a figure may have none.
+        let is_implied = [w, r] == [crate::setup::majority(n); 2] && selection.controls.is_none();
         ModeRow {
             mode,
-            quorums: (mode == Mode::Leaderless && !has_majorities).then(|| format!("W={w} R={r}")),
+            quorums: (mode == Mode::Leaderless && !is_implied).then(|| format!("W={w} R={r}")),
             notes,
             cells,
         }

@@ -207,6 +207,23 @@ fn the_modes_of_a_figure_are_about_its_crash_from_the_start_and_admit_a_loss_by_
 }
 
 #[test]
+fn each_mode_of_a_figure_meets_its_crash_again_even_in_a_later_round() {
+    for (knobs, is_repeated) in [("&knobs=mode", true), ("", false)] {
+        let mut visitor = Visitor::at(&url_of(&format!("fault=leader-crashes&lanes=&v=4{knobs}")));
+        visitor.next_round();
+        let status = visitor
+            .click(Click::Mode(Mode::Majority))
+            .store
+            .status()
+            .unwrap();
+        assert_eq!(
+            (status.awaits_crash, status.settings.setup.mode),
+            (is_repeated, Mode::Majority)
+        );
+    }
+}
+
+#[test]
 fn paper_shows_what_a_fault_has_done() {
     let printed = |parameters: &str| {
         let visitor = Visitor::at(&url_of(&format!("lanes=&v=4&{parameters}")));

@@ -102,13 +102,13 @@ fn view(app: &AppContext, drawn: &Drawn) -> Html {
         <div class="printed-still">
             if !app.is_exam { { caption(words) } }
             { drawn.picture.clone() }
+            <p class="printed-settings">{ status.settings.settings_line() }</p>
             if !app.is_exam {
                 if let Some(cards) = cards {
                     <ul>for card in cards { <li><b>{ tr(card.promise.title()) }</b>{ card.rate }</li> }</ul>
                 }
                 if has_modes { { results(&ModeRows::at(&status, &drawn.playground, selection, rates)) } }
             }
-            <p class="printed-settings">{ status.settings.settings_line() }</p>
         </div>
     }
 }
@@ -126,7 +126,7 @@ fn results(modes: &ModeRows) -> Html {
     };
     html! {
         <table>
-            <tr><td></td>for row in &modes.rows { <th>{ row.mode.name() }</th> }</tr>
+            <tr><td></td>for row in &modes.rows { <th>{ row.mode.name() }if let Some(quorums) = &row.quorums { <small>{ quorums }</small> }</th> }</tr>
             { for modes.heads.into_iter().enumerate().map(line) }
             if let Some(conflicts) = &modes.conflicts {
                 <tr><td class="conflicts" colspan={(modes.rows.len() + 1).to_string()}>{ &conflicts.words }</td></tr>
