@@ -80,7 +80,7 @@ impl Playground {
         })?
     }
 
-    /// Under a fault, the first column is about other losses.
+    /// Under a fault, the first column is about other losses, so this does not call an overwritten write lost.
     fn conflict_warning_of(&self, round: &Scenario) -> Option<Cell> {
         match TwoWriters::of(round) {
             TwoWriters::TakeTurns => None,
@@ -88,6 +88,9 @@ impl Playground {
                 Tone::Bad,
                 tr!("✗ writes can conflict, and get lost"),
             )),
+            TwoWriters::Overwrite => {
+                Some(Cell::new(Tone::Bad, tr!("✗ conflicts overwrite writes")))
+            }
             _ => Some(Cell::new(Tone::Warn, tr!("writes can conflict"))),
         }
     }
