@@ -392,7 +392,7 @@ test('figures that the reader has not come near are drawn for printing, and stan
   const host = await course(baseURL, figures.join(''));
   await page.goto(host.url);
   await page.emulateMedia({ media: 'print' });
-  for (const [place, words] of ['Her payment is missing.', 'Two leaders have given'].entries()) {
+  for (const [place, words] of ['Her payment is missing.', 'Alice and Bob both heard'].entries()) {
     await expect(page.locator('iframe').nth(place).contentFrame().locator('.printed-still')).toContainText(words);
   }
   await drawFrames(page);

@@ -16,6 +16,7 @@ use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, Turning, use_turns};
+use crate::app::stories;
 use crate::components::host::say;
 use crate::platform;
 use crate::workers::fixes::{FixWorker, use_runner};
@@ -86,6 +87,8 @@ pub fn Exercise(props: &Turning) -> Html {
             (attempt.clone(), Arc::clone(scenario), exercise.clone());
         app.callback(move |app| {
             app.pause();
+            // The URL follows only while time stands still, and the result will start it.
+            stories::write_address(app);
             let work = Attempt::at(&exercise, &scenario, None);
             attempt.start(Job::new(&scenario, 0, work));
             is_play_due.replace(true);
