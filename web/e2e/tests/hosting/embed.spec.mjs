@@ -82,7 +82,8 @@ test('a figure shows the diagram at the key moment, and says what is wrong with 
   await ask(page, 'setAttribute', 'story', 'double-transfer');
   await expect(time).toHaveAttribute('data-now-us', '1189956');
   await ask(page, 'setAttribute', 'set', '/reads/policy:leader');
-  await expect(time).not.toHaveAttribute('data-now-us', /^(0|1189956)$/);
+  // With the fix, the key moment is the end of her read, while a follower is still late.
+  await expect(time).toHaveAttribute('data-now-us', '1187520');
   await ask(page, 'setAttribute', 'show', 'chart');
   await expect(figure.getByRole('alert')).toContainText('show=chart: allowed are stage, diagram');
   await host.close();
@@ -126,6 +127,8 @@ test('a figure with one slider fits the size of its attributes, and reports one 
   });
   await expect(figure.getByRole('alert')).toContainText('autoplay');
   await host.close();
+  await page.goto('./#playground?knobs=lag&lanes=read-your-writes,monotonic-reads&view=figure');
+  await expect(page.locator('.promise-card').first()).toHaveAccessibleName(/^Read your writes broken in \d+/);
   await page.goto('./#playground?knobs=w,r&lanes=read-your-writes&mode=leaderless&view=figure');
   await expect(page.locator('.fact')).toHaveText([/^needs 2 copies, waits \d/, /^asks 2 copies, waits \d/]);
   await axe();
