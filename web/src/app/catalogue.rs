@@ -1,6 +1,6 @@
-//! The stories of the site: the list of them. The stories are files next to the page,
-//! loaded when they are chosen (see [`stories`](crate::app::stories)). The list is such a file too, so anyone who hosts the
-//! site can add stories.
+//! Loads the list of the site's stories (hand-written scenarios) from `scenarios/index.json`.
+//!
+//! The list and the stories are static files that are fetched at run time, so anyone who hosts the site can add stories.
 
 use std::rc::Rc;
 
@@ -9,53 +9,53 @@ use yew::prelude::*;
 
 use crate::platform;
 
-/// A story that can be chosen.
+/// An entry in the list of stories.
 #[derive(Clone, PartialEq)]
 pub struct Story {
-    /// The name of its file, without its ending.
-    pub file: String,
-    /// Its title.
+    /// The file name without its extension. This is also the story's name in URLs.
+    pub name: String,
+    /// The title, untranslated.
     pub title: String,
-    /// Whether another story makes the same point. Then only that one is offered.
-    pub is_twin: bool,
-    /// The `folder` of its chapter. It is empty, except for puzzles, known figures and histories.
+    /// Whether the story makes the same point as another one (`twin_of` in the list), and so is never suggested.
+    pub is_duplicate: bool,
+    /// The `folder` of the story's chapter: `puzzles`, `figures`, `histories`, or empty for an ordinary story.
     pub folder: String,
 }
 
-/// The address of a story's text, by the name of its file.
-pub fn address_of(file: &str) -> String {
-    format!("scenarios/{file}.json")
+/// The relative URL of the story file with this name.
+pub fn address_of(name: &str) -> String {
+    format!("scenarios/{name}.json")
 }
 
-/// All stories in their order, once the site's list is loaded; empty before that.
+/// All stories in the order of the list. Empty until the list has loaded.
 #[hook]
 pub fn use_stories() -> Rc<[Story]> {
     let stories = use_state(Rc::<[Story]>::default);
     let setter = stories.setter();
     use_effect_with((), move |()| {
-        let heard = Callback::from(move |text: Option<String>| {
-            setter.set(read(&text.unwrap_or_default()));
+        let on_loaded = Callback::from(move |json: Option<String>| {
+            setter.set(parse_list(&json.unwrap_or_default()));
         });
-        platform::read_file(&address_of("index"), heard);
+        platform::read_file(&address_of("index"), on_loaded);
     });
     (*stories).clone()
 }
 
-/// Reads the list. Anyone who hosts the site may have changed it, so entries that are not stories are left out.
-fn read(list: &str) -> Rc<[Story]> {
-    let list: Json = serde_json::from_str(list).unwrap_or_default();
-    let text = |of: &Json, field: &str| of[field].as_str().unwrap_or_default().to_owned();
-    let all = |of: &Json| of.as_array().cloned().unwrap_or_default();
-    let story = |of: Json, chapter: &Json| Story {
-        file: text(&of, "file"),
-        title: text(&of, "title"),
-        is_twin: of["twin_of"].is_string(),
-        folder: text(chapter, "folder"),
-    };
-    let chapters = all(&list["chapters"]).into_iter();
-    let stories = chapters.flat_map(|chapter| {
-        let entries = all(&chapter["stories"]).into_iter();
-        entries.map(move |entry| story(entry, &chapter))
-    });
-    stories.filter(|story| !story.file.is_empty()).collect()
+/// Parses `index.json`. The site's host may have edited it, so entries without a file name are skipped.
+fn parse_list(json: &str) -> Rc<[Story]> {
+    let list: Json = serde_json::from_str(json).unwrap_or_default();
+    let string = |value: &Json| value.as_str().unwrap_or_default().to_owned();
+    let mut stories = Vec::new();
+    for chapter in list["chapters"].as_array().into_iter().flatten() {
+        for entry in chapter["stories"].as_array().into_iter().flatten() {
+            stories.push(Story {
+                name: string(&entry["file"]),
+                title: string(&entry["title"]),
+                is_duplicate: entry["twin_of"].is_string(),
+                folder: string(&chapter["folder"]),
+            });
+        }
+    }
+    stories.retain(|story| !story.name.is_empty());
+    stories.into()
 }

@@ -1,7 +1,8 @@
-//! What the visitor has typed and tried. It is still there after another page, another story, a reload or a closed tab.
+//! Saves the user's work in the browser: the editors' drafts, their own stories (hand-written scenarios), and the runs
+//! that they have tried.
 //!
-//! All tabs share what outlasts them. So a tab reads that again for each change, and changes only its own part.
-//! What the browser refuses to keep lasts as long as the tab, or at least until the page is left.
+//! All tabs share `localStorage`, so every write re-reads it and replaces only this tab's data. A tab also has its own copy
+//! in `sessionStorage` and in memory, in case storage is full or blocked. [`controls::storage`] defines the string formats.
 
 use std::cell::RefCell;
 use std::thread::LocalKey;
@@ -13,184 +14,196 @@ use web_sys::Storage;
 
 use crate::platform;
 
-/// For a text that will not outlast its tab.
+/// The warning for a draft that could not be saved.
 pub const TEXT_NOT_SAVED: &str = "This text is not saved, because the browser’s storage is full or blocked. Copy it before you leave.";
-/// The same for a story.
+/// The warning for a user's story that could not be saved.
 pub const STORY_NOT_SAVED: &str = "Your story is not saved, because the browser’s storage is full or blocked. To keep it, copy the address of this page.";
 
-/// The same for a score, a solved puzzle, a story that was seen, or the runs that were tried.
+/// The warning for unsaved progress: a score, a solved puzzle, a finished story, or the runs that the user has tried.
 pub fn progress_not_saved() -> &'static str {
     tr!("Your progress is not saved, because the browser’s storage is full or blocked.")
 }
 
-/// The title of the story that was open when the scenario was typed.
-const BESIDE: &str = "replicascope.scenario-beside";
-/// The visitor's own stories that have run, with their comments and their formatting.
-const STORIES: &str = "replicascope.stories";
-/// The runs that the visitor has tried, by story.
-const RUNS: &str = "replicascope.runs";
+/// Stores the title of the story that was open when the scenario draft was typed.
+const SOURCE_TITLE_KEY: &str = "replicascope.scenario-beside";
+/// Stores the stories that the user has written and run, with their comments and formatting.
+const STORIES_KEY: &str = "replicascope.stories";
+/// Stores the runs that the user has tried, by story.
+const RUNS_KEY: &str = "replicascope.runs";
 
-/// The texts of one box, by the name under which the browser keeps them.
+/// The saved texts of one editor: the current text, and earlier ones that were set aside and can be restored.
 ///
-/// Each tab has its own current text, and begins with the one that was typed last. Those of other tabs count as set aside.
+/// Each tab has its own current text, initially the one last typed in any tab. Other tabs' texts count as set aside.
 #[derive(Clone, Copy)]
-pub struct Draft(&'static str);
+pub struct Draft {
+    key: &'static str,
+}
 
-/// A scenario that the visitor is writing.
-pub const SCENARIO: Draft = Draft("replicascope.scenario");
-/// A history.
-pub const HISTORY: Draft = Draft("replicascope.history");
+/// The draft of the scenario editor.
+pub const SCENARIO: Draft = Draft {
+    key: "replicascope.scenario",
+};
+/// The draft of the history checker's input.
+pub const HISTORY: Draft = Draft {
+    key: "replicascope.history",
+};
+
+/// A small map from storage keys to values.
+type KeyMap<T> = RefCell<Vec<(&'static str, T)>>;
 
 thread_local! {
-    /// What this tab has, by name. The browser may have refused it.
-    static HERE: RefCell<Vec<(&'static str, String)>> = const { RefCell::new(Vec::new()) };
-    /// The drafts that were changed in this tab, and whether the browser took the last change.
-    static CHANGED: RefCell<Vec<(&'static str, bool)>> = const { RefCell::new(Vec::new()) };
+    /// This tab's values, including those that `sessionStorage` has rejected.
+    static TAB_CACHE: KeyMap<String> = const { RefCell::new(Vec::new()) };
+    /// For each draft that this tab has changed, whether the last write to `localStorage` succeeded.
+    static IS_SAVED: KeyMap<bool> = const { RefCell::new(Vec::new()) };
 }
 
 impl Draft {
-    /// Keeps what the visitor has typed, in place of the current text. Empty texts are not kept.
+    /// Replaces the current text. A blank text is saved as no text.
     pub fn keep(self, text: &str) {
-        self.change(|own| drafts::written(own, text));
+        self.update(|tab_texts| drafts::written(tab_texts, text));
     }
 
     /// The current text, if there is one.
     pub fn kept(self) -> Option<String> {
-        let own = self.own();
-        let text = drafts::current(&own);
+        let tab_texts = self.tab_texts();
+        let text = drafts::current(&tab_texts);
         (!text.is_empty()).then(|| text.to_owned())
     }
 
-    /// Whether there is a current text that the browser has refused to keep.
+    /// Whether there is a current text that could not be written to `localStorage`.
     pub fn is_unsaved(self) -> bool {
-        self.kept().is_some() && CHANGED.with_borrow(|all| all.contains(&(self.0, false)))
+        let failed_write = (self.key, false);
+        self.kept().is_some() && IS_SAVED.with_borrow(|writes| writes.contains(&failed_write))
     }
 
-    /// Notes that the page shows another text in place of the current one.
+    /// Sets the current text aside. Call this before the editor shows another text, such as an example.
     pub fn set_aside(self) {
-        self.change(drafts::set_aside);
+        self.update(drafts::set_aside);
     }
 
-    /// Whether there are texts that were set aside.
+    /// Whether there is a text that can be restored.
     pub fn has_replaced(self) -> bool {
-        drafts::has_replaced(&self.with_others(&self.own()))
+        drafts::has_replaced(&self.with_other_tabs(&self.tab_texts()))
     }
 
-    /// Brings back the text that was set aside last.
+    /// Makes the text that was set aside last the current one. Repeated calls cycle through all texts.
     pub fn turn(self) {
-        self.change(|own| drafts::turned(&self.with_others(own)));
+        self.update(|tab_texts| drafts::turned(&self.with_other_tabs(tab_texts)));
     }
 
-    /// This tab's texts. Once they are read, other tabs don't change them.
-    fn own(self) -> String {
-        let own = of_tab(self.0).unwrap_or_else(|| shared(self.0));
-        let is_first = !put(&HERE, self.0, own.clone());
-        // After a reload, the tab may have a text that the browser has refused before.
-        if is_first && !shared(self.0).contains(drafts::current(&own)) {
-            self.change(str::to_owned);
+    /// This tab's texts, encoded as one string. The first read caches them, so other tabs can't change them later.
+    fn tab_texts(self) -> String {
+        let texts = read_tab(self.key).unwrap_or_else(|| read_shared(self.key));
+        let is_first_read = insert(&TAB_CACHE, self.key, texts.clone());
+        // After a reload, `sessionStorage` may hold a text that `localStorage` rejected. Try to save it again.
+        if is_first_read && !read_shared(self.key).contains(drafts::current(&texts)) {
+            self.update(str::to_owned);
         }
-        own
+        texts
     }
 
-    fn with_others(self, own: &str) -> String {
-        drafts::merged(own, "", &shared(self.0))
+    fn with_other_tabs(self, tab_texts: &str) -> String {
+        drafts::merged(tab_texts, "", &read_shared(self.key))
     }
 
-    fn change(self, change: impl FnOnce(&str) -> String) {
-        let before = self.own();
-        let own = change(&before);
-        keep_in_tab(self.0, &own);
-        let all = drafts::merged(&own, &before, &shared(self.0));
-        let is_first = !put(&CHANGED, self.0, platform::keep(self.0, &all));
-        if let Some(window) = web_sys::window().filter(|_| is_first) {
-            EventListener::new(&window, "storage", move |_| self.defend()).forget();
+    /// Applies `change` to this tab's texts, and merges the result into `localStorage`.
+    fn update(self, change: impl FnOnce(&str) -> String) {
+        let old = self.tab_texts();
+        let new = change(&old);
+        write_tab(self.key, &new);
+        let merged = drafts::merged(&new, &old, &read_shared(self.key));
+        let is_saved = platform::keep(self.key, &merged);
+        let is_first_write = insert(&IS_SAVED, self.key, is_saved);
+        if is_first_write && let Some(window) = web_sys::window() {
+            EventListener::new(&window, "storage", move |_| self.resave_if_overwritten()).forget();
         }
     }
 
-    /// Another tab may have begun with this tab's text, and written over it. Then it is added again.
-    fn defend(self) {
-        let before = shared(self.0);
-        let all = drafts::merged(&before, "", drafts::current(&self.own()));
-        if all != before {
-            put(&CHANGED, self.0, platform::keep(self.0, &all));
+    /// Adds the current text to `localStorage` again if it is gone. That happens when another tab starts with it and edits it.
+    fn resave_if_overwritten(self) {
+        let shared = read_shared(self.key);
+        let merged = drafts::merged(&shared, "", drafts::current(&self.tab_texts()));
+        if merged != shared {
+            let is_saved = platform::keep(self.key, &merged);
+            insert(&IS_SAVED, self.key, is_saved);
         }
     }
 }
 
-/// The title of the story that was open when the scenario was typed, if it has one.
+/// The title of the story that was open when the scenario draft was typed, if any.
 pub fn title_beside() -> Option<String> {
-    let title = of_tab(BESIDE).unwrap_or_else(|| shared(BESIDE));
-    put(&HERE, BESIDE, title.clone());
-    Some(title).filter(|title| !title.is_empty())
+    let title = read_tab(SOURCE_TITLE_KEY).unwrap_or_else(|| read_shared(SOURCE_TITLE_KEY));
+    insert(&TAB_CACHE, SOURCE_TITLE_KEY, title.clone());
+    (!title.is_empty()).then_some(title)
 }
 
-/// Keeps that title.
+/// Saves the title of the story that is open while the scenario draft is typed.
 pub fn keep_title_beside(title: &str) {
-    keep_in_tab(BESIDE, title);
-    platform::keep(BESIDE, title);
+    write_tab(SOURCE_TITLE_KEY, title);
+    platform::keep(SOURCE_TITLE_KEY, title);
 }
 
-/// The visitor's own stories, from all tabs. `web/js/gallery/kept.js` reads them, too.
+/// The user's stories from all tabs, encoded as one string. `web/js/gallery/kept.js` reads them, too.
 pub fn own_stories() -> String {
-    drafts::merged(&of_tab(STORIES).unwrap_or_default(), "", &shared(STORIES))
+    let unsaved = read_tab(STORIES_KEY).unwrap_or_default();
+    drafts::merged(&unsaved, "", &read_shared(STORIES_KEY))
 }
 
-/// Changes those stories. Returns whether the browser keeps them. If it does not, the tab has them.
+/// Applies `change` to the user's stories. Returns whether `localStorage` accepted them; if not, only this tab has them.
 pub fn change_stories(change: impl FnOnce(&str) -> String) -> bool {
-    let all = change(&own_stories());
-    let is_saved = platform::keep(STORIES, &all);
-    keep_in_tab(STORIES, if is_saved { "" } else { &all });
+    let stories = change(&own_stories());
+    let is_saved = platform::keep(STORIES_KEY, &stories);
+    write_tab(STORIES_KEY, if is_saved { "" } else { &stories });
     is_saved
 }
 
-/// The runs that the visitor has tried: first in this tab, and then in any.
-pub fn tried_runs() -> String {
-    match of_tab(RUNS).filter(|own| !own.is_empty()) {
-        Some(own) => format!("{own}\n{}", shared(RUNS)),
-        None => shared(RUNS),
+/// The runs that the user has tried, encoded as one string. This tab's come first, then those of all tabs.
+pub fn saved_runs() -> String {
+    match read_tab(RUNS_KEY).filter(|runs| !runs.is_empty()) {
+        Some(tab_runs) => format!("{tab_runs}\n{}", read_shared(RUNS_KEY)),
+        None => read_shared(RUNS_KEY),
     }
 }
 
-/// Makes the same change to this tab's runs and to those of all tabs. Returns whether the browser keeps them.
-pub fn change_runs(change: impl Fn(&str) -> String) -> bool {
-    keep_in_tab(RUNS, &change(&of_tab(RUNS).unwrap_or_default()));
-    platform::keep(RUNS, &change(&shared(RUNS)))
+/// Applies `change` both to this tab's saved runs and to the shared ones. Returns whether `localStorage` accepted them.
+pub fn update_saved_runs(change: impl Fn(&str) -> String) -> bool {
+    write_tab(RUNS_KEY, &change(&read_tab(RUNS_KEY).unwrap_or_default()));
+    platform::keep(RUNS_KEY, &change(&read_shared(RUNS_KEY)))
 }
 
-fn shared(name: &str) -> String {
-    platform::kept(name).unwrap_or_default()
+/// Reads from `localStorage`. A missing value is empty.
+fn read_shared(key: &str) -> String {
+    platform::kept(key).unwrap_or_default()
 }
 
-fn of_tab(name: &str) -> Option<String> {
-    let here = HERE.with_borrow(|here| {
-        let found = here.iter().find(|(it, _)| *it == name);
-        found.map(|(_, text)| text.clone())
+/// Reads this tab's value from memory, or else from `sessionStorage`.
+fn read_tab(key: &str) -> Option<String> {
+    let cached = TAB_CACHE.with_borrow(|cache| {
+        let (_, value) = cache.iter().find(|(other_key, _)| *other_key == key)?;
+        Some(value.clone())
     });
-    here.or_else(|| platform::kept_in(&storage()?, name))
+    cached.or_else(|| platform::kept_in(&session_storage()?, key))
 }
 
-/// An empty text is kept too, so that this tab does not go back to the text of another one.
-fn keep_in_tab(name: &'static str, text: &str) {
-    put(&HERE, name, text.to_owned());
-    if let Some(storage) = storage() {
-        platform::keep_in(&storage, name, text);
+/// Writes this tab's value. An empty value is stored too, so that reads don't fall back to another tab's value.
+fn write_tab(key: &'static str, value: &str) {
+    insert(&TAB_CACHE, key, value.to_owned());
+    if let Some(storage) = session_storage() {
+        platform::keep_in(&storage, key, value);
     }
 }
 
-/// Sets the value of a name in a list. Returns whether it had one before.
-fn put<T>(
-    list: &'static LocalKey<RefCell<Vec<(&'static str, T)>>>,
-    name: &'static str,
-    value: T,
-) -> bool {
-    list.with_borrow_mut(|list| {
-        let count = list.len();
-        list.retain(|(it, _)| *it != name);
-        list.push((name, value));
-        list.len() == count
+/// Sets the value of `key`. Returns whether the key is new.
+fn insert<T>(map: &'static LocalKey<KeyMap<T>>, key: &'static str, value: T) -> bool {
+    map.with_borrow_mut(|entries| {
+        let old_len = entries.len();
+        entries.retain(|(other_key, _)| *other_key != key);
+        entries.push((key, value));
+        entries.len() > old_len
     })
 }
 
-fn storage() -> Option<Storage> {
+fn session_storage() -> Option<Storage> {
     web_sys::window()?.session_storage().ok().flatten()
 }

@@ -1,7 +1,9 @@
-//! Lets time go on by itself after it has stopped. Live traffic does that after a replay. A told story stops at each new
-//! sentence, and visitors can choose that it continues after enough time to read it.
+//! Resumes playback after an automatic pause, once the user has had time to read the caption.
+//!
+//! Live traffic (the playground's continuous workload) always resumes after it has replayed a violation. A narrated story
+//! pauses at each new sentence, and resumes only if the user has unchecked “Wait at each sentence”.
 
-use controls::store::Intent;
+use controls::store::{Intent, Open, Stopped};
 use gloo_timers::callback::Interval;
 use text::tr;
 use yew::prelude::*;
@@ -9,38 +11,39 @@ use yew::prelude::*;
 use crate::app::context::{AppContext, AppProps};
 use crate::components::stage::caption;
 use crate::platform;
-use controls::store::{Open, Stopped};
 
-/// What keeps it waiting: a slider that is held, and a fix that the visitor is about to try.
-const IN_USE: &str = "input:active, .offer button:hover, .offer button:focus";
+/// Matches the controls that postpone resuming: a slider that is held, and a fix button that is hovered or focused.
+const CONTROL_IN_USE_SELECTOR: &str = "input:active, .offer button:hover, .offer button:focus";
 
-/// How much longer a replayed violation stays, so that the visitor can choose its fix.
-const OFFER_MS: u32 = 3_000;
+/// The extra pause after a replayed violation, so that the user can choose the suggested fix.
+const REPLAY_EXTRA_PAUSE_MS: u32 = 3_000;
 
-/// Draws nothing. It starts time again when the visitor has had time to look.
+/// Owns the timer that resumes playback. Every user action restarts the timer. Renders nothing.
 #[component]
 pub fn Flow(props: &AppProps) -> Html {
     let app = props.app.clone();
     let store = app.store();
-    // A visitor who has opened a menu or dialog is busy with it.
-    let is_told = store.flows && store.playback.stopped() == Some(Stopped::Told);
-    let waits = (is_told || store.playback.is_resting()) && store.open == Open::Nothing;
-    use_effect_with((waits, store.revision), move |(waits, _)| {
-        let going_on = waits.then(|| wait(app));
-        move || drop(going_on)
+    let resumes_narration = store.flows && store.playback.stopped() == Some(Stopped::Told);
+    let is_dialog_open = store.open != Open::Nothing;
+    let should_resume = (resumes_narration || store.playback.is_resting()) && !is_dialog_open;
+    use_effect_with((should_resume, store.revision), move |_| {
+        let timer = should_resume.then(|| start_resume_timer(app));
+        move || drop(timer)
     });
     Html::default()
 }
 
-/// Plays once the caption could be read.
-fn wait(app: AppContext) -> Interval {
+/// Resumes after the caption's reading time. The timer repeats, because the user may be busy or away when it fires.
+fn start_resume_timer(app: AppContext) -> Interval {
     let is_resting = app.store().playback.is_resting();
     let caption = caption::at_cursor(&app);
-    let wait_ms = scene::reading_ms(&format!("{} {}", caption.headline, caption.text)) as u32;
-    let go_on = app.run_callback(move |app, ()| {
-        let in_use = platform::document().and_then(|page| page.query_selector(IN_USE).ok()?);
-        // If the player is not visible, nobody has looked.
-        if app.player().is_seen() && in_use.is_none() && !app.player().is_sliding() {
+    let mut delay_ms = scene::reading_ms(&format!("{} {}", caption.headline, caption.text)) as u32;
+    if app.store().replay.is_some() {
+        delay_ms += REPLAY_EXTRA_PAUSE_MS;
+    }
+    let resume = app.run_callback(move |app, ()| {
+        if app.player().is_seen() && !is_control_in_use() && !app.player().is_sliding() {
+            // After a replay, live traffic resumes as if the user had pressed Play. A story resumes without scrolling.
             if is_resting {
                 app.play();
             } else {
@@ -48,22 +51,23 @@ fn wait(app: AppContext) -> Interval {
             }
         }
     });
-    let offer_ms = if app.store().replay.is_some() {
-        OFFER_MS
-    } else {
-        0
-    };
-    Interval::new(wait_ms + offer_ms, move || go_on.emit(()))
+    Interval::new(delay_ms, move || resume.emit(()))
 }
 
-/// A box to choose whether the story waits for its reader.
+fn is_control_in_use() -> bool {
+    platform::document()
+        .and_then(|document| document.query_selector(CONTROL_IN_USE_SELECTOR).ok()?)
+        .is_some()
+}
+
+/// The checkbox that turns auto-resume off for narrated stories. The choice is saved for later visits.
 pub fn waits(app: &AppContext) -> Html {
-    let flows = app.store().flows;
+    let auto_resumes = app.store().flows;
     let onchange = app.callback::<Event>(move |app| {
-        platform::keep_choice(platform::FLOW, !flows);
-        app.dispatch(Intent::Flow(!flows));
+        platform::keep_choice(platform::FLOW, !auto_resumes);
+        app.dispatch(Intent::Flow(!auto_resumes));
     });
     html! {
-        <label class="waits"><input type="checkbox" checked={!flows} {onchange}/>{ tr!("Wait at each sentence") }</label>
+        <label class="waits"><input type="checkbox" checked={!auto_resumes} {onchange}/>{ tr!("Wait at each sentence") }</label>
     }
 }

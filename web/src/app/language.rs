@@ -1,4 +1,6 @@
-//! Which language the page is in: that of the address, else the visitor's, else the story's, else the browser's.
+//! Chooses the UI language, and renders the language menu. Languages are identified by tags such as `es`.
+//!
+//! In order of priority: the URL's `lang` parameter, the user's saved choice, the open scenario's language, the browser's.
 
 use std::cell::{Cell, RefCell};
 
@@ -13,106 +15,117 @@ use crate::app::shipped_languages::{ORIGINAL, TRANSLATED, TRANSLATED_BY};
 use crate::app::stories;
 use crate::platform;
 
-/// Where a choice is kept: the visitor's for later visits, and that of an address until the tab is closed.
-/// `web/js/manual/docs.js` keeps it there, too.
-const KEY: &str = "replicascope.language";
+/// The storage key of the chosen language. The user's choice goes to `localStorage`, and a URL's only to `sessionStorage`.
+/// `web/js/manual/docs.js` uses the same key.
+const LANGUAGE_KEY: &str = "replicascope.language";
 
 thread_local! {
-    /// The last choice, of the visitor or of an address. It is `None` until the storages have been read.
-    static CHOSEN: RefCell<Option<String>> = const { RefCell::new(None) };
-    static CHANGES: Cell<u32> = const { Cell::new(0) };
+    /// The tag that the user or a URL chose last, or empty if neither has. `None` until it is first needed.
+    static CHOSEN_TAG: RefCell<Option<String>> = const { RefCell::new(None) };
+    static CHANGE_COUNT: Cell<u32> = const { Cell::new(0) };
 }
 
-/// The tag that the address or the visitor has chosen. It is empty if neither has.
-fn chosen() -> String {
-    let kept = || platform::kept_in(&platform::tab_storage()?, KEY);
-    let kept = || kept().or_else(|| platform::kept(KEY));
-    // The page is first drawn before it follows its address, and a page without a run is not drawn again.
-    let named = || platform::fragment().shared().0.language;
-    let first = || named().or_else(kept).unwrap_or_default();
-    CHOSEN.with_borrow_mut(|chosen| chosen.get_or_insert_with(first).clone())
+/// The tag of the language that the UI should be in. Its translations may not have loaded yet.
+pub fn wanted(app: &AppContext) -> String {
+    let store = app.store();
+    let scenario_tag = of_story(&store.scenario);
+    let chosen = CHOSEN_TAG.with_borrow_mut(|tag| tag.get_or_insert_with(initial_choice).clone());
+    if !chosen.is_empty() {
+        return chosen;
+    }
+    scenario_tag.or(browser_tag()).unwrap_or(ENGLISH).to_owned()
 }
 
-/// Takes on the language of an address. It stays when the visitor goes to another story.
-pub fn follow(tag: &str) {
-    CHOSEN.set(Some(tag.to_owned()));
+/// The tag from the URL or from storage at startup. Empty if there is none.
+fn initial_choice() -> String {
+    // The URL is read here because the first render precedes routing, and a page without a run is not rendered again.
+    let (parameters, _errors) = platform::fragment().shared();
+    parameters
+        .language
+        .or_else(|| platform::kept_in(&platform::tab_storage()?, LANGUAGE_KEY))
+        .or_else(|| platform::kept(LANGUAGE_KEY))
+        .unwrap_or_default()
+}
+
+/// Chooses the language for this tab. The choice persists when the user navigates to a URL without `lang`.
+pub fn set_for_tab(tag: &str) {
+    CHOSEN_TAG.set(Some(tag.to_owned()));
     if let Some(storage) = platform::tab_storage() {
-        platform::keep_in(&storage, KEY, tag);
+        platform::keep_in(&storage, LANGUAGE_KEY, tag);
     }
 }
 
-/// The tag of the page's language.
-pub fn wanted(app: &AppContext) -> String {
-    let store = app.store();
-    let story = of_story(&store.scenario);
-    let chosen = Some(chosen()).filter(|tag| !tag.is_empty());
-    chosen.unwrap_or_else(|| story.or(of_browser()).unwrap_or(ENGLISH).to_owned())
-}
-
-/// The shipped language that the browser prefers. A figure ignores it, because it should match the text around it.
-fn of_browser() -> Option<&'static str> {
+/// The shipped language that the browser prefers, unless that is English.
+/// `None` in an iframe or an embedded figure, which should match the text around it instead.
+fn browser_tag() -> Option<&'static str> {
     thread_local! {
-        static PREFERRED: Option<&'static str> = {
-            let shipped = Vec::from_iter(TRANSLATED.iter().chain([&ORIGINAL]).map(|(tag, _)| *tag));
-            best_match(&platform::languages(), &shipped).filter(|_| !platform::is_framed())
+        static PREFERRED: Option<&'static str> = if platform::is_framed() {
+            None
+        } else {
+            best_match(&platform::languages(), &shipped_tags())
         };
     }
     PREFERRED.with(|tag| tag.filter(|tag| *tag != ENGLISH && !stories::is_small()))
 }
 
-/// How often the language in use has changed. What keeps words has this as its key, and so is drawn anew.
+fn shipped_tags() -> Vec<&'static str> {
+    let languages = TRANSLATED.iter().chain([&ORIGINAL]);
+    languages.map(|(tag, _name)| *tag).collect()
+}
+
+/// How often the displayed language has changed. Components that cache text use this as their `key`, so they are remounted.
 pub fn changes() -> u32 {
-    CHANGES.get()
+    CHANGE_COUNT.get()
 }
 
-/// Counts such a change.
+/// Call this when the displayed language has changed.
 pub fn note_change() {
-    CHANGES.set(CHANGES.get() + 1);
+    CHANGE_COUNT.set(CHANGE_COUNT.get() + 1);
 }
 
-/// The list in which the visitor chooses. It also has the language of an address or a story, if that is another one.
+/// The language menu. It lists the shipped languages, plus the current one if a URL or a scenario asks for another.
 #[component]
 pub fn LanguageChoice(props: &AppProps) -> Html {
-    let wanted = wanted(&props.app);
-    let list = use_node_ref();
-    {
-        let list = list.clone();
-        use_effect_with(wanted.clone(), move |tag| platform::set_value(&list, tag));
-    }
+    let current = wanted(&props.app);
+    let select = use_node_ref();
+    use_effect_with(current.clone(), {
+        let select = select.clone();
+        move |tag| platform::set_value(&select, tag)
+    });
     let app = props.app.clone();
     let onchange = Callback::from(move |event: Event| {
         if let Some(tag) = platform::changed::<String>(&event) {
-            choose(&app, &tag);
+            apply_user_choice(&app, &tag);
         }
     });
     let option = |(tag, name): (&str, &str)| {
-        html! { <option value={tag.to_owned()} lang={tag.to_owned()} translate="no" selected={tag == wanted}>{ name }</option> }
+        html! { <option value={tag.to_owned()} lang={tag.to_owned()} translate="no" selected={tag == current}>{ name }</option> }
     };
-    let is_shipped = wanted == ORIGINAL.0 || TRANSLATED.iter().any(|(tag, _)| wanted == *tag);
+    let is_shipped = shipped_tags().iter().any(|tag| current == *tag);
     html! {
-        <select ref={list} class="language" aria-label={tr!("Language")} {onchange}>
+        <select ref={select} class="language" aria-label={tr!("Language")} {onchange}>
             { option(ORIGINAL) }
-            if !is_shipped { { option((&wanted, &wanted)) } }
+            if !is_shipped { { option((&current, &current)) } }
             <optgroup label={tr(TRANSLATED_BY)}>{ for TRANSLATED.map(option) }</optgroup>
         </select>
     }
 }
 
-fn choose(app: &AppContext, tag: &str) {
-    // An address that names the old language would bring it back.
-    let translated = |address: Fragment| match address.part("lang") {
-        Some(_) => address.with("lang", tag),
-        None => address,
+/// Saves the user's choice, and rewrites `lang` in the current and the saved URL, which would otherwise override it.
+fn apply_user_choice(app: &AppContext, tag: &str) {
+    let with_new_lang = |url: Fragment| match url.part("lang") {
+        Some(_) => url.with("lang", tag),
+        None => url,
     };
-    let was_shown = stories::is_shown();
+    let was_url_in_sync = stories::is_shown();
     if platform::fragment().part("lang").is_some() {
-        platform::replace_fragment(&translated(platform::fragment()));
+        platform::replace_fragment(&with_new_lang(platform::fragment()));
     }
-    if was_shown {
+    if was_url_in_sync {
         stories::note_address();
     }
-    stories::note_playground(&translated(stories::playground_address()));
-    platform::keep(KEY, tag);
-    follow(tag);
+    stories::save_playground_url(&with_new_lang(stories::playground_address()));
+    platform::keep(LANGUAGE_KEY, tag);
+    set_for_tab(tag);
     app.player().changed();
 }

@@ -1,14 +1,13 @@
-//! The parts of the program that load when a visitor first needs them.
+//! Code splitting: declares the lazily loaded WebAssembly chunks, and loads each on first use.
 //!
-//! The first part is the playground. Each later part is one function here that returns other functions, and it contains
-//! the code that only those reach. So the first part must never call a panel directly: it draws [`Late`].
-//! `cargo xtask test --only size --verbose` shows how large each part is.
+//! A chunk is one `#[wasm_split]` function here that returns function pointers, and holds the code that only those reach.
+//! A direct call would pull that code into the initial chunk, so lazy views are rendered only through [`Late`].
+//! `cargo xtask test --only size --verbose` shows the size of each chunk.
 //!
-//! Code that several later parts share gets a file for each combination of them. So each new part can double the files.
-//! [`Later::Common`] does not, because every other part includes it whole. [`Later::Authoring`] includes [`Later::Tools`]
-//! whole, which saves some files too.
+//! Shared code gets one file per combination of chunks that use it, so a new chunk can double the number of files. To limit
+//! that, every chunk includes all of `common`, and `authoring` includes all of `tools`.
 //!
-//! Without the feature `parts`, as in a plain `trunk serve`, the program is a single part.
+//! Without the feature `parts`, as in a plain `trunk serve`, nothing is split.
 
 use std::cell::{Cell, RefCell};
 
@@ -21,7 +20,7 @@ use text::address::Page;
 use text::tr;
 use wasm_bindgen::JsValue;
 #[cfg(feature = "parts")]
-use wasm_split_helpers::{SplitLoaderError as Failure, wasm_split};
+use wasm_split_helpers::{SplitLoaderError as LoadError, wasm_split};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
@@ -64,41 +63,41 @@ use crate::workers::requests::{
     self, ExportRun, JudgeHistory, MeasureRates, RunSurvey, WorkerRequest,
 };
 
-/// Why a part did not load. In a program with a single part, this can't happen.
+/// Without code splitting, loading a chunk can't fail.
 #[cfg(not(feature = "parts"))]
-type Failure = std::convert::Infallible;
+type LoadError = std::convert::Infallible;
 
-/// A later part.
+/// A lazily loaded chunk.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Later {
-    /// What nearly every visitor needs next: the offer of a fix, live traffic, stories and links, and other languages.
+    /// What most users need soon: suggested fixes, live traffic (the continuous workload), opening URLs, and translation.
     Common,
-    /// What works on one run: menus, the diagram, the glossary, and the writer of addresses.
+    /// Tools for a single run: menus, the diagram, the glossary, and writing URLs.
     Tools,
-    /// The tools that no figure has, and that a SCORM package leaves out: the panel, Write and Share.
+    /// The side panel, the editor and the Share dialog. Embedded figures and SCORM packages have none of these.
     Authoring,
-    /// The judge of histories, and the questions, which need it.
+    /// The history checker, and the practice questions, which depend on it.
     Judge,
-    /// Many runs of one scenario.
+    /// Statistics over many runs of a scenario.
     Surveys,
-    /// The search through every order of events, and puzzles.
+    /// The model checker and the puzzles.
     Searches,
 }
 
-/// The views that later parts draw.
+/// A view whose code is in a lazily loaded chunk.
 #[derive(Clone, PartialEq)]
 pub enum LateView {
-    /// The table of all modes in all situations.
+    /// The table of every replication mode under every failure.
     AllModes,
-    /// The cards of live traffic.
+    /// The cards that summarise live traffic.
     Cards,
-    /// How many copies may be down.
+    /// The note beside the replica count's slider: how many replicas may be down.
     CopiesFact,
-    /// What the visitor has added to the playground.
+    /// The fixes, preset, settings and actions that the user has added to the playground.
     Extras,
     /// Two runs side by side.
     Compare,
-    /// The results of many runs.
+    /// The table that compares designs over many runs.
     Designs,
     /// The space-time diagram.
     Diagram,
@@ -106,44 +105,44 @@ pub enum LateView {
     Exercise,
     /// The panel's tab “Fixes”.
     Fixes,
-    /// The messages between a figure and the page around it.
+    /// Exchanges messages between an embedded figure and its host page.
     Host,
-    /// The help.
+    /// The help dialog, with the keyboard shortcuts.
     Keys,
     /// The panel's tab “Settings”.
     Knobs,
     /// The buttons of the lecture view.
     Lecture,
-    /// Measures the playground's rates.
+    /// Measures the playground's violation rates in workers.
     Measurer,
-    /// Finds out whether a change has helped only by luck.
+    /// Checks whether the user's change has helped only by luck.
     Luck,
-    /// A menu on the stage: what it belongs to, the place of that, and the size of the stage.
+    /// A context menu on the stage (the picture of the run): its owner, the owner's bounds, and the stage's width and height.
     Menu(Whose, Rect, (f64, f64)),
-    /// Why a story has stopped, and what the last change did.
+    /// Says why playback has paused, and what the last change did.
     Notices,
     /// The panel's tab “How often”.
     Often,
-    /// A page beside the run.
+    /// A page without a run, such as the glossary.
     Page(Page),
-    /// The key moment of a figure, for paper.
+    /// The still picture that replaces an embedded figure in print.
     PrintedStill,
     /// The open scenario as a puzzle.
     Puzzle,
-    /// The links that lead to the run from elsewhere.
+    /// The Share dialog, with links and embed codes.
     Share,
-    /// The settings that the story is about.
+    /// The controls for the settings that the open story (a hand-written scenario) is about.
     ToldKnobs,
     /// The picture of live traffic.
     Traffic,
-    /// Keeps the page in another language than English.
+    /// Loads and applies the translations for a language other than English.
     Translator,
     /// The panel's tab “Why”.
     Why,
 }
 
 impl LateView {
-    fn part(&self) -> Later {
+    fn chunk(&self) -> Later {
         match self {
             LateView::Page(Page::History | Page::Practice) => Later::Judge,
             LateView::Designs | LateView::Often => Later::Surveys,
@@ -167,46 +166,46 @@ impl LateView {
     }
 }
 
-/// The functions that a later part offers.
+/// The entry points of a chunk.
 #[derive(Clone, Copy)]
-pub struct Offered {
-    /// Draws its views.
-    draw: fn(AppContext, &LateView) -> Html,
-    /// Answers the [`WorkerRequest`] of this name.
+pub struct ChunkFunctions {
+    /// Renders any view that belongs to this chunk.
+    render: fn(AppContext, &LateView) -> Html,
+    /// Serves a [`WorkerRequest`], given its name and its payload.
     pub answer: fn(&str, JsValue) -> Result<JsValue, JsValue>,
     common: CommonFunctions,
     tools: Option<ToolFunctions>,
 }
 
-/// What every later part offers.
+/// The entry points of the `common` chunk, which every other chunk has too.
 #[derive(Clone, Copy)]
 pub struct CommonFunctions {
-    draw: fn(AppContext, &LateView) -> Html,
-    /// Opens the page or the run in the address.
-    pub open: fn(&AppContext),
-    /// Says what a story or flowing traffic shows.
+    render: fn(AppContext, &LateView) -> Html,
+    /// Opens the run in the current URL.
+    pub open_url: fn(&AppContext),
+    /// The caption at the cursor, for a story or live traffic.
     pub caption: fn(&AppContext) -> Caption,
-    /// Chooses the change that **Try** offers.
+    /// Chooses the fix that the **Try** button suggests.
     pub offer: fn(Option<&Playground>, &dyn Run, &SceneIndex, Harm) -> Option<Remedy>,
 }
 
-/// What [`Later::Tools`] offers besides.
+/// The additional entry points of the `tools` chunk.
 #[derive(Clone, Copy)]
 pub struct ToolFunctions {
-    /// Opens a story in any form, and with any edition of its preset.
+    /// Parses and opens a story in JSON or the text syntax, with any edition of its preset.
     pub open_saved: fn(&Address, &str) -> Result<SavedStory, String>,
-    /// The address of its text in Write.
-    pub in_editor: fn(&str) -> String,
-    /// Writes the run into the address.
-    pub follow: fn(&AppContext),
-    /// Keeps the visitor's runs of this story.
-    pub keep_runs: fn(&AppContext),
-    /// Brings them back.
-    pub recall_runs: fn(&AppContext),
+    /// The URL fragment that opens a story's text in the editor.
+    pub editor_url: fn(&str) -> String,
+    /// Writes the open run to the URL.
+    pub write_url: fn(&AppContext),
+    /// Saves the runs that the user has tried in the open story.
+    pub save_runs: fn(&AppContext),
+    /// Restores the saved runs of the open story.
+    pub restore_runs: fn(&AppContext),
 }
 
 static COMMON: CommonFunctions = CommonFunctions {
-    draw: |app, view| match view {
+    render: |app, view| match view {
         LateView::Notices => notices(&app),
         LateView::Measurer => html! { <Measurer {app}/> },
         LateView::Cards => html! { <TrafficCards {app} part={Part::Said}/> },
@@ -217,23 +216,23 @@ static COMMON: CommonFunctions = CommonFunctions {
         LateView::ToldKnobs => in_turn(&app, Part::Read, told_knobs),
         _ => html! { <Translator {app}/> },
     },
-    open: opening::open,
+    open_url: opening::open_url,
     caption: stage::caption::of_story_or_traffic,
     offer: playground::offer,
 };
 
 #[cfg_attr(feature = "parts", wasm_split(common, fallible))]
-fn common() -> Result<Offered, Failure> {
-    Ok(Offered {
-        draw: COMMON.draw,
+fn common() -> Result<ChunkFunctions, LoadError> {
+    Ok(ChunkFunctions {
+        render: COMMON.render,
         answer: |_, request| MeasureRates::serve(request),
         common: COMMON,
         tools: None,
     })
 }
 
-static TOOLS: Offered = Offered {
-    draw: |app, view| match view {
+static TOOLS: ChunkFunctions = ChunkFunctions {
+    render: |app, view| match view {
         LateView::Compare => html! { <Compare {app}/> },
         LateView::Diagram => html! { <Diagram {app} part={Part::Diagram}/> },
         LateView::Exercise => html! { <Exercise {app} part={Part::Read}/> },
@@ -241,8 +240,8 @@ static TOOLS: Offered = Offered {
         LateView::Keys => html! { <Keys {app}/> },
         LateView::Lecture => in_turn(&app, Part::Player, lecture),
         LateView::Luck => html! { <Luck {app}/> },
-        LateView::Menu(whose, beside, (width, height)) => html! {
-            <Menu {app} whose={*whose} beside={*beside} width={*width} height={*height}/>
+        LateView::Menu(owner, bounds, (width, height)) => html! {
+            <Menu {app} whose={*owner} beside={*bounds} width={*width} height={*height}/>
         },
         LateView::Page(Page::Glossary) => html! { <Glossary/> },
         LateView::PrintedStill if app.store().is_playground() => {
@@ -255,29 +254,29 @@ static TOOLS: Offered = Offered {
     common: COMMON,
     tools: Some(ToolFunctions {
         open_saved,
-        in_editor,
-        follow: links::follow,
-        keep_runs: links::keep_runs,
-        recall_runs: links::recall_runs,
+        editor_url: in_editor,
+        write_url: links::write_url,
+        save_runs: links::save_runs,
+        restore_runs: links::restore_runs,
     }),
 };
 
 #[cfg_attr(feature = "parts", wasm_split(tools, fallible))]
-fn tools() -> Result<Offered, Failure> {
+fn tools() -> Result<ChunkFunctions, LoadError> {
     Ok(TOOLS)
 }
 
 #[cfg_attr(feature = "parts", wasm_split(authoring, fallible))]
-fn authoring() -> Result<Offered, Failure> {
-    Ok(Offered {
-        draw: |app, view| match view {
+fn authoring() -> Result<ChunkFunctions, LoadError> {
+    Ok(ChunkFunctions {
+        render: |app, view| match view {
             LateView::Fixes => html! { <FixesTab {app} part={Part::Read}/> },
             LateView::Page(Page::Write) => html! { <Write {app}/> },
             LateView::Share => html! { <Share {app}/> },
             LateView::Knobs => in_turn(&app, Part::Read, knobs),
             LateView::Page(Page::Limits) => html! { <Limits/> },
             LateView::Why => html! { <Why {app} part={Part::Read}/> },
-            _ => (TOOLS.draw)(app, view),
+            _ => (TOOLS.render)(app, view),
         },
         answer: |name, request| match name {
             ExportRun::NAME => ExportRun::serve(request),
@@ -288,9 +287,9 @@ fn authoring() -> Result<Offered, Failure> {
 }
 
 #[cfg_attr(feature = "parts", wasm_split(judge, fallible))]
-fn judge() -> Result<Offered, Failure> {
-    Ok(Offered {
-        draw: |app, view| match view {
+fn judge() -> Result<ChunkFunctions, LoadError> {
+    Ok(ChunkFunctions {
+        render: |app, view| match view {
             LateView::Page(Page::History) => html! { <HistoryPage {app}/> },
             _ => html! { <Practice/> },
         },
@@ -301,9 +300,9 @@ fn judge() -> Result<Offered, Failure> {
 }
 
 #[cfg_attr(feature = "parts", wasm_split(surveys, fallible))]
-fn surveys() -> Result<Offered, Failure> {
-    Ok(Offered {
-        draw: |app, view| match view {
+fn surveys() -> Result<ChunkFunctions, LoadError> {
+    Ok(ChunkFunctions {
+        render: |app, view| match view {
             LateView::Designs => html! { <Designs {app}/> },
             _ => html! { <Often {app}/> },
         },
@@ -314,66 +313,67 @@ fn surveys() -> Result<Offered, Failure> {
 }
 
 #[cfg_attr(feature = "parts", wasm_split(searches, fallible))]
-fn searches() -> Result<Offered, Failure> {
-    Ok(Offered {
-        draw: |app, _| html! { <Puzzle {app}/> },
+fn searches() -> Result<ChunkFunctions, LoadError> {
+    Ok(ChunkFunctions {
+        render: |app, _| html! { <Puzzle {app}/> },
         answer: requests::serve_searches,
         common: COMMON,
         tools: None,
     })
 }
 
-/// Whether a part is loaded.
 #[derive(Clone, Copy)]
-enum State {
-    Unasked,
-    OnItsWay,
-    Here(Offered),
+enum LoadState {
+    NotRequested,
+    Loading,
+    Loaded(ChunkFunctions),
     Failed,
 }
 
-impl State {
-    fn offered(self) -> Option<Offered> {
+impl LoadState {
+    fn functions(self) -> Option<ChunkFunctions> {
         match self {
-            State::Here(offered) => Some(offered),
+            LoadState::Loaded(functions) => Some(functions),
             _ => None,
         }
     }
 }
 
-/// A part, and the callbacks that wait until it loads or fails.
-struct Parcel {
-    state: Cell<State>,
-    waiting: RefCell<Vec<Callback<()>>>,
+/// A chunk's load state, and the callbacks to call when it has loaded or failed.
+struct Slot {
+    state: Cell<LoadState>,
+    listeners: RefCell<Vec<Callback<()>>>,
 }
 
-impl Parcel {
+impl Slot {
     const fn new() -> Self {
-        Parcel {
-            state: Cell::new(State::Unasked),
-            waiting: RefCell::new(Vec::new()),
+        Slot {
+            state: Cell::new(LoadState::NotRequested),
+            listeners: RefCell::new(Vec::new()),
         }
     }
 }
 
 thread_local! {
-    static PARCELS: [Parcel; 6] = const { [const { Parcel::new() }; 6] };
+    /// One slot per chunk, indexed by the enum's discriminant.
+    static SLOTS: [Slot; 6] = const { [const { Slot::new() }; 6] };
 }
 
 impl Later {
-    fn state(self) -> State {
-        PARCELS.with(|parcels| parcels[self as usize].state.get())
+    fn state(self) -> LoadState {
+        SLOTS.with(|slots| slots[self as usize].state.get())
     }
 
-    fn set_state(self, state: State) {
-        PARCELS.with(|parcels| parcels[self as usize].state.set(state));
+    fn set_state(self, state: LoadState) {
+        SLOTS.with(|slots| slots[self as usize].state.set(state));
     }
 
+    /// Registers a callback for when the chunk has loaded or failed.
     fn on_settled(self, callback: Callback<()>) {
-        PARCELS.with(|parcels| parcels[self as usize].waiting.borrow_mut().push(callback));
+        SLOTS.with(|slots| slots[self as usize].listeners.borrow_mut().push(callback));
     }
 
-    async fn load(self) -> Result<Offered, Failure> {
+    async fn load(self) -> Result<ChunkFunctions, LoadError> {
         #[cfg(feature = "parts")]
         return match self {
             Later::Common => common().await,
@@ -394,149 +394,166 @@ impl Later {
         }
     }
 
-    /// Loads the part, unless that has been tried.
-    fn fetch(self) {
-        if !matches!(self.state(), State::Unasked) {
+    /// Starts to load the chunk in the background, unless it was requested before. A failed load is not retried.
+    fn request(self) {
+        if !matches!(self.state(), LoadState::NotRequested) {
             return;
         }
-        self.set_state(State::OnItsWay);
+        self.set_state(LoadState::Loading);
         spawn_local(async move {
-            self.set_state(self.load().await.map_or(State::Failed, State::Here));
-            let waiting = PARCELS.with(|parcels| parcels[self as usize].waiting.take());
-            for callback in waiting {
-                callback.emit(());
+            let result = self.load().await;
+            self.set_state(result.map_or(LoadState::Failed, LoadState::Loaded));
+            let listeners = SLOTS.with(|slots| slots[self as usize].listeners.take());
+            for listener in listeners {
+                listener.emit(());
             }
         });
     }
 
-    /// Waits for the part, and returns its functions. Only [`exports`](crate::workers::exports) needs this.
+    /// Loads the chunk and returns its functions. Only [`exports`](crate::workers::exports) needs this.
     ///
     /// # Errors
-    /// If the part does not load.
-    pub async fn offered(self) -> Result<Offered, JsValue> {
-        let missing = |_| "a part of the program did not load".into();
-        self.load().await.map_err(missing)
+    /// If the chunk does not load.
+    pub async fn offered(self) -> Result<ChunkFunctions, JsValue> {
+        let to_js_error = |_| "a part of the program did not load".into();
+        self.load().await.map_err(to_js_error)
     }
 }
 
-/// Calls `act` as soon as [`Later::Common`] is loaded.
-pub fn with_common(act: impl Fn(CommonFunctions) + 'static) {
-    with(Later::Common, move |part| act(part.common));
+/// Loads the `common` chunk if necessary, and calls `then` with its functions. If the load fails, `then` is never called.
+pub fn with_common(then: impl Fn(CommonFunctions) + 'static) {
+    with_chunk(Later::Common, move |functions| then(functions.common));
 }
 
-/// Calls `act` as soon as [`Later::Tools`] is loaded.
-pub fn with_tools(act: impl Fn(ToolFunctions) + 'static) {
-    with(Later::Tools, move |part| {
-        act(part.tools.expect("this part has them"))
+/// Loads the `tools` chunk if necessary, and calls `then` with its functions. If the load fails, `then` is never called.
+pub fn with_tools(then: impl Fn(ToolFunctions) + 'static) {
+    with_chunk(Later::Tools, move |functions| {
+        then(functions.tools.expect("`TOOLS` sets this"))
     });
 }
 
-fn with(part: Later, act: impl Fn(Offered) + 'static) {
-    if let Some(offered) = part.state().offered() {
-        return act(offered);
+fn with_chunk(chunk: Later, then: impl Fn(ChunkFunctions) + 'static) {
+    if let Some(functions) = chunk.state().functions() {
+        return then(functions);
     }
-    part.on_settled(Callback::from(move |()| {
-        if let Some(offered) = part.state().offered() {
-            act(offered);
+    chunk.on_settled(Callback::from(move |()| {
+        if let Some(functions) = chunk.state().functions() {
+            then(functions);
         }
     }));
-    part.fetch();
+    chunk.request();
 }
 
-/// The functions of [`Later::Common`], once it is loaded. It begins to load when it `is_needed`.
+/// The functions of the `common` chunk, once it has loaded. Starts the load if `should_load` is set.
 #[hook]
-pub fn use_common(is_needed: bool) -> Option<CommonFunctions> {
-    if is_needed {
-        Later::Common.fetch();
+pub fn use_common(should_load: bool) -> Option<CommonFunctions> {
+    if should_load {
+        Later::Common.request();
     }
-    use_part(Later::Common);
+    use_load_state(Later::Common);
     loaded_common()
 }
 
-/// The functions of [`Later::Common`], if any part is loaded. Each includes that one.
+/// The functions of the `common` chunk, if any chunk has loaded: every chunk includes them.
 pub fn loaded_common() -> Option<CommonFunctions> {
-    let loaded = |parcel: &Parcel| parcel.state.get().offered();
-    let part = PARCELS.with(|parcels| parcels.iter().find_map(loaded))?;
-    Some(part.common)
+    let functions =
+        SLOTS.with(|slots| slots.iter().find_map(|slot| slot.state.get().functions()))?;
+    Some(functions.common)
 }
 
-/// The state of a part. The component is drawn again when the state changes.
+/// The load state of a chunk. The component is rendered again when the chunk has loaded or failed.
 #[hook]
-fn use_part(part: Later) -> State {
-    let settled = use_state(|| part.state()).setter();
-    let waits_for = use_mut_ref(|| None::<Later>);
-    let state = part.state();
-    let is_here = matches!(state, State::Here(_));
-    if !is_here && waits_for.replace(Some(part)) != Some(part) {
-        part.on_settled(Callback::from(move |()| {
-            waits_for.take();
-            settled.set(part.state());
+fn use_load_state(chunk: Later) -> LoadState {
+    let rerender = use_state(|| chunk.state()).setter();
+    let subscribed_to = use_mut_ref(|| None::<Later>);
+    let state = chunk.state();
+    let is_loaded = matches!(state, LoadState::Loaded(_));
+    if !is_loaded && *subscribed_to.borrow() != Some(chunk) {
+        subscribed_to.replace(Some(chunk));
+        chunk.on_settled(Callback::from(move |()| {
+            subscribed_to.take();
+            rerender.set(chunk.state());
         }));
     }
     state
 }
 
-/// The properties of a view that a later part draws.
+/// The properties of [`Late`].
 #[derive(Properties)]
-pub struct Props {
-    /// The context.
+pub struct LateProps {
+    /// The context that is passed on to the view.
     pub app: AppContext,
-    /// The view.
+    /// The view to render.
     pub view: LateView,
 }
 
-impl PartialEq for Props {
+impl PartialEq for LateProps {
     fn eq(&self, other: &Self) -> bool {
-        // These stay as they are while a slider moves, so that the stage can follow it within one frame.
+        // Slow views skip rendering while a slider moves, so that the picture of the run can update within one frame.
         let is_slow = matches!(
             self.view,
             LateView::Notices | LateView::Why | LateView::Fixes | LateView::Often
         );
-        let waits = is_slow && self.app.player().is_sliding();
-        self.view == other.view && (waits || self.app == other.app)
+        let skips_render = is_slow && self.app.player().is_sliding();
+        self.view == other.view && (skips_render || self.app == other.app)
     }
 }
 
-/// A view whose part loads when this is drawn. Once a page is loaded, the browser goes to it.
+/// Where the focus goes when a view that fills the page has loaded.
+#[derive(Clone, Copy, PartialEq)]
+enum FocusTarget {
+    Page(Page),
+    PlayButton,
+}
+
+/// Loads the chunk of a view, and then renders the view. A view that fills the page shows “Loading…” meanwhile.
 #[component]
-pub fn Late(props: &Props) -> Html {
-    let part = props.view.part();
-    let state = use_part(part);
-    part.fetch();
-    let is_here = matches!(state, State::Here(_));
-    let came_late = use_mut_ref(|| false);
-    came_late.replace_with(|late| *late || !is_here);
-    let address = match props.view {
-        LateView::Compare => Some(None),
-        LateView::Page(page) => Some(Some(page)),
+pub fn Late(props: &LateProps) -> Html {
+    let chunk = props.view.chunk();
+    let state = use_load_state(chunk);
+    chunk.request();
+    let is_loaded = matches!(state, LoadState::Loaded(_));
+    let had_to_wait = use_mut_ref(|| false);
+    if !is_loaded {
+        had_to_wait.replace(true);
+    }
+    let focus_target = match props.view {
+        LateView::Compare => Some(FocusTarget::PlayButton),
+        LateView::Page(page) => Some(FocusTarget::Page(page)),
         _ => None,
     };
-    use_effect_with(address.filter(|_| is_here), move |address| match address {
-        Some(Some(page)) => platform::go_to(page.name()),
-        // If the page was loaded at once, it has the focus already.
-        Some(None) if came_late.take() => platform::focus_on(".play"),
+    let fills_page = focus_target.is_some();
+    let focus_now = if is_loaded { focus_target } else { None };
+    use_effect_with(focus_now, move |target| match target {
+        Some(FocusTarget::Page(page)) => platform::go_to(page.name()),
+        // A comparison that rendered without waiting has the focus already.
+        Some(FocusTarget::PlayButton) if had_to_wait.take() => platform::focus_on(".play"),
         _ => {}
     });
     match state {
-        State::Here(part) => (part.draw)(props.app.clone(), &props.view),
-        State::Failed => Html::default(),
-        _ if address.is_none() => Html::default(),
-        _ => html! { <main><p class="notice" role="status">{ tr!("Loading…") }</p></main> },
+        LoadState::Loaded(functions) => (functions.render)(props.app.clone(), &props.view),
+        LoadState::NotRequested | LoadState::Loading if fills_page => {
+            html! { <main><p class="notice" role="status">{ tr!("Loading…") }</p></main> }
+        }
+        _ => Html::default(),
     }
 }
 
-/// Says that a part did not load, and offers to load the same address again.
+/// Shows an alert with a reload button if any chunk has failed to load.
 #[component]
 pub fn Missing() -> Html {
     let states = [
-        use_part(Later::Common),
-        use_part(Later::Tools),
-        use_part(Later::Authoring),
-        use_part(Later::Judge),
-        use_part(Later::Surveys),
-        use_part(Later::Searches),
+        use_load_state(Later::Common),
+        use_load_state(Later::Tools),
+        use_load_state(Later::Authoring),
+        use_load_state(Later::Judge),
+        use_load_state(Later::Surveys),
+        use_load_state(Later::Searches),
     ];
-    if !states.iter().any(|state| matches!(state, State::Failed)) {
+    if !states
+        .iter()
+        .any(|state| matches!(state, LoadState::Failed))
+    {
         return Html::default();
     }
     let onclick = Callback::from(|_: MouseEvent| platform::reload());

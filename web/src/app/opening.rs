@@ -1,4 +1,7 @@
-//! Opens what the page's address names. [`controls::links::visit`] says what that is.
+//! Opens the current URL: fetches and parses its story (a hand-written scenario), opens the run, and reports bad parameters.
+//!
+//! [`controls::links::visit`] does the routing. An [`Address`] is a parsed URL fragment. A figure is the compact view that
+//! authors embed in their own page, the host page.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -8,6 +11,7 @@ use controls::links::address::{self, Address, LinkedMoment, Opened, Play, StoryS
 use controls::links::host::HostEvent;
 use controls::links::visit::Visit;
 use controls::next_run::Edit;
+use controls::store::{Intent, MessageLink, RunPicture};
 use controls::writing;
 use playground::Version;
 use replication::scenario::Scenario;
@@ -17,176 +21,187 @@ use text::tr;
 use yew::Callback;
 
 use crate::app::context::AppContext;
-use crate::app::{catalogue, language, late, links, stories};
+use crate::app::late::{self, ToolFunctions};
+use crate::app::{catalogue, language, links, stories};
 use crate::components::host;
 use crate::components::translator::in_wanted_language;
 use crate::platform;
-use controls::store::{Intent, MessageLink, RunPicture};
 
 thread_local! {
-    /// The theme that the page around a figure has asked for. It is newer than that of the address.
+    /// The theme that a figure's host page has requested. It overrides the theme in the URL.
     static HOST_THEME: Cell<Option<Theme>> = const { Cell::new(None) };
 }
 
-/// Takes on the theme of the page around a figure.
+/// Applies the theme that a figure's host page requests.
 pub fn follow_theme(theme: Theme) {
     HOST_THEME.set(Some(theme));
     platform::show_dark(theme == Theme::Dark);
 }
 
-/// Takes on the theme and the language of the address. If they are damaged, [`open`] says so.
-pub fn follow_shared_parts(app: &AppContext) {
-    let (shared, _) = platform::fragment().shared();
-    if let Some(theme) = HOST_THEME.get().or(shared.theme) {
+/// Applies the URL parameters `theme` and `lang`. Invalid values are skipped here, and reported by [`open_url`].
+pub fn apply_theme_and_language(app: &AppContext) {
+    let (parameters, _errors) = platform::fragment().shared();
+    if let Some(theme) = HOST_THEME.get().or(parameters.theme) {
         platform::show_dark(theme == Theme::Dark);
     }
-    if let Some(tag) = &shared.language {
-        language::follow(tag);
+    if let Some(tag) = &parameters.language {
+        language::set_for_tab(tag);
         app.player().changed();
     }
 }
 
-/// Opens the page or the run in the address.
-pub fn open(app: &AppContext) {
-    let asked = platform::fragment();
-    let visit = Visit::of(&asked);
-    if visit.fragment != asked {
+/// Starts to open the run in the current URL. For a page without a run, such as the glossary, this only reports URL errors.
+pub fn open_url(app: &AppContext) {
+    let url = platform::fragment();
+    let visit = Visit::of(&url);
+    if visit.fragment != url {
         platform::replace_fragment(&visit.fragment);
     }
     let Some(address) = visit.address() else {
-        return report_damage(app, visit);
+        return report_page_url_errors(app, visit);
     };
-    stories::follow_lecture(app);
-    stories::note_opened();
+    stories::apply_lecture_view(app);
+    stories::remember_opened_url();
     if visit.has_lost_story() && stories::is_small() {
-        return stories::fail(app, with_problems("This link is damaged.", &visit.problems));
+        let message = with_errors("This link is damaged.", &visit.problems);
+        return stories::report_open_failure(app, message);
     }
     Rc::new(PendingRun {
         app: app.clone(),
         visit,
         address,
     })
-    .fetch();
+    .fetch_story();
 }
 
-/// A run that an address has asked for. Its file, the reader of its form and a catalogue may have to load first.
+/// A run that is being opened. It may have to wait for its story file, the `tools` chunk and the translations.
 struct PendingRun {
     app: AppContext,
     visit: Visit,
     address: Address,
 }
 
-/// What there is to say about a story that runs.
-struct Remark {
-    words: String,
+/// A message with a link, shown for a run that has opened successfully.
+struct Notice {
+    text: String,
     link: MessageLink,
 }
 
 impl PendingRun {
-    /// Of several runs that are on their way, only the one that was asked for last is opened.
-    fn is_wanted(&self) -> bool {
+    /// Whether the URL still names this run. If the user has navigated elsewhere during a load, the run is dropped.
+    fn is_current(&self) -> bool {
         platform::fragment() == self.visit.fragment
     }
 
-    fn fetch(self: Rc<Self>) {
+    /// Step 1: gets the story's text from the URL, from the binary or from the server.
+    fn fetch_story(self: Rc<Self>) {
         let path = match &self.address.story {
-            StorySource::Text(text) => return self.read(text),
+            StorySource::Text(text) => return self.parse_story(text),
             StorySource::Named(name) if name == PLAYGROUND => {
-                return self.read(playground::OPENING);
+                return self.parse_story(playground::OPENING);
             }
             StorySource::Named(name) => catalogue::address_of(name),
             StorySource::File(path) => path.clone(),
         };
-        let file = path.clone();
-        let heard = Callback::from(move |bytes: Option<Vec<u8>>| {
-            if !self.is_wanted() || self.turns_to_history(bytes.as_deref()) {
+        let request_path = path.clone();
+        let on_response = Callback::from(move |bytes: Option<Vec<u8>>| {
+            if !self.is_current() || self.redirect_to_example_history(bytes.as_deref()) {
                 return;
             }
-            match bytes.as_deref().map(writing::text_of) {
-                Some(Ok(text)) => self.read(&text),
-                Some(Err(why)) => stories::fail(&self.app, format!("{path} can’t be read: {why}.")),
-                None => stories::fail(&self.app, missing_words(&self.address.story, &path)),
-            }
+            let error = match bytes.as_deref().map(writing::text_of) {
+                Some(Ok(text)) => return self.parse_story(&text),
+                Some(Err(why)) => format!("{path} can’t be read: {why}."),
+                None => missing_story_message(&self.address.story, &path),
+            };
+            stories::report_open_failure(&self.app, error);
         });
-        platform::read_file_bytes(&file, heard);
+        platform::read_file_bytes(&request_path, on_response);
     }
 
-    /// If the site has no story with this name, but the library has a history, this leads there and returns true. `file` is
-    /// what the site has answered. Some servers answer with a page if there is no such file.
-    fn turns_to_history(&self, file: Option<&[u8]>) -> bool {
+    /// Redirects to the history checker if no story has the URL's name, but one of the checker's examples does. A figure
+    /// shows an error instead. Returns whether the URL was handled in either way.
+    fn redirect_to_example_history(&self, response: Option<&[u8]>) -> bool {
         let StorySource::Named(name) = &self.address.story else {
             return false;
         };
-        let is_missing = file.is_none_or(|file| file.trim_ascii_start().starts_with(b"<"));
+        // Some servers answer with an HTML page if a file does not exist.
+        let is_missing = response.is_none_or(|body| body.trim_ascii_start().starts_with(b"<"));
         if !is_missing || !EXAMPLE_NAMES.contains(&name.as_str()) {
             return false;
         }
         if stories::is_small() {
-            let why = format!(
+            let message = format!(
                 "“{name}” is a history, and a figure can only show a story. Link to the history instead."
             );
-            stories::fail(&self.app, why);
+            stories::report_open_failure(&self.app, message);
         } else {
-            let history = format!("{HISTORY_EXAMPLE}{name}");
-            platform::redirect(&self.visit.fragment.moved_to(&history));
+            let route = format!("{HISTORY_EXAMPLE}{name}");
+            platform::redirect(&self.visit.fragment.moved_to(&route));
         }
         true
     }
 
-    /// The readers of the text form and of editions are large, so plain JSON does not wait for them, unless it is refused.
-    fn read(self: &Rc<Self>, text: &str) {
+    /// Step 2: parses the story. Valid plain JSON opens without waiting for the large parsers of the `tools` chunk.
+    fn parse_story(self: &Rc<Self>, text: &str) {
         let text = Rc::<str>::from(writing::tidy(text));
         if address::needs_open_saved(&self.address, &text) {
-            return self.read_with_tools(text);
+            return self.parse_story_with_tools(text);
         }
-        self.in_its_language(move |run| {
-            let scenario = Scenario::from_typed(text.as_bytes()).ok();
-            match scenario.and_then(|scenario| address::open_story(&run.address, scenario).ok()) {
-                Some(opened) => run.enter(&opened, Rc::clone(&text), None),
-                None => run.read_with_tools(Rc::clone(&text)),
+        self.after_translations_load(move |pending| {
+            let opened = Scenario::from_typed(text.as_bytes())
+                .ok()
+                .and_then(|scenario| address::open_story(&pending.address, scenario).ok());
+            match opened {
+                Some(opened) => pending.show_run(&opened, Rc::clone(&text), None),
+                None => pending.parse_story_with_tools(Rc::clone(&text)),
             }
         });
     }
 
-    fn read_with_tools(self: &Rc<Self>, text: Rc<str>) {
-        let run = Rc::clone(self);
+    /// The slow path of step 2. It handles the text syntax and older editions of presets, and explains syntax errors.
+    fn parse_story_with_tools(self: &Rc<Self>, text: Rc<str>) {
+        let pending = Rc::clone(self);
         late::with_tools(move |tools| {
-            let (text, open_saved, in_editor) =
-                (Rc::clone(&text), tools.open_saved, tools.in_editor);
-            run.in_its_language(move |run| match open_saved(&run.address, &text) {
-                Ok(story) => {
-                    let edition = run.for_author(story.edition_notice());
-                    let all = Vec::from_iter(edition.into_iter().chain(story.question));
-                    let remark = (!all.is_empty()).then(|| Remark {
-                        words: sentences(&all),
-                        link: MessageLink::Text(
-                            run.visit
-                                .fragment
-                                .moved_to(&in_editor(&story.text))
-                                .as_str()
-                                .into(),
-                        ),
-                    });
-                    run.enter(&story.opened, story.text.into(), remark);
-                }
-                Err(why) => {
-                    let refused = if stories::is_small() {
-                        "This figure can’t be opened."
-                    } else {
-                        tr!("This link can’t be opened.")
-                    };
-                    stories::fail(&run.app, sentences(&[refused, &why]));
-                    run.app.offer_text(&in_editor(&text));
+            let text = Rc::clone(&text);
+            let ToolFunctions {
+                open_saved,
+                editor_url,
+                ..
+            } = tools;
+            pending.after_translations_load(move |pending| {
+                match open_saved(&pending.address, &text) {
+                    Ok(story) => {
+                        let mut warnings = pending.visible_warnings(story.edition_notice());
+                        warnings.extend(story.question);
+                        let notice = (!warnings.is_empty()).then(|| {
+                            let url = pending.visit.fragment.moved_to(&editor_url(&story.text));
+                            Notice {
+                                text: sentences(&warnings),
+                                link: MessageLink::Text(url.as_str().into()),
+                            }
+                        });
+                        pending.show_run(&story.opened, story.text.into(), notice);
+                    }
+                    Err(why) => {
+                        let summary = if stories::is_small() {
+                            "This figure can’t be opened."
+                        } else {
+                            tr!("This link can’t be opened.")
+                        };
+                        stories::report_open_failure(&pending.app, sentences(&[summary, &why]));
+                        pending.app.offer_text(&editor_url(&text));
+                    }
                 }
             });
         });
     }
 
-    fn in_its_language(self: &Rc<Self>, act: impl Fn(&Rc<Self>) + 'static) {
-        let run = Rc::clone(self);
+    /// Calls `then` once the UI's translations have loaded or failed to, unless the user has navigated elsewhere by then.
+    fn after_translations_load(self: &Rc<Self>, then: impl Fn(&Rc<Self>) + 'static) {
+        let pending = Rc::clone(self);
         in_wanted_language(&self.app, move || {
-            if run.is_wanted() {
-                act(&run);
+            if pending.is_current() {
+                then(&pending);
             }
         });
     }
@@ -196,8 +211,8 @@ impl PendingRun {
         self.address.view != ViewMode::Page || platform::is_framed()
     }
 
-    /// The warnings to show. A new release can cause them without any change of the link, so a published figure only logs them.
-    fn for_author(&self, warnings: impl IntoIterator<Item = String>) -> Vec<String> {
+    /// The warnings to show. A new release can add warnings to an unchanged link, so a published run only logs them.
+    fn visible_warnings(&self, warnings: impl IntoIterator<Item = String>) -> Vec<String> {
         let mut warnings = Vec::from_iter(warnings);
         if self.is_published() {
             for warning in warnings.drain(..) {
@@ -207,38 +222,39 @@ impl PendingRun {
         warnings
     }
 
-    /// Offers the newest version of the playground, if the link's older one gives another result.
-    fn version_remark(&self) -> Option<Remark> {
-        (!self.is_published() && self.address.has_outdated_result()).then(|| {
-            let version = Version::NEWEST.number.to_string();
-            let newest = self.visit.fragment.with("made", "").with("v", &version);
-            Remark {
-                words: tr!("This link opens an older version of the playground. The newest (v={version}) is corrected, and gives another result."),
-                link: MessageLink::NewestVersion(newest.as_str().into()),
-            }
+    /// Offers the newest version of the playground, if the link's older version gives another result.
+    fn upgrade_notice(&self) -> Option<Notice> {
+        if self.is_published() || !self.address.has_outdated_result() {
+            return None;
+        }
+        let version = Version::NEWEST.number.to_string();
+        let newest_url = self.visit.fragment.with("made", "").with("v", &version);
+        Some(Notice {
+            text: tr!(
+                "This link opens an older version of the playground. The newest (v={version}) is corrected, and gives another result."
+            ),
+            link: MessageLink::NewestVersion(newest_url.as_str().into()),
         })
     }
 
-    /// Goes to the run, and to its moment. Then says what was wrong with the link, if anything was.
-    fn enter(self: &Rc<Self>, opened: &Opened, text: Rc<str>, remark: Option<Remark>) {
-        let PendingRun {
-            app,
-            visit,
-            address,
-        } = &**self;
+    /// Step 3: makes `opened` the open run, and applies the URL's cursor and view. `text` is the story's source text.
+    fn show_run(self: &Rc<Self>, opened: &Opened, text: Rc<str>, notice: Option<Notice>) {
+        let PendingRun { app, address, .. } = &**self;
         let at = match opened.at {
             Some(LinkedMoment::Time(at)) => at,
             _ => playground::start_of(&opened.scenario),
         };
         let action = opened.intent(text);
         app.enter(Edit { action, at });
-        if let Some(story) = &opened.told {
-            app.run().tell_like(app.store().simulate(story, story.seed));
+        // If the URL changes a narrated story, the narration describes how this run differs from the original.
+        if let Some(original) = &opened.told {
+            app.run()
+                .tell_like(app.store().simulate(original, original.seed));
             app.player().changed();
         }
         stories::arrive(app);
-        if let Some(beside) = &opened.beside {
-            app.dispatch(Intent::Compare(Some(beside.clone())));
+        if let Some(second_run) = &opened.beside {
+            app.dispatch(Intent::Compare(Some(second_run.clone())));
         }
         app.dispatch(Intent::Picture(address.picture));
         match opened.at {
@@ -247,58 +263,79 @@ impl PendingRun {
             Some(LinkedMoment::Time(_)) => app.light_here(),
             None => {}
         }
-        let warnings = self.for_author(opened.warnings.clone());
-        let damage = damage_words(visit, &[&*opened.problems, &warnings].concat());
-        if let Some(text) = in_english(|| damage_words(visit, &opened.problems)) {
-            host::say(&HostEvent::Error { text });
-        }
-        let (pending, newest) = (Rc::clone(self), self.version_remark());
-        app.player().once_there(Callback::from(move |()| {
-            let app = &pending.app;
-            let differs = |made: address::Made| {
-                app.with(|run, _| made.differs(&run.records()[..run.happened()]))
-            };
-            let changed = || {
-                pending
-                    .for_author(pending.address.made.and_then(differs))
-                    .pop()
-            };
-            let about_link = damage.clone().or_else(changed);
-            // The offer is shown as a quiet note, so it must not include an error.
-            let offer = newest.as_ref().filter(|_| about_link.is_none());
-            if let Some(Remark { words, link }) = remark.as_ref().or(offer) {
-                app.show_error(sentences(&[&about_link.unwrap_or_default(), words]));
-                app.dispatch(Intent::OfferLink(link.clone()));
-            } else if let Some(why) = about_link {
-                app.show_error(why);
-            }
-        }));
-        if let Some(link) = &address.often {
-            links::ask_for_survey(link);
+        self.report_problems(opened, notice);
+        if let Some(survey) = &address.often {
+            links::request_survey(survey);
             app.toggle_survey();
         }
         if !stories::is_small() && !app.store().lecture {
             app.show_panel(address.panel);
         }
-        // The page writes `play=seen` for a playground that is playing. There is no first sentence to wait at.
-        let flows = app.store().live().is_some()
+        self.autoplay(opened);
+    }
+
+    /// Sends the URL's errors to the host page, and shows them with any notice once the cursor has reached its target.
+    fn report_problems(self: &Rc<Self>, opened: &Opened, notice: Option<Notice>) {
+        let warnings = self.visible_warnings(opened.warnings.clone());
+        let url_error = url_error_message(&self.visit, &[&*opened.problems, &warnings].concat());
+        if let Some(text) = in_english(|| url_error_message(&self.visit, &opened.problems)) {
+            host::say(&HostEvent::Error { text });
+        }
+        let upgrade_notice = self.upgrade_notice();
+        let pending = Rc::clone(self);
+        self.app.player().once_there(Callback::from(move |()| {
+            let app = &pending.app;
+            let error = url_error.clone().or_else(|| pending.fingerprint_warning());
+            let mut notice = notice.as_ref();
+            // The upgrade notice is styled as a status message, so it must not include an error.
+            if notice.is_none() && error.is_none() {
+                notice = upgrade_notice.as_ref();
+            }
+            if let Some(Notice { text, link }) = notice {
+                app.show_error(sentences(&[&error.unwrap_or_default(), text]));
+                app.dispatch(Intent::OfferLink(link.clone()));
+            } else if let Some(error) = error {
+                app.show_error(error);
+            }
+        }));
+    }
+
+    /// A warning if the run up to the cursor is not the one that the link's author saw, judging by the parameter `made`.
+    fn fingerprint_warning(&self) -> Option<String> {
+        let fingerprint = self.address.made?;
+        let warning = self
+            .app
+            .with(|run, _| fingerprint.differs(&run.records()[..run.happened()]));
+        self.visible_warnings(warning).pop()
+    }
+
+    /// Starts playback if the URL asks for it, or if it opens live traffic (the playground's continuous workload).
+    fn autoplay(&self, opened: &Opened) {
+        let PendingRun {
+            app,
+            visit,
+            address,
+        } = self;
+        let plays_when_visible = address.play == Play::Seen;
+        let is_live_traffic_from_start = app.store().live().is_some()
             && address.at.is_none()
             && address.picture != RunPicture::AllModes;
-        let was_playing = (flows || address.play == Play::Seen)
+        // The app writes `play=seen` while the playground is running. It has no narration, so it needs no initial pause.
+        let is_running_playground = (is_live_traffic_from_start || plays_when_visible)
             && app.store().is_playground()
             && !stories::is_small();
         let may_play = !platform::prefers_still() && !opened.scenario.is_puzzle();
-        if (visit.plays || was_playing) && may_play {
+        if (visit.plays || is_running_playground) && may_play {
             app.play_on();
-        } else if address.play == Play::Seen && !was_playing {
-            // Where nobody sees it, time stands still.
+        } else if plays_when_visible && !is_running_playground {
+            // This need not wait for visibility: the cursor only advances while the player is on screen.
             app.play_alone();
         }
     }
 }
 
-/// Says that the file of a story has not come.
-fn missing_words(story: &StorySource, path: &str) -> String {
+/// The error message for a story file that did not load.
+fn missing_story_message(story: &StorySource, path: &str) -> String {
     match story {
         StorySource::Named(name) if !stories::is_small() => tr!(
             "There is no story called “{name}” here, or it did not load. Check the link and your connection."
@@ -315,37 +352,39 @@ fn missing_words(story: &StorySource, path: &str) -> String {
     }
 }
 
-/// Says what is wrong with the address of a page, if anything is.
-fn report_damage(page: &AppContext, visit: Visit) {
-    if !visit.problems.is_empty() {
-        let app = page.clone();
-        in_wanted_language(page, move || {
-            app.show_error(damage_words(&visit, &[]).unwrap_or_default())
-        });
+/// Shows the errors in the URL of a page without a run, if there are any.
+fn report_page_url_errors(app: &AppContext, visit: Visit) {
+    if visit.problems.is_empty() {
+        return;
     }
+    in_wanted_language(app, {
+        let app = app.clone();
+        move || app.show_error(url_error_message(&visit, &[]).unwrap_or_default())
+    });
 }
 
-/// Names the bad parameters of a visit, and those that its story has `rejected`.
-fn damage_words(visit: &Visit, rejected: &[String]) -> Option<String> {
-    let sentence = if visit.has_lost_story() {
+/// Lists the URL's invalid parameters, and those that its story has `rejected`. `None` if there are none.
+fn url_error_message(visit: &Visit, rejected: &[String]) -> Option<String> {
+    let summary = if visit.has_lost_story() {
         tr!(
             "This link is damaged, and its own story can’t be read. You see the first story of this site instead."
         )
     } else {
         tr!("A part of this link was not used.")
     };
-    let problems = [&visit.problems, rejected].concat();
-    (!problems.is_empty()).then(|| with_problems(sentence, &problems))
+    let errors = [&visit.problems, rejected].concat();
+    (!errors.is_empty()).then(|| with_errors(summary, &errors))
 }
 
-/// A sentence, and then the first errors of the parser, which are English in every language.
-fn with_problems(sentence: &str, problems: &[String]) -> String {
+/// Appends the first few parser errors to `summary`. The errors are never translated.
+fn with_errors(summary: &str, errors: &[String]) -> String {
     const SHOWN_MAX: usize = 5;
-    let shown = problems[..problems.len().min(SHOWN_MAX)].join(". ");
-    let end = if problems.len() > SHOWN_MAX {
+    let mut details = errors[..errors.len().min(SHOWN_MAX)].join(". ");
+    details += if errors.len() > SHOWN_MAX {
         " …"
     } else {
         "."
     };
-    sentences(&[sentence, &(shown + end).replace("?.", "?")])
+    // An error that ends in a question mark needs no full stop.
+    sentences(&[summary, &details.replace("?.", "?")])
 }

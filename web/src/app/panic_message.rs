@@ -1,13 +1,13 @@
-//! If the program crashes, this shows a message instead of a page that no longer reacts.
+//! The panic hook. Without it, a panic would leave a frozen page and no explanation.
 
 use std::panic::PanicHookInfo;
 
-/// From now on, a panic is reported on the console and to the visitor.
+/// Installs a hook that logs a panic to the console, and shows an alert at the top of the page.
 pub fn say_it_in_place() {
-    yew::set_custom_panic_hook(Box::new(say));
+    yew::set_custom_panic_hook(Box::new(report_panic));
 }
 
-fn say(panic: &PanicHookInfo<'_>) {
+fn report_panic(panic: &PanicHookInfo<'_>) {
     web_sys::console::error_1(&panic.to_string().into());
     let Some(document) = web_sys::window().and_then(|window| window.document()) else {
         return;

@@ -1,5 +1,9 @@
-//! The stories that this browser has played to their end. There is no account: only the browser keeps the list.
+//! Tracks which stories (hand-written scenarios) the user has played to the end, and suggests the next one.
+//!
+//! There are no accounts: the names of the finished stories are in `localStorage`, separated by spaces.
+//! `web/js/gallery/kept.js` reads them, too.
 
+use controls::store::Stopped;
 use text::language::title;
 use text::tr;
 use yew::prelude::*;
@@ -8,77 +12,90 @@ use crate::app::catalogue::{self, Story};
 use crate::app::context::{AppContext, AppProps};
 use crate::app::stories;
 use crate::platform;
-use controls::store::Stopped;
 
-/// Whether a story was played to its end. `web/js/gallery/kept.js` reads this, too.
-fn is_seen(story: &Story) -> bool {
-    let seen = platform::kept(platform::SEEN).unwrap_or_default();
-    seen.split(' ').any(|file| file == story.file)
-}
-
-/// Whether the address of the open run names this story.
-fn is_open(story: &Story) -> bool {
-    stories::shown().name() == story.file
-}
-
-/// At the end of a story, this notes that the visitor has seen it, and offers the next one of its kind in the list.
+/// Links to the next story of the same kind, and marks the open story as finished when playback reaches its end.
 #[component]
 pub fn Onward(props: &AppProps) -> Html {
     let store = props.app.store();
-    let stories = catalogue::use_stories();
-    // After a change, the title has the name of the change at its end.
-    let written = store.scenario.title.split(" · ").next();
-    let has_title = |story: &Story| Some(story.title.as_str()) == written;
-    // A known figure may have the title of a story.
-    let named = stories
-        .iter()
-        .position(|story| has_title(story) && is_open(story));
-    let place = named.or_else(|| {
-        stories
-            .iter()
-            .position(|story| has_title(story) && story.folder.is_empty())
-    });
-    let here = place.map(|place| stories[place].clone());
+    let list = catalogue::use_stories();
+    let index = index_of_open_story(&list, &store.scenario.title);
+    let open_story = index.map(|index| list[index].clone());
     let app = props.app.clone();
-    use_effect_with((here, store.playback.stopped()), move |(here, stopped)| {
-        if let Some(story) = here
-            .as_ref()
-            .filter(|story| *stopped == Some(Stopped::End) && !is_seen(story))
-        {
-            let seen = platform::kept(platform::SEEN).unwrap_or_default();
-            if !platform::keep(platform::SEEN, format!("{seen} {}", story.file).trim()) {
-                stories::report_unsaved(&app);
+    use_effect_with(
+        (open_story, store.playback.stopped()),
+        move |(open_story, stopped)| {
+            if let Some(story) = open_story
+                && *stopped == Some(Stopped::End)
+            {
+                mark_finished(&app, story);
             }
-        }
-    });
-    let next = place.and_then(|place| {
-        let mut later = stories[place + 1..].iter();
-        later.find(|story| !story.is_twin && story.folder == stories[place].folder)
-    });
-    match next {
-        Some(next) => html! {
-            <a class="onward" href={format!("#{}", next.file)}>{ tr!("Next story: {title}", title = title(&next.title)) }</a>
         },
-        None => Html::default(),
+    );
+    let Some(next) = index.and_then(|index| next_in_folder(&list, index)) else {
+        return Html::default();
+    };
+    html! {
+        <a class="onward" href={format!("#{}", next.name)}>{ tr!("Next story: {title}", title = title(&next.title)) }</a>
     }
 }
 
-/// For returning visitors: the first story that they have not seen.
+/// Links to the first story that the user has not finished. Renders nothing until they have finished one.
 #[component]
 pub fn Unseen() -> Html {
-    let listed = catalogue::use_stories();
-    let mut all = listed.iter().filter(|story| story.folder.is_empty());
-    let is_new_here = all.clone().all(|story| !is_seen(story));
-    let next = all.find(|story| !story.is_twin && !is_seen(story) && !is_open(story));
-    match next.filter(|_| !is_new_here) {
+    let list = catalogue::use_stories();
+    let mut ordinary = list.iter().filter(|story| story.folder.is_empty());
+    if !ordinary.clone().any(is_finished) {
+        return Html::default();
+    }
+    match ordinary.find(|story| !story.is_duplicate && !is_finished(story) && !is_open(story)) {
         Some(next) => html! {
-            <a class="quiet" href={format!("#{}", next.file)}>{ tr!("Welcome back. Your next story: {title}", title = title(&next.title)) }</a>
+            <a class="quiet" href={format!("#{}", next.name)}>{ tr!("Welcome back. Your next story: {title}", title = title(&next.title)) }</a>
         },
         None => Html::default(),
     }
 }
 
-/// Whether a story is at its end, and is not one of two that are compared.
+/// Whether the cursor is at the end of the run, outside a side-by-side comparison.
 pub fn is_at_end(app: &AppContext) -> bool {
     app.store().beside.is_none() && app.run().over().is_some()
+}
+
+/// Finds the open story by its title. Entries of different folders can share a title, so the name in the URL decides first.
+fn index_of_open_story(list: &[Story], scenario_title: &str) -> Option<usize> {
+    // An edit appends " · " and a description of the edit to the title.
+    let original_title = scenario_title.split(" · ").next()?;
+    let has_title = |story: &Story| story.title == original_title;
+    list.iter()
+        .position(|story| has_title(story) && is_open(story))
+        .or_else(|| {
+            list.iter()
+                .position(|story| has_title(story) && story.folder.is_empty())
+        })
+}
+
+fn next_in_folder(list: &[Story], index: usize) -> Option<&Story> {
+    list[index + 1..]
+        .iter()
+        .find(|story| !story.is_duplicate && story.folder == list[index].folder)
+}
+
+/// Whether the URL of the open run names this story.
+fn is_open(story: &Story) -> bool {
+    stories::shown().name() == story.name
+}
+
+fn is_finished(story: &Story) -> bool {
+    let finished = platform::kept(platform::SEEN).unwrap_or_default();
+    finished.split(' ').any(|name| name == story.name)
+}
+
+fn mark_finished(app: &AppContext, story: &Story) {
+    if is_finished(story) {
+        return;
+    }
+    let finished = platform::kept(platform::SEEN).unwrap_or_default();
+    let is_saved = platform::keep(platform::SEEN, format!("{finished} {}", story.name).trim());
+    if !is_saved {
+        stories::report_unsaved_progress(app);
+    }
 }

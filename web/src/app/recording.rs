@@ -1,6 +1,7 @@
-//! A recording of the playground plays until the program is loaded. Then the run continues from the same moment.
+//! Takes over from the recording: an animated SVG of the playground's first run, which plays while the WebAssembly loads.
 //!
-//! `scene::export::film` made the recording. `web/js/page/recording.js` shows it, and removes it as soon as the stage is drawn.
+//! The app renders behind the recording, and continues from the same simulated time. `scene::export::film` generates the
+//! SVG. `web/js/page/recording.js` shows it, and removes it once the app has rendered its own picture.
 
 use std::hint::black_box;
 use std::sync::Arc;
@@ -23,116 +24,117 @@ use crate::app::stories;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
-/// The event that `recording.js` sends just before it removes the recording.
-const HANDOVER: &str = "handover";
+/// The event that `recording.js` dispatches just before it removes the recording.
+const HANDOVER_EVENT: &str = "handover";
 
-/// Does the work of the first picture once, in short steps, and throws the result away.
+/// Runs the code of the first render once, in short steps, and discards the result.
 ///
-/// Browsers compile a function when it is first called. For all of these at once, the recording would visibly stand still.
+/// Browsers compile a WebAssembly function on its first call. Compiling all of these at once would freeze the recording.
 pub async fn warm_up() {
-    if film().is_none() {
+    if !is_visible() {
         return;
     }
-    let let_browser_draw = || sleep(Duration::from_millis(1));
-    let round = Arc::new(playground::opening());
-    let_browser_draw().await;
-    let simulation = Simulation::of(run::open(Arc::clone(&round), round.seed));
-    let_browser_draw().await;
+    let yield_to_browser = || sleep(Duration::from_millis(1));
+    let scenario = Arc::new(playground::opening());
+    yield_to_browser().await;
+    let simulation = Simulation::of(run::open(Arc::clone(&scenario), scenario.seed));
+    yield_to_browser().await;
     simulation.look_ahead(&platform::now_ms);
     simulation.seek(START);
-    let_browser_draw().await;
+    yield_to_browser().await;
     black_box((
         simulation.markers(),
         playground::caption(&simulation, None, None),
     ));
-    let_browser_draw().await;
+    yield_to_browser().await;
     let (width, height) = platform::window_size();
     black_box(simulation.with(|run, index| scene::stage(run, index, width, height, None)));
-    let_browser_draw().await;
+    yield_to_browser().await;
 }
 
-/// An element for the page behind the recording. If the page replaced the recording at once, there would be a short
-/// gap.
-pub fn room_behind(document: &Document, app: Element) -> Element {
+/// Appends an element to `container` for Yew to render into. Rendering into `container` itself would remove the recording
+/// before the app is ready, and the screen would flash.
+pub fn room_behind(document: &Document, container: Element) -> Element {
     match document.create_element("div") {
-        Ok(room) if app.append_child(&room).is_ok() => room,
-        _ => app,
+        Ok(root) if container.append_child(&root).is_ok() => root,
+        _ => container,
     }
 }
 
-/// Continues from the moment of the recording. Time runs unless the visitor has paused the recording.
+/// Moves the cursor to the recording's position, and starts playback at the handover unless the user has paused the recording.
 #[hook]
 pub fn use_recording(app: &AppContext) {
-    // This happens at once, before anything is drawn.
-    let film = use_memo((), |()| {
-        let film = film();
-        let at = film.as_ref().map(|film| moment_of(film, &app.run()));
-        app.player().seek(at.unwrap_or(START));
-        film
+    // Unlike an effect, a memo runs before the first render.
+    let recording = use_memo((), |()| {
+        let recording = visible_recording();
+        let cursor = recording
+            .as_ref()
+            .map_or(START, |recording| position_of(recording, &app.run()));
+        app.player().seek(cursor);
+        recording
     });
-    {
-        // In a tab in the background, time stands still until the visitor comes.
-        let (app, has_film) = (app.clone(), film.is_some());
-        use_effect_with((), move |()| {
-            if !has_film && stories::is_opening() && !platform::prefers_still() {
+    let has_recording = recording.is_some();
+    use_effect_with((), {
+        let app = app.clone();
+        move |()| {
+            // Without a recording there is no handover. In a background tab, the cursor waits until the tab is shown.
+            if !has_recording && stories::is_opening() && !platform::prefers_still() {
                 app.play_on();
             }
-        });
-    }
+        }
+    });
     let app = app.clone();
-    use_listener(web_sys::window, HANDOVER, move |_| {
-        if let Some(film) = &*film
+    use_listener(web_sys::window, HANDOVER_EVENT, move |_| {
+        if let Some(recording) = &*recording
             && stories::is_opening()
         {
-            take_over(&app, film);
+            take_over(&app, recording);
         }
     });
 }
 
-/// Whether the page still waits behind the recording.
-pub fn covers_page() -> bool {
-    film().is_some()
+/// Whether the recording still covers the app.
+pub fn is_visible() -> bool {
+    visible_recording().is_some()
 }
 
-/// The recording has moved on while the page was drawn behind it. If it is over, the picture stays at its broken promise.
-fn take_over(app: &AppContext, film: &SvgsvgElement) {
-    app.player().seek(moment_of(film, &app.run()));
+/// Catches up with the recording, which kept playing during the first render. If it has reached a violation, that is shown.
+fn take_over(app: &AppContext, recording: &SvgsvgElement) {
+    app.player().seek(position_of(recording, &app.run()));
     if app.store().revision > 0 {
-        // The visitor has pressed a key already. Playing would close what that has opened.
+        // The user has already pressed a key. Starting playback would close whatever that key opened.
         return;
     }
     let violation = app.with(|run, _| most_telling(run, run.now()));
-    if violation.is_some() || !film.animations_paused() {
+    if violation.is_some() || !recording.animations_paused() {
         app.play_on();
     }
-    if let Some(number) = violation {
-        app.return_to_violation(number);
+    if let Some(index) = violation {
+        app.return_to_violation(index);
     }
 }
 
-/// The moment of the run that the recording shows.
-fn moment_of(film: &SvgsvgElement, simulation: &Simulation) -> SimTime {
-    let end_us = film
+/// The simulated time that the recording shows now.
+fn position_of(recording: &SvgsvgElement, simulation: &Simulation) -> SimTime {
+    let end = recording
         .get_attribute("data-end-us")
-        .and_then(|text| text.parse().ok());
-    let end = end_us.map_or(START, SimTime);
-    // The pacing is only that of the recording once the run is known as far as the recording goes.
+        .and_then(|text| text.parse().ok())
+        .map_or(START, SimTime);
+    // `Pacing` maps screen time to simulated time. It matches the recording only once the run is simulated to `end`.
     while !simulation.is_known_at(end) {
         simulation.look_ahead(&platform::now_ms);
     }
-    let played_ms = f64::from(film.get_current_time()) * 1000.0 / SLOWDOWN;
+    let played_ms = f64::from(recording.get_current_time()) * 1000.0 / SLOWDOWN;
     let pacing = simulation.with(|run, _| Pacing::of(run));
-    let at = pacing.moment(pacing.screen_ms(START) + played_ms);
-    at.min(end)
+    pacing.moment(pacing.screen_ms(START) + played_ms).min(end)
 }
 
-/// The recording, if the visitor sees it move. They don't if the address asks for something else, if the tab is in the
-/// background, or if motion is reduced.
-fn film() -> Option<SvgsvgElement> {
+/// The recording's element. `None` after the handover, for another URL, in a background tab, and with reduced motion.
+fn visible_recording() -> Option<SvgsvgElement> {
     let document = web_sys::window()?.document()?;
     if document.hidden() || platform::prefers_still() {
         return None;
     }
-    let film = document.query_selector(".still:not(.elsewhere) .film");
-    film.ok().flatten()?.dyn_into().ok()
+    let element = document.query_selector(".still:not(.elsewhere) .film");
+    element.ok().flatten()?.dyn_into().ok()
 }

@@ -1,10 +1,10 @@
-//! The languages that the bar offers. `crates/xtask` includes this file, for the pages that have no program.
+//! The languages in the language menu. `crates/xtask` includes this file to build the same menu for the static pages.
 
-/// The language in which everything is written: its tag and its own name.
+/// The source language, as `(language tag, native name)`.
 pub const ORIGINAL: (&str, &str) = ("en", "English");
 
-/// The other languages.
+/// The translations, each as `(language tag, native name)`.
 pub const TRANSLATED: [(&str, &str); 2] = [("es", "Español"), ("zh", "中文")];
 
-/// The heading above those.
+/// The menu's heading above the translations.
 pub const TRANSLATED_BY: &str = text::msg!("Translated by a model");

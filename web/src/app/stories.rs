@@ -1,328 +1,337 @@
-//! The part of the page's address after the `#` names a story, or describes a whole run.
+//! Routing: keeps the URL, the browser history and the open run in sync. “URL” here means the fragment, after the `#`.
 //!
-//! Choosing a story only changes the address, and each change of the address opens what it names. So there is a single
-//! way to open a story, and a link to a story is the page's address with its name.
+//! A URL names a story (a hand-written scenario), describes a whole run, or names a page without a run, such as the
+//! glossary. Choosing a story only changes the URL, and the `hashchange` listener then opens it. This module is in the
+//! initial chunk, and leaves the large code to two lazily loaded ones: [`opening`] reads URLs, and `links` writes them.
+//!
+//! A figure is the compact view (`view=figure`) that authors embed in their own page, the host page.
 
-use controls::store::Intent;
 use std::cell::{Cell, RefCell};
 
 use controls::links::address::Address;
 use controls::links::visit;
+use controls::store::{Intent, PanelTab};
 use text::address::{self, Fragment};
 
 use crate::app::context::AppContext;
-use crate::app::drafts::{progress_not_saved, tried_runs};
+use crate::app::drafts::{progress_not_saved, saved_runs};
 use crate::app::{late, opening, recording};
 use crate::platform;
-use controls::store::PanelTab;
 
-/// The name under which a tab keeps the visitor's run in the playground. `web/js/manual/docs.js` reads it, too.
-const PLAYGROUND: &str = "replicascope.playground";
-/// The name under which a tab keeps the run that the visitor has left for a page. That script removes it on its own pages.
-const LEFT_RUN: &str = "replicascope.left-run";
+/// The `sessionStorage` key of the playground's last URL. `web/js/manual/docs.js` reads it, too.
+const PLAYGROUND_URL_KEY: &str = "replicascope.playground";
+/// The `sessionStorage` key of the URL of the run that the user has left for a page. `web/js/manual/docs.js` clears it.
+const LAST_RUN_URL_KEY: &str = "replicascope.left-run";
+
+/// A browser history entry that differs from the next one only in the side panel.
+struct PanelEntry {
+    url: Fragment,
+    /// `None` if the panel was closed.
+    tab: Option<PanelTab>,
+}
 
 thread_local! {
-    /// The address of the open run, when it was opened or when the run was last written into the address. If the
-    /// current address differs, either another page is open, or another run is loading.
-    static SHOWN: RefCell<Option<Fragment>> = const { RefCell::new(None) };
-    /// The address that was last opened. The current address follows what the visitor does since.
-    static OPENED: RefCell<Fragment> = RefCell::default();
+    /// The URL that the open run was last read from or written to. If the browser's URL differs, either a page is open
+    /// or another run is loading.
+    static OPEN_RUN_URL: RefCell<Option<Fragment>> = const { RefCell::new(None) };
+    /// The last URL that was opened, without the changes that the user has made since.
+    static ORIGINAL_URL: RefCell<Fragment> = RefCell::default();
     /// Whether this is a figure whose story could not be opened.
-    static HAS_FAILED: Cell<bool> = const { Cell::new(false) };
+    static HAS_FIGURE_FAILED: Cell<bool> = const { Cell::new(false) };
     static HAS_REPORTED_UNSAVED: Cell<bool> = const { Cell::new(false) };
-    /// The entries of the browser's history that only the panel tells from the present one, each with its tab.
-    static PANEL_STEPS: RefCell<Vec<(Fragment, Option<PanelTab>)>> = const { RefCell::new(Vec::new()) };
+    /// The history entries, oldest first, to which Back can return without reopening the run.
+    static PANEL_ENTRIES: RefCell<Vec<PanelEntry>> = const { RefCell::new(Vec::new()) };
 }
 
-/// The address of the run that is open.
-pub fn shown() -> Fragment {
-    SHOWN.with_borrow(Option::clone).unwrap_or_default()
-}
-
-/// Notes that the open run is the one in the address.
-pub fn note_address() {
-    SHOWN.set(Some(platform::fragment()));
-}
-
-/// Notes that the run in the address is being opened.
-pub fn note_opened() {
-    OPENED.set(platform::fragment());
-}
-
-/// The address of the visitor's run in the playground.
-pub fn playground_address() -> Fragment {
-    kept(PLAYGROUND).unwrap_or_else(|| Fragment::read(address::PLAYGROUND))
-}
-
-/// Notes that address, for as long as the tab is open.
-pub fn note_playground(address: &Fragment) {
-    keep(PLAYGROUND, address);
-}
-
-/// The address of the run that the visitor has left for this page, if they came from one.
-pub fn left_run() -> Option<Fragment> {
-    SHOWN.with_borrow(Option::clone).or_else(|| kept(LEFT_RUN))
-}
-
-fn kept(key: &str) -> Option<Fragment> {
-    platform::kept_in(&platform::tab_storage()?, key).map(|kept| Fragment::read(&kept))
-}
-
-fn keep(key: &str, address: &Fragment) {
-    if let Some(storage) = platform::tab_storage() {
-        platform::keep_in(&storage, key, address.as_str());
+/// Opens the URL at startup. The app starts with the default playground's run, so that needs no loading.
+pub fn start(app: &AppContext) {
+    if !is_opening() {
+        return open(app);
     }
+    remember_opened_url();
+    arrive(app);
+    opening::apply_theme_and_language(app);
 }
 
-/// Call this when a story was opened. It brings back the runs that the visitor has tried in it before.
+/// Opens the current URL, once the `common` chunk has loaded.
+pub fn open(app: &AppContext) {
+    opening::apply_theme_and_language(app);
+    let requested = platform::fragment();
+    if requested.page().is_some()
+        && let Some(run_url) = left_run()
+    {
+        // The page's link back to the run must survive a reload.
+        save_url(LAST_RUN_URL_KEY, &run_url);
+    }
+    let app = app.clone();
+    late::with_common(move |common| {
+        // Skip a URL that the user has left during the load. A page may have changed its own parameters, though.
+        let current = platform::fragment();
+        if current == requested || current.page().is_some() {
+            (common.open_url)(&app);
+        }
+    });
+}
+
+/// Opens the last opened URL again, without the user's changes.
+pub fn open_again(app: &AppContext) {
+    let app = app.clone();
+    late::with_tools(move |tools| {
+        // URL updates are debounced. Flush now, because an update while the story is loading would cancel the load.
+        (tools.write_url)(&app);
+        platform::replace_fragment(&ORIGINAL_URL.with_borrow(Fragment::clone));
+        open(&app);
+    });
+}
+
+/// Opens the playground with its default settings. Back then returns to the user's settings.
+pub fn start_afresh(app: &AppContext) {
+    let is_untouched = app
+        .store()
+        .playground()
+        .is_some_and(|playground| playground.is_untouched());
+    // No history entry is added if there is nothing to return to, or if the history belongs to a figure's host page.
+    if is_untouched || is_small() {
+        return open_default_playground(app);
+    }
+    let app = app.clone();
+    late::with_tools(move |tools| {
+        // The user may have left the playground while the chunk was loading.
+        if is_shown() && playground::is_round(&app.store().scenario) {
+            (tools.write_url)(&app);
+            push_place();
+            open_default_playground(&app);
+        }
+    });
+}
+
+fn open_default_playground(app: &AppContext) {
+    let url = shown().moved_to(address::PLAYGROUND);
+    platform::replace_fragment(&url);
+    save_playground_url(&url);
+    open(app);
+}
+
+/// Call this when a story has opened. It resets the routing state, and restores the runs that the user has tried in it.
 pub fn arrive(app: &AppContext) {
     note_address();
-    HAS_FAILED.set(false);
-    PANEL_STEPS.take();
-    if keeps_runs(app) && !tried_runs().is_empty() {
+    HAS_FIGURE_FAILED.set(false);
+    PANEL_ENTRIES.take();
+    if should_save_runs(app) && !saved_runs().is_empty() {
         let app = app.clone();
-        late::with_tools(move |tools| (tools.recall_runs)(&app));
+        late::with_tools(move |tools| (tools.restore_runs)(&app));
     }
 }
 
-/// Says why the story in the address can't be opened. A figure then shows no run: readers would take it for the one that the
-/// author means. Its host page is told `why`, too, so what a figure can say here stays English.
-pub fn fail(app: &AppContext, why: String) {
+/// Shows why the URL's story can't be opened. A figure then hides its run, which readers would mistake for the author's.
+/// A figure also sends `message` to its host page, so messages for figures stay in English.
+pub fn report_open_failure(app: &AppContext, message: String) {
     if is_small() {
-        HAS_FAILED.set(true);
-        SHOWN.take();
+        HAS_FIGURE_FAILED.set(true);
+        OPEN_RUN_URL.take();
     }
-    app.show_error(why);
+    app.show_error(message);
 }
 
-/// Why a figure shows no run, if it shows none.
+/// The error message, if this is a figure whose story could not be opened.
 pub fn failure(app: &AppContext) -> Option<String> {
-    app.store().refused.clone().filter(|_| HAS_FAILED.get())
+    if !HAS_FIGURE_FAILED.get() {
+        return None;
+    }
+    app.store().refused.clone()
 }
 
-/// Keeps the runs of this story, if there are several or were some before. While another story is loading, the open one
-/// may not have its runs yet.
-pub fn keep_runs(app: &AppContext) {
-    let is_worth_it = || app.store().branches.count() > 1 || !tried_runs().is_empty();
-    if is_shown() && keeps_runs(app) && is_worth_it() {
-        let app = app.clone();
-        late::with_tools(move |tools| (tools.keep_runs)(&app));
+/// Writes the app's state to the URL, once the `tools` chunk has loaded.
+pub fn write_address(app: &AppContext) {
+    let app = app.clone();
+    late::with_tools(move |tools| (tools.write_url)(&app));
+}
+
+/// Whether playback is paused in a state that is worth writing to the URL. A story that has only played by itself is not.
+pub fn has_moved(app: &AppContext) -> bool {
+    let store = app.store();
+    let has_other_runs = store.branches.count() > 1 || store.beside.is_some();
+    let user_moved_cursor = app.run().now() > app.start() && store.playback.stopped().is_none();
+    let is_paused = !store.is_going() && !recording::is_visible();
+    is_shown()
+        && is_paused
+        && (has_other_runs || user_moved_cursor || platform::fragment().has_own_parts())
+}
+
+/// The URL that the open run was last read from or written to. Empty if no run has opened.
+pub fn shown() -> Fragment {
+    OPEN_RUN_URL.with_borrow(Option::clone).unwrap_or_default()
+}
+
+/// Whether the browser's URL is that of the open run. False while a page is open or another run is loading.
+pub fn is_shown() -> bool {
+    OPEN_RUN_URL.with_borrow(|url| *url == Some(platform::fragment()))
+}
+
+/// Records the browser's URL as that of the open run.
+pub fn note_address() {
+    OPEN_RUN_URL.set(Some(platform::fragment()));
+}
+
+/// Records the browser's URL as the one that is being opened.
+pub fn remember_opened_url() {
+    ORIGINAL_URL.set(platform::fragment());
+}
+
+/// The playground's last URL in this tab, or else its default URL.
+pub fn playground_address() -> Fragment {
+    load_url(PLAYGROUND_URL_KEY).unwrap_or_else(|| Fragment::read(address::PLAYGROUND))
+}
+
+/// Saves the playground's URL for as long as the tab is open.
+pub fn save_playground_url(url: &Fragment) {
+    save_url(PLAYGROUND_URL_KEY, url);
+}
+
+/// The URL of the run that the user has left for the current page, if they came from one.
+pub fn left_run() -> Option<Fragment> {
+    OPEN_RUN_URL
+        .with_borrow(Option::clone)
+        .or_else(|| load_url(LAST_RUN_URL_KEY))
+}
+
+fn load_url(key: &str) -> Option<Fragment> {
+    platform::kept_in(&platform::tab_storage()?, key).map(|url| Fragment::read(&url))
+}
+
+fn save_url(key: &str, url: &Fragment) {
+    if let Some(storage) = platform::tab_storage() {
+        platform::keep_in(&storage, key, url.as_str());
     }
 }
 
-/// Says that the browser has refused to keep the visitor's progress. Once is enough, and a figure promises to keep none.
-pub fn report_unsaved(app: &AppContext) {
+/// Adds a browser history entry. Back then reopens the run in the current URL.
+pub fn push_place() {
+    PANEL_ENTRIES.take();
+    platform::push_place();
+}
+
+/// Adds a browser history entry for a change of the side panel. Back then shows `previous_tab`, and leaves the run as it is.
+pub fn push_panel_entry(previous_tab: Option<PanelTab>) {
+    let entry = PanelEntry {
+        url: platform::fragment(),
+        tab: previous_tab,
+    };
+    PANEL_ENTRIES.with_borrow_mut(|entries| entries.push(entry));
+    platform::push_place();
+}
+
+/// If the browser has gone back to an entry from [`push_panel_entry`], restores that entry's panel tab and returns true.
+pub fn follow_panel(app: &AppContext) -> bool {
+    let url = platform::fragment();
+    let entry = PANEL_ENTRIES.with_borrow_mut(|entries| {
+        let index = entries.iter().rposition(|entry| entry.url == url)?;
+        // Removes the entry and all later ones.
+        entries.drain(index..).next()
+    });
+    let Some(entry) = entry else {
+        return false;
+    };
+    note_address();
+    app.show_panel(entry.tab);
+    true
+}
+
+/// Enters or leaves the lecture view according to the URL. Opening another story during a lecture does not leave it.
+pub fn apply_lecture_view(app: &AppContext) {
+    let url = platform::fragment();
+    let mut previous_url = shown();
+    if previous_url.is_empty() {
+        // After a reload, the user may press Back before the story has loaded.
+        previous_url = ORIGINAL_URL.with_borrow(Fragment::clone);
+    }
+    let continues_lecture = app.store().lecture && previous_url.name() != url.name();
+    let is_lecture = url.part("view") == Some("lecture") || continues_lecture;
+    if is_lecture != app.store().lecture {
+        app.dispatch(Intent::Lecture(is_lecture));
+    }
+}
+
+/// Saves the runs that the user has tried in the open story. Does nothing while another story is loading.
+pub fn keep_runs(app: &AppContext) {
+    // A single run is saved only to replace runs that were saved before.
+    let has_work = || app.store().branches.count() > 1 || !saved_runs().is_empty();
+    if is_shown() && should_save_runs(app) && has_work() {
+        let app = app.clone();
+        late::with_tools(move |tools| (tools.save_runs)(&app));
+    }
+}
+
+/// Runs are saved only for stories in the full app, not for figures or the playground.
+fn should_save_runs(app: &AppContext) -> bool {
+    !is_small() && !playground::is_round(&app.store().scenario)
+}
+
+/// Warns that the user's progress could not be saved: once per page load, and never in a figure.
+pub fn report_unsaved_progress(app: &AppContext) {
     if !is_small() && !HAS_REPORTED_UNSAVED.replace(true) {
         app.show_error(progress_not_saved().to_owned());
     }
 }
 
-/// A figure has only the run that its address names, and the runs of the playground last for one round.
-fn keeps_runs(app: &AppContext) -> bool {
-    !is_small() && !playground::is_round(&app.store().scenario)
-}
-
-/// Whether the open run is the one in the address.
-pub fn is_shown() -> bool {
-    SHOWN.with_borrow(|shown| *shown == Some(platform::fragment()))
-}
-
-/// Whether the address asks for the playground as it begins, which is the run that the program starts with.
+/// Whether the URL asks for the playground with its default settings, which is the run that the app starts with.
 pub fn is_opening() -> bool {
     visit::is_opening(&platform::fragment())
 }
 
-/// Whether a visitor who has seen stories before is on the home page again.
+/// Whether the user is on the home page, and has finished a story before.
 pub fn is_return() -> bool {
     platform::fragment().is_empty() && platform::kept(platform::SEEN).is_some()
 }
 
-/// Whether the address asks for a figure.
+/// Whether the URL asks for an embedded figure rather than the full app.
 pub fn is_small() -> bool {
     platform::fragment().part("view") == Some("figure")
 }
 
-/// The tag of a landmark. A figure in a frame has none, because the page around it has its own, and may have several figures.
-pub fn landmark(tag: &'static str) -> &'static str {
-    if is_embedded() { "div" } else { tag }
-}
-
-/// The role of a `section` with a name. In such a figure, it is only a group.
-pub fn section_role() -> Option<&'static str> {
-    is_embedded().then_some("group")
-}
-
-fn is_embedded() -> bool {
+fn is_figure_in_iframe() -> bool {
     is_small() && platform::is_framed()
 }
 
-/// Whether the author of a figure has chosen which settings it offers.
+/// The HTML tag for an ARIA landmark such as `main`. A figure in an iframe uses `div`: its host page has the landmarks.
+pub fn landmark(tag: &'static str) -> &'static str {
+    if is_figure_in_iframe() { "div" } else { tag }
+}
+
+/// The ARIA role of a labelled `section`. A figure in an iframe uses `group`, so that the section is not a landmark.
+pub fn section_role() -> Option<&'static str> {
+    is_figure_in_iframe().then_some("group")
+}
+
+/// Whether this is a figure whose author has chosen its controls with the URL parameter `knobs`.
 pub fn has_chosen_knobs() -> bool {
-    is_small() && OPENED.with_borrow(|address| address.part("knobs").is_some())
+    is_small() && ORIGINAL_URL.with_borrow(|url| url.part("knobs").is_some())
 }
 
-/// The values that the author of a figure lets its menus offer.
+/// The decoded parameter `choices` of the opened URL: the values that a figure's menus may offer.
 pub fn chosen_choices() -> Option<String> {
-    OPENED.with_borrow(|opened| {
-        Address::read(&format!("?choices={}", opened.part("choices")?))
-            .ok()?
-            .choices
-    })
+    let query =
+        ORIGINAL_URL.with_borrow(|url| Some(format!("?choices={}", url.part("choices")?)))?;
+    Address::read(&query).ok()?.choices
 }
 
-/// The parameter `print` of the address that was opened.
+/// The decoded parameter `print` of the opened URL: the time and settings that a figure shows on paper.
 pub fn chosen_print() -> Option<String> {
-    OPENED.with_borrow(|opened| {
-        Address::read(&format!("?print={}", opened.part("print")?))
-            .ok()?
-            .print
-    })
+    let query = ORIGINAL_URL.with_borrow(|url| Some(format!("?print={}", url.part("print")?)))?;
+    Address::read(&query).ok()?.print
 }
 
-/// Whether that address says `play=click`, so that not even its slide starts the figure.
+/// Whether the opened URL has `play=click`. A figure then stays paused even when a presentation reaches its slide.
 pub fn waits_for_click() -> bool {
-    OPENED.with_borrow(|opened| opened.part("play") == Some("click"))
+    ORIGINAL_URL.with_borrow(|url| url.part("play") == Some("click"))
 }
 
-/// Opens or leaves the lecture view, as the address says. A lecture goes on with another story.
-pub fn follow_lecture(app: &AppContext) {
-    let asked = platform::fragment();
-    // After a reload, the visitor may go back before the story has loaded.
-    let last = Some(shown()).filter(|shown| !shown.is_empty());
-    let last = last.unwrap_or_else(|| OPENED.with_borrow(Fragment::clone));
-    let is_other_story = last.name() != asked.name();
-    let is_wanted = asked.part("view") == Some("lecture") || app.store().lecture && is_other_story;
-    if is_wanted != app.store().lecture {
-        app.dispatch(Intent::Lecture(is_wanted));
-    }
-}
-
-/// Adds an entry to the browser's history. “Back” then opens the run that the address names now.
-pub fn push_place() {
-    PANEL_STEPS.take();
-    platform::push_place();
-}
-
-/// Adds an entry for another tab of the panel. “Back” then leads to the tab `left`, and the run stays as it is.
-pub fn push_panel(left: Option<PanelTab>) {
-    PANEL_STEPS.with_borrow_mut(|steps| steps.push((platform::fragment(), left)));
-    platform::push_place();
-}
-
-/// If the browser has gone back to such an entry, this opens its tab and returns true.
-pub fn follow_panel(app: &AppContext) -> bool {
-    let fragment = platform::fragment();
-    let step = PANEL_STEPS.with_borrow_mut(|steps| {
-        let place = steps
-            .iter()
-            .rposition(|(address, _)| *address == fragment)?;
-        steps.drain(place..).next()
-    });
-    if let Some((_, tab)) = step {
-        note_address();
-        app.show_panel(tab);
-    }
-    step.is_some()
-}
-
-/// The address of the same run in the whole page. There the playground has all its controls, modes and lanes.
+/// The `href` that opens a figure's run in the full app. For the playground, it drops the author's limits on the controls.
 pub fn whole_page(app: &AppContext) -> String {
-    let mut page = platform::fragment().with("view", "page");
+    let mut url = platform::fragment().with("view", "page");
     if app.store().is_playground() && is_shown() {
-        page = page.with("knobs", "").with("choices", "").with("lanes", "");
+        // An empty value removes the parameter.
+        url = url.with("knobs", "").with("choices", "").with("lanes", "");
     }
-    format!("#{page}")
-}
-
-/// Whether the visitor has changed or moved something that the address does not contain. If the story has only played
-/// by itself, that does not count.
-pub fn has_moved(app: &AppContext) -> bool {
-    let store = app.store();
-    let is_made = store.branches.count() > 1 || store.beside.is_some();
-    let is_elsewhere = app.run().now() > app.start() && store.playback.stopped().is_none();
-
-    let stands = !store.is_going() && !recording::covers_page();
-    is_shown() && stands && (is_made || is_elsewhere || platform::fragment().has_own_parts())
-}
-
-/// Makes the address say what is shown, once the code for links has loaded.
-pub fn write_address(app: &AppContext) {
-    let app = app.clone();
-    late::with_tools(move |tools| (tools.follow)(&app));
-}
-
-/// Call this when the program starts. It already has the playground's run.
-pub fn start(app: &AppContext) {
-    if !is_opening() {
-        return open(app);
-    }
-    note_opened();
-    arrive(app);
-    opening::follow_shared_parts(app);
-}
-
-/// Opens what the address names, once the code for that has loaded.
-pub fn open(app: &AppContext) {
-    opening::follow_shared_parts(app);
-    let (app, asked) = (app.clone(), platform::fragment());
-    if let Some(run) = asked.page().and_then(|_| left_run()) {
-        // So the way back outlasts a reload.
-        keep(LEFT_RUN, &run);
-    }
-    late::with_common(move |common| {
-        // A page may have written its own parts meanwhile.
-        let now = platform::fragment();
-        if now == asked || now.page().is_some() {
-            (common.open)(&app);
-        }
-    });
-}
-
-/// Opens what was opened last, as it was then.
-pub fn open_again(app: &AppContext) {
-    let app = app.clone();
-    late::with_tools(move |tools| {
-        // The address follows the run with a delay. If it caught up while the story is loading, that would cancel the load.
-        (tools.follow)(&app);
-        platform::replace_fragment(&OPENED.with_borrow(Fragment::clone));
-        open(&app);
-    });
-}
-
-/// Opens the playground as it begins. “Back” then leads to what the visitor had made of it.
-pub fn start_afresh(app: &AppContext) {
-    let store = app.store();
-
-    if store
-        .playground()
-        .is_some_and(|playground| playground.is_untouched())
-    {
-        // There is nothing to go back to.
-        return open_fresh_playground(app);
-    }
-    leave_round(app, open_fresh_playground);
-}
-
-/// Calls `go`, which opens another round of the playground. “Back” then leads to the one that is open now.
-fn leave_round(app: &AppContext, go: impl Fn(&AppContext) + 'static) {
-    if is_small() {
-        // The history belongs to the page around the figure.
-        return go(app);
-    }
-    let app = app.clone();
-    late::with_tools(move |tools| {
-        // The visitor may have gone elsewhere while that part was loading.
-        if is_shown() && playground::is_round(&app.store().scenario) {
-            (tools.follow)(&app);
-            push_place();
-            go(&app);
-        }
-    });
-}
-
-fn open_fresh_playground(app: &AppContext) {
-    let fresh = shown().moved_to(address::PLAYGROUND);
-    platform::replace_fragment(&fresh);
-    note_playground(&fresh);
-    open(app);
+    format!("#{url}")
 }
