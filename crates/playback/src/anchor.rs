@@ -1,7 +1,7 @@
-//! Finds the same event in a run with other settings.
+//! Maps a cursor position to the matching position in a run with other settings.
 //!
-//! With another lag or mode, the same read happens at another time. So a moment is held by what people do: "12 ms after
-//! Alice's third operation ended".
+//! With another lag or mode, the same read happens at another simulated time. So a position is stored relative to a client
+//! operation: "12 ms after Alice's third operation ended".
 
 use replication::primitives::ids::OpId;
 use replication::primitives::time::SimTime;
@@ -10,73 +10,85 @@ use replication::trace::{Kind, Record};
 
 use super::episode::Episode;
 
-/// A moment, by the last thing that a person began or ended before it.
+/// Stands for the end of a run, however long that run is.
+const END_OF_RUN: SimTime = SimTime(u64::MAX);
+
+/// A cursor position, relative to the last client event before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Anchor {
-    /// The operation, and whether it has ended. `None` before the first one, and at the end of a run.
-    event: Option<(OpId, bool)>,
-    /// How long after that event the moment is.
-    after_us: u64,
-    /// The time to use in a run without that event.
-    at: SimTime,
-    /// Whether it is the result of an episode, which under other settings may be another event.
-    is_result: bool,
+    /// `None` before the first client event, and at the start or the end of the run.
+    event: Option<ClientEvent>,
+    /// The simulated time from `event` to the position.
+    offset_us: u64,
+    /// The position to use if `event` is `None`, or does not happen in the other run.
+    fallback_time: SimTime,
+    /// Whether the position is at or past the end of an [`Episode`]. With other settings, another event may end the episode.
+    is_episode_end: bool,
+}
+
+/// The start or the end of a client operation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum ClientEvent {
+    Invoked(OpId),
+    Ended(OpId),
 }
 
 impl Anchor {
-    /// The moment at the cursor.
+    /// The anchor for the cursor of `run`.
     pub fn of(run: &dyn Run) -> Anchor {
-        Anchor::at(run, run.now())
-    }
-
-    /// Any moment that is known.
-    pub fn at(run: &dyn Run, now: SimTime) -> Anchor {
-        let is_over = run.ended().is_some_and(|(_, end)| end <= now);
-        let records = run.records();
-        let mut before = records[..records.partition_point(|record| record.at <= now)]
-            .iter()
-            .rev();
-        let last = before.find_map(|record| Some((event(record)?, record.at)));
-        let last = last.filter(|_| !is_over && now > SimTime::ZERO);
-        Anchor {
-            is_result: Episode::of(run).is_some_and(|episode| episode.end <= now),
-            event: last.map(|(event, _)| event),
-            after_us: last.map_or(0, |(_, at)| now.0 - at.0),
-            at: if is_over { SimTime(u64::MAX) } else { now },
+        let now = run.now();
+        let is_at_end = run.ended().is_some_and(|(_, end)| end <= now);
+        let mut anchor = Anchor {
+            event: None,
+            offset_us: 0,
+            fallback_time: if is_at_end { END_OF_RUN } else { now },
+            is_episode_end: Episode::of(run).is_some_and(|episode| episode.end <= now),
+        };
+        if is_at_end || now == SimTime::ZERO {
+            return anchor;
         }
+        let records = run.records();
+        let past = &records[..records.partition_point(|record| record.at <= now)];
+        if let Some(last) = past.iter().rfind(|record| client_event(record).is_some()) {
+            anchor.event = client_event(last);
+            anchor.offset_us = now.0 - last.at.0;
+        }
+        anchor
     }
 
-    /// The same moment in another run, and before the next thing that anybody does there. `None` while too little of that
-    /// run is known.
+    /// The matching position in `run`, clamped to just before the next client event there. `None` until enough of `run` has
+    /// been simulated.
     pub fn find(self, run: &dyn Run) -> Option<SimTime> {
-        if self.is_result
+        if self.is_episode_end
             && let Some(episode) = Episode::of(run)
         {
             return Some(episode.end);
         }
-        let end = run.ended().map(|(_, end)| end);
-        let by_time = || match self.at.0 {
-            u64::MAX => end,
-            _ => Some(self.at),
-        };
-        if self.event.is_none() {
-            return by_time();
+        let run_end = run.ended().map(|(_, end)| end);
+        if self.fallback_time == END_OF_RUN {
+            return run_end;
         }
-        let mut events = run.records().iter().filter(|it| event(it).is_some());
-        let Some(same) = events.find(|record| event(record) == self.event) else {
-            return end.and_then(|_| by_time());
+        if self.event.is_none() {
+            return Some(self.fallback_time);
+        }
+        let records = run.records().iter();
+        let mut events = records.filter(|record| client_event(record).is_some());
+        let Some(matching) = events.find(|record| client_event(record) == self.event) else {
+            // Until the run is simulated to its end, the event may still come.
+            return run_end.is_some().then_some(self.fallback_time);
         };
-        let wanted = same.at.after_us(self.after_us);
-        let next = events.find(|record| record.at > same.at);
-        Some(next.map_or(wanted, |next| wanted.min(SimTime(next.at.0 - 1))))
+        let position = matching.at.after_us(self.offset_us);
+        match events.find(|record| record.at > matching.at) {
+            Some(next) => Some(position.min(SimTime(next.at.0 - 1))),
+            None => Some(position),
+        }
     }
 }
 
-/// The operation that a record begins or ends, and whether it ends it.
-fn event(record: &Record) -> Option<(OpId, bool)> {
+fn client_event(record: &Record) -> Option<ClientEvent> {
     match record.kind {
-        Kind::Invoked { op, .. } => Some((op, false)),
-        Kind::Ended { op, .. } => Some((op, true)),
+        Kind::Invoked { op, .. } => Some(ClientEvent::Invoked(op)),
+        Kind::Ended { op, .. } => Some(ClientEvent::Ended(op)),
         _ => None,
     }
 }
@@ -92,7 +104,8 @@ mod tests {
     use super::*;
     use crate::violations::moment_of;
 
-    fn whole(pointer: &str, value: serde_json::Value) -> Box<dyn Run> {
+    /// The fully simulated double-transfer story, with one setting changed.
+    fn run_with(pointer: &str, value: serde_json::Value) -> Box<dyn Run> {
         let story = shipped::one("double-transfer");
         let changed = story.with(pointer, value).expect("a valid setting");
         let mut run = run::open(Arc::new(changed), story.seed);
@@ -100,39 +113,41 @@ mod tests {
         run
     }
 
-    fn story() -> Box<dyn Run> {
-        whole("/protocol/ack/mode", json!("async"))
+    fn async_run() -> Box<dyn Run> {
+        run_with("/protocol/ack/mode", json!("async"))
     }
 
     #[test]
-    fn a_read_that_comes_later_in_another_mode_is_still_the_same_read() {
-        let mut before = story();
-        let broken_at = moment_of(before.as_ref(), 0);
-        before.seek(broken_at);
-        let mut after = whole("/protocol/ack/mode", json!("sync"));
+    fn anchor_finds_the_same_read_when_another_mode_delays_it() {
+        let mut before = async_run();
+        let violation_time = moment_of(before.as_ref(), 0);
+        before.seek(violation_time);
+        let mut after = run_with("/protocol/ack/mode", json!("sync"));
         let at = Anchor::of(before.as_ref()).find(after.as_ref());
-        after.seek(at.expect("the run is known"));
-        assert!(after.now() > broken_at);
-        let last = after.records()[..after.happened()].iter().rev();
-        let read = last.clone().find(|it| matches!(it.kind, Kind::Saw { .. }));
+        after.seek(at.expect("the run is fully simulated"));
+        assert!(after.now() > violation_time);
+        let newest_first = after.records()[..after.happened()].iter().rev();
+        let read = newest_first
+            .clone()
+            .find(|record| matches!(record.kind, Kind::Saw { .. }));
         assert_eq!(read.map(|record| record.at), at);
     }
 
     #[test]
-    fn a_moment_never_moves_past_the_next_operation() {
-        let mut before = story();
+    fn position_is_clamped_before_the_next_client_event() {
+        let mut before = async_run();
         before.seek(SimTime(900_000));
-        let mut after = whole("/clients/0/does/1/wait_ms", json!(100));
+        let mut after = run_with("/clients/0/does/1/wait_ms", json!(100));
         let at = Anchor::of(before.as_ref()).find(after.as_ref());
-        after.seek(at.expect("the run is known"));
+        after.seek(at.expect("the run is fully simulated"));
         let events = after.records()[..after.happened()].iter();
-        assert_eq!(events.filter_map(event).count(), 2);
+        assert_eq!(events.filter_map(client_event).count(), 2);
     }
 
     #[test]
-    fn the_start_stays_the_start_and_the_end_stays_the_end() {
-        let mut before = story();
-        let after = whole("/limits/time_ms", json!(7000));
+    fn start_maps_to_start_and_end_maps_to_end() {
+        let mut before = async_run();
+        let after = run_with("/limits/time_ms", json!(7000));
         let find = |run: &dyn Run| Anchor::of(run).find(after.as_ref());
         assert_eq!(find(before.as_ref()), Some(SimTime(7_000_000)));
         before.seek(SimTime::ZERO);
@@ -140,11 +155,11 @@ mod tests {
     }
 
     #[test]
-    fn without_that_operation_the_time_stays() {
-        let mut before = story();
+    fn anchor_falls_back_to_its_time_if_the_operation_is_missing() {
+        let mut before = async_run();
         before.seek(SimTime(3_000_000));
         // If Alice sees her payment, she does not pay again.
-        let after = whole("/reads/policy", json!("leader"));
+        let after = run_with("/reads/policy", json!("leader"));
         let at = Anchor::of(before.as_ref()).find(after.as_ref());
         assert_eq!(at, Some(SimTime(3_000_000)));
     }

@@ -1,65 +1,68 @@
-//! Which part of the run the diagram shows: the one that the visitor has zoomed and dragged to, or the one that is worth
-//! seeing at the cursor.
+//! Zooming and panning of the space-time diagram, which shows either a time window that the user chose, or one that follows
+//! the cursor (the playback position).
 
 use replication::run::Run;
 use scene::SceneIndex;
 use scene::diagram::{DiagramView, Window};
 
-/// How far a step to the side goes, as a share of the width.
-const SIDEWAYS: f64 = 0.25;
-/// The shortest window that a visitor can zoom to, in microseconds.
-const LENGTH_US_MIN: u64 = 2_000;
+/// How far one key press pans, as a fraction of the diagram's width.
+const PAN_STEP: f64 = 0.25;
+/// A window this short or shorter can't be zoomed in further.
+const WINDOW_US_MIN: u64 = 2_000;
 
-/// The part of a run that the visitor wants to see.
+/// The user's choice of the diagram's time range and scale.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Stretch {
-    /// `None` if it follows the cursor.
+    /// The chosen time window; `None` while the diagram follows the cursor.
     pub window: Option<Window>,
-    /// Whether distances are times.
+    /// Whether events are spaced in proportion to simulated time, rather than evenly in their order.
     pub is_true_time: bool,
 }
 
-/// A change of the stretch that is shown.
+/// A user action that changes the diagram's time range or scale.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum RangeChange {
-    /// Makes the stretch this many times as long, around a share of the width.
+    /// `Zoom(factor, pivot)` scales the window's length by `factor`. The `pivot` stays put: 0 is the left edge, 1 the right.
     Zoom(f64, f64),
-    /// Moves to the right, by this many widths.
+    /// Moves the window later by this many window lengths, or earlier if negative.
     Pan(f64),
     /// Shows the whole run.
     Whole,
-    /// Follows the cursor.
+    /// Drops the chosen window, so that the diagram follows the cursor again.
     Follow,
-    /// Spaces events by their time, or by their order again.
+    /// Switches between spacing events by time and by order.
     TrueTime,
 }
 
 impl RangeChange {
-    /// Half as long.
+    /// Halves the window around its centre.
     pub const CLOSER: RangeChange = RangeChange::Zoom(0.5, 0.5);
-    /// Twice as long.
+    /// Doubles the window around its centre.
     pub const FURTHER: RangeChange = RangeChange::Zoom(2.0, 0.5);
-    /// A step to the left.
-    pub const EARLIER: RangeChange = RangeChange::Pan(-SIDEWAYS);
-    /// A step to the right.
-    pub const LATER: RangeChange = RangeChange::Pan(SIDEWAYS);
+    /// Pans one step to the left.
+    pub const EARLIER: RangeChange = RangeChange::Pan(-PAN_STEP);
+    /// Pans one step to the right.
+    pub const LATER: RangeChange = RangeChange::Pan(PAN_STEP);
 }
 
 impl Stretch {
-    /// What a diagram of this width shows. `focus` is the highlighted violation, and `before` is the last view of this run.
+    /// The view for a diagram that is `width` pixels wide. `highlighted` is the index of the highlighted violation.
+    ///
+    /// If `previous_view` was zoomed to a violation, a diagram that follows the cursor stays there until the cursor leaves.
     pub fn view(
         self,
         (run, index): (&dyn Run, &SceneIndex),
         width: f64,
-        focus: Option<usize>,
-        before: Option<DiagramView>,
+        highlighted: Option<usize>,
+        previous_view: Option<DiagramView>,
     ) -> DiagramView {
-        let shown = before
-            .filter(|it| it.is_evidence)
-            .and_then(|it| it.violation);
+        let previous_violation = match previous_view {
+            Some(previous) if previous.is_evidence => previous.violation,
+            _ => None,
+        };
         let view = match self.window {
-            Some(window) => DiagramView::of(run, index, window, focus),
-            None => DiagramView::at_cursor(run, index, width, focus, shown),
+            Some(window) => DiagramView::of(run, index, window, highlighted),
+            None => DiagramView::at_cursor(run, index, width, highlighted, previous_violation),
         };
         DiagramView {
             is_true_time: self.is_true_time,
@@ -67,43 +70,45 @@ impl Stretch {
         }
     }
 
-    /// The stretch after a step from what is `seen` now.
+    /// The range that results from applying `change` while the diagram shows `current_view`.
     #[must_use]
     pub fn after(
-        self,
-        step: RangeChange,
+        mut self,
+        change: RangeChange,
         (run, index): (&dyn Run, &SceneIndex),
-        seen: DiagramView,
+        current_view: DiagramView,
     ) -> Self {
-        let (whole, was) = (
-            seen.whole_axis(run, index),
-            self.window.unwrap_or(seen.window),
-        );
-        let from = whole.share(was.from_us);
-        let length = whole.share(was.to_us) - from;
-        let (from, length) = match step {
-            RangeChange::Zoom(by, _) if by < 1.0 && was.length_us() <= LENGTH_US_MIN => {
+        let axis = current_view.whole_axis(run, index);
+        let window = self.window.unwrap_or(current_view.window);
+        // `start` and `length` are fractions of the whole run's axis, which need not be linear in time.
+        let mut start = axis.share(window.from_us);
+        let mut length = axis.share(window.to_us) - start;
+        match change {
+            RangeChange::Zoom(factor, pivot) => {
+                if factor < 1.0 && window.length_us() <= WINDOW_US_MIN {
+                    return self;
+                }
+                start += pivot * length * (1.0 - factor);
+                length *= factor;
+            }
+            RangeChange::Pan(lengths) => start += lengths * length,
+            RangeChange::Whole => {
+                start = 0.0;
+                length = 1.0;
+            }
+            RangeChange::Follow => {
+                self.window = None;
                 return self;
             }
-            RangeChange::Zoom(by, share) => (from + share * length * (1.0 - by), length * by),
-            RangeChange::Pan(by) => (from + by * length, length),
-            RangeChange::Whole => (0.0, 1.0),
-            RangeChange::Follow => {
-                return Stretch {
-                    window: None,
-                    ..self
-                };
-            }
             RangeChange::TrueTime => {
-                return Stretch {
-                    is_true_time: !self.is_true_time,
-                    ..self
-                };
+                self.is_true_time = !self.is_true_time;
+                return self;
             }
-        };
-        let from = from.min(1.0 - length).max(0.0);
-        let window = Some(Window::new(whole.us(from), whole.us(from + length)));
-        Stretch { window, ..self }
+        }
+        // Keep the window inside the run.
+        let start = start.min(1.0 - length).max(0.0);
+        self.window = Some(Window::new(axis.us(start), axis.us(start + length)));
+        self
     }
 }
 
@@ -116,7 +121,7 @@ mod tests {
     use super::*;
     use crate::cached_run::CachedRun;
 
-    /// The opening story, known to its end, with the cursor in its middle.
+    /// A fully simulated story, with the cursor in the middle.
     fn cached() -> CachedRun {
         let scenario = shipped::one("double-transfer");
         let mut cached = CachedRun::of(run::open(scenario.clone(), scenario.seed));
@@ -125,40 +130,48 @@ mod tests {
         cached
     }
 
-    /// The stretch after some steps.
-    fn after(cached: &CachedRun, steps: &[RangeChange]) -> Stretch {
-        let shown = (cached.run.as_ref(), &cached.index);
-        steps.iter().fold(Stretch::default(), |stretch, step| {
-            stretch.after(*step, shown, stretch.view(shown, 900.0, None, None))
+    /// The result of applying `changes` to the default range.
+    fn range_after(cached: &CachedRun, changes: &[RangeChange]) -> Stretch {
+        let run_and_index = (cached.run.as_ref(), &cached.index);
+        changes.iter().fold(Stretch::default(), |range, change| {
+            range.after(
+                *change,
+                run_and_index,
+                range.view(run_and_index, 900.0, None, None),
+            )
         })
     }
 
     #[test]
-    fn zooming_in_true_time_keeps_a_moment_where_it_is() {
+    fn zooming_on_a_linear_time_axis_keeps_the_pivot_in_place() {
         let cached = cached();
-        let steps = [
+        let changes = [
             RangeChange::TrueTime,
             RangeChange::Whole,
             RangeChange::Zoom(0.5, 0.4),
         ];
-        let whole_us = after(&cached, &steps[..2]).window.unwrap().length_us();
-        let closer = after(&cached, &steps).window.unwrap();
-        assert!(closer.length_us().abs_diff(whole_us / 2) < 10);
-        assert!((closer.from_us + closer.length_us() * 2 / 5).abs_diff(whole_us * 2 / 5) < 10);
+        let whole_us = range_after(&cached, &changes[..2])
+            .window
+            .unwrap()
+            .length_us();
+        let zoomed = range_after(&cached, &changes).window.unwrap();
+        assert!(zoomed.length_us().abs_diff(whole_us / 2) < 10);
+        assert!((zoomed.from_us + zoomed.length_us() * 2 / 5).abs_diff(whole_us * 2 / 5) < 10);
     }
 
     #[test]
-    fn a_stretch_follows_the_cursor_until_one_moves_it() {
+    fn range_follows_the_cursor_until_the_user_zooms_or_pans() {
         let cached = cached();
         let view = Stretch::default().view((cached.run.as_ref(), &cached.index), 900.0, None, None);
         assert!(view.window.holds(cached.run.now().0));
-        let steps = [
+        let changes = [
             RangeChange::CLOSER,
             RangeChange::EARLIER,
             RangeChange::Follow,
         ];
-        let [closer, earlier] = [1, 2].map(|count| after(&cached, &steps[..count]).window.unwrap());
-        assert!(earlier.from_us < closer.from_us && earlier.to_us < closer.to_us);
-        assert_eq!(after(&cached, &steps), Stretch::default());
+        let zoomed = range_after(&cached, &changes[..1]).window.unwrap();
+        let panned = range_after(&cached, &changes[..2]).window.unwrap();
+        assert!(panned.from_us < zoomed.from_us && panned.to_us < zoomed.to_us);
+        assert_eq!(range_after(&cached, &changes), Stretch::default());
     }
 }

@@ -1,4 +1,6 @@
-//! The lamps above a story's stage: its own promises, and others once they break.
+//! Chooses the lamps of a story (a narrated scenario). A lamp is the status indicator of one promise (a consistency guarantee).
+//!
+//! Up to three promises are pinned: they have a lamp from the start. Others get one once they are violated.
 
 use replication::primitives::ids::ClientId;
 use replication::promise::{PromiseId, State};
@@ -8,43 +10,46 @@ use replication::trace::Kind;
 
 use crate::violations::{moment_of, most_telling, violations_until};
 
-/// The promises that have a lamp in a run that is about none.
+/// The promises that are pinned if the scenario names none.
 pub const ALWAYS: [PromiseId; 3] = scene::PICTURED;
-/// How many of the last violations are asked whether they tell something of their own.
-const RECENT: usize = 64;
+/// Only this many of the first and of the last violations can add a lamp, which bounds the cost in a long run.
+const VIOLATIONS_SCANNED: usize = 64;
 
-/// A promise's lamp.
+/// The status of one promise at the cursor (the playback position).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Lamp {
-    /// The promise.
+    /// The promise that the lamp stands for.
     pub promise: PromiseId,
-    /// Whether anything has tested it.
+    /// Whether the promise has a verdict yet.
     pub is_tested: bool,
-    /// How often it was broken.
+    /// The number of violations up to the cursor.
     pub count: u32,
 }
 
-/// The lamps at the cursor. `story` is the scenario before the visitor's changes.
-///
-/// One old answer often breaks several promises, and the weakest of them says most. So the others get no lamp for it.
+/// The lamps to show at the cursor. `story` is the scenario before the user's edits.
 pub fn lamps(run: &dyn Run, story: &Scenario) -> Vec<Lamp> {
-    let standing = standing(story);
-    let mut lamps = Vec::from_iter(standing.iter().map(|promise| lamp(run, *promise)));
-    if scene::SceneOptions::of(run.scenario()).promises.is_none() {
-        let shown = shown_in(run);
-        let others = PromiseId::all().filter(|promise| {
-            !standing.contains(promise) && shown[promise.number()] && scene::is_about(run, *promise)
-        });
-        lamps.extend(
-            others
-                .map(|promise| lamp(run, promise))
-                .filter(|lamp| lamp.count > 0),
-        );
+    let pinned = standing(story);
+    let mut lamps: Vec<Lamp> = pinned.iter().map(|promise| lamp(run, *promise)).collect();
+    let has_fixed_promises = scene::SceneOptions::of(run.scenario()).promises.is_some();
+    if has_fixed_promises {
+        return lamps;
+    }
+    let is_eligible = eligible_promises(run);
+    for promise in PromiseId::all() {
+        if !pinned.contains(&promise)
+            && is_eligible[promise.number()]
+            && scene::is_about(run, promise)
+        {
+            let extra = lamp(run, promise);
+            if extra.count > 0 {
+                lamps.push(extra);
+            }
+        }
     }
     lamps
 }
 
-/// The lamp of a promise at the cursor, whether it is shown or not.
+/// The status of `promise` at the cursor, whether or not its lamp is shown.
 pub fn lamp(run: &dyn Run, promise: PromiseId) -> Lamp {
     let verdict = run.verdict_of(promise);
     Lamp {
@@ -54,63 +59,70 @@ pub fn lamp(run: &dyn Run, promise: PromiseId) -> Lamp {
     }
 }
 
-/// Which promises have been the most telling one of some moment, or are what the story is about.
-fn shown_in(run: &dyn Run) -> [bool; PromiseId::COUNT] {
-    let mut shown = [false; PromiseId::COUNT];
-    let so_far = violations_until(run, run.now());
-    let (first, last) = (0..so_far.min(RECENT), so_far.saturating_sub(RECENT)..so_far);
-    let telling = |number| most_telling(run, moment_of(run, number));
-    for number in first.chain(last).filter_map(telling) {
-        shown[run.all_violations()[number].promise.number()] = true;
+/// Whether each promise may get an extra lamp, indexed by [`PromiseId::number`].
+///
+/// One stale read often violates several promises at once, and only the most relevant of them becomes eligible. Promises
+/// that the scenario expects to be violated are always eligible.
+fn eligible_promises(run: &dyn Run) -> [bool; PromiseId::COUNT] {
+    let mut is_eligible = [false; PromiseId::COUNT];
+    let count = violations_until(run, run.now());
+    let earliest = 0..count.min(VIOLATIONS_SCANNED);
+    let latest = count.saturating_sub(VIOLATIONS_SCANNED)..count;
+    for index in earliest.chain(latest) {
+        if let Some(most_relevant) = most_telling(run, moment_of(run, index)) {
+            is_eligible[run.all_violations()[most_relevant].promise.number()] = true;
+        }
     }
     for promise in run.scenario().expected_broken() {
-        shown[promise.number()] = true;
+        is_eligible[promise.number()] = true;
     }
-    shown
+    is_eligible
 }
 
-/// The promises that have a lamp from the start: the goal of an exercise, or those that a story breaks, or else those that
-/// it keeps. There are at most three.
+/// The promises that have a lamp from the start, at most three: the goal of an exercise, or else those that `story` expects
+/// to be violated, or else those that it is about, or else the defaults.
 pub fn standing(story: &Scenario) -> Vec<PromiseId> {
     let goal = story.goal.iter().flat_map(|goal| &goal.keep);
-    let mut own: Vec<PromiseId> = goal.map(|promise| (*promise).into()).collect();
-    if own.is_empty() {
-        own.extend(story.expected_broken());
+    let mut candidates: Vec<PromiseId> = goal.map(|promise| (*promise).into()).collect();
+    if candidates.is_empty() {
+        candidates.extend(story.expected_broken());
     }
-    if own.is_empty() {
-        // Most stories with a leader expect this in passing. It is their subject only if they name it first.
-        let is_subject = |(place, promise): &(usize, PromiseId)| {
-            *place == 0 || *promise != PromiseId::OneLeaderAtATime
-        };
-        let kept = scene::own_promises(story).enumerate().filter(is_subject);
-        own.extend(kept.map(|(_, promise)| promise));
+    if candidates.is_empty() {
+        for (index, promise) in scene::own_promises(story).enumerate() {
+            // Most stories with a leader list `OneLeaderAtATime` in passing. It is their subject only if it comes first.
+            if index == 0 || promise != PromiseId::OneLeaderAtATime {
+                candidates.push(promise);
+            }
+        }
     }
-    let mut seen = Vec::new();
-    own.retain(|promise| {
-        seen.push(*promise);
-        !seen[..seen.len() - 1].contains(promise)
-    });
-    own.truncate(ALWAYS.len());
-    if own.is_empty() { ALWAYS.into() } else { own }
+    if candidates.is_empty() {
+        return ALWAYS.into();
+    }
+    let mut pinned = Vec::new();
+    for promise in candidates {
+        if pinned.len() < ALWAYS.len() && !pinned.contains(&promise) {
+            pinned.push(promise);
+        }
+    }
+    pinned
 }
 
-/// The clients that get an answer to a read, as far as a run is known.
+/// The clients that get an answer to a read in the simulated part of `run`.
 pub fn readers(run: &dyn Run) -> Vec<ClientId> {
-    let reads = |client: &ClientId| {
+    let has_read = |client: &ClientId| {
         run.records()
             .iter()
             .any(|record| matches!(record.kind, Kind::Saw { op, .. } if op.client == *client))
     };
-    (0..run.scenario().clients.len() as u8)
-        .map(ClientId)
-        .filter(reads)
-        .collect()
+    let clients = (0..run.scenario().clients.len() as u8).map(ClientId);
+    clients.filter(has_read).collect()
 }
 
-/// The violation that a click on a lamp goes to: the last one up to the cursor, or else the next one.
+/// The index of the violation that a click on the lamp of `promise` jumps to: the last up to the cursor, or else the next.
 pub fn violation_of(run: &dyn Run, promise: PromiseId) -> Option<usize> {
-    let is_it = |number: &usize| run.all_violations()[*number].promise == promise;
-    let so_far = violations_until(run, run.now());
-    let last = (0..so_far).rev().find(is_it);
-    last.or_else(|| (so_far..run.all_violations().len()).find(is_it))
+    let violations = run.all_violations();
+    let is_of_promise = |index: &usize| violations[*index].promise == promise;
+    let past_count = violations_until(run, run.now());
+    let last_past = (0..past_count).rev().find(is_of_promise);
+    last_past.or_else(|| (past_count..violations.len()).find(is_of_promise))
 }

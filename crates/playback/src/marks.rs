@@ -1,6 +1,6 @@
-//! The marks above the scrubber: broken promises, faults, new leaders, forks, and the moment at which two runs diverge.
-
-use std::rc::Rc;
+//! The icons along the timeline: violations, faults, new leaders, forks, and the point at which two compared runs diverge.
+//!
+//! A [`Marker`] is a notable event of one run, found by `scene`. A [`Mark`] is an icon, positioned on the shared timeline.
 
 use replication::primitives::time::SimTime;
 use scene::Course;
@@ -11,23 +11,23 @@ use text::tr;
 
 use crate::simulation::Simulation;
 
-/// The shapes of marks.
+/// The icon of a [`Mark`].
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum MarkShape {
-    /// A triangle, for a broken promise.
+    /// A triangle, for a violation of a promise (a consistency guarantee).
     Broken,
     /// A small crown, for a new leader.
     Leader,
-    /// A bar, for any other important event, such as a fault.
+    /// A bar, for any other notable event, such as a fault.
     Fault,
-    /// A line that forks, for a branch of the run.
+    /// A forking line, for the point at which the user branched the run.
     Fork,
-    /// A larger fork, for the moment at which two runs diverge.
+    /// A larger fork, for the point at which two compared runs diverge.
     Parting,
 }
 
 impl MarkShape {
-    /// Its class, and its outline as an SVG path.
+    /// The icon's CSS class, and its outline as an SVG path.
     pub fn drawn(self) -> (&'static str, &'static str) {
         match self {
             MarkShape::Broken => ("violation", "M0 9l-5 -10h10z"),
@@ -38,8 +38,7 @@ impl MarkShape {
         }
     }
 
-    /// The area that reacts to taps, which is larger than the outline. Broken promises are above the others, because
-    /// both may be at the same moment.
+    /// The icon's tap target as an SVG path. A violation's target lies above a fault's, because both may be at the same time.
     pub fn hit(self) -> &'static str {
         match self {
             MarkShape::Broken | MarkShape::Parting => "M-7 -5h14v14h-14z",
@@ -48,76 +47,86 @@ impl MarkShape {
     }
 }
 
-/// A mark.
+/// An icon on the timeline.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Mark {
-    /// The place of the cursor at its moment, in microseconds.
+    /// The cursor (playback) position of the marked event, in simulated microseconds.
     pub at_us: u64,
-    /// Whether it belongs to the right one of two runs. Then it is below the line.
+    /// Whether the event belongs to the second of two compared runs, whose marks are drawn below the timeline.
     pub below: bool,
-    /// Its shape.
+    /// The icon.
     pub shape: MarkShape,
-    /// Its text.
+    /// The description of the event.
     pub words: String,
 }
 
-/// All marks of the watched runs. A single run also has marks for its forks. Without `all`, broken promises that the
-/// story is not about have no mark, because nothing would explain them.
-pub fn marks(simulation: &Simulation, forks: Vec<(SimTime, &str)>, all: bool) -> Vec<Mark> {
-    let above = |shape, at_us, words| Mark {
-        at_us,
-        below: false,
-        shape,
-        words,
-    };
-    let is_pair = simulation.is_pair();
-    let of_run = |(place, markers): (usize, &Rc<[Marker]>)| {
-        let side = match (is_pair, place) {
-            (false, _) => "",
-            (true, 0) => tr!(context: "which of two runs", "Left:"),
-            (true, _) => tr!(context: "which of two runs", "Right:"),
-        };
-        let mark = |marker: &Marker| Mark {
-            at_us: match place {
-                0 => marker.at_us,
-                _ => simulation.cursor(SimTime(marker.at_us)).0,
-            },
-            below: place > 0,
-            shape: match marker.kind {
-                MarkerKind::Violation(_) => MarkShape::Broken,
-                MarkerKind::Promotion => MarkShape::Leader,
-                _ => MarkShape::Fault,
-            },
-            words: sentences(&[side, &marker.words]),
-        };
-        let is_told = |marker: &&Marker| match marker.kind {
-            MarkerKind::Violation(promise) => {
-                all || simulation.with(|run, _| scene::is_about(run, promise))
+/// The marks of the run, and of the second run if two are compared. `forks` has the time and name of each branch, and is
+/// used only for a single run.
+///
+/// Unless `all_violations` is set, promises that the story is not about get no marks, because nothing would explain them.
+pub fn marks(
+    simulation: &Simulation,
+    forks: Vec<(SimTime, &str)>,
+    all_violations: bool,
+) -> Vec<Mark> {
+    let mut marks = Vec::new();
+    for (run_index, markers) in simulation.markers().iter().enumerate() {
+        for marker in markers.iter() {
+            if all_violations || is_relevant(simulation, marker) {
+                marks.push(mark_for(simulation, marker, run_index > 0));
             }
-            _ => true,
-        };
-        markers.iter().filter(is_told).map(mark).collect::<Vec<_>>()
-    };
-    let mut marks: Vec<Mark> = simulation
-        .markers()
-        .iter()
-        .enumerate()
-        .flat_map(of_run)
-        .collect();
-    if let Some(Course::Parted { at_us, words }) = simulation.course() {
-        marks.push(above(MarkShape::Parting, at_us, words));
+        }
     }
-    if !is_pair {
-        let forks = forks.into_iter();
-        marks.extend(forks.map(|(at, name)| {
-            above(
-                MarkShape::Fork,
-                at.0,
-                tr!("{moment}: {name}", moment = moment(at.0)),
-            )
+    if let Some(Course::Parted { at_us, words }) = simulation.course() {
+        marks.push(Mark {
+            at_us,
+            below: false,
+            shape: MarkShape::Parting,
+            words,
+        });
+    }
+    if !simulation.is_pair() {
+        marks.extend(forks.into_iter().map(|(at, name)| Mark {
+            at_us: at.0,
+            below: false,
+            shape: MarkShape::Fork,
+            words: tr!("{moment}: {name}", moment = moment(at.0)),
         }));
     }
     marks
+}
+
+/// False only for a violation of a promise that the first run is not about.
+fn is_relevant(simulation: &Simulation, marker: &Marker) -> bool {
+    match marker.kind {
+        MarkerKind::Violation(promise) => simulation.with(|run, _| scene::is_about(run, promise)),
+        _ => true,
+    }
+}
+
+fn mark_for(simulation: &Simulation, marker: &Marker, is_second_run: bool) -> Mark {
+    let side = if is_second_run {
+        tr!(context: "which of two runs", "Right:")
+    } else if simulation.is_pair() {
+        tr!(context: "which of two runs", "Left:")
+    } else {
+        ""
+    };
+    let at_us = if is_second_run {
+        simulation.to_cursor_time(SimTime(marker.at_us)).0
+    } else {
+        marker.at_us
+    };
+    Mark {
+        at_us,
+        below: is_second_run,
+        shape: match marker.kind {
+            MarkerKind::Violation(_) => MarkShape::Broken,
+            MarkerKind::Promotion => MarkShape::Leader,
+            _ => MarkShape::Fault,
+        },
+        words: sentences(&[side, &marker.words]),
+    }
 }
 
 #[cfg(test)]
@@ -128,30 +137,31 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_promise_that_the_story_is_not_about_has_no_mark_for_a_first_visitor() {
+    fn violations_that_the_story_is_not_about_have_no_marks_by_default() {
         let scenario = shipped::one("five-budgets");
         let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
-        simulation.look_ahead(&|| 0.0);
-        let broken = |all| {
+        simulation.run_to_end();
+        let violation_marks = |all| {
             let marks = marks(&simulation, Vec::new(), all).into_iter();
             marks.filter(|mark| mark.shape == MarkShape::Broken).count()
         };
-        assert!(0 < broken(false) && broken(false) < broken(true));
+        assert!(0 < violation_marks(false) && violation_marks(false) < violation_marks(true));
     }
 
     #[test]
-    fn of_two_runs_each_mark_says_of_which_it_is() {
+    fn with_two_runs_each_mark_names_its_side() {
         let scenario = shipped::one("double-transfer");
         let open = |seed| {
             let simulation = Simulation::of(run::open(scenario.clone(), seed));
-            simulation.look_ahead(&|| 0.0);
+            simulation.run_to_end();
             simulation
         };
-        let (one, other) = (open(scenario.seed), open(scenario.seed + 1));
-        let alone = marks(&one, Vec::new(), true);
+        let first = open(scenario.seed);
+        let second = open(scenario.seed + 1);
+        let alone = marks(&first, Vec::new(), true);
         assert!(alone.iter().any(|mark| mark.shape == MarkShape::Broken));
-        one.put_beside(Some(&other));
-        let both = marks(&one, Vec::new(), true);
+        first.put_beside(Some(&second));
+        let both = marks(&first, Vec::new(), true);
         assert!(both.len() > alone.len());
         assert_eq!(both[0].words, format!("Left: {}", alone[0].words));
         assert!(

@@ -1,16 +1,18 @@
-//! Which promises a story is about after a change.
+//! Widens the set of promises (consistency guarantees) whose violations an edited story reports.
 
 use std::sync::Arc;
 
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 
-/// On the whole page, a changed story is also about the other promises, because the change may break any of them. Only
-/// linearizability stays out: a system that was never meant to keep it breaks it with and without the change.
+/// Adds the other standard promises to the `about` list of an edited story, because an edit may violate any of them.
+/// Linearizability is not added: a system that never aimed for it violates it with or without the edit.
 ///
-/// A figure does without this. The text around it explains only its own promises.
+/// Embedded figures don't call this, because the text around a figure explains only the story's own promises.
 pub fn with_other_promises(mut scenario: Arc<Scenario>) -> Arc<Scenario> {
-    if !scenario.about.is_empty() && !scenario.is_narrated() {
+    // An edit removes a story's narration, but keeps its `about` list.
+    let is_edited_story = !scenario.about.is_empty() && !scenario.is_narrated();
+    if is_edited_story {
         let others = Promise::ALL
             .into_iter()
             .filter(|promise| *promise != Promise::Linearizable);

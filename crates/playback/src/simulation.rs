@@ -1,7 +1,8 @@
-//! The simulation of the open run, and of a second run beside it, with one cursor. It finds the moments that are worth
-//! seeing, and moves the cursor there.
+//! The open run, and optionally a second run that is compared with it, under one cursor (the playback position).
+//! [`Simulation`] moves the cursor, simulates ahead of it, and finds the times at which playback pauses.
 //!
-//! All moments here are places of the cursor, which is the first run's time. The second run has a time of its own.
+//! Times are cursor times, which is the first run's simulated time. Once two runs are aligned, the second run's time differs
+//! from it, so that the same client operation plays in both at once. Searches cover only the part simulated so far.
 
 use std::cell::{Ref, RefCell, RefMut};
 use std::iter;
@@ -9,6 +10,7 @@ use std::rc::Rc;
 
 use replication::primitives::time::SimTime;
 use replication::run::{End, Run};
+use replication::scenario::PlaygroundScene;
 use scene::timeline::{Alignment, Marker, Pacing};
 use scene::{Course, EarlierWait, SceneIndex};
 
@@ -18,455 +20,511 @@ use crate::episode::{Episode, Finished};
 use crate::stops::Stopped;
 use crate::violations::{next_violation, previous_violation, violation_at, violation_at_cursor};
 
-/// How far a step looks ahead at once if nothing more is known, in microseconds.
-const STEP_US: u64 = 20_000;
-/// How often a step looks ahead before it gives up.
-const STEPS_MAX: u32 = 500;
-/// How long looking ahead may take, in milliseconds.
-const LOOK_AHEAD_MS: f64 = 60.0;
+/// How much further single-stepping simulates at a time while it finds no next event.
+const STEP_SLICE_US: u64 = 20_000;
+/// How many slices single-stepping simulates before it gives up.
+const STEP_SLICES_MAX: u32 = 500;
+/// The default wall time for simulating ahead, per call and run.
+const SIMULATE_AHEAD_BUDGET_MS: f64 = 60.0;
 
-/// Looks for a moment of a run, before or after a given one.
-type Find = dyn Fn(&dyn Run, &SceneIndex, SimTime) -> Option<SimTime>;
+/// Searches one run for an event before or after a given time. Takes and returns that run's own time.
+type EventSearch = dyn Fn(&dyn Run, &SceneIndex, SimTime) -> Option<SimTime>;
 
-/// A run, and the second run beside it, if there is one.
+/// One run, or two runs side by side, with a shared cursor.
 pub struct Simulation {
-    own: Rc<RefCell<CachedRun>>,
-    beside: RefCell<Option<Rc<RefCell<CachedRun>>>>,
-    /// Where the two runs diverge, and how much of both was known when that was computed.
-    course: RefCell<Option<((Known, Known), Course)>>,
+    first_run: Rc<RefCell<CachedRun>>,
+    second_run: RefCell<Option<Rc<RefCell<CachedRun>>>>,
+    comparison: RefCell<Option<CachedComparison>>,
+    /// Maps cursor time to screen time (the time that playback takes at 1×).
     pacing: RefCell<Pacing>,
-    /// In the playground: the round that this one is compared with.
     baseline: RefCell<Option<Baseline>>,
-    /// `None` until the runs are aligned. So long they share a clock.
+    /// Maps cursor time to the second run's time. While this is `None`, the two are equal.
     alignment: RefCell<Option<Alignment>>,
 }
 
-/// The round of the playground before a change.
+/// Whether and where the two runs diverge, valid until either run is simulated further.
+struct CachedComparison {
+    first_progress: Known,
+    second_progress: Known,
+    result: Course,
+}
+
+/// The playground's run from before a change of settings, for a before-and-after view. Unlike a second run, it is not played.
 #[derive(Clone)]
 pub struct Baseline {
-    /// Its run, with the cursor at the result that is compared.
+    /// The earlier run, with its cursor at the result to compare with.
     pub cached: Rc<RefCell<CachedRun>>,
-    /// The labels of the new round and of this one, if the timeline shows both.
+    /// The labels of the new run and of the baseline, in this order; `None` unless the timeline shows both runs.
     pub labels: Option<[&'static str; 2]>,
 }
 
 impl Simulation {
-    /// Watches a single run that is not known yet.
+    /// A simulation of a single run.
     pub fn of(run: Box<dyn Run>) -> Self {
         Simulation {
-            own: Rc::new(RefCell::new(CachedRun::of(run))),
-            beside: RefCell::default(),
-            course: RefCell::default(),
+            first_run: Rc::new(RefCell::new(CachedRun::of(run))),
+            second_run: RefCell::default(),
+            comparison: RefCell::default(),
             pacing: RefCell::default(),
             baseline: RefCell::default(),
             alignment: RefCell::default(),
         }
     }
 
-    /// The simulation of the run that replaces this one. It keeps the layout, the second run, and what it is compared with.
+    /// The simulation in which `run` replaces the first run after an edit. It keeps the layout and the second run.
     pub fn successor(&self, run: Box<dyn Run>) -> Self {
-        let is_comparable = self.with(|old, _| {
-            replication::scenario::PlaygroundScene::of(old.scenario()).is_some()
-                && Episode::scene_of(run.scenario()).is_some()
-                && old.seed() == run.seed()
-        });
-        // After several changes at one event, the round is compared with the last one that had a violation there.
-        let baseline = match self.with(|old, _| violation_at_cursor(old)) {
-            Some(_) => Some(Baseline {
-                cached: Rc::clone(&self.own),
-                labels: None,
-            }),
-            None => self.baseline().filter(|baseline| baseline.labels.is_none()),
-        };
+        let baseline = self.baseline_for_successor(run.as_ref());
         Simulation {
-            own: Rc::new(CachedRun::after(&self.own, run).into()),
-            beside: self.beside.clone(),
-            baseline: baseline.filter(|_| is_comparable).into(),
-            course: RefCell::default(),
+            first_run: Rc::new(RefCell::new(CachedRun::after(&self.first_run, run))),
+            second_run: self.second_run.clone(),
+            comparison: RefCell::default(),
             pacing: RefCell::default(),
+            baseline: RefCell::new(baseline),
             alignment: RefCell::default(),
         }
     }
 
-    /// The round that this one is compared with.
+    /// The last playground run that had a violation at the cursor, if `next` can be compared with it.
+    fn baseline_for_successor(&self, next: &dyn Run) -> Option<Baseline> {
+        let cached = self.cached();
+        let current = cached.run.as_ref();
+        let is_comparable = PlaygroundScene::of(current.scenario()).is_some()
+            && Episode::scene_of(next.scenario()).is_some()
+            && current.seed() == next.seed();
+        if !is_comparable {
+            return None;
+        }
+        if violation_at_cursor(current).is_none() {
+            // A baseline with labels was set for the current run only.
+            return self.baseline().filter(|baseline| baseline.labels.is_none());
+        }
+        Some(Baseline {
+            cached: Rc::clone(&self.first_run),
+            labels: None,
+        })
+    }
+
+    /// The earlier playground run that this run is compared with.
     pub fn baseline(&self) -> Option<Baseline> {
         self.baseline.borrow().clone()
     }
 
-    /// Compares the episode with that of another round, under these labels, or with none.
-    pub fn set_baseline(&self, before: Option<(Box<dyn Run>, [&'static str; 2])>) {
+    /// Replaces the baseline with a run and its [`labels`](Baseline::labels). `None`, or a run without an episode, clears it.
+    pub fn set_baseline(&self, baseline: Option<(Box<dyn Run>, [&'static str; 2])>) {
         self.baseline.take();
-        let Some((run, labels)) = before else { return };
+        let Some((run, labels)) = baseline else {
+            return;
+        };
         let mut earlier = CachedRun::of(run);
         earlier.seek(SimTime(u64::MAX));
         let Some(episode) = earlier.episode else {
             return;
         };
-        let write =
+        let [_, baseline_label] = labels;
+        let acknowledged_write =
             Finished::of(earlier.run.as_ref(), episode.write).filter(|write| write.is_written());
-        self.cached_mut().index.earlier_wait = write.map(|write| EarlierWait {
+        self.cached_mut().index.earlier_wait = acknowledged_write.map(|write| EarlierWait {
             op: episode.write,
-            name: labels[1],
+            name: baseline_label,
             us: write.took_us(),
         });
         earlier.seek(episode.end);
         self.baseline.replace(Some(Baseline {
-            cached: Rc::new(earlier.into()),
+            cached: Rc::new(RefCell::new(earlier)),
             labels: Some(labels),
         }));
     }
 
-    /// The episode of a round that is watched alone.
+    /// The episode (a payment and its result) of a playground run; `None` while there is a second run.
     pub fn episode(&self) -> Option<Episode> {
-        self.cached().episode.filter(|_| !self.is_pair())
+        if self.is_pair() {
+            return None;
+        }
+        self.cached().episode
     }
 
-    /// Opens both runs again, at their start, so that their words are in the language that is in use now.
+    /// Restarts the runs from time zero, so that their texts are regenerated in the current language.
     pub fn open_again(&self) {
-        for cached in iter::once(&self.own).chain(&*self.beside.borrow()) {
-            cached.borrow_mut().open_again();
+        self.first_run.borrow_mut().open_again();
+        if let Some(second) = &*self.second_run.borrow() {
+            second.borrow_mut().open_again();
         }
         if let Some(baseline) = self.baseline() {
             let mut cached = baseline.cached.borrow_mut();
-            let at = cached.run.now();
+            let cursor = cached.run.now();
             cached.open_again();
-            cached.seek(at);
+            cached.seek(cursor);
         }
-        self.forget_pair();
+        self.reset_comparison();
     }
 
-    /// Compares this run with the story that a link has changed, so that the narration says what is different.
+    /// Makes the narration say how the first run differs from `story`. For stories that a URL has edited, rather than the user.
     pub fn tell_like(&self, story: Box<dyn Run>) {
-        self.own.borrow_mut().tell_like(story);
+        self.first_run.borrow_mut().tell_like(story);
     }
 
-    /// Puts the run of `other` beside this one. `None` removes the second run. Call [`seek`](Self::seek) then, because
-    /// the second run has a cursor of its own so far.
+    /// Makes the first run of `other` the second run here; `None` removes the second run. Call [`seek`](Self::seek)
+    /// afterwards, to bring the second run to the cursor.
     pub fn put_beside(&self, other: Option<&Simulation>) {
-        self.beside.replace(other.map(|other| other.own.clone()));
-        self.forget_pair();
+        let second_run = other.map(|other| other.first_run.clone());
+        self.second_run.replace(second_run);
+        self.reset_comparison();
     }
 
-    fn forget_pair(&self) {
+    /// Drops what was derived from the two runs, and takes the baseline off the timeline.
+    fn reset_comparison(&self) {
         if let Some(baseline) = &mut *self.baseline.borrow_mut() {
             baseline.labels = None;
         }
-        self.course.take();
+        self.comparison.take();
         self.pacing.take();
         self.alignment.take();
     }
 
-    /// Aligns the two runs by what their people do, once both are known to their ends. Returns whether that has
-    /// happened just now. Then call [`seek`](Self::seek).
+    /// Aligns the two runs by their client operations, once both are fully simulated. Returns whether this call aligned
+    /// them, in which case the caller must [`seek`](Self::seek) again.
     pub fn align(&self) -> bool {
         if self.alignment.borrow().is_some() || !self.is_known() {
             return false;
         }
-        let parting = self.parting();
-        let of = |first: &dyn Run| self.with_beside(|it, _| Alignment::of(first, it, parting));
-        let Some(alignment) = self.with(|first, _| of(first)) else {
+        let divergence = self.parting();
+        let alignment = self.with(|first, _| {
+            self.with_beside(|second, _| Alignment::of(first, second, divergence))
+        });
+        let Some(alignment) = alignment else {
             return false;
         };
         self.pacing.replace(Pacing::aligned(alignment.clone()));
         self.alignment.replace(Some(alignment));
-        // The time line is drawn again when it gets new markers.
-        self.cached_mut().forget_markers();
+        // New markers make the timeline render again.
+        self.cached_mut().invalidate_markers();
         true
     }
 
-    /// The moment of the second run at a place of the cursor.
-    fn second(&self, cursor: SimTime) -> SimTime {
-        let alignment = self.alignment.borrow();
-        alignment.as_ref().map_or(cursor, |it| it.second(cursor))
+    /// Converts a cursor time to the second run's time.
+    fn to_second_run_time(&self, cursor: SimTime) -> SimTime {
+        match &*self.alignment.borrow() {
+            Some(alignment) => alignment.second(cursor),
+            None => cursor,
+        }
     }
 
-    /// The first place of the cursor at which a moment of the second run has come.
-    pub fn cursor(&self, second: SimTime) -> SimTime {
-        let alignment = self.alignment.borrow();
-        alignment.as_ref().map_or(second, |it| it.cursor(second))
+    /// The earliest cursor time at which the second run has reached `second_run_time`.
+    pub fn to_cursor_time(&self, second_run_time: SimTime) -> SimTime {
+        match &*self.alignment.borrow() {
+            Some(alignment) => alignment.cursor(second_run_time),
+            None => second_run_time,
+        }
     }
 
-    /// How the second run's time passes while the cursor moves at a pace.
+    /// Converts the cursor's `pace` to the pace of the second run's time.
     pub fn pace_of_second(&self, pace: Pace) -> Pace {
         let now = self.now();
-        let until = self.second(pace.until);
-        let second_us = until.0.saturating_sub(self.second(now).0);
+        let until = self.to_second_run_time(pace.until);
+        let second_run_us = until.0.saturating_sub(self.to_second_run_time(now).0);
         let cursor_us = pace.until.0.saturating_sub(now.0).max(1);
         Pace {
-            us_per_ms: pace.us_per_ms * second_us as f64 / cursor_us as f64,
+            us_per_ms: pace.us_per_ms * second_run_us as f64 / cursor_us as f64,
             until,
             ..pace
         }
     }
 
-    /// The first moment after `from` that `find` returns for either run. It gets the run's own time.
-    fn first_after(&self, from: SimTime, find: &Find) -> Option<SimTime> {
-        let own = self.with(|run, index| find(run, index, from));
-        let other = self.with_beside(|run, index| find(run, index, self.second(from)));
-        let other = other.flatten().map(|at| self.cursor(at));
-        own.into_iter().chain(other).min()
+    /// The earliest time after `from` that `search` finds in either run.
+    fn earliest_after(&self, from: SimTime, search: &EventSearch) -> Option<SimTime> {
+        let in_first = self.with(|run, index| search(run, index, from));
+        let in_second = self
+            .with_beside(|run, index| search(run, index, self.to_second_run_time(from)))
+            .flatten()
+            .map(|at| self.to_cursor_time(at));
+        in_first.into_iter().chain(in_second).min()
     }
 
-    /// The last moment before the cursor that `find` returns for either run. It gets the run's own time.
-    fn last_before(&self, find: &Find) -> Option<SimTime> {
+    /// The latest time before the cursor that `search` finds in either run.
+    fn latest_before_cursor(&self, search: &EventSearch) -> Option<SimTime> {
         let now = self.now();
-        // One microsecond of the cursor may be several of the second run. None of those is before the cursor.
-        let second = self.second(SimTime(now.0.checked_sub(1)?)).after_us(1);
-        let own = self.with(|run, index| find(run, index, now));
-        let other = self.with_beside(|run, index| find(run, index, second));
-        own.max(other.flatten().map(|at| self.cursor(at)))
+        // One microsecond of cursor time may span several of the second run. None of those counts as before the cursor.
+        let just_before = SimTime(now.0.checked_sub(1)?);
+        let second_run_now = self.to_second_run_time(just_before).after_us(1);
+        let in_first = self.with(|run, index| search(run, index, now));
+        let in_second = self
+            .with_beside(|run, index| search(run, index, second_run_now))
+            .flatten()
+            .map(|at| self.to_cursor_time(at));
+        in_first.max(in_second)
     }
 
-    /// The later of two moments, one of each run.
-    fn later(&self, of: fn(&dyn Run) -> SimTime) -> SimTime {
-        let other = self.with_beside(|run, _| self.cursor(of(run)));
-        self.with(|run, _| of(run)).max(other.unwrap_or_default())
+    /// The later of the two runs' values of `time_in`, as a cursor time.
+    fn latest_of_runs(&self, time_in: fn(&dyn Run) -> SimTime) -> SimTime {
+        let in_first = self.with(|run, _| time_in(run));
+        let in_second = self.with_beside(|run, _| self.to_cursor_time(time_in(run)));
+        in_first.max(in_second.unwrap_or_default())
     }
 
-    /// The run, with what the screen caches about it.
+    /// Borrows the first run and its caches.
     pub fn cached(&self) -> Ref<'_, CachedRun> {
-        self.own.borrow()
+        self.first_run.borrow()
     }
 
-    /// The same, to be changed.
+    /// Mutably borrows the first run and its caches.
     pub fn cached_mut(&self) -> RefMut<'_, CachedRun> {
-        self.own.borrow_mut()
+        self.first_run.borrow_mut()
     }
 
-    /// Calls `look` with the run.
-    pub fn with<T>(&self, look: impl FnOnce(&dyn Run, &SceneIndex) -> T) -> T {
+    /// Calls `f` with the first run and its index.
+    pub fn with<T>(&self, f: impl FnOnce(&dyn Run, &SceneIndex) -> T) -> T {
         let cached = self.cached();
-        look(cached.run.as_ref(), &cached.index)
+        f(cached.run.as_ref(), &cached.index)
     }
 
-    /// Calls `look` with the second run, if there is one.
-    pub fn with_beside<T>(&self, look: impl FnOnce(&dyn Run, &SceneIndex) -> T) -> Option<T> {
-        let beside = self.beside.borrow();
-        let cached = beside.as_ref()?.borrow();
-        Some(look(cached.run.as_ref(), &cached.index))
+    /// Calls `f` with the second run and its index, if there is a second run.
+    pub fn with_beside<T>(&self, f: impl FnOnce(&dyn Run, &SceneIndex) -> T) -> Option<T> {
+        let second_run = self.second_run.borrow();
+        let cached = second_run.as_ref()?.borrow();
+        Some(f(cached.run.as_ref(), &cached.index))
     }
 
-    /// Calls `look` with the pacing of the runs, as far as they are known. `look` must not ask for it again.
-    pub fn with_pacing<T>(&self, look: impl FnOnce(&Pacing) -> T) -> T {
+    /// Brings the pacing up to date, and calls `f` with it. Panics if `f` calls this method again.
+    pub fn with_pacing<T>(&self, f: impl FnOnce(&Pacing) -> T) -> T {
         let mut pacing = self.pacing.borrow_mut();
         if !pacing.has_episode()
             && let Some(episode) = self.episode()
         {
             *pacing = self.with(|run, _| Pacing::of_episode(run, episode.start, episode.end));
         }
-        self.with(|own, _| {
-            self.with_beside(|other, _| pacing.update(&[own, other]))
-                .unwrap_or_else(|| pacing.update(&[own]));
+        self.with(|first, _| {
+            self.with_beside(|second, _| pacing.update(&[first, second]))
+                .unwrap_or_else(|| pacing.update(&[first]));
         });
-        look(&pacing)
+        f(&pacing)
     }
 
-    /// Whether it is live traffic, whose clock is steady and waits for nothing.
+    /// Whether the run plays at a constant rate and without pauses, as the playground's live traffic does.
     pub fn is_steady(&self) -> bool {
         self.with(|run, _| scene::SceneOptions::of(run.scenario()).steady_clock)
     }
 
     /// Whether there is a second run.
     pub fn is_pair(&self) -> bool {
-        self.beside.borrow().is_some()
+        self.second_run.borrow().is_some()
     }
 
-    /// Calls `look` for each run.
-    pub fn each<T>(&self, look: impl Fn(&dyn Run, &SceneIndex) -> T) -> impl Iterator<Item = T> {
-        iter::once(self.with(&look)).chain(self.with_beside(&look))
+    /// The results of `f` for the first run, and for the second run if there is one.
+    pub fn each<T>(&self, f: impl Fn(&dyn Run, &SceneIndex) -> T) -> impl Iterator<Item = T> {
+        iter::once(self.with(&f)).chain(self.with_beside(&f))
     }
 
-    /// The cursor. If one of two runs ends earlier, this is the cursor of the longer one.
+    /// The cursor. Once the shorter of two runs has ended, this is the position of the longer one.
     pub fn now(&self) -> SimTime {
-        self.later(|run| run.now())
+        self.latest_of_runs(|run| run.now())
     }
 
-    /// Moves the cursor.
+    /// Moves the cursor to `to`, simulating as far as needed.
     pub fn seek(&self, to: SimTime) {
-        self.own.borrow_mut().seek(to);
-        if let Some(beside) = &*self.beside.borrow() {
-            beside.borrow_mut().seek(self.second(to));
+        self.first_run.borrow_mut().seek(to);
+        if let Some(second) = &*self.second_run.borrow() {
+            second.borrow_mut().seek(self.to_second_run_time(to));
         }
     }
 
-    /// Why nothing is left to play, if the cursor is at the end.
+    /// Why the run ended (of two runs, the second); `None` unless the cursor is at the end of every run.
     pub fn over(&self) -> Option<End> {
-        let own = self.cached().over()?;
-        match &*self.beside.borrow() {
-            Some(beside) => beside.borrow().over(),
-            None => Some(own),
+        let first_reason = self.cached().over()?;
+        match &*self.second_run.borrow() {
+            Some(second) => second.borrow().over(),
+            None => Some(first_reason),
         }
     }
 
-    /// Whether all runs are known to their end.
+    /// Whether every run is simulated to its end.
     pub fn is_known(&self) -> bool {
-        self.each(|run, _| run.ended().is_some()).all(|known| known)
+        self.each(|run, _| run.ended()).all(|end| end.is_some())
     }
 
-    /// Whether all runs are known up to a moment. Then the cursor can go there at once.
+    /// Whether every run is simulated up to `at`, so that a seek to that time is fast.
     pub fn is_known_at(&self, at: SimTime) -> bool {
-        let beside = self.beside.borrow();
-        let other = beside.as_ref();
-        self.cached().is_known_at(at) && other.is_none_or(|other| other.borrow().is_known_at(at))
+        let second_run = self.second_run.borrow();
+        let second = second_run.as_ref();
+        self.cached().is_known_at(at) && second.is_none_or(|second| second.borrow().is_known_at(at))
     }
 
-    /// Simulates up to the end, without moving the cursor.
+    /// Simulates every run to its end, without moving the cursor.
     pub fn run_to_end(&self) {
+        // With a frozen wall clock, the budget never runs out.
         self.look_ahead(&|| 0.0);
     }
 
-    /// Looks further ahead for a short time. `now_ms` is the clock.
+    /// Simulates each run further for a short while, without moving the cursor. `now_ms` reads the wall clock.
     pub fn look_ahead(&self, now_ms: &dyn Fn() -> f64) {
-        self.look_ahead_for(LOOK_AHEAD_MS, now_ms);
+        self.look_ahead_for(SIMULATE_AHEAD_BUDGET_MS, now_ms);
     }
 
-    /// Looks further ahead for some time, in each run.
-    pub fn look_ahead_for(&self, for_ms: f64, now_ms: &dyn Fn() -> f64) {
-        self.own.borrow_mut().look_ahead(for_ms, now_ms);
-        if let Some(beside) = &*self.beside.borrow() {
-            beside.borrow_mut().look_ahead(for_ms, now_ms);
+    /// Simulates each run further for about `budget_ms` of wall time, which `now_ms` reads, without moving the cursor.
+    pub fn look_ahead_for(&self, budget_ms: f64, now_ms: &dyn Fn() -> f64) {
+        self.first_run.borrow_mut().look_ahead(budget_ms, now_ms);
+        if let Some(second) = &*self.second_run.borrow() {
+            second.borrow_mut().look_ahead(budget_ms, now_ms);
         }
     }
 
-    /// The next moment at which a promise breaks that was kept until then, as far as the runs are known.
-    pub fn next_break(&self, after: SimTime) -> Option<SimTime> {
-        let own = self.cached().next_break(after);
-        let beside = self.beside.borrow();
-        let other = beside
-            .as_ref()
-            .and_then(|beside| beside.borrow().next_break(self.second(after)))
-            .map(|at| self.cursor(at));
-        own.into_iter().chain(other).min()
+    /// The earliest [`CachedRun::next_violation_stop`] of either run.
+    fn next_violation_stop(&self, after: SimTime) -> Option<SimTime> {
+        let in_first = self.cached().next_violation_stop(after);
+        let second_run = self.second_run.borrow();
+        let in_second = second_run.as_ref().and_then(|second| {
+            let after = self.to_second_run_time(after);
+            let at = second.borrow().next_violation_stop(after)?;
+            Some(self.to_cursor_time(at))
+        });
+        in_first.into_iter().chain(in_second).min()
     }
 
-    /// The next moment at which time stops by itself, and the reason: a promise breaks, the story says something
-    /// new, or there is a result. The end of the run is not included. Two runs side by side have no narrator.
+    /// The time of the next line of narration. Two runs side by side and live traffic don't pause for narration.
+    fn next_narration_stop(&self, after: SimTime) -> Option<SimTime> {
+        if self.is_pair() || self.is_steady() {
+            return None;
+        }
+        self.cached().next_narration(after)
+    }
+
+    /// The pause at the end of the episode, if that is later than `after`.
+    fn episode_end_stop(&self, after: SimTime) -> Option<(SimTime, Stopped)> {
+        let episode = self.episode().filter(|episode| episode.end > after)?;
+        let has_violation = self
+            .with(|run, _| violation_at(run, episode.end).is_some() || episode.loss(run).is_some());
+        if has_violation {
+            Some((episode.end, Stopped::Violation))
+        } else {
+            Some((episode.end, Stopped::Result))
+        }
+    }
+
+    /// When and why playback next pauses by itself: for a violation, a line of narration, or the result of an episode.
+    /// The end of the run does not count.
     pub fn next_stop(&self, after: SimTime) -> Option<(SimTime, Stopped)> {
-        let cached = self.cached();
-        let run = cached.run.as_ref();
-        let result = self.episode().filter(|episode| episode.end > after);
-        let is_harm = |episode: Episode| {
-            violation_at(run, episode.end)
-                .or_else(|| episode.loss(run))
-                .is_some()
-        };
-        let is_alone = !self.is_pair();
-        // Of several reasons at one moment, the first counts.
+        // If several stops are at the same time, the first in this list gives the reason.
         let stops = [
-            (self.next_break(after), Stopped::Violation),
-            (
-                cached
-                    .next_told(after)
-                    .filter(|_| is_alone && !self.is_steady()),
-                Stopped::Told,
-            ),
-            (
-                result.map(|episode| episode.end),
-                if result.is_some_and(is_harm) {
-                    Stopped::Violation
-                } else {
-                    Stopped::Result
-                },
-            ),
+            self.next_violation_stop(after)
+                .map(|at| (at, Stopped::Violation)),
+            self.next_narration_stop(after)
+                .map(|at| (at, Stopped::Told)),
+            self.episode_end_stop(after),
         ];
-        stops
-            .into_iter()
-            .filter_map(|(at, why)| Some((at?, why)))
-            .min_by_key(|(at, _)| *at)
+        stops.into_iter().flatten().min_by_key(|(at, _)| *at)
     }
 
-    /// How long a story runs until it stops again or ends, in milliseconds of screen time; `None` if that is not known,
-    /// or if the run has no narrator.
+    /// The screen time from the cursor to the next pause, or else to the end. `None` if neither is simulated yet, or if the
+    /// run has no narration.
     pub fn rest_ms(&self) -> Option<f64> {
+        if !self.with(scene::is_told) {
+            return None;
+        }
         let now = self.now();
-        let is_told = self.with(scene::is_told);
-        let next = self.next_stop(now).map(|(at, _)| at.0);
-        let end = || self.is_known().then(|| self.length_us());
-        let until = next.or_else(end).filter(|_| is_told)?;
-        Some(self.with_pacing(|pacing| pacing.screen_ms(SimTime(until)) - pacing.screen_ms(now)))
+        let until = match self.next_stop(now) {
+            Some((at, _)) => at,
+            None if self.is_known() => SimTime(self.length_us()),
+            None => return None,
+        };
+        Some(self.with_pacing(|pacing| pacing.screen_ms(until) - pacing.screen_ms(now)))
     }
 
-    /// The next moment at which any promise is broken, as far as the runs are known.
+    /// The time of the first violation after the cursor, whether or not playback pauses there.
     pub fn violation_ahead(&self) -> Option<SimTime> {
-        self.first_after(self.now(), &|run, _, at| next_violation(run, at))
+        self.earliest_after(self.now(), &|run, _, at| next_violation(run, at))
     }
 
-    /// The last moment before the cursor at which any promise was broken.
+    /// The time of the last violation before the cursor.
     pub fn violation_behind(&self) -> Option<SimTime> {
-        self.last_before(&|run, _, at| previous_violation(run, at))
+        self.latest_before_cursor(&|run, _, at| previous_violation(run, at))
     }
 
-    /// The next moment at which something worth telling happens, as far as the runs are known.
+    /// The time of the first notable event (one that single-stepping does not skip) after `from`.
     pub fn next_event(&self, from: SimTime) -> Option<SimTime> {
-        self.first_after(from, &scene::next_event)
+        self.earliest_after(from, &scene::next_event)
     }
 
-    /// The last moment before the cursor at which something worth telling happened, or the start.
+    /// The time of the last notable event before the cursor, or else time zero.
     pub fn previous_event(&self) -> SimTime {
-        self.last_before(&scene::previous_event).unwrap_or_default()
+        self.latest_before_cursor(&scene::previous_event)
+            .unwrap_or_default()
     }
 
-    /// Where a step leads: to the next event worth telling, however far ahead. `None` if nothing is left to play.
+    /// The time that a single step forward leads to: the next notable event, or else the end. `None` if the cursor is at the
+    /// end. May move the cursor forward, to simulate as far as that event.
     pub fn step(&self) -> Option<SimTime> {
         let from = self.now();
-        for _ in 0..STEPS_MAX {
-            if let Some(to) = self.next_event(from) {
-                return Some(to);
+        for _ in 0..STEP_SLICES_MAX {
+            if let Some(event) = self.next_event(from) {
+                return Some(event);
             }
             if self.over().is_some() {
                 break;
             }
             match self.with(|run, _| run.ended()) {
                 Some((_, end)) if !self.is_pair() => return Some(end),
-                _ => self.seek(self.now().after_us(STEP_US)),
+                _ => self.seek(self.now().after_us(STEP_SLICE_US)),
             }
         }
-        Some(self.now()).filter(|now| *now > from)
+        let reached = self.now();
+        (reached > from).then_some(reached)
     }
 
-    /// Moves the cursor to `to`, or to the first stop on the way there. Returns the reason for that stop.
+    /// Moves the cursor to `to`, or only to the first stop on the way. Returns the reason for that stop, if there was one.
     pub fn advance(&self, to: SimTime) -> Option<Stopped> {
         let from = self.now();
+        // Seek first, because only stops in the simulated part can be found.
         self.seek(to);
-        let (at, why) = self.next_stop(from).filter(|(at, _)| *at <= self.now())?;
-        self.seek(at);
-        Some(why)
-    }
-
-    /// The moments worth stopping at just before and just after the cursor.
-    pub fn beats(&self) -> (Option<SimTime>, Option<SimTime>) {
-        let (now, own) = (self.now(), self.with(scene::beats));
-        let beats = match self.with_beside(scene::beats) {
-            Some(other) => {
-                let other = other.into_iter().map(|at| self.cursor(at)).collect();
-                let mut beats = scene::beats_of_both(own, self.parting(), other);
-                // The end always is one, even if it is close to the end of the first run.
-                beats.extend(self.is_known().then(|| SimTime(self.length_us())));
-                beats
-            }
-            None => own,
-        };
-        let before = beats.iter().rev().find(|at| **at < now);
-        (before.copied(), beats.iter().find(|at| **at > now).copied())
-    }
-
-    /// How the second run differs from the first; `None` if there is only one.
-    pub fn course(&self) -> Option<Course> {
-        let beside = self.beside.borrow();
-        let (one, other) = (self.cached(), beside.as_ref()?.borrow());
-        let known = (one.known(), other.known());
-        let mut course = self.course.borrow_mut();
-        if course.as_ref().is_none_or(|(of, _)| *of != known) {
-            let one = (one.run.as_ref(), &one.index);
-            *course = Some((
-                known,
-                scene::course(one, (other.run.as_ref(), &other.index)),
-            ));
+        let (stop, reason) = self.next_stop(from)?;
+        if stop > self.now() {
+            return None;
         }
-        course.as_ref().map(|(_, course)| course.clone())
+        self.seek(stop);
+        Some(reason)
     }
 
-    /// The moment at which the second run diverges from the first, if it does.
+    /// The nearest key moments before and after the cursor, in this order. Key moments are where a presenter would pause:
+    /// the start, lines of narration, first violations and the end.
+    pub fn beats(&self) -> (Option<SimTime>, Option<SimTime>) {
+        let now = self.now();
+        let mut key_moments = self.with(scene::beats);
+        if let Some(of_second) = self.with_beside(scene::beats) {
+            let of_second = of_second.into_iter().map(|at| self.to_cursor_time(at));
+            key_moments = scene::beats_of_both(key_moments, self.parting(), of_second.collect());
+            // The merge drops moments that are close to one of the first run, but the end must stay.
+            if self.is_known() {
+                key_moments.push(SimTime(self.length_us()));
+            }
+        }
+        let previous = key_moments.iter().rfind(|at| **at < now);
+        let next = key_moments.iter().find(|at| **at > now);
+        (previous.copied(), next.copied())
+    }
+
+    /// Whether and where the second run diverges from the first; `None` without a second run.
+    pub fn course(&self) -> Option<Course> {
+        let second_run = self.second_run.borrow();
+        let second = second_run.as_ref()?.borrow();
+        let first = self.cached();
+        let mut cache = self.comparison.borrow_mut();
+        if let Some(cached) = &*cache
+            && cached.first_progress == first.known()
+            && cached.second_progress == second.known()
+        {
+            return Some(cached.result.clone());
+        }
+        let result = scene::course(
+            (first.run.as_ref(), &first.index),
+            (second.run.as_ref(), &second.index),
+        );
+        *cache = Some(CachedComparison {
+            first_progress: first.known(),
+            second_progress: second.known(),
+            result: result.clone(),
+        });
+        Some(result)
+    }
+
+    /// The time at which the second run diverges from the first, if it does.
     pub fn parting(&self) -> Option<SimTime> {
         match self.course()? {
             Course::Parted { at_us, .. } => Some(SimTime(at_us)),
@@ -474,16 +532,17 @@ impl Simulation {
         }
     }
 
-    /// The markers of each run. They are made again only when more of the run is known.
+    /// The timeline markers of the first run, then those of the second run if there is one. Each run uses its own time.
     pub fn markers(&self) -> Vec<Rc<[Marker]>> {
-        let beside = self.beside.borrow();
-        let other = beside.as_ref().map(|beside| beside.borrow().markers());
-        iter::once(self.cached().markers()).chain(other).collect()
+        let second_run = self.second_run.borrow();
+        let of_second = second_run.as_ref().map(|second| second.borrow().markers());
+        let of_first = self.cached().markers();
+        iter::once(of_first).chain(of_second).collect()
     }
 
-    /// The length of the time line, in microseconds. It is that of the longer run.
+    /// The length of the timeline, which is that of the longer run.
     pub fn length_us(&self) -> u64 {
-        self.later(|run| SimTime(scene::length_us(run))).0
+        self.latest_of_runs(|run| SimTime(scene::length_us(run))).0
     }
 }
 
@@ -508,113 +567,121 @@ mod tests {
         Simulation::of(run::open(scenario.clone(), scenario.seed))
     }
 
-    /// A clock that stands still, so that looking ahead never runs out of time.
-    const STILL: &dyn Fn() -> f64 = &|| 0.0;
+    /// A wall clock that stands still, so that simulating ahead never runs out of budget.
+    const FROZEN_CLOCK: &dyn Fn() -> f64 = &|| 0.0;
 
     #[test]
-    fn two_runs_have_one_cursor_and_are_over_together() {
-        let (one, other) = (open(20), open(40));
-        one.put_beside(Some(&other));
-        assert!(!one.is_known_at(SimTime(u64::MAX)));
-        one.look_ahead(STILL);
-        assert!(one.is_known_at(SimTime(u64::MAX)));
-        one.seek(SimTime(30_000));
-        assert!(one.cached().over().is_some() && one.over().is_none());
-        assert_eq!(one.now(), SimTime(30_000));
-        assert_eq!(other.now(), one.now());
-        one.seek(SimTime(u64::MAX));
-        assert!(one.over().is_some());
-        assert!(one.length_us() >= 40_000);
+    fn two_runs_share_a_cursor_and_end_with_the_longer_one() {
+        let first = open(20);
+        let second = open(40);
+        first.put_beside(Some(&second));
+        assert!(!first.is_known_at(SimTime(u64::MAX)));
+        first.look_ahead(FROZEN_CLOCK);
+        assert!(first.is_known_at(SimTime(u64::MAX)));
+        first.seek(SimTime(30_000));
+        assert!(first.cached().over().is_some() && first.over().is_none());
+        assert_eq!(first.now(), SimTime(30_000));
+        assert_eq!(second.now(), first.now());
+        first.seek(SimTime(u64::MAX));
+        assert!(first.over().is_some());
+        assert!(first.length_us() >= 40_000);
     }
 
-    /// A story, aligned with the same story after a change.
-    fn pair(
+    /// A simulation of `story`, and one of the story with a setting changed. The latter is the former's aligned second run.
+    fn aligned_pair(
         story: &str,
-        place: &str,
+        pointer: &str,
         value: serde_json::Value,
     ) -> Option<(Simulation, Simulation)> {
         let scenario = shipped::one(story);
-        let changed = Arc::new(scenario.with(place, value).ok()?);
-        let [one, other] =
-            [scenario, changed].map(|it| Simulation::of(run::open(it.clone(), it.seed)));
-        one.put_beside(Some(&other));
-        assert!(!one.align(), "nothing is known yet");
-        one.look_ahead(STILL);
-        assert!(one.align() && !one.align());
-        Some((one, other))
+        let changed = Arc::new(scenario.with(pointer, value).ok()?);
+        let first = Simulation::of(run::open(scenario.clone(), scenario.seed));
+        let second = Simulation::of(run::open(changed.clone(), changed.seed));
+        first.put_beside(Some(&second));
+        assert!(!first.align(), "nothing is simulated yet");
+        first.look_ahead(FROZEN_CLOCK);
+        assert!(first.align() && !first.align());
+        Some((first, second))
     }
 
-    fn beside_sync(story: &str) -> Option<(Simulation, Simulation)> {
-        pair(story, "/protocol/ack", json!({ "mode": "sync" }))
+    fn paired_with_sync_mode(story: &str) -> Option<(Simulation, Simulation)> {
+        aligned_pair(story, "/protocol/ack", json!({ "mode": "sync" }))
     }
 
     fn verdicts(simulation: &Simulation) -> [(PromiseId, State); 2] {
         let both = simulation
-            .with(|first, _| simulation.with_beside(|it, _| compare::verdicts(first, it)));
+            .with(|first, _| simulation.with_beside(|second, _| compare::verdicts(first, second)));
         both.expect("there are two runs")
     }
 
     #[test]
-    fn where_one_run_breaks_a_promise_the_other_shows_the_same_read() {
-        let (one, other) = beside_sync("double-transfer").expect("it has a leader");
+    fn at_a_violation_the_aligned_second_run_shows_the_same_read() {
+        let (first, second) = paired_with_sync_mode("double-transfer").expect("it has a leader");
         let promise = PromiseId::ReadYourWrites;
-        assert_eq!(verdicts(&one), [(promise, State::Unknown); 2]);
-        assert_eq!(one.advance(SimTime(u64::MAX)), Some(Stopped::Violation));
+        assert_eq!(verdicts(&first), [(promise, State::Unknown); 2]);
+        assert_eq!(first.advance(SimTime(u64::MAX)), Some(Stopped::Violation));
         let read = |run: &dyn Run, _: &SceneIndex| {
-            let mut now = run.records().iter().filter(|it| it.at == run.now());
+            let mut now = run.records().iter().filter(|record| record.at == run.now());
             now.find_map(|record| match record.kind {
                 Kind::Saw { op, .. } => Some(op),
                 _ => None,
             })
         };
-        assert!(one.with(read).is_some());
-        assert_eq!(one.with(read), other.with(read));
-        assert_eq!(one.now(), one.with(|run, _| run.now()));
-        assert!(other.now() > one.now());
+        assert!(first.with(read).is_some());
+        assert_eq!(first.with(read), second.with(read));
+        assert_eq!(first.now(), first.with(|run, _| run.now()));
+        assert!(second.now() > first.now());
         assert_eq!(
-            verdicts(&one),
+            verdicts(&first),
             [(promise, State::Broken), (promise, State::Kept)]
         );
     }
 
     #[test]
-    fn the_same_crash_happens_in_both_runs_at_once() {
+    fn aligned_runs_show_the_same_crash_at_once() {
         let semi_sync = json!({ "mode": "semi_sync", "k": 1, "timeout_ms": 1000 });
-        let (one, other) = pair("leader-crash-async", "/protocol/ack", semi_sync).expect("a pair");
+        let (first, second) =
+            aligned_pair("leader-crash-async", "/protocol/ack", semi_sync).expect("a pair");
         let crash = |run: &dyn Run, _: &SceneIndex| {
             let mut records = run.records().iter();
-            records.find_map(|it| matches!(it.kind, Kind::Crashed { .. }).then_some(it.at))
+            records
+                .find_map(|record| matches!(record.kind, Kind::Crashed { .. }).then_some(record.at))
         };
-        one.seek(one.with(crash).expect("the leader crashes"));
-        assert_eq!(Some(other.now()), other.with(crash));
+        first.seek(first.with(crash).expect("the leader crashes"));
+        assert_eq!(Some(second.now()), second.with(crash));
     }
 
     #[test]
-    fn aligned_stories_stop_at_each_broken_promise_of_the_second_run_and_end() {
-        let (mut pairs, mut stops) = (0, 0);
+    fn cursor_reaches_each_violation_of_an_aligned_second_run_and_the_end() {
+        let mut pairs = 0;
+        let mut stops = 0;
         for (story, _) in shipped::all() {
-            let Some((first, second)) = beside_sync(&story) else {
+            let Some((story_run, simulation)) = paired_with_sync_mode(&story) else {
                 continue;
             };
-            // The story is the second run here, so that this one breaks promises.
-            first.put_beside(None);
-            second.put_beside(Some(&first));
-            assert!(second.align());
-            let (simulation, story_run) = (second, first);
+            // Swap the runs, so that the second run is the one with violations.
+            story_run.put_beside(None);
+            simulation.put_beside(Some(&story_run));
+            assert!(simulation.align());
             pairs += 1;
             let mut after = SimTime::ZERO;
-            while let Some(at) = story_run.next_break(after) {
-                simulation.seek(simulation.cursor(at));
+            while let Some(at) = story_run.next_violation_stop(after) {
+                simulation.seek(simulation.to_cursor_time(at));
                 assert_eq!(story_run.now(), at, "{story}");
-                (after, stops) = (at, stops + 1);
+                after = at;
+                stops += 1;
             }
             let first_hop = story_run.with(|run, _| {
                 let mut records = run.records().iter();
-                records.find_map(|it| Some([it.at, it.at.after_us(hop_us(it, run.scenario())?)]))
+                records.find_map(|record| {
+                    Some(record.at..record.at.after_us(hop_us(record, run.scenario())?))
+                })
             });
-            let screen_ms = |at| simulation.with_pacing(|it| it.screen_ms(simulation.cursor(at)));
-            if let Some([from, until]) = first_hop {
-                assert!(screen_ms(until) - screen_ms(from) > 400.0, "{story}");
+            let screen_ms = |at| {
+                simulation.with_pacing(|pacing| pacing.screen_ms(simulation.to_cursor_time(at)))
+            };
+            if let Some(hop) = first_hop {
+                assert!(screen_ms(hop.end) - screen_ms(hop.start) > 400.0, "{story}");
             }
             simulation.seek(SimTime(simulation.length_us()));
             assert!(simulation.over().is_some(), "{story}");
@@ -623,35 +690,35 @@ mod tests {
     }
 
     #[test]
-    fn steps_through_aligned_runs_lead_back_the_same_way() {
-        let (one, _other) = beside_sync("double-transfer").expect("it has a leader");
-        let mut before = one.now();
-        while let Some(to) = one.next_event(before) {
-            one.seek(to);
-            assert_eq!((one.now(), one.previous_event()), (to, before));
+    fn stepping_back_through_aligned_runs_undoes_stepping_forward() {
+        let (first, _second) = paired_with_sync_mode("double-transfer").expect("it has a leader");
+        let mut before = first.now();
+        while let Some(to) = first.next_event(before) {
+            first.seek(to);
+            assert_eq!((first.now(), first.previous_event()), (to, before));
             before = to;
         }
         assert!(before > SimTime::ZERO);
     }
 
     #[test]
-    fn time_comes_no_further_than_to_the_first_broken_promise() {
+    fn advance_stops_at_the_first_violation() {
         let simulation = open(60_000);
-        simulation.look_ahead(STILL);
-        let broken = simulation.next_break(SimTime::ZERO);
-        let broken = broken.expect("a promise is broken in this story");
-        assert_eq!(simulation.advance(SimTime(broken.0 - 1)), None);
-        let stopped = simulation.advance(SimTime(broken.0 + 5000));
+        simulation.look_ahead(FROZEN_CLOCK);
+        let violation = simulation.next_violation_stop(SimTime::ZERO);
+        let violation = violation.expect("a promise is broken in this story");
+        assert_eq!(simulation.advance(SimTime(violation.0 - 1)), None);
+        let stopped = simulation.advance(SimTime(violation.0 + 5000));
         assert_eq!(stopped, Some(Stopped::Violation));
-        assert_eq!(simulation.now(), broken);
+        assert_eq!(simulation.now(), violation);
         assert_eq!(
-            simulation.violation_ahead().filter(|at| *at <= broken),
+            simulation.violation_ahead().filter(|at| *at <= violation),
             None
         );
     }
 
     #[test]
-    fn steps_lead_from_event_to_event_until_the_end_and_back() {
+    fn stepping_goes_from_event_to_event_until_the_end() {
         let simulation = open(60_000);
         let mut stops = vec![simulation.now()];
         while let Some(to) = simulation.step() {
@@ -665,12 +732,13 @@ mod tests {
     }
 
     #[test]
-    fn who_tells_a_story_has_moments_to_stop_at() {
+    fn key_moments_lead_from_the_start_and_back() {
         let simulation = open(60_000);
-        simulation.look_ahead(STILL);
-        assert_eq!(simulation.beats().0, None);
-        let next = simulation.beats().1.expect("something happens");
-        simulation.seek(next);
-        assert_eq!(simulation.beats().0, Some(SimTime::ZERO));
+        simulation.look_ahead(FROZEN_CLOCK);
+        let (previous, next) = simulation.beats();
+        assert_eq!(previous, None);
+        simulation.seek(next.expect("something happens"));
+        let (previous, _) = simulation.beats();
+        assert_eq!(previous, Some(SimTime::ZERO));
     }
 }

@@ -1,68 +1,81 @@
-//! How fast a run is played: a factor on its pacing, in steps.
+//! The playback speed: how much screen time (the time that playback takes at 1×) passes per unit of wall time.
 
-/// The longest time until a story stops again or ends, in milliseconds.
-const REST_MS: f64 = 20_000.0;
+/// The longest that a story should play without a pause, in milliseconds of wall time.
+const UNPAUSED_MS_MAX: f64 = 20_000.0;
 
-/// A step on the scale from 1/100× to 50×.
+/// A position of the speed slider, from 1/100× to 50×.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Speed(u8);
+pub struct Speed {
+    /// An index into `STEPS`.
+    index: u8,
+}
 
-/// For each step: the factor in hundredths, and the text.
-const STEPS: [(u16, &str); 11] = [
-    (1, "1/100×"),
-    (10, "1/10×"),
-    (25, "¼×"),
-    (50, "½×"),
-    (75, "¾×"),
-    (100, "1×"),
-    (150, "1.5×"),
-    (200, "2×"),
-    (400, "4×"),
-    (1000, "10×"),
-    (5000, "50×"),
+struct Step {
+    percent: u16,
+    label: &'static str,
+}
+
+const fn step(percent: u16, label: &'static str) -> Step {
+    Step { percent, label }
+}
+
+const STEPS: [Step; 11] = [
+    step(1, "1/100×"),
+    step(10, "1/10×"),
+    step(25, "¼×"),
+    step(50, "½×"),
+    step(75, "¾×"),
+    step(100, "1×"),
+    step(150, "1.5×"),
+    step(200, "2×"),
+    step(400, "4×"),
+    step(1000, "10×"),
+    step(5000, "50×"),
 ];
 
 impl Speed {
-    /// The last step; the first is 0.
+    /// The slider index of the fastest speed. The slowest has index 0.
     pub const LAST: u8 = STEPS.len() as u8 - 1;
-    /// 1×: each message that matters can be followed.
-    pub const USUAL: Speed = Speed(5);
+    /// 1×, at which a viewer can follow each message that matters.
+    pub const USUAL: Speed = Speed { index: 5 };
 
-    /// The step with this number, or the last one.
-    pub fn at(step: u8) -> Self {
-        Speed(step.min(Self::LAST))
+    /// The speed at a slider index, clamped to the fastest.
+    pub fn at(index: u8) -> Self {
+        let index = index.min(Self::LAST);
+        Speed { index }
     }
 
-    /// The speed for a story that has `rest_ms` of screen time until it stops again. A story with much traffic gets a
-    /// faster one than the usual. Any other speed is the visitor's choice, and stays.
-    pub fn hurried(self, rest_ms: f64) -> Self {
+    /// Raises 1× just enough to play `screen_ms` of screen time within `UNPAUSED_MS_MAX`, so that a story with much traffic
+    /// doesn't drag. Any other speed is the user's choice, and is returned unchanged.
+    pub fn hurried(self, screen_ms: f64) -> Self {
         if self != Self::USUAL {
             return self;
         }
-        let is_soon = |speed: &Speed| rest_ms / speed.factor() <= REST_MS;
-        let mut steps = (self.0..=Self::LAST).map(Speed);
-        steps.find(is_soon).unwrap_or(Speed(Self::LAST))
+        (self.index..=Self::LAST)
+            .map(Speed::at)
+            .find(|speed| screen_ms / speed.factor() <= UNPAUSED_MS_MAX)
+            .unwrap_or(Speed::at(Self::LAST))
     }
 
-    /// The speed for the replay of a violation.
+    /// The speed two slider steps slower, at which a violation is replayed.
     #[must_use]
     pub fn slowed(self) -> Self {
-        Speed(self.0.saturating_sub(2))
+        Speed::at(self.index.saturating_sub(2))
     }
 
-    /// Its number.
+    /// The position on the slider.
     pub fn step(self) -> u8 {
-        self.0
+        self.index
     }
 
-    /// The screen time that passes in a unit of real time.
+    /// The screen time that passes per unit of wall time.
     pub fn factor(self) -> f64 {
-        f64::from(STEPS[usize::from(self.0)].0) / 100.0
+        f64::from(STEPS[usize::from(self.index)].percent) / 100.0
     }
 
-    /// Its text.
+    /// The text for the UI, such as "½×".
     pub fn written(self) -> &'static str {
-        STEPS[usize::from(self.0)].1
+        STEPS[usize::from(self.index)].label
     }
 }
 
@@ -71,24 +84,25 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_step_past_the_last_is_the_last() {
+    fn index_is_clamped_to_the_fastest_speed() {
         assert_eq!(Speed::at(200), Speed::at(Speed::LAST));
     }
 
     #[test]
-    fn the_usual_speed_leaves_the_pacing_as_it_is() {
-        assert_eq!((Speed::USUAL.factor(), Speed::USUAL.written()), (1.0, "1×"));
+    fn normal_speed_has_factor_one() {
+        assert_eq!(Speed::USUAL.factor(), 1.0);
+        assert_eq!(Speed::USUAL.written(), "1×");
     }
 
     #[test]
-    fn a_story_hurries_only_as_much_as_it_must() {
+    fn normal_speed_is_raised_only_as_far_as_needed() {
         assert_eq!(Speed::USUAL.hurried(9_000.0), Speed::USUAL);
         assert_eq!(Speed::USUAL.hurried(39_000.0).written(), "2×");
         assert_eq!(Speed::USUAL.hurried(f64::MAX), Speed::at(Speed::LAST));
     }
 
     #[test]
-    fn a_speed_that_the_visitor_has_chosen_is_never_hurried() {
+    fn speed_that_the_user_chose_is_never_raised() {
         assert_eq!(Speed::at(2).hurried(f64::MAX), Speed::at(2));
     }
 }

@@ -1,5 +1,7 @@
-//! When the stage changes next. Moving messages wait there until the stage has drawn the change, so that no effect is seen
-//! before its cause.
+//! Finds the next time at which the stage (the animated view of clients and replicas) must be rendered again.
+//!
+//! Between render ticks only the messages move. They wait at that time until the stage has been rendered, so that no effect
+//! is seen before its cause.
 
 use std::iter::successors;
 
@@ -10,36 +12,42 @@ use scene::timeline::hop_us;
 use super::clock::Clock;
 use super::simulation::Simulation;
 
-/// Changes within this many milliseconds are drawn together.
-const TOGETHER_MS: f64 = 30.0;
-/// With more changes than this in so many milliseconds, nobody can tell what came first. Messages would wait all the time.
-const CROWD: (usize, f64) = (24, 2_000.0);
+/// Changes within this much wall time count as one, because they are rendered together.
+const BATCH_MS: f64 = 30.0;
+/// With more changes than this within `BUSY_WINDOW_MS`, messages don't wait: they would stall all the time, and no viewer
+/// could follow the order anyway.
+const BUSY_CHANGE_COUNT: usize = 24;
+const BUSY_WINDOW_MS: f64 = 2_000.0;
 
-/// The next moment after the cursor at which the stage changes. `None` if there is none, or if too many follow each other.
-/// Live traffic paints its picture in each frame, so there only the changes of its cards and its headline count.
+/// The first simulated time after the cursor at which the stage changes. `None` if there is none, or if the run is too busy
+/// for messages to wait.
 pub fn next_change(simulation: &Simulation, clock: &Clock) -> Option<SimTime> {
     if simulation.is_steady() {
+        // Live traffic repaints its picture in every frame, so only changes of its cards and headline need a tick.
         return simulation.with(scene::stage::traffic::next_news);
     }
     let first = change_after(simulation, simulation.now())?;
-    let is_crowded = simulation.with_pacing(|pacing| {
-        let next = |at: &SimTime| change_after(simulation, clock.later(pacing, *at, TOGETHER_MS));
-        let too_many = successors(Some(first), next).nth(CROWD.0);
-        too_many.is_some_and(|at| at < clock.later(pacing, first, CROWD.1))
+    let is_busy = simulation.with_pacing(|pacing| {
+        let next_batch =
+            |at: &SimTime| change_after(simulation, clock.later(pacing, *at, BATCH_MS));
+        let first_excess = successors(Some(first), next_batch).nth(BUSY_CHANGE_COUNT);
+        first_excess.is_some_and(|at| at < clock.later(pacing, first, BUSY_WINDOW_MS))
     });
-    (!is_crowded).then_some(first)
+    if is_busy { None } else { Some(first) }
 }
 
-/// The next event worth telling, or an earlier arrival of a message: an answer may only fill a slot.
-fn change_after(simulation: &Simulation, at: SimTime) -> Option<SimTime> {
-    let event = simulation.next_event(at)?;
+/// The time of the next notable event after `after`, or of an earlier arrival of an animated message. An arrival can change
+/// the stage without being notable, as when an acknowledgement fills one slot of a quorum.
+fn change_after(simulation: &Simulation, after: SimTime) -> Option<SimTime> {
+    let next_event = simulation.next_event(after)?;
     simulation.with(|run, _| {
         let records = run.records();
-        let is_hop = |sent: Seq| hop_us(&records[sent.index()], run.scenario()).is_some();
-        let later = records[records.partition_point(|it| it.at <= at)..].iter();
-        let mut before = later.take_while(|it| it.at < event);
-        let arrival = before.find(|it| it.kind == Kind::Delivered && it.cause.is_some_and(is_hop));
-        Some(arrival.map_or(event, |arrival| arrival.at))
+        let is_animated = |sent: Seq| hop_us(&records[sent.index()], run.scenario()).is_some();
+        let arrival = records[records.partition_point(|record| record.at <= after)..]
+            .iter()
+            .take_while(|record| record.at < next_event)
+            .find(|record| record.kind == Kind::Delivered && record.cause.is_some_and(is_animated));
+        Some(arrival.map_or(next_event, |arrival| arrival.at))
     })
 }
 
@@ -56,49 +64,56 @@ mod tests {
     use crate::episode::START;
     use crate::speed::Speed;
 
-    /// Plays as the page does if it wakes up late each time. Calls `each` with the moment up to which messages may move.
-    fn play(scenario: Scenario, late_ms: f64, mut each: impl FnMut(&Simulation, SimTime)) {
+    /// Plays like the web app, with every timer `late_ms` late. `on_tick` gets the time up to which messages may move.
+    fn play(scenario: Scenario, late_ms: f64, mut on_tick: impl FnMut(&Simulation, SimTime)) {
         let seed = scenario.seed;
         let simulation = Simulation::of(run::open(Arc::new(scenario), seed));
-        simulation.look_ahead(&|| 0.0);
+        simulation.run_to_end();
         simulation.seek(START);
-        let (mut clock, mut now_ms) = (Clock::default(), 0.0);
+        let mut clock = Clock::default();
+        let mut now_ms = 0.0;
         clock.set(Some(Speed::USUAL), None, START, now_ms);
         while simulation.now() < START.after_us(4_000_000) {
-            let (cursor, change) = (simulation.now(), next_change(&simulation, &clock));
+            let cursor = simulation.now();
+            let change = next_change(&simulation, &clock);
             clock.turns(now_ms);
-            let pace = simulation.with_pacing(|it| clock.pace(it, cursor, change, now_ms));
-            each(&simulation, pace.until);
-            let wait_ms = simulation.with_pacing(|it| clock.wait_ms(it, cursor, change, now_ms));
+            let pace = simulation.with_pacing(|pacing| clock.pace(pacing, cursor, change, now_ms));
+            on_tick(&simulation, pace.until);
+            let wait_ms =
+                simulation.with_pacing(|pacing| clock.wait_ms(pacing, cursor, change, now_ms));
             now_ms += f64::from(wait_ms) + late_ms;
-            let to = simulation.with_pacing(|it| clock.go_on(it, cursor, now_ms));
+            let to = simulation.with_pacing(|pacing| clock.go_on(pacing, cursor, now_ms));
             simulation.seek(to.expect("time runs"));
         }
     }
 
     #[test]
-    fn no_message_moves_past_a_moment_at_which_a_copy_changes_or_a_slot_fills() {
-        let shown = |simulation: &Simulation| {
+    fn messages_wait_when_a_replica_changes_or_a_quorum_slot_fills() {
+        let stage_state = |simulation: &Simulation| {
             let nodes = simulation.with(|run, _| run.nodes()).into_iter();
-            let slots = |node: &run::NodeView| node.waiting.iter().map(|it| it.have).sum::<u8>();
-            nodes.map(|it| (slots(&it), it.held)).collect::<Vec<_>>()
+            let filled_slots =
+                |node: &run::NodeView| node.waiting.iter().map(|wait| wait.have).sum::<u8>();
+            nodes
+                .map(|node| (filled_slots(&node), node.held))
+                .collect::<Vec<_>>()
         };
         let mut waits = 0;
         for (mode, late_ms) in Mode::ALL
             .into_iter()
-            .flat_map(|it| [(it, 1.0), (it, 200.0)])
+            .flat_map(|mode| [(mode, 1.0), (mode, 200.0)])
         {
             let mut round = Ok(Playground::default().in_mode(mode).scenario());
             if mode == Mode::MultiLeader {
-                // Such a follower shows a write a millisecond after its record. No message follows from that.
+                // In this mode a replica applies a write 1 ms after its record, and no message depends on that.
                 round = round.and_then(|round| round.with("/protocol/apply_ms", json!(0)));
             }
             play(round.unwrap(), late_ms, |simulation, until| {
-                let (cursor, drawn) = (simulation.now(), shown(simulation));
+                let cursor = simulation.now();
+                let drawn = stage_state(simulation);
                 simulation.seek(SimTime(until.0 - 1));
-                assert_eq!(shown(simulation), drawn, "{mode:?} at {cursor:?}");
+                assert_eq!(stage_state(simulation), drawn, "{mode:?} at {cursor:?}");
                 simulation.seek(until);
-                waits += usize::from(shown(simulation) != drawn);
+                waits += usize::from(stage_state(simulation) != drawn);
                 simulation.seek(cursor);
             });
         }

@@ -1,24 +1,24 @@
-//! All promises in four groups. As on the lamps, the earlier rounds of the playground count too.
+//! Groups a run's promises (consistency guarantees) by their verdict at the cursor (the playback position).
 
 use replication::promise::State;
 use replication::run::Run;
 use scene::{PromiseRow, SceneIndex};
 
-/// All promises at the cursor, each in one group.
+/// A run's promises, each in exactly one group.
 #[derive(Clone, Debug, Default)]
 pub struct Verdicts {
-    /// Those that are broken.
+    /// Promises with at least one violation.
     pub broken: Vec<PromiseRow>,
-    /// Those that are kept so far, even if they are at risk.
+    /// Promises that were tested and not violated, including those at risk.
     pub kept: Vec<PromiseRow>,
-    /// Those that are kept here, but that the real system can break.
+    /// Promises that this run has not violated, but that the real system which it models can violate.
     pub unsure: Vec<PromiseRow>,
-    /// Those that nothing has tested.
+    /// Promises that nothing in the run has tested yet.
     pub untested: Vec<PromiseRow>,
 }
 
 impl Verdicts {
-    /// The promises of a run at its cursor.
+    /// Groups the promises of `run` by their verdict at its cursor.
     pub fn of(run: &dyn Run, index: &SceneIndex) -> Verdicts {
         let mut verdicts = Verdicts::default();
         for row in scene::promise_rows(run, index) {
@@ -44,15 +44,15 @@ mod tests {
     use crate::cached_run::CachedRun;
 
     #[test]
-    fn an_unsure_promise_is_not_among_the_kept_ones() {
+    fn unsure_promise_is_not_reported_as_kept() {
         let text = "leader a followers b, c  preset consul\nApp writes x = 1\ncut a from b, c\nwait\nApp reads x from b";
         let scenario = controls::writing::read(text).unwrap();
         let seed = scenario.seed;
         let mut cached = CachedRun::of(run::open(Arc::new(scenario), seed));
         cached.seek(SimTime(u64::MAX));
         let run = cached.run.as_ref();
-        let all = Verdicts::of(run, &cached.index);
-        let unsure = Vec::from_iter(all.unsure.iter().map(|row| (row.title, row.mark)));
+        let verdicts = Verdicts::of(run, &cached.index);
+        let unsure = Vec::from_iter(verdicts.unsure.iter().map(|row| (row.title, row.mark)));
         assert_eq!(unsure, [("Linearizable", "?")]);
         assert!(scene::verdict_words(run).starts_with("Unsure"));
         let news = controls::links::host::HostState::default().news(run, "", true);

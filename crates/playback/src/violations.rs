@@ -1,4 +1,7 @@
-//! Finds violations: by number, by moment, or by how much they tell.
+//! Looks up violations of promises (consistency guarantees) by time and by relevance, in the simulated part of a run.
+//!
+//! A violation is identified by its index in [`Run::all_violations`], which is sorted by time. It is on topic if the run's
+//! story is about its promise: see [`scene::is_about`]. The cursor is the playback position.
 
 use replication::primitives::time::SimTime;
 use replication::promise::AnyViolation;
@@ -6,90 +9,102 @@ use replication::run::Run;
 
 use super::episode::Episode;
 
-/// The moment of a violation.
-pub fn moment_of(run: &dyn Run, number: usize) -> SimTime {
-    run.records()[run.all_violations()[number].at.index()].at
+/// The simulated time of the violation at `index`.
+pub fn moment_of(run: &dyn Run, index: usize) -> SimTime {
+    run.records()[run.all_violations()[index].at.index()].at
 }
 
-/// The number of violations up to a moment.
+/// The number of violations up to and including `at`, which is also the index of the first later one.
 pub fn violations_until(run: &dyn Run, at: SimTime) -> usize {
-    let at_of = |violation: &AnyViolation| run.records()[violation.at.index()].at;
+    let time_of = |violation: &AnyViolation| run.records()[violation.at.index()].at;
     run.all_violations()
-        .partition_point(|violation| at_of(violation) <= at)
+        .partition_point(|violation| time_of(violation) <= at)
 }
 
-/// The most telling violation of one moment. One stale answer may break several promises. The first of them in the
-/// order of the screen is the weakest, so its violation says most. Promises that the story is about come first.
+/// The most relevant of the violations at exactly `at`; one stale read may cause several. On-topic violations come first,
+/// then the order of `PromiseId`: weaker promises are earlier there, and violating a weaker promise says more.
 pub fn most_telling(run: &dyn Run, at: SimTime) -> Option<usize> {
-    let before = at.0.checked_sub(1).map(SimTime);
-    let from = before.map_or(0, |before| violations_until(run, before));
-    (from..violations_until(run, at)).min_by_key(|number| {
-        let promise = run.all_violations()[*number].promise;
-        (!scene::is_about(run, promise), promise)
+    let simultaneous = violation_count_before(run, at)..violations_until(run, at);
+    simultaneous.min_by_key(|index| {
+        let is_off_topic = !is_on_topic(run, *index);
+        (is_off_topic, run.all_violations()[*index].promise)
     })
 }
 
-/// The violation that lights up by itself at the cursor: the most telling one, if the run is about its promise. At the result
-/// of an episode, it can also be an earlier loss.
+/// The violation to highlight automatically: the most relevant on-topic one at the cursor. At the end of an [`Episode`],
+/// falls back to an earlier violation in it that lost a write.
 pub fn violation_at_cursor(run: &dyn Run) -> Option<usize> {
-    violation_at(run, run.now()).or_else(|| {
-        Episode::of(run)
-            .filter(|episode| episode.end == run.now())?
-            .loss(run)
-    })
+    if let Some(index) = violation_at(run, run.now()) {
+        return Some(index);
+    }
+    let episode = Episode::of(run).filter(|episode| episode.end == run.now())?;
+    episode.loss(run)
 }
 
-/// The same at any moment.
+/// The most relevant on-topic violation at exactly `at`.
 pub fn violation_at(run: &dyn Run, at: SimTime) -> Option<usize> {
-    most_telling(run, at)
-        .filter(|number| scene::is_about(run, run.all_violations()[*number].promise))
+    most_telling(run, at).filter(|index| is_on_topic(run, *index))
 }
 
-/// The violation to describe at the cursor: the highlighted one, or else the newest. Promises that the run is about come
-/// first.
-pub fn current_violation(run: &dyn Run, lit: Option<usize>) -> Option<usize> {
-    let so_far = violations_until(run, run.now());
-    lit.filter(|number| *number < so_far).or_else(|| {
-        let is_told = |number: &usize| scene::is_about(run, run.all_violations()[*number].promise);
-        let newest = (0..so_far).rev().find(is_told).or(so_far.checked_sub(1))?;
-        most_telling(run, moment_of(run, newest))
-    })
+/// The violation to describe, among those up to the cursor: `highlighted`, or else the latest on-topic one, or else the latest.
+pub fn current_violation(run: &dyn Run, highlighted: Option<usize>) -> Option<usize> {
+    let past_count = violations_until(run, run.now());
+    if highlighted.is_some_and(|index| index < past_count) {
+        return highlighted;
+    }
+    let latest = past_count.checked_sub(1)?;
+    let latest_on_topic = (0..past_count).rfind(|index| is_on_topic(run, *index));
+    most_telling(run, moment_of(run, latest_on_topic.unwrap_or(latest)))
 }
 
-/// The same, or else the first violation that is still to come, as far as the run is known.
-pub fn told_or_coming(run: &dyn Run, lit: Option<usize>) -> Option<usize> {
-    let is_about = |number: &usize| scene::is_about(run, run.all_violations()[*number].promise);
-    let told = current_violation(run, lit);
-    let coming = || {
-        let first = (0..run.all_violations().len()).find(is_about)?;
-        most_telling(run, moment_of(run, first))
-    };
-    let own = told.filter(|number| lit == Some(*number) || is_about(number));
-    let any = (!run.all_violations().is_empty()).then_some(0);
-    own.or_else(coming).or(told).or(any)
+/// Like [`current_violation`], but also considers violations after the cursor, and prefers an upcoming on-topic violation
+/// to a past one that is neither on topic nor highlighted. `None` only if the run has no violation.
+pub fn told_or_coming(run: &dyn Run, highlighted: Option<usize>) -> Option<usize> {
+    let count = run.all_violations().len();
+    if count == 0 {
+        return None;
+    }
+    let current = current_violation(run, highlighted);
+    if current.is_some_and(|index| highlighted == Some(index) || is_on_topic(run, index)) {
+        return current;
+    }
+    match (0..count).find(|index| is_on_topic(run, *index)) {
+        Some(first_on_topic) => most_telling(run, moment_of(run, first_on_topic)),
+        None => current.or(Some(0)),
+    }
 }
 
-/// The violations of the same promise before and after this one, as far as the run is known.
-pub fn cases_beside(run: &dyn Run, number: usize) -> (Option<usize>, Option<usize>) {
-    let all = run.all_violations();
-    let is_same = |other: &usize| all[*other].promise == all[number].promise;
-    (
-        (0..number).rev().find(is_same),
-        (number + 1..all.len()).find(is_same),
-    )
+/// The previous and the next violation of the same promise as the violation at `index`, in this order.
+pub fn cases_beside(run: &dyn Run, index: usize) -> (Option<usize>, Option<usize>) {
+    let violations = run.all_violations();
+    let is_same_promise = |other: &usize| violations[*other].promise == violations[index].promise;
+    let previous = (0..index).rfind(is_same_promise);
+    let next = (index + 1..violations.len()).find(is_same_promise);
+    (previous, next)
 }
 
-/// The next moment after `now` at which a promise is broken, as far as the run is known.
-pub fn next_violation(run: &dyn Run, now: SimTime) -> Option<SimTime> {
-    let next = violations_until(run, now);
+/// The time of the first violation after `after`.
+pub fn next_violation(run: &dyn Run, after: SimTime) -> Option<SimTime> {
+    let next = violations_until(run, after);
     (next < run.all_violations().len()).then(|| moment_of(run, next))
 }
 
-/// The last moment before `now` at which a promise was broken.
-pub fn previous_violation(run: &dyn Run, now: SimTime) -> Option<SimTime> {
-    let before = now.0.checked_sub(1).map(SimTime)?;
-    let last = violations_until(run, before).checked_sub(1)?;
-    Some(moment_of(run, last))
+/// The time of the last violation before `before`.
+pub fn previous_violation(run: &dyn Run, before: SimTime) -> Option<SimTime> {
+    let previous = violation_count_before(run, before).checked_sub(1)?;
+    Some(moment_of(run, previous))
+}
+
+/// The number of violations strictly before `at`.
+fn violation_count_before(run: &dyn Run, at: SimTime) -> usize {
+    match at.0.checked_sub(1) {
+        Some(just_before_us) => violations_until(run, SimTime(just_before_us)),
+        None => 0,
+    }
+}
+
+fn is_on_topic(run: &dyn Run, index: usize) -> bool {
+    scene::is_about(run, run.all_violations()[index].promise)
 }
 
 #[cfg(test)]
@@ -101,7 +116,7 @@ mod tests {
 
     use super::*;
 
-    /// The whole run of a story in which promises are broken at several moments.
+    /// A fully simulated story with violations at several times.
     fn whole_run() -> Box<dyn Run> {
         let scenario = shipped::one("double-transfer");
         let mut run = run::open(scenario.clone(), scenario.seed);
@@ -110,45 +125,50 @@ mod tests {
     }
 
     #[test]
-    fn from_one_broken_promise_to_the_next_and_back_are_the_same_moments() {
+    fn next_and_previous_visit_the_same_times() {
         let run = whole_run();
         let run = run.as_ref();
         let next = |now: &SimTime| next_violation(run, *now);
-        let there: Vec<SimTime> = std::iter::successors(next(&SimTime::ZERO), next).collect();
+        let forward: Vec<SimTime> = std::iter::successors(next(&SimTime::ZERO), next).collect();
         let end = SimTime(u64::MAX);
         let previous = |now: &SimTime| previous_violation(run, *now);
-        let mut back: Vec<SimTime> = std::iter::successors(previous(&end), previous).collect();
-        back.reverse();
-        assert_eq!(there, back);
-        assert!(!there.is_empty());
+        let mut backward: Vec<SimTime> = std::iter::successors(previous(&end), previous).collect();
+        backward.reverse();
+        assert_eq!(forward, backward);
+        assert!(!forward.is_empty());
     }
 
     #[test]
-    fn before_anything_breaks_the_first_violation_is_coming() {
+    fn at_the_start_the_first_violation_is_upcoming_but_not_current() {
         let mut run = whole_run();
         run.seek(SimTime::ZERO);
         let run = run.as_ref();
         assert_eq!(current_violation(run, None), None);
-        let coming = told_or_coming(run, None).expect("the story breaks a promise");
-        assert_eq!(Some(coming), first_of(run, PromiseId::ReadYourWrites));
+        let upcoming = told_or_coming(run, None).expect("the story breaks a promise");
+        assert_eq!(Some(upcoming), first_of(run, PromiseId::ReadYourWrites));
     }
 
     #[test]
-    fn every_case_of_a_promise_is_reached_from_its_first() {
+    fn adjacent_violations_link_all_violations_of_a_promise() {
         let scenario = shipped::one("baseball");
         let mut run = run::open(scenario.clone(), scenario.seed);
         run.seek(SimTime(u64::MAX));
         let (run, promise) = (run.as_ref(), PromiseId::Linearizable);
-        let later = |number: &usize| cases_beside(run, *number).1;
-        let cases: Vec<usize> = std::iter::successors(first_of(run, promise), later).collect();
-        assert!(cases.len() > 1);
-        assert_eq!(cases.len() as u32, run.verdict_of(promise).violations);
-        assert_eq!(cases_beside(run, cases[0]).0, None);
-        assert_eq!(cases_beside(run, cases[1]).0, Some(cases[0]));
+        let later = |index: &usize| {
+            let (_, next) = cases_beside(run, *index);
+            next
+        };
+        let indexes: Vec<usize> = std::iter::successors(first_of(run, promise), later).collect();
+        assert!(indexes.len() > 1);
+        assert_eq!(indexes.len() as u32, run.verdict_of(promise).violations);
+        let (before_first, _) = cases_beside(run, indexes[0]);
+        assert_eq!(before_first, None);
+        let (before_second, _) = cases_beside(run, indexes[1]);
+        assert_eq!(before_second, Some(indexes[0]));
     }
 
     #[test]
-    fn a_promise_may_break_later_than_another() {
+    fn first_violation_of_a_promise_need_not_be_the_first_of_the_run() {
         let scenario = shipped::one("baseball");
         let mut run = run::open(scenario.clone(), scenario.seed);
         run.seek(SimTime(u64::MAX));
@@ -163,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn every_story_leads_to_the_promise_that_it_names_first() {
+    fn main_violation_of_a_story_is_of_the_promise_that_it_lists_first() {
         let mut later_than_another = 0;
         for (name, scenario) in shipped::all() {
             let Some(named) = scenario.expect.broken.first().copied() else {
@@ -171,23 +191,29 @@ mod tests {
             };
             let mut run = run::open(scenario.clone(), scenario.seed);
             run.seek(SimTime(u64::MAX));
-            let own = own_violation(run.as_ref()).expect("the story breaks it");
-            assert_eq!(run.all_violations()[own].promise, named, "{name}");
+            let main_violation = own_violation(run.as_ref()).expect("the story breaks it");
+            assert_eq!(
+                run.all_violations()[main_violation].promise,
+                named,
+                "{name}"
+            );
             later_than_another +=
-                u32::from(moment_of(run.as_ref(), 0) < moment_of(run.as_ref(), own));
+                u32::from(moment_of(run.as_ref(), 0) < moment_of(run.as_ref(), main_violation));
         }
         assert!(later_than_another > 0);
     }
 
     #[test]
-    fn of_those_at_one_moment_the_first_promise_of_the_screen_tells_most() {
+    fn weakest_promise_is_most_relevant_among_simultaneous_violations() {
         let run = whole_run();
         let run = run.as_ref();
-        for number in 0..run.all_violations().len() {
-            let at = moment_of(run, number);
-            let told = most_telling(run, at).expect("there is one at that moment");
-            assert_eq!(moment_of(run, told), at);
-            assert!(run.all_violations()[told].promise <= run.all_violations()[number].promise);
+        for index in 0..run.all_violations().len() {
+            let at = moment_of(run, index);
+            let most_relevant = most_telling(run, at).expect("there is one at that moment");
+            assert_eq!(moment_of(run, most_relevant), at);
+            assert!(
+                run.all_violations()[most_relevant].promise <= run.all_violations()[index].promise
+            );
         }
         assert_eq!(most_telling(run, SimTime::ZERO), None);
     }
