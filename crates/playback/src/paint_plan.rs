@@ -1,162 +1,214 @@
-//! Data for the worker that draws moving messages on a canvas, which is `web/js/page/chips.js`.
+//! Encodes moving messages for the worker that draws them on a canvas, `web/js/page/chips.js`.
 //!
-//! The worker gets the look of each message once, and at each turn the movements of all messages. Looks and styles
-//! have numbers, in the order in which the worker got them.
+//! A *chip* is the badge that represents a message on its way, and a [`Flight`] describes its appearance, curve and
+//! timing. The worker caches two things, which it receives once and which are then referred to by index:
+//!
+//! - a *style*: the computed CSS of each shape of a chip;
+//! - a *sprite*: the shapes of a chip, and the index of their style. Chips that look the same share one.
+//!
+//! At each render tick, the worker also gets a flat `f64` buffer: a header, and then one trajectory for each chip.
+//! Times in `_us` are simulated time, and *progress* is the fraction of a curve that has been covered.
+//!
+//! | Header | Field | Meaning |
+//! |---|---|---|
+//! | 0 | `since_ms` | The wall time at which the cursor was at `now_us` |
+//! | 1 | `now_us` | The cursor |
+//! | 2 | `us_per_ms` | The playback speed |
+//! | 3 | `stop_us` | Where the cursor stops unless another buffer arrives |
+//!
+//! | Trajectory | Field | Meaning |
+//! |---|---|---|
+//! | 0 | `sprite` | The sprite's index |
+//! | 1–6 | `from`, `bend`, `to` | The x and y of the start, control point and end of a quadratic Bézier curve |
+//! | 7–9 | `start_progress`, `start_us`, `end_us` | The current or next stretch of uninterrupted movement |
+//! | 10 | `flight_us` | How long the whole curve takes without interruptions |
+//! | 11 | `sent_us` | When the chip appears |
+//! | 12, 13 | `trail_length`, `half_height` | The size of the streak behind it: a fraction of the curve, and pixels |
+//! | 14 | `hide_us` | When the chip disappears, or infinity if not before `stop_us` |
 
 use scene::{Flight, Form, Shape};
 use serde_json::{Value, json};
 
 use crate::clock::Pace;
 
-/// After this many looks, the worker forgets them all and starts again.
-const LOOKS_MAX: usize = 1000;
+/// The number of values in the buffer's header.
+const HEADER_LEN: usize = 4;
+/// The number of values in each trajectory.
+const TRAJECTORY_LEN: usize = 15;
+/// The sprite cache should be cleared once it is larger than this.
+const SPRITES_MAX: usize = 1000;
 
-/// Everything that the worker knows, and what to send it next.
+/// Mirrors the worker's caches, and collects the next [`PlanUpdate`].
 #[derive(Default)]
 pub struct PaintPlan {
-    /// An example message for each known look, and the radius of the chips there.
-    looks: Vec<(Flight, f64)>,
-    /// The classes whose styles the worker knows.
-    styles: Vec<String>,
-    /// For each new set of classes, the style of each part.
-    new_styles: Vec<Value>,
-    /// For each new look, the number of its styles, and its parts.
-    new_looks: Vec<Value>,
-    /// How often all looks were forgotten.
-    era: u32,
-    /// The movement of each message that was added since the last turn.
-    legs: Vec<f64>,
+    /// The cached sprites, by index.
+    sprites: Vec<SpriteKey>,
+    /// The CSS classes of each cached style, by index.
+    style_keys: Vec<String>,
+    /// How often the sprite cache has been cleared.
+    generation: u32,
+    unsent_styles: Vec<Value>,
+    unsent_sprites: Vec<Value>,
+    unsent_trajectories: Vec<f64>,
 }
 
-/// The number of a look, and the era in which this number is valid.
+/// What a sprite was made from.
+struct SpriteKey {
+    flight: Flight,
+    radius: f64,
+}
+
+/// Refers to a cached sprite, until the cache is cleared.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Look {
-    era: u32,
-    number: usize,
+pub struct SpriteId {
+    generation: u32,
+    index: usize,
+}
+
+/// What the worker is sent at a render tick.
+pub struct PlanUpdate {
+    /// The new styles and sprites as JSON, which is faster to post than objects. Empty if there are none.
+    pub definitions: String,
+    /// The header and the trajectories, laid out as the [module's documentation](self) says.
+    pub buffer: Vec<f64>,
 }
 
 impl PaintPlan {
-    /// Whether the worker still has a look.
-    pub fn knows(&self, look: Look) -> bool {
-        look.era == self.era
-    }
-
-    /// The look of a message. If its styles are not known yet, `ask` reads them from the style sheets.
-    pub fn look(
+    /// Finds or creates the sprite of a flight, on a stage whose chips have this radius. `read_styles` is called only
+    /// if the style is not cached, and the result is `None` only if that call fails.
+    pub fn sprite_for(
         &mut self,
         flight: &Flight,
         radius: f64,
-        ask: impl FnOnce() -> Option<Value>,
-    ) -> Option<Look> {
-        let is_it = |(other, of): &(Flight, f64)| *of == radius && flight.looks_like(other);
-        let era = self.era;
-        // The newest looks are needed most often.
-        if let Some(number) = self.looks.iter().rposition(is_it) {
-            return Some(Look { era, number });
+        read_styles: impl FnOnce() -> Option<Value>,
+    ) -> Option<SpriteId> {
+        let generation = self.generation;
+        let is_match = |key: &SpriteKey| key.radius == radius && flight.looks_like(&key.flight);
+        // The newest sprites are needed most often, so search from the end.
+        if let Some(index) = self.sprites.iter().rposition(is_match) {
+            return Some(SpriteId { generation, index });
         }
         let shapes = flight.shapes(radius);
-        let classes = shapes
+        let style_key = shapes
             .iter()
-            .fold(flight.class(), |all, shape| all + " " + &shape.class);
-        let style = match self.styles.iter().position(|of| *of == classes) {
-            Some(style) => style,
+            .fold(flight.class(), |key, shape| key + " " + &shape.class);
+        let style_index = match self.style_keys.iter().position(|key| *key == style_key) {
+            Some(index) => index,
             None => {
-                self.new_styles.push(ask()?);
-                self.styles.push(classes);
-                self.styles.len() - 1
+                self.unsent_styles.push(read_styles()?);
+                self.style_keys.push(style_key);
+                self.style_keys.len() - 1
             }
         };
-        let told: Vec<Value> = shapes.iter().map(shape_to_json).collect();
-        self.new_looks.push(json!([style, told]));
-        let number = self.looks.len();
-        self.looks.push((flight.clone(), radius));
-        Some(Look { era, number })
+        let geometry: Vec<Value> = shapes.iter().map(shape_to_json).collect();
+        self.unsent_sprites.push(json!([style_index, geometry]));
+        let index = self.sprites.len();
+        let flight = flight.clone();
+        self.sprites.push(SpriteKey { flight, radius });
+        Some(SpriteId { generation, index })
     }
 
-    /// Adds a message, with its movement at a moment. It is drawn above the messages that were added before, and
-    /// disappears at `over_us`.
-    pub fn put(&mut self, look: Look, flight: &Flight, now_us: u64, over_us: Option<u64>) {
-        let (curve, trip) = (&flight.curve, &flight.trip);
-        let leg = trip.leg(now_us);
-        self.legs.push(look.number as f64);
-        for point in [curve.from, curve.bend, curve.to] {
-            self.legs.extend([point.x, point.y]);
-        }
-        self.legs.push(leg.share);
-        let times_us = [leg.from_us, leg.until_us, trip.flight_us, trip.sent_us];
-        self.legs.extend(times_us.map(|time_us| time_us as f64));
-        let over_us = over_us.map_or(f64::INFINITY, |over_us| over_us as f64);
-        self.legs
-            .extend([flight.trail_share(), flight.half_height, over_us]);
+    /// Whether a sprite is still cached.
+    pub fn is_valid(&self, sprite: SpriteId) -> bool {
+        sprite.generation == self.generation
     }
 
-    /// Returns two things: the new looks and styles since the last turn, or an empty text; and the movements of all
-    /// added messages, starting at a moment and with a pace.
-    pub fn take(&mut self, now_us: u64, pace: Pace) -> (String, Vec<f64>) {
-        let until_us = pace.until.0.max(now_us);
-        let mut moves = vec![
-            pace.since_ms,
-            now_us as f64,
-            pace.us_per_ms,
-            until_us as f64,
+    /// Adds a chip's movement from `now_us` on to the next update. Later chips are drawn above earlier ones.
+    /// `hide_us` is when the message is delivered or lost, if that is known.
+    pub fn push_trajectory(
+        &mut self,
+        sprite: SpriteId,
+        flight: &Flight,
+        now_us: u64,
+        hide_us: Option<u64>,
+    ) {
+        let Flight { curve, trip, .. } = flight;
+        let stretch = trip.leg(now_us);
+        let trajectory: [f64; TRAJECTORY_LEN] = [
+            sprite.index as f64,
+            curve.from.x,
+            curve.from.y,
+            curve.bend.x,
+            curve.bend.y,
+            curve.to.x,
+            curve.to.y,
+            stretch.share,
+            stretch.from_us as f64,
+            stretch.until_us as f64,
+            trip.flight_us as f64,
+            trip.sent_us as f64,
+            flight.trail_share(),
+            flight.half_height,
+            hide_us.map_or(f64::INFINITY, |hide_us| hide_us as f64),
         ];
-        moves.append(&mut self.legs);
-        let styles = std::mem::take(&mut self.new_styles);
-        let looks = std::mem::take(&mut self.new_looks);
-        let news = match looks.is_empty() {
-            true => String::new(),
-            false => json!({ "styles": styles, "looks": looks }).to_string(),
+        self.unsent_trajectories.extend(trajectory);
+    }
+
+    /// Takes everything that was added since the last call, for a cursor that advances from `now_us` at `pace`.
+    pub fn take_update(&mut self, now_us: u64, pace: Pace) -> PlanUpdate {
+        let stop_us = pace.until.0.max(now_us);
+        let header: [f64; HEADER_LEN] =
+            [pace.since_ms, now_us as f64, pace.us_per_ms, stop_us as f64];
+        let mut buffer = Vec::from(header);
+        buffer.append(&mut self.unsent_trajectories);
+        let styles = std::mem::take(&mut self.unsent_styles);
+        let sprites = std::mem::take(&mut self.unsent_sprites);
+        let definitions = if sprites.is_empty() {
+            String::new()
+        } else {
+            json!({ "styles": styles, "looks": sprites }).to_string()
         };
-        (news, moves)
+        PlanUpdate {
+            definitions,
+            buffer,
+        }
     }
 
-    /// Whether there are so many looks that they should be forgotten.
-    pub fn is_full(&self) -> bool {
-        self.looks.len() > LOOKS_MAX
+    /// Whether it is time to call [`PaintPlan::clear_sprites`].
+    pub fn has_too_many_sprites(&self) -> bool {
+        self.sprites.len() > SPRITES_MAX
     }
 
-    /// Forgets all looks, but not the styles. There are many looks, because messages have different texts, but few
-    /// styles. Returns how many styles the worker must keep.
-    pub fn forget_looks(&mut self) -> usize {
-        let kept = self.styles.len();
-        self.looks.clear();
-        self.new_looks.clear();
-        self.new_styles.truncate(kept);
-        self.era += 1;
-        kept
+    /// Clears the sprite cache, which grows with every new text on a chip. Styles are few, so they stay.
+    /// Returns how many styles the worker must keep.
+    pub fn clear_sprites(&mut self) -> usize {
+        self.sprites.clear();
+        self.unsent_sprites.clear();
+        self.generation += 1;
+        self.style_keys.len()
     }
 
-    /// Forgets the styles too, after the colours of the page have changed.
-    pub fn forget_all(&mut self) -> usize {
-        self.styles.clear();
-        self.forget_looks()
+    /// Clears both caches, for when the colour scheme has changed. Returns how many styles the worker must keep: none.
+    pub fn clear_styles_and_sprites(&mut self) -> usize {
+        self.style_keys.clear();
+        self.unsent_styles.clear();
+        self.clear_sprites()
     }
 }
 
-/// A shape in the worker's format, which only has the geometry. A rectangle has its corner, its size and the radius of
-/// its corners. A path has its `d`. A text has its words, its size and its baseline, and is centred.
+/// Encodes a shape's geometry as `[kind, data]`. A circle becomes a fully rounded rectangle, and text is always centred.
 fn shape_to_json(shape: &Shape) -> Value {
     match &shape.form {
-        Form::Rect(at, radius) => json!(["rect", [at.x, at.y, at.w, at.h, radius]]),
-        Form::Circle(at, radius) => {
-            let (x, y, across) = (at.x - radius, at.y - radius, 2.0 * radius);
-            json!(["rect", [x, y, across, across, radius]])
+        Form::Rect(rect, radius) => json!(["rect", [rect.x, rect.y, rect.w, rect.h, radius]]),
+        Form::Circle(centre, radius) => {
+            let left = centre.x - radius;
+            let top = centre.y - radius;
+            let diameter = 2.0 * radius;
+            json!(["rect", [left, top, diameter, diameter, radius]])
         }
-        Form::Path(d) | Form::Line(d, _) => json!(["path", d]),
-        Form::Text(at, _, size, words) => {
-            json!(["text", [words, size, at.y]])
-        }
+        Form::Path(path) | Form::Line(path, _) => json!(["path", path]),
+        Form::Text(baseline, _, size, text) => json!(["text", [text, size, baseline.y]]),
     }
 }
 
-/// A length for SVG, to a hundredth of a pixel. This avoids the large code that prints any float.
+/// Formats a length for SVG, rounded to two decimals. Rust's own float formatting would enlarge the WebAssembly.
 pub fn number(length: f64) -> String {
     let hundredths = (length * 100.0).round() as i64;
     let sign = if hundredths < 0 { "-" } else { "" };
     let hundredths = hundredths.unsigned_abs();
     match hundredths % 100 {
         0 => format!("{sign}{}", hundredths / 100),
-        rest => format!("{sign}{}.{rest:02}", hundredths / 100),
+        fraction => format!("{sign}{}.{fraction:02}", hundredths / 100),
     }
 }
 
@@ -170,12 +222,8 @@ mod tests {
     use super::*;
 
     const RADIUS: f64 = 12.0;
-    /// How many numbers describe the movement of a message, and how many come before the first
-    /// message.
-    const LEG: usize = 15;
-    const HEAD: usize = 4;
 
-    /// The messages on the wire at some moment of a story.
+    /// Three or more messages that are in flight at the same moment of a story.
     fn flights() -> Vec<Flight> {
         let scenario = shipped::one("dynamo-stale-read");
         let mut run = run::open(scenario.clone(), scenario.seed);
@@ -192,32 +240,32 @@ mod tests {
         panic!("nobody sends three messages at once");
     }
 
-    fn look(plan: &mut PaintPlan, flight: &Flight) -> Look {
-        plan.look(flight, RADIUS, || Some(json!(["style"])))
+    fn sprite(plan: &mut PaintPlan, flight: &Flight) -> SpriteId {
+        plan.sprite_for(flight, RADIUS, || Some(json!(["style"])))
             .unwrap()
     }
 
     #[test]
-    fn the_worker_hears_of_a_look_once_until_it_is_forgotten() {
+    fn a_sprite_is_sent_once_until_the_cache_is_cleared() {
         let flights = flights();
         let mut plan = PaintPlan::default();
         let pace = Pace::at_rest(SimTime(5));
-        let first = look(&mut plan, &flights[0]);
-        let (news, _) = plan.take(5, pace);
-        let told: Value = serde_json::from_str(&news).unwrap();
-        assert_eq!(told["styles"], json!([["style"]]));
-        assert_eq!(told["looks"].as_array().unwrap().len(), 1);
-        assert_eq!(look(&mut plan, &flights[0]), first);
-        assert_eq!(plan.take(5, pace).0, "");
-        assert_eq!(plan.forget_looks(), 1);
-        assert!(!plan.knows(first));
-        let again = plan.look(&flights[0], RADIUS, || panic!("its style is known"));
-        assert!(plan.knows(again.unwrap()));
-        assert_eq!(plan.forget_all(), 0);
+        let first = sprite(&mut plan, &flights[0]);
+        let json = plan.take_update(5, pace).definitions;
+        let definitions: Value = serde_json::from_str(&json).unwrap();
+        assert_eq!(definitions["styles"], json!([["style"]]));
+        assert_eq!(definitions["looks"].as_array().unwrap().len(), 1);
+        assert_eq!(sprite(&mut plan, &flights[0]), first);
+        assert_eq!(plan.take_update(5, pace).definitions, "");
+        assert_eq!(plan.clear_sprites(), 1);
+        assert!(!plan.is_valid(first));
+        let again = plan.sprite_for(&flights[0], RADIUS, || panic!("the style is cached"));
+        assert!(plan.is_valid(again.unwrap()));
+        assert_eq!(plan.clear_styles_and_sprites(), 0);
     }
 
     #[test]
-    fn a_turn_tells_how_each_message_goes_on_and_nothing_of_the_turn_before() {
+    fn an_update_has_a_header_and_only_the_trajectories_since_the_last_one() {
         let flights = flights();
         let mut plan = PaintPlan::default();
         let pace = Pace {
@@ -226,18 +274,18 @@ mod tests {
             until: SimTime(900),
         };
         for flight in &flights {
-            let look = look(&mut plan, flight);
-            plan.put(look, flight, 5, None);
+            let sprite = sprite(&mut plan, flight);
+            plan.push_trajectory(sprite, flight, 5, None);
         }
-        let (_, moves) = plan.take(5, pace);
-        assert_eq!(moves[..HEAD], [7.0, 5.0, 100.0, 900.0]);
-        assert_eq!(moves.len(), HEAD + flights.len() * LEG);
-        assert_eq!(moves[HEAD + LEG - 1], f64::INFINITY);
-        assert_eq!(plan.take(5, pace).1.len(), HEAD);
+        let buffer = plan.take_update(5, pace).buffer;
+        assert_eq!(buffer[..HEADER_LEN], [7.0, 5.0, 100.0, 900.0]);
+        assert_eq!(buffer.len(), HEADER_LEN + flights.len() * TRAJECTORY_LEN);
+        assert_eq!(buffer[HEADER_LEN + TRAJECTORY_LEN - 1], f64::INFINITY);
+        assert_eq!(plan.take_update(5, pace).buffer.len(), HEADER_LEN);
     }
 
     #[test]
-    fn the_worker_gets_the_baseline_of_the_element_in_half_pixels() {
+    fn the_text_baseline_equals_that_of_the_svg_and_is_a_multiple_of_half_a_pixel() {
         let mut flight = flights().remove(0);
         flight.text = "7".to_owned();
         for tenths in 90..200 {
@@ -252,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn lengths_are_written_to_a_hundredth() {
+    fn lengths_are_rounded_to_two_decimals() {
         let written = [0.0, -0.004, 1.0, 1.5, -12.345, 0.07].map(number);
         assert_eq!(written, ["0", "0", "1", "1.50", "-12.35", "0.07"]);
     }

@@ -1,131 +1,141 @@
-// Moves the messages over the stage, on a canvas that the page has handed over. So moving them takes almost no time of
-// the page's own thread. The page sends the look of each message once, and all movements at each turn. Until the next
-// turn, this worker continues them by itself.
+// A worker that animates chips, the badges of messages in flight, on an offscreen canvas. The main thread sends their
+// trajectories at each render tick, and the worker draws the frames in between.
+//
+// `web/src/paint/chips/canvas.rs` lists the messages. `crates/playback/src/paint_plan.rs` defines styles, sprites and
+// the layout of the buffer.
 let canvas;
 let context;
-let ratio = 1;
-/** The moment of the run at a given time, how fast time runs, and where it stops. */
+/** Device pixels per CSS pixel. */
+let scale = 1;
+/** Maps wall time to simulated time. It is the buffer's header. */
 let clock;
 let chips = [];
-let asked;
-/** How often the canvas was drawn since time began to run. */
-let frames = 0;
-/** After this many frames the canvas is visible: a browser only asks for a frame once it has taken the one before. */
-const FRAMES_SEEN = 3;
-/** The styles and looks that the page has sent, by number. */
+/** The ID of the pending animation frame, if there is one. */
+let frameRequest;
+/** The frames drawn since the canvas was last cleared, counted up to `FRAMES_UNTIL_VISIBLE`. */
+let framesDrawn = 0;
+/** After this many frames the canvas is visible, because a browser requests a frame only once it has taken the last. */
+const FRAMES_UNTIL_VISIBLE = 3;
+/** The number of values for each chip in the buffer. */
+const TRAJECTORY_LEN = 15;
+/** The cached styles and sprites, by index. */
 let styles = [];
-let looks = [];
+let sprites = [];
 
-// A worker does not have the page's fonts. Until this one is loaded, or if it is missing, texts take the next family.
+// A worker does not have the page's fonts. Until this one has loaded, or if it is missing, text uses the next family.
 const font = new FontFace('Inter', 'url(inter.woff2)', { weight: '400 700' });
 font.load().then(() => /** @type {any} */ (globalThis).fonts.add(font), () => {});
 
 addEventListener('message', ({ data }) => {
-  if (Array.isArray(data)) plan(...data);
-  else if (data.size) [canvas.width, canvas.height, ratio] = data.size;
-  else if ('keep' in data) [styles, looks] = [styles.slice(0, data.keep), []];
+  if (Array.isArray(data)) applyUpdate(...data);
+  else if (data.size) [canvas.width, canvas.height, scale] = data.size;
+  else if ('keep' in data) [styles, sprites] = [styles.slice(0, data.keep), []];
   else if (data.canvas) {
     canvas = data.canvas;
     context = canvas.getContext('2d');
-    // If workers have no frames in this browser, the page draws without this worker.
+    // If this browser has no animation frames in workers, the main thread gets no reply and keeps animating SVG.
     if (typeof requestAnimationFrame === 'function') postMessage('ready');
   }
 });
 
-/**
- * Takes the page's next plan. `news` has new styles and looks as JSON, or is empty. The numbers are four for the clock,
- * and then 15 for each message: its look, its curve, its times and its trail. Without numbers, the canvas is cleared.
- */
-function plan(news, [since_ms, from_us, us_per_ms, stop_us, ...numbers]) {
-  if (news) learn(JSON.parse(news));
+/** Replaces the clock and all chips. `definitions` is JSON or empty. An empty buffer clears the canvas. */
+function applyUpdate(definitions, [since_ms, from_us, us_per_ms, stop_us, ...trajectories]) {
+  if (definitions) cacheDefinitions(JSON.parse(definitions));
   clock = { since_ms, from_us, us_per_ms, stop_us };
-  if (since_ms === undefined) frames = 0;
+  if (since_ms === undefined) framesDrawn = 0;
   chips = [];
-  for (let place = 0; place < numbers.length; place += 15) {
-    const [look, ...way] = numbers.slice(place, place + 15);
-    chips.push({ ...looks[look], way });
+  for (let offset = 0; offset < trajectories.length; offset += TRAJECTORY_LEN) {
+    const [spriteIndex, ...trajectory] = trajectories.slice(offset, offset + TRAJECTORY_LEN);
+    chips.push({ ...sprites[spriteIndex], trajectory });
   }
-  if (!asked) asked = requestAnimationFrame(draw);
+  if (!frameRequest) frameRequest = requestAnimationFrame(drawFrame);
 }
 
-function draw(frame_ms) {
-  const passed_ms = Math.max(0, performance.timeOrigin + frame_ms - clock.since_ms);
-  const now_us = Math.min(clock.from_us + passed_ms * clock.us_per_ms, clock.stop_us);
+function drawFrame(frame_ms) {
+  const elapsed_ms = Math.max(0, performance.timeOrigin + frame_ms - clock.since_ms);
+  const now_us = Math.min(clock.from_us + elapsed_ms * clock.us_per_ms, clock.stop_us);
   context.setTransform(1, 0, 0, 1, 0, 0);
   context.clearRect(0, 0, canvas.width, canvas.height);
-  for (const { paints, colour, way } of chips) {
-    const share = shareAt(now_us, way);
-    if (share === undefined) continue;
-    const [x, y] = between(way, share, share);
-    context.setTransform(ratio, 0, 0, ratio, ratio * x, ratio * y);
-    trail(way, share, [x, y], colour);
-    for (const paint of paints) paint();
+  for (const { painters, trailColour, trajectory } of chips) {
+    const progress = progressAt(now_us, trajectory);
+    if (progress === undefined) continue;
+    const [x, y] = controlPoint(trajectory, progress, progress);
+    context.setTransform(scale, 0, 0, scale, scale * x, scale * y);
+    drawTrail(trajectory, progress, [x, y], trailColour);
+    for (const paint of painters) paint();
   }
-  const goes = chips.length > 0 && clock.us_per_ms > 0 && now_us < clock.stop_us;
-  if (clock.since_ms !== undefined && frames < FRAMES_SEEN) {
-    frames = goes ? frames + 1 : FRAMES_SEEN;
-    // The page waits for this, and then stops drawing the messages itself.
-    if (frames === FRAMES_SEEN) postMessage('drawn');
+  const isMoving = chips.length > 0 && clock.us_per_ms > 0 && now_us < clock.stop_us;
+  if (clock.since_ms !== undefined && framesDrawn < FRAMES_UNTIL_VISIBLE) {
+    framesDrawn = isMoving ? framesDrawn + 1 : FRAMES_UNTIL_VISIBLE;
+    // The main thread waits for this reply before it removes its SVG chips.
+    if (framesDrawn === FRAMES_UNTIL_VISIBLE) postMessage('drawn');
   }
-  asked = goes ? requestAnimationFrame(draw) : undefined;
+  frameRequest = isMoving ? requestAnimationFrame(drawFrame) : undefined;
 }
 
-/** How much of its way a message has covered; undefined before it is sent and after it is received. */
-function shareAt(now_us, [, , , , , , share, from_us, until_us, flight_us, sent_us, , , over_us]) {
-  if (now_us < sent_us || now_us >= over_us) return undefined;
-  const gone_us = Math.min(Math.max(now_us, from_us), until_us) - from_us;
-  return Math.min(share + gone_us / flight_us, 1);
+/** The fraction of its curve that a chip has covered, or undefined while the chip is not shown. */
+function progressAt(now_us, [, , , , , , startProgress, start_us, end_us, flight_us, sent_us, , , hide_us]) {
+  if (now_us < sent_us || now_us >= hide_us) return undefined;
+  const moved_us = Math.min(Math.max(now_us, start_us), end_us) - start_us;
+  return Math.min(startProgress + moved_us / flight_us, 1);
 }
 
-/** The point towards which the part of a curve from `s` to `t` bends. If both are equal, it is on the curve. */
-function between([x0, y0, x1, y1, x2, y2], s, t) {
+/** The control point of the part of a quadratic Bézier curve from `s` to `t`. If `s === t`, it is the curve's point there. */
+function controlPoint([x0, y0, x1, y1, x2, y2], s, t) {
   const [a, c] = [(1 - s) * (1 - t), s * t];
   return [a * x0 + (1 - a - c) * x1 + c * x2, a * y0 + (1 - a - c) * y1 + c * y2];
 }
 
-/** Paints the trail of a message around its origin, as `Flight::trail` and the class `trail` describe it. */
-function trail(way, share, [x, y], colour) {
-  const [length, half] = way.slice(11);
-  const tail = Math.max(share - length, 0);
-  if (tail >= share) return;
-  const [[tx, ty], [bx, by]] = [tail, share].map((t) => between(way, tail, t)).map(([px, py]) => [px - x, py - y]);
-  const part = 0.6 * half / Math.max(Math.hypot(tx, ty), 1);
-  set(0.35, colour);
+/** Draws the streak behind the chip at `[x, y]`, which is the origin. It must match `Flight::trail` and the CSS class `trail`. */
+function drawTrail(trajectory, progress, [x, y], colour) {
+  const [trailLength, halfHeight] = trajectory.slice(11);
+  const tail = Math.max(progress - trailLength, 0);
+  if (tail >= progress) return;
+  const [[tailX, tailY], [bendX, bendY]] = [tail, progress]
+    .map((t) => controlPoint(trajectory, tail, t))
+    .map(([px, py]) => [px - x, py - y]);
+  const widthPerLength = 0.6 * halfHeight / Math.max(Math.hypot(tailX, tailY), 1);
+  setFill(0.35, colour);
   context.beginPath();
-  context.moveTo(tx, ty);
-  context.quadraticCurveTo(bx, by, -ty * part, tx * part);
-  context.lineTo(ty * part, -tx * part);
-  context.quadraticCurveTo(bx, by, tx, ty);
+  context.moveTo(tailX, tailY);
+  context.quadraticCurveTo(bendX, bendY, -tailY * widthPerLength, tailX * widthPerLength);
+  context.lineTo(tailY * widthPerLength, -tailX * widthPerLength);
+  context.quadraticCurveTo(bendX, bendY, tailX, tailY);
   context.fill();
 }
 
-function learn(news) {
-  styles.push(...news.styles);
-  for (const [style, parts] of news.looks) {
-    looks.push({ paints: parts.map((part, place) => brush(part, styles[style][place])), colour: styles[style][0][0] });
+/** Appends new styles and sprites to the caches. The sprites arrive under the key `looks`. */
+function cacheDefinitions(definitions) {
+  styles.push(...definitions.styles);
+  for (const [styleIndex, shapes] of definitions.looks) {
+    sprites.push({
+      painters: shapes.map((shape, index) => shapePainter(shape, styles[styleIndex][index])),
+      // The fill of the first shape.
+      trailColour: styles[styleIndex][0][0],
+    });
   }
 }
 
-/** Returns a function that paints a part of a message around its own origin. */
-function brush([kind, what], [fill, stroke, width, lineCap, lineJoin, opacity, weight, family]) {
+/** Returns a function that paints one shape of a chip that is centred on the origin. */
+function shapePainter([kind, geometry], [fill, stroke, strokeWidth, lineCap, lineJoin, opacity, weight, family]) {
   if (kind === 'text') {
-    const [words, size, baseline] = what;
-    const face = `${weight} ${size}px ${family}`;
+    const [text, size, baseline] = geometry;
+    const cssFont = `${weight} ${size}px ${family}`;
     return () => {
-      set(opacity, fill);
-      context.font = face;
+      setFill(opacity, fill);
+      context.font = cssFont;
       context.textAlign = 'center';
-      context.fillText(words, 0, baseline);
+      context.fillText(text, 0, baseline);
     };
   }
-  const path = new Path2D(kind === 'path' ? what : undefined);
+  const path = new Path2D(kind === 'path' ? geometry : undefined);
   if (kind === 'rect') {
-    const [x, y, width, height, radius] = what;
+    const [x, y, width, height, radius] = geometry;
     path.roundRect(x, y, width, height, radius);
   }
-  const lineWidth = parseFloat(width);
+  const lineWidth = parseFloat(strokeWidth);
   return () => {
-    set(opacity, fill);
+    setFill(opacity, fill);
     if (fill !== 'none') context.fill(path);
     if (stroke === 'none') return;
     context.strokeStyle = stroke;
@@ -134,7 +144,7 @@ function brush([kind, what], [fill, stroke, width, lineCap, lineJoin, opacity, w
   };
 }
 
-function set(opacity, fill) {
+function setFill(opacity, fill) {
   context.globalAlpha = Number(opacity);
   if (fill !== 'none') context.fillStyle = fill;
 }

@@ -1,31 +1,38 @@
-//! Draws the scene's shapes with Yew.
+//! Renders the shapes of the crate `scene` as SVG elements in Yew's virtual DOM.
 
 use scene::picture::geometry::{Rect, tenths};
 use scene::{Form, Shape};
 use yew::prelude::*;
 use yew::virtual_dom::{Key, VList};
 
-/// Shapes, from the lowest to the highest.
+/// How many shapes with one role have been rendered so far.
+struct RoleCount<'a> {
+    role: &'a str,
+    count: usize,
+}
+
+/// Renders shapes as SVG elements, in paint order.
 ///
-/// The key of each is its role and its number among the shapes with that role. Without keys, Yew pairs two lists from
-/// their ends, so one more shape would rewrite all shapes before it.
-pub fn shapes(all: &[Shape]) -> Html {
-    let mut counts: Vec<(&str, usize)> = Vec::new();
+/// Each element's key is the shape's role and its ordinal within that role, such as `name 2`. Without keys, Yew diffs
+/// two lists from their ends, so one more shape would rewrite all shapes before it.
+pub fn shapes(shapes: &[Shape]) -> Html {
+    let mut counts: Vec<RoleCount> = Vec::new();
     let mut elements = Vec::new();
-    for shape in all {
+    for shape in shapes {
         let role = role(shape);
-        let known = counts.iter().position(|(other, _)| *other == role);
-        let place = known.unwrap_or(counts.len());
-        if known.is_none() {
-            counts.push((role, 0));
+        let found = counts.iter().position(|entry| entry.role == role);
+        let index = found.unwrap_or(counts.len());
+        if found.is_none() {
+            counts.push(RoleCount { role, count: 0 });
         }
-        counts[place].1 += 1;
-        elements.push(element(shape, format!("{role} {}", counts[place].1).into()));
+        counts[index].count += 1;
+        let key = format!("{role} {}", counts[index].count);
+        elements.push(element(shape, key.into()));
     }
     VList::with_children(elements, None).into()
 }
 
-/// What a shape is, such as `disc` or `name`: its first class that is no font. Later classes change with its state.
+/// A shape's first CSS class that is not a font (`f-…`), such as `disc` or `name`. Later classes change with its state.
 fn role(shape: &Shape) -> &str {
     let mut classes = shape.class.split(' ');
     classes.find(|class| !class.starts_with("f-")).unwrap_or("")
@@ -44,8 +51,8 @@ fn element(shape: &Shape, key: Key) -> Html {
         Form::Line(d, width) => {
             html! { <path {key} {class} d={d.clone()} stroke-width={tenths(*width)}/> }
         }
-        Form::Text(at, anchor, size, words) => html! {
-            <text {key} {class} x={tenths(at.x)} y={tenths(at.y)} text-anchor={anchor.name()} font-size={tenths(*size)}>{ words.clone() }</text>
+        Form::Text(at, anchor, size, text) => html! {
+            <text {key} {class} x={tenths(at.x)} y={tenths(at.y)} text-anchor={anchor.name()} font-size={tenths(*size)}>{ text.clone() }</text>
         },
     }
 }

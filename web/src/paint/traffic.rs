@@ -1,7 +1,9 @@
-//! Paints live traffic. All its layers change in one call, so each frame is from one moment, however late it comes.
+//! Paints live traffic: a scrolling history of messages (the *past*), the current state of the clients and replicas (the
+//! *present*), and the messages in flight between them (*chips*, which move along *wires*).
 //!
-//! In most frames, only transforms change: that of the past, which the browser's compositor moves, and those of a few chips.
-//! The scene draws a new picture only when the last one has expired.
+//! One call updates all layers, so a frame always shows a single moment. Most frames change only transforms: that of
+//! the past, which the browser's compositor applies, and those of a few chips. The scene computes a new [`Picture`] only
+//! when the cached one has expired.
 
 use std::sync::Arc;
 
@@ -16,137 +18,162 @@ use web_sys::{CssStyleDeclaration, Element, SvgElement};
 
 use super::number;
 use super::shape_list::ShapeList;
+use crate::app::player::Pace;
 use crate::platform;
 
-/// The elements that a painter fills. They have no children at first.
+/// The empty SVG groups that a [`TrafficPainter`] fills.
 pub struct Layers {
-    /// The only group of the SVG of the past.
+    /// The scrolling history. It must be the only child of its `<svg>`, because scrolling moves that element.
     pub past: Element,
-    /// The group of what stands still.
+    /// The shapes that don't scroll.
     pub present: Element,
-    /// The group of the arcs between the icons.
+    /// The arcs between the icons of clients and replicas.
     pub wires: Element,
-    /// The group of the chips on them.
+    /// The messages on those arcs.
     pub chips: Element,
 }
 
-/// Paints the pictures of live traffic into its layers.
+/// Paints live traffic into its [`Layers`], outside Yew's virtual DOM.
 pub struct TrafficPainter {
-    /// How pictures are drawn.
+    /// The size and display options of the picture.
     pub view: View,
+    /// Computes the pictures.
     traffic: Traffic,
-    drawn: Option<Drawn>,
+    cached: Option<CachedPicture>,
     past: ShapeList,
-    /// The style of the SVG of the past.
-    past_style: CssStyleDeclaration,
-    /// The scroll that the group of the past has. What has scrolled since is a transform of its SVG.
-    origin: Option<f64>,
+    /// The inline style of the `<svg>` around the past.
+    past_svg_style: CssStyleDeclaration,
+    /// The scroll offset in the `transform` attribute of the past's group. Any further scrolling is a CSS transform.
+    base_scroll_px: Option<f64>,
     present: ShapeList,
     wires: ShapeList,
-    chips_parent: Element,
-    chips: Vec<(ShapeList, Point)>,
+    chip_layer: Element,
+    chip_groups: Vec<ChipGroup>,
 }
 
-/// The picture on the screen, and what it was drawn from.
-struct Drawn {
+/// The picture on the screen, and the inputs from which it was computed.
+struct CachedPicture {
     picture: Picture,
     view: View,
     scenario: Arc<Scenario>,
-    /// The run's seed, and how many of its records were known.
-    known: (u64, usize),
-    at: SimTime,
+    seed: u64,
+    record_count: usize,
+    computed_at: SimTime,
+}
+
+/// The SVG group of one chip.
+struct ChipGroup {
+    shapes: ShapeList,
+    position: Point,
 }
 
 impl TrafficPainter {
-    /// A painter that has painted nothing yet.
-    pub fn new(layers: Layers) -> Option<Self> {
+    /// Creates a painter. Returns `None` if the past's group has no parent.
+    pub fn new(layers: Layers, view: View) -> Option<Self> {
         let past_svg: SvgElement = layers.past.parent_element()?.unchecked_into();
         Some(TrafficPainter {
-            view: View::default(),
+            view,
             traffic: Traffic::default(),
-            drawn: None,
+            cached: None,
             past: ShapeList::new(layers.past),
-            past_style: past_svg.style(),
-            origin: None,
+            past_svg_style: past_svg.style(),
+            base_scroll_px: None,
             present: ShapeList::new(layers.present),
             wires: ShapeList::new(layers.wires),
-            chips_parent: layers.chips,
-            chips: Vec::new(),
+            chip_layer: layers.chips,
+            chip_groups: Vec::new(),
         })
     }
 
-    /// The picture on the screen.
+    /// The picture on the screen, or `None` before the first paint.
     pub fn picture(&self) -> Option<&Picture> {
-        self.drawn.as_ref().map(|drawn| &drawn.picture)
+        self.cached.as_ref().map(|cached| &cached.picture)
     }
 
-    /// Paints the moment at the run's cursor. Unless it `moves` on, the layers are left in a state that can be printed.
-    pub fn paint(&mut self, run: &dyn Run, index: &SceneIndex, moves: bool) {
-        if self.view.size.0 <= 0.0 {
+    /// Paints the moment at the run's cursor. Without a `pace`, as when playback is paused, the result can be printed.
+    pub fn paint(&mut self, run: &dyn Run, index: &SceneIndex, pace: Option<Pace>) {
+        let (width, _) = self.view.size;
+        if width <= 0.0 {
             return;
         }
-        let (now, known) = (run.now(), (run.seed(), run.records().len()));
-        let drawn = self.drawn.take().filter(|drawn| {
-            (drawn.view, drawn.known) == (self.view, known)
-                && Arc::ptr_eq(&drawn.scenario, run.scenario())
-                && (drawn.at..drawn.picture.lasts_until).contains(&now)
-        });
-        let drawn = drawn.unwrap_or_else(|| Drawn {
-            picture: self.draw(run, index),
+        let now = run.now();
+        let cached = match self.cached.take() {
+            Some(cached) if cached.is_valid_for(run, self.view) => cached,
+            _ => self.redraw(run, index),
+        };
+        self.scroll_to(cached.picture.scroll(now), pace.is_none());
+        self.update_chips(&cached.picture.chips(now));
+        self.cached = Some(cached);
+    }
+
+    /// Computes the picture at the run's cursor, and updates every layer but the chips.
+    fn redraw(&mut self, run: &dyn Run, index: &SceneIndex) -> CachedPicture {
+        let picture = self.traffic.picture(run, index, self.view);
+        self.past
+            .update(picture.past.iter().map(|mark| &mark.shape));
+        self.present
+            .update(picture.present.iter().map(|mark| &mark.shape));
+        self.wires.update(picture.wires.iter());
+        CachedPicture {
+            picture,
             view: self.view,
             scenario: Arc::clone(run.scenario()),
-            known,
-            at: now,
-        });
-        self.scroll_to(drawn.picture.scroll(now), moves);
-        self.move_chips(&drawn.picture.chips(now));
-        self.drawn = Some(drawn);
+            seed: run.seed(),
+            record_count: run.records().len(),
+            computed_at: run.now(),
+        }
     }
 
-    fn draw(&mut self, run: &dyn Run, index: &SceneIndex) -> Picture {
-        let picture = self.traffic.picture(run, index, self.view);
-        self.past.show(picture.past.iter().map(|mark| &mark.shape));
-        self.present
-            .show(picture.present.iter().map(|mark| &mark.shape));
-        self.wires.show(picture.wires.iter());
-        picture
-    }
-
-    fn scroll_to(&mut self, scroll: f64, moves: bool) {
-        if self.origin.is_none() || !moves && self.origin != Some(scroll) {
-            self.origin = Some(scroll);
-            let transform = format!("translate({} 0)", number(-scroll));
+    /// Shifts the past left by `scroll_px`. Playback changes only a CSS transform, which needs no repaint. While paused,
+    /// the whole offset goes into the SVG attribute, which scales with the picture in print.
+    fn scroll_to(&mut self, scroll_px: f64, is_paused: bool) {
+        if self.base_scroll_px.is_none() || (is_paused && self.base_scroll_px != Some(scroll_px)) {
+            self.base_scroll_px = Some(scroll_px);
+            let transform = format!("translate({} 0)", number(-scroll_px));
             let _ = self.past.parent().set_attribute("transform", &transform);
         }
-        // A layer that is moved by whole pixels of the screen stays sharp.
-        let ratio = platform::pixels_per_length();
-        let moved = ((self.origin.unwrap_or(scroll) - scroll) * ratio).round() / ratio;
-        let transform = format!("translateX({}px)", number(moved));
-        let _ = self.past_style.set_property("transform", &transform);
+        let shift_px = self.base_scroll_px.unwrap_or(scroll_px) - scroll_px;
+        // A layer that is moved by whole device pixels stays sharp.
+        let pixel_ratio = platform::pixels_per_length();
+        let snapped_px = (shift_px * pixel_ratio).round() / pixel_ratio;
+        let transform = format!("translateX({}px)", number(snapped_px));
+        let _ = self.past_svg_style.set_property("transform", &transform);
     }
 
-    fn move_chips(&mut self, chips: &[Chip<'_>]) -> Option<()> {
-        for (spare, _) in self.chips.drain(chips.len().min(self.chips.len())..) {
-            spare.parent().remove();
+    /// Shows each chip in the group with the same index, adding and removing groups as needed.
+    fn update_chips(&mut self, chips: &[Chip<'_>]) -> Option<()> {
+        let reused = chips.len().min(self.chip_groups.len());
+        for unused in self.chip_groups.drain(reused..) {
+            unused.shapes.parent().remove();
         }
         for (index, chip) in chips.iter().enumerate() {
-            if index == self.chips.len() {
-                self.chips_parent
-                    .insert_adjacent_html("beforeend", "<g/>")
-                    .ok()?;
-                let group = self.chips_parent.last_element_child()?;
-                self.chips.push((ShapeList::new(group), Point::default()));
+            if index == self.chip_groups.len() {
+                let layer = &self.chip_layer;
+                layer.insert_adjacent_html("beforeend", "<g/>").ok()?;
+                self.chip_groups.push(ChipGroup {
+                    shapes: ShapeList::new(layer.last_element_child()?),
+                    position: Point::default(),
+                });
             }
-            let (shapes, at) = &mut self.chips[index];
-            shapes.show(chip.shapes.iter());
-            if std::mem::replace(at, chip.at) != chip.at {
-                let transform = format!("translate({} {})", number(at.x), number(at.y));
-                shapes
-                    .parent()
-                    .set_attribute("transform", &transform)
-                    .ok()?;
+            let group = &mut self.chip_groups[index];
+            group.shapes.update(chip.shapes.iter());
+            if group.position != chip.at {
+                group.position = chip.at;
+                let transform = format!("translate({} {})", number(chip.at.x), number(chip.at.y));
+                let element = group.shapes.parent();
+                element.set_attribute("transform", &transform).ok()?;
             }
         }
         Some(())
+    }
+}
+
+impl CachedPicture {
+    fn is_valid_for(&self, run: &dyn Run, view: View) -> bool {
+        self.view == view
+            && self.seed == run.seed()
+            && self.record_count == run.records().len()
+            && Arc::ptr_eq(&self.scenario, run.scenario())
+            && (self.computed_at..self.picture.lasts_until).contains(&run.now())
     }
 }

@@ -1,6 +1,7 @@
-//! The stage: replicas, clients and links as SVG, and the layer in which messages move.
+//! The stage: the picture of replicas, clients, the links between them (*wires*) and moving messages (*chips*).
 //!
-//! A page can have several stages, because each gets everything from its context.
+//! Yew renders the static shapes, and a [`ChipPainter`] animates the messages above them. Live traffic has its own
+//! component, in [`traffic`]. A page can have several stages, because each gets all its state from its context.
 
 pub mod announce;
 mod buttons;
@@ -29,48 +30,60 @@ use crate::app::player::Again;
 use crate::components::dialogs::menu::Whose;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::components::widgets::in_turn::in_turn;
-use crate::paint::{Painter, Surroundings, number, shapes};
+use crate::paint::chips::{ChipPainter, Viewport};
+use crate::paint::{number, shapes};
 use crate::platform;
 use buttons::Buttons;
 use controls::store::Open;
 use sight::use_sight;
 
-/// The stage at the context's cursor. Live traffic has a picture of its own, in a later part of the program.
+/// The stage's painter, which is `None` until the stage is mounted.
+type SharedPainter = Rc<RefCell<Option<ChipPainter>>>;
+
+/// The stage at the context's cursor. For live traffic, it stays empty until the lazily loaded chunk has arrived.
 #[component]
 pub fn Stage(props: &Turning) -> Html {
-    let (app, part) = (props.app.clone(), props.part);
+    let app = props.app.clone();
     let is_traffic = SceneOptions::of(&app.store().scenario).subject == Subject::Traffic;
-    match use_common(is_traffic) {
-        _ if !is_traffic => html! { <RequestStage {app} {part}/> },
-        Some(_) => html! { <Late {app} view={LateView::Traffic}/> },
-        None => html! { <div class="stage"/> },
+    let is_chunk_loaded = use_common(is_traffic).is_some();
+    if !is_traffic {
+        html! { <StoryStage {app} part={props.part}/> }
+    } else if is_chunk_loaded {
+        html! { <Late {app} view={LateView::Traffic}/> }
+    } else {
+        html! { <div class="stage"/> }
     }
 }
 
-/// The stage of a story or a film.
+/// The stage of a story, or of the playground's payment.
 #[component]
-fn RequestStage(props: &Turning) -> Html {
+fn StoryStage(props: &Turning) -> Html {
     let app = &use_turns(&props.app, props.part);
-    let area = use_node_ref();
-    let layer = use_node_ref();
+    let container = use_node_ref();
+    let chip_layer = use_node_ref();
     let canvas = use_node_ref();
-    let painter = use_mut_ref(|| None::<Painter>);
-    let size = use_sight(app, &area);
-    use_painter(app, &painter, &layer, &canvas);
+    let painter = use_mut_ref(|| None::<ChipPainter>);
+    let size = use_sight(app, &container);
+    use_painter(app, &painter, &chip_layer, &canvas);
     let scene = Rc::new(scene_at_cursor(app, size));
     use_repaint(app, &painter, &scene);
-    let open = open_menu(app, &scene);
-    let onclick = on_click(app, &area, &painter);
-    let on_open = use_stable(app.run_callback(AppContext::show));
+    let menu = current_menu(app, &scene);
+    let onclick = on_click(app, &container, &painter);
+    let on_open = use_stable_callback(app.run_callback(AppContext::show));
     let on_open = (!app.is_only_watched()).then_some(on_open);
-    let on_press = use_stable(app.run_callback(buttons::press));
+    let on_press = use_stable_callback(app.run_callback(buttons::press));
     let store = app.store();
     let title = title(&store.scenario.title);
-    let [width, height] = [size.0, size.1].map(number);
-    // On paper the stage has another size.
+    let [width, height] = <[f64; 2]>::from(size).map(number);
+    // The view box lets the stage scale when it is printed.
     let view_box = format!("0 0 {width} {height}");
+    let actor_item = |index: usize, actor: &Actor| StaticItem::Actor {
+        actor: actor.clone(),
+        is_menu_open: store.open == Open::Menu(actor.place),
+        is_tab_stop: index == 0,
+    };
     html! {
-        <div class="stage" ref={area} data-stage-ready={(!scene.nodes.is_empty()).then_some("")}>
+        <div class="stage" ref={container} data-stage-ready={(!scene.nodes.is_empty()).then_some("")}>
             <svg
                 class="scene"
                 role="group"
@@ -84,8 +97,10 @@ fn RequestStage(props: &Turning) -> Html {
                 onkeydown={|event: KeyboardEvent| _ = keys::move_focus(&event)}
             >
                 <g class="grounds" aria-hidden="true">{ shapes(&scene.grounds) }</g>
-                <Stands on_open={on_open.clone()} what={Standing::Wires(scene.wires.clone())}/>
-                for (index, each) in scene.actors().enumerate() { <Stands key={Scene::key(each.place)} on_open={on_open.clone()} what={Standing::Actor { actor: each.clone(), is_open: app.store().open == Open::Menu(each.place), is_tab_stop: index == 0 }}/> }
+                <StaticView on_open={on_open.clone()} item={StaticItem::Wires(scene.wires.clone())}/>
+                for (index, actor) in scene.actors().enumerate() {
+                    <StaticView key={Scene::key(actor.place)} on_open={on_open.clone()} item={actor_item(index, actor)}/>
+                }
                 <g class="signs" aria-hidden="true">{ shapes(&scene.signs) }</g>
                 if !app.is_only_watched() {
                     <g class="buttons">
@@ -94,23 +109,23 @@ fn RequestStage(props: &Turning) -> Html {
                     </g>
                 }
             </svg>
-            // Moving messages have an SVG of their own, so that the browser does not paint the rest again for each
-            // frame.
+            // Chips have their own SVG, so that moving them doesn't repaint the static shapes.
             <svg class="scene moving" aria-hidden="true" {width} {height} viewBox={view_box}>
-                <g class="chips" ref={layer}/>
+                <g class="chips" ref={chip_layer}/>
             </svg>
             <canvas class="moving" ref={canvas} aria-hidden="true"></canvas>
-            if let Some((whose, at)) = open {
-                <Late key={key_of(whose)} app={app.clone()} view={LateView::Menu(whose, at, size)}/>
+            if let Some(Menu { owner, anchor }) = menu {
+                <Late key={menu_key(owner)} app={app.clone()} view={LateView::Menu(owner, anchor, size)}/>
             }
             { text_alternative(&props.app) }
         </div>
     }
 }
 
-/// A callback that stays equal, and calls the one of the last render. So a new run renders only the shapes that have changed.
+/// Returns a callback that is equal across renders, and forwards to the latest `callback`. Children that receive it
+/// therefore re-render only when their shapes change.
 #[hook]
-fn use_stable<T: 'static>(callback: Callback<T>) -> Callback<T> {
+fn use_stable_callback<T: 'static>(callback: Callback<T>) -> Callback<T> {
     let latest = use_mut_ref(Callback::noop);
     latest.replace(callback);
     use_callback((), move |input, ()| {
@@ -119,23 +134,21 @@ fn use_stable<T: 'static>(callback: Callback<T>) -> Callback<T> {
     })
 }
 
-/// What paints the moving messages. It is `None` until its elements are in the document.
-type SharedPainter = Rc<RefCell<Option<Painter>>>;
-
-/// Makes the painter, and lets the player call it for as long as the stage is shown.
+/// Creates the painter on mount, and registers it with the player until the stage is unmounted.
 #[hook]
 fn use_painter(app: &AppContext, painter: &SharedPainter, layer: &NodeRef, canvas: &NodeRef) {
-    let (painter, player) = (painter.clone(), app.player().clone());
-    let (layer, canvas) = (layer.clone(), canvas.clone());
+    let painter = painter.clone();
+    let player = app.player().clone();
+    let layer = layer.clone();
+    let canvas = canvas.clone();
     use_effect_with((), move |()| {
-        let canvas = canvas.cast::<HtmlCanvasElement>();
-        *painter.borrow_mut() = layer
-            .cast::<SvggElement>()
-            .zip(canvas)
-            .and_then(|(layer, canvas)| Painter::new(layer, canvas));
-        let painting: SharedPainter = painter.clone();
+        if let Some(layer) = layer.cast::<SvggElement>()
+            && let Some(canvas) = canvas.cast::<HtmlCanvasElement>()
+        {
+            *painter.borrow_mut() = ChipPainter::new(layer, canvas);
+        }
         player.set_paint(Some(Box::new(move |run, index, pace| {
-            match painting.borrow_mut().as_mut() {
+            match painter.borrow_mut().as_mut() {
                 Some(painter) => painter.paint(run, index, pace),
                 None => Again::Turn,
             }
@@ -144,101 +157,128 @@ fn use_painter(app: &AppContext, painter: &SharedPainter, layer: &NodeRef, canva
     });
 }
 
-fn scene_at_cursor(app: &AppContext, size: (f64, f64)) -> Scene {
-    // Nothing is placed before the size of the stage is known. By then, the whole page has its listeners too.
-    if size.0 <= 0.0 {
-        return Scene::default();
-    }
-    let chosen = app.chosen();
-    app.with_lit(|run, index, focus| {
-        if app.is_exam {
-            let violation = chosen.and_then(|number| run.all_violations().get(number));
-            scene::stage::without_verdicts(run, index, size, violation)
-        } else {
-            scene::stage(run, index, size.0, size.1, focus)
-        }
-    })
+/// Everything but the cursor that the chips depend on.
+struct ChipInputs {
+    app: AppContext,
+    stage: Rc<Scene>,
+    viewport: Viewport,
+    /// The index of the highlighted violation.
+    highlighted: Option<usize>,
+    reduced_motion: bool,
 }
 
-/// The chips are painted again if places have moved, or if the run or the highlighted violation is another one.
-/// This can't be an effect: on a slow machine, Yew leaves effects for the next frame.
+/// Ignores what changes with the cursor, because the player paints those changes.
+impl PartialEq for ChipInputs {
+    fn eq(&self, other: &Self) -> bool {
+        self.app.has_same_state(&other.app)
+            && self.stage.stands_like(&other.stage)
+            && self.viewport == other.viewport
+            && self.highlighted == other.highlighted
+            && self.reduced_motion == other.reduced_motion
+    }
+}
+
+/// Repaints all chips whenever their [`ChipInputs`] change.
 #[hook]
 fn use_repaint(app: &AppContext, painter: &SharedPainter, scene: &Rc<Scene>) {
     let painter = painter.clone();
-    let below = Below {
+    let inputs = ChipInputs {
         app: app.clone(),
         stage: scene.clone(),
-        around: Surroundings::of(scene.width, scene.height),
-        focus: app.focus(),
-        still: platform::prefers_still(),
+        viewport: Viewport::current(scene.width, scene.height),
+        highlighted: app.focus(),
+        reduced_motion: platform::prefers_still(),
     };
-    use_memo(below, move |below| {
-        below.app.with(|run, index| {
+    // A memo runs during the render. On a slow machine, Yew would defer an effect to the next frame.
+    use_memo(inputs, move |inputs| {
+        inputs.app.with(|run, index| {
             if let Some(painter) = painter.borrow_mut().as_mut() {
-                let focus = below.focus;
-                let violation = focus.and_then(|number| run.all_violations().get(number));
-                painter.focus = violation.cloned();
-                painter.stage = below.stage.clone();
-                painter.around = below.around;
-                painter.still = below.still;
+                painter.highlighted = inputs
+                    .highlighted
+                    .and_then(|violation| run.all_violations().get(violation))
+                    .cloned();
+                painter.stage = inputs.stage.clone();
+                painter.viewport = inputs.viewport;
+                painter.reduced_motion = inputs.reduced_motion;
                 painter.repaint(run, index);
             }
         });
     });
 }
 
-/// Whose menu is open, and the area that it points at.
-fn open_menu(app: &AppContext, scene: &Scene) -> Option<(Whose, Rect)> {
-    match app.store().open {
-        Open::Menu(place) => Some((Whose::Place(place), area_of(scene, place))),
-        Open::Link(one, other) => {
-            middle_of(scene, one, other).map(|at| (Whose::Link(one, other), at))
+/// Lays out the static shapes for the cursor. In an exam, they don't reveal what went wrong.
+fn scene_at_cursor(app: &AppContext, size: (f64, f64)) -> Scene {
+    let (width, height) = size;
+    // The stage stays empty until it has been measured. By then, the whole page has its event listeners too.
+    if width <= 0.0 {
+        return Scene::default();
+    }
+    let selected = app.chosen();
+    app.with_lit(|run, index, highlighted| {
+        if app.is_exam {
+            let violation = selected.and_then(|violation| run.all_violations().get(violation));
+            scene::stage::without_verdicts(run, index, size, violation)
+        } else {
+            scene::stage(run, index, width, height, highlighted)
         }
+    })
+}
+
+/// An open context menu.
+struct Menu {
+    /// The node, client, link or message that the menu belongs to.
+    owner: Whose,
+    /// The area of the stage that the menu points at.
+    anchor: Rect,
+}
+
+/// The menu that is open on the stage, if any.
+fn current_menu(app: &AppContext, scene: &Scene) -> Option<Menu> {
+    match app.store().open {
+        Open::Menu(place) => Some(Menu {
+            owner: Whose::Place(place),
+            anchor: actor_anchor(scene, place),
+        }),
+        Open::Link(from, to) => Some(Menu {
+            owner: Whose::Link(from, to),
+            anchor: wire_anchor(scene, from, to)?,
+        }),
         Open::Message(seq) => app.with(|run, index| {
             let flights = scene::flights_of(run, index, &[seq], scene, None);
             let flight = flights.first()?;
-            let at = scene::position(flight, run.now().0 as f64);
-            let (w, h) = (2.0 * flight.half_width, 2.0 * flight.half_height);
-            Some((Whose::Message(seq), Rect::around(at, w, h)))
+            let centre = scene::position(flight, run.now().0 as f64);
+            Some(Menu {
+                owner: Whose::Message(seq),
+                anchor: Rect::around(centre, 2.0 * flight.half_width, 2.0 * flight.half_height),
+            })
         }),
         _ => None,
     }
 }
 
-/// Opens the menu of the message under the pointer, or closes the open menu.
-fn on_click(app: &AppContext, area: &NodeRef, painter: &SharedPainter) -> Callback<MouseEvent> {
-    let (area, painter) = (area.clone(), painter.clone());
-    // Messages move and are not buttons. So a click or tap near one counts, and the menu gives the visitor time to
-    // choose.
-    app.run_callback(move |app, event: MouseEvent| {
-        let Some(point) = point_of(&area, &event) else {
-            return;
-        };
-        let message = painter
-            .borrow()
-            .as_ref()
-            .and_then(|painter| painter.at(point));
-        match message.filter(|_| !app.is_only_watched()) {
-            Some(seq) => app.show(Open::Message(seq)),
-            // The wire has already opened its own menu.
-            None if platform::around(&event, ".wires").is_some() => {}
-            None if app.store().open == Open::Nothing => {}
-            None => app.show(Open::Nothing),
-        }
-    })
+/// The bounds of a node or client. For a proxy that is not drawn, this is the centre of the stage.
+fn actor_anchor(scene: &Scene, place: Place) -> Rect {
+    let actor = scene.actors().find(|actor| actor.place == place);
+    let centre = Rect::new(0.5 * scene.width, 0.5 * scene.height, 0.0, 0.0);
+    actor.map_or(centre, |actor| actor.rect)
 }
 
-/// The position of a pointer in the pixels of a stage, which a style sheet may zoom.
-fn point_of(area: &NodeRef, event: &MouseEvent) -> Option<Point> {
-    let area = area.cast::<Element>()?;
-    let (at, zoom) = (platform::place_of(&area), platform::zoom(&area));
-    Some(Point::new(
-        (f64::from(event.client_x()) - at.left) / zoom,
-        (f64::from(event.client_y()) - at.top) / zoom,
-    ))
+/// A small square around the midpoint of a wire.
+fn wire_anchor(scene: &Scene, from: Place, to: Place) -> Option<Rect> {
+    let wire = scene.wires.iter().find(|wire| wire.link == (from, to))?;
+    Some(Rect::around(wire.curve.at(0.5), 8.0, 8.0))
 }
 
-/// What is open after a click on a node or a person.
+/// The Yew key of a menu, so that a menu with another owner is mounted afresh.
+fn menu_key(owner: Whose) -> String {
+    match owner {
+        Whose::Place(place) => Scene::key(place),
+        Whose::Link(from, to) => format!("{}-{}", Scene::key(from), Scene::key(to)),
+        Whose::Message(seq) => format!("message-{}", seq.0),
+    }
+}
+
+/// What is open after a click on a node or client, whose menu the click toggles.
 fn toggled_menu(place: Place, is_open: bool) -> Open {
     if is_open {
         Open::Nothing
@@ -247,32 +287,50 @@ fn toggled_menu(place: Place, is_open: bool) -> Open {
     }
 }
 
-/// Everything that the messages depend on.
-struct Below {
-    app: AppContext,
-    stage: Rc<Scene>,
-    around: Surroundings,
-    /// The violation that is highlighted.
-    focus: Option<usize>,
-    still: bool,
+/// Opens the menu of the message under the pointer, or closes the open menu. Chips move and may be on a canvas, so they
+/// have no click handlers of their own.
+fn on_click(
+    app: &AppContext,
+    container: &NodeRef,
+    painter: &SharedPainter,
+) -> Callback<MouseEvent> {
+    let container = container.clone();
+    let painter = painter.clone();
+    app.run_callback(move |app, event: MouseEvent| {
+        let Some(point) = pointer_position(&container, &event) else {
+            return;
+        };
+        let message = painter
+            .borrow()
+            .as_ref()
+            .and_then(|painter| painter.message_at(point));
+        match message.filter(|_| !app.is_only_watched()) {
+            Some(seq) => app.show(Open::Message(seq)),
+            // The click has bubbled up from a wire, which has opened its own menu.
+            None if platform::around(&event, ".wires").is_some() => {}
+            None if app.store().open == Open::Nothing => {}
+            None => app.show(Open::Nothing),
+        }
+    })
 }
 
-/// Equal if only time can have changed the messages.
-impl PartialEq for Below {
-    fn eq(&self, other: &Self) -> bool {
-        self.app.has_same_state(&other.app)
-            && self.stage.stands_like(&other.stage)
-            && self.around == other.around
-            && (self.focus, self.still) == (other.focus, other.still)
-    }
+/// The pointer's position in the stage's coordinates, allowing for CSS zoom.
+fn pointer_position(container: &NodeRef, event: &MouseEvent) -> Option<Point> {
+    let container = container.cast::<Element>()?;
+    let bounds = platform::place_of(&container);
+    let zoom = platform::zoom(&container);
+    Some(Point::new(
+        (f64::from(event.client_x()) - bounds.left) / zoom,
+        (f64::from(event.client_y()) - bounds.top) / zoom,
+    ))
 }
 
-/// The stage in words.
+/// A visually hidden description of the stage, for screen readers. It is not updated while a slider moves.
 pub fn text_alternative(app: &AppContext) -> Html {
-    after_sliding(app, |app| in_turn(&app, Part::Told, described))
+    after_sliding(app, |app| in_turn(&app, Part::Told, description))
 }
 
-fn described(app: &AppContext) -> Html {
+fn description(app: &AppContext) -> Html {
     let lines = app.with(scene::text_alternative);
     html! {
         <div class="unseen" data-at-us={app.run().now().0.to_string()}>
@@ -284,48 +342,46 @@ fn described(app: &AppContext) -> Html {
     }
 }
 
-/// A thing on the stage that does not move.
+/// A part of the stage that does not move.
 #[derive(Clone, PartialEq)]
-enum Standing {
+enum StaticItem {
     Wires(Vec<Wire>),
-    /// A node or a person, and whether its menu is open.
+    /// A node or a client.
     Actor {
         actor: Actor,
-        is_open: bool,
+        is_menu_open: bool,
+        /// Whether Tab focuses this actor. The arrow keys reach the others.
         is_tab_stop: bool,
     },
 }
 
 #[derive(PartialEq, Properties)]
-struct StandsProps {
-    what: Standing,
+struct StaticViewProps {
+    item: StaticItem,
     /// Opens a menu. `None` on a read-only stage.
     on_open: Option<Callback<Open>>,
 }
 
+/// Renders a [`StaticItem`]. It is a component so that Yew skips the items that have not changed since the last tick.
 #[component]
-fn Stands(props: &StandsProps) -> Html {
-    match &props.what {
-        Standing::Wires(all) => wires(all, props.on_open.as_ref()),
-        Standing::Actor {
-            actor: it,
-            is_open,
+fn StaticView(props: &StaticViewProps) -> Html {
+    let on_open = props.on_open.as_ref();
+    match &props.item {
+        StaticItem::Wires(wires) => html! {
+            <g class="wires" aria-hidden="true">
+                for wire in wires { { wire_view(wire, on_open) } }
+            </g>
+        },
+        StaticItem::Actor {
+            actor,
+            is_menu_open,
             is_tab_stop,
-        } => actor(it, *is_open, *is_tab_stop, props.on_open.as_ref()),
+        } => actor_view(actor, *is_menu_open, *is_tab_stop, on_open),
     }
 }
 
-fn wires(all: &[Wire], on_open: Option<&Callback<Open>>) -> Html {
-    html! {
-        <g class="wires" aria-hidden="true">
-            for each in all { { wire(each, on_open) } }
-        </g>
-    }
-}
-
-/// A wire, and an invisible wider one that reacts to clicks and taps. The keyboard reaches a link through the menu at
-/// either end.
-fn wire(wire: &Wire, on_open: Option<&Callback<Open>>) -> Html {
+/// A wire, with a wider invisible path as its click target. Keyboard users reach a link through the menu at either end.
+fn wire_view(wire: &Wire, on_open: Option<&Callback<Open>>) -> Html {
     let (from, to) = wire.link;
     let onclick = on_open.map(|open| open.reform(move |_: MouseEvent| Open::Link(from, to)));
     html! {
@@ -336,52 +392,42 @@ fn wire(wire: &Wire, on_open: Option<&Callback<Open>>) -> Html {
     }
 }
 
-fn key_of(whose: Whose) -> String {
-    match whose {
-        Whose::Place(place) => Scene::key(place),
-        Whose::Link(one, other) => format!("{}-{}", Scene::key(one), Scene::key(other)),
-        Whose::Message(seq) => format!("message-{}", seq.0),
-    }
-}
-
-/// The middle of a wire.
-fn middle_of(scene: &Scene, one: Place, other: Place) -> Option<Rect> {
-    let wire = scene.wires.iter().find(|wire| wire.link == (one, other))?;
-    Some(Rect::around(wire.curve.at(0.5), 8.0, 8.0))
-}
-
-/// A node or a person. If the visitor can act, it is a button that opens its menu.
-fn actor(actor: &Actor, open: bool, is_tab_stop: bool, on_open: Option<&Callback<Open>>) -> Html {
-    let (place, acts) = (actor.place, on_open.is_some());
-    let toggled = toggled_menu(place, open);
-    let pressed = on_open.map(|on_open| on_open.reform(move |()| toggled));
+/// A node or a client. Unless the stage is read-only, it is a button that toggles its menu.
+fn actor_view(
+    actor: &Actor,
+    is_menu_open: bool,
+    is_tab_stop: bool,
+    on_open: Option<&Callback<Open>>,
+) -> Html {
+    let toggled = toggled_menu(actor.place, is_menu_open);
+    let on_press = on_open.map(|on_open| on_open.reform(move |()| toggled));
     html! {
-        <g class={classes!(acts.then_some("actor"), actor.class.clone())} data-place={Scene::key(place)}>
+        <g class={classes!(on_open.is_some().then_some("actor"), actor.class.clone())} data-place={Scene::key(actor.place)}>
             <g aria-hidden="true">{ shapes(&actor.shapes) }</g>
-            if let Some(pressed) = pressed { { hit(actor.rect, &actor.aria, Some(open), is_tab_stop, pressed) } }
+            if let Some(on_press) = on_press { { hit(actor.rect, &actor.aria, Some(is_menu_open), is_tab_stop, on_press) } }
         </g>
     }
 }
 
-/// A transparent button over a drawing, for a click, a tap, Enter or Space. Screen readers ignore the drawing: the name
-/// of the button says the same in words. If it has a menu, `is_open` says whether that is open.
+/// A transparent SVG button over a drawing, which reacts to a click, Enter and Space. Screen readers ignore the
+/// drawing, so `label` must describe it. `is_menu_open` is `None` if the button has no menu.
 pub fn hit(
     area: Rect,
-    aria: &str,
-    is_open: Option<bool>,
+    label: &str,
+    is_menu_open: Option<bool>,
     is_tab_stop: bool,
-    pressed: Callback<()>,
+    on_press: Callback<()>,
 ) -> Html {
-    let clicked = pressed.clone();
+    let on_mouse_press = on_press.clone();
     let onclick = Callback::from(move |event: MouseEvent| {
         event.stop_propagation();
-        clicked.emit(());
+        on_mouse_press.emit(());
     });
     let onkeydown = Callback::from(move |event: KeyboardEvent| {
         if matches!(event.key().as_str(), "Enter" | " ") {
             event.prevent_default();
             event.stop_propagation();
-            pressed.emit(());
+            on_press.emit(());
         }
     });
     let Rect { x, y, w, h } = area;
@@ -395,18 +441,11 @@ pub fn hit(
             rx="10"
             role="button"
             tabindex={if is_tab_stop { "0" } else { "-1" }}
-            aria-haspopup={is_open.map(|_| "dialog")}
-            aria-expanded={is_open.map(|is_open| if is_open { "true" } else { "false" })}
-            aria-label={aria.to_owned()}
+            aria-haspopup={is_menu_open.map(|_| "dialog")}
+            aria-expanded={is_menu_open.map(|is_open| if is_open { "true" } else { "false" })}
+            aria-label={label.to_owned()}
             {onclick}
             {onkeydown}
         />
     }
-}
-
-/// The area of a place on the stage. A proxy that is not drawn has its menu in the middle.
-fn area_of(scene: &Scene, place: Place) -> Rect {
-    let actor = scene.actors().find(|actor| actor.place == place);
-    let middle = Rect::new(0.5 * scene.width, 0.5 * scene.height, 0.0, 0.0);
-    actor.map_or(middle, |actor| actor.rect)
 }

@@ -1,4 +1,6 @@
-//! The picture of live traffic. A [`TrafficPainter`] fills its layers, and Yew draws only what the visitor can act on.
+//! The stage of live traffic. A [`TrafficPainter`] draws the picture, and Yew renders only the controls above it.
+//!
+//! While playback is paused, dragging the picture moves the cursor.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -15,7 +17,7 @@ use yew::prelude::*;
 
 use super::buttons::{self, Buttons};
 use super::sight::use_sight;
-use super::{hit, key_of, keys, point_of, text_alternative, toggled_menu};
+use super::{Menu, hit, keys, menu_key, pointer_position, text_alternative, toggled_menu};
 use crate::app::context::{AppContext, AppProps, Part, use_turns};
 use crate::app::late::{Late, LateView};
 use crate::app::player::Again;
@@ -25,27 +27,42 @@ use crate::paint::traffic::{Layers, TrafficPainter};
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
-/// A pointer that has moved less than this, in pixels, clicks and does not drag.
-const DRAG_MIN: f64 = 5.0;
+/// How far a pressed pointer must move to start a drag. A shorter movement is a click.
+const DRAG_THRESHOLD_PX: f64 = 5.0;
+/// The value of `MouseEvent.buttons` while only the primary button is down.
+const PRIMARY_BUTTON: u16 = 1;
 
-/// It is `None` until its elements are in the document.
+/// The stage's painter, which is `None` until the stage is mounted.
 type SharedPainter = Rc<RefCell<Option<TrafficPainter>>>;
 
-/// A pointer that is down on the paused picture.
+/// References to the SVG groups that become the painter's [`Layers`].
+#[derive(Default)]
+struct LayerRefs {
+    past: NodeRef,
+    present: NodeRef,
+    wires: NodeRef,
+    chips: NodeRef,
+}
+
+/// A press on the paused picture, which may become a drag.
 #[derive(Clone, Copy)]
 struct Drag {
-    from_x: f64,
-    from: SimTime,
+    start_x: f64,
+    start_cursor: SimTime,
+    /// Whether the pointer has passed [`DRAG_THRESHOLD_PX`].
     has_moved: bool,
 }
 
-/// The picture at the context's cursor.
+/// Live traffic at the context's cursor.
 #[component]
 pub fn TrafficStage(props: &AppProps) -> Html {
-    let (app, store) = (&props.app, props.app.store());
-    let area = use_node_ref();
-    let layers = use_memo((), |()| <[NodeRef; 4]>::default());
-    let size = use_sight(app, &area);
+    let app = &props.app;
+    let store = app.store();
+    let container = use_node_ref();
+    let layers = use_memo((), |()| LayerRefs::default());
+    let size = use_sight(app, &container);
+    let (width, height) = size;
+    let is_measured = width > 0.0;
     let view = View {
         size,
         selected: app.chosen(),
@@ -54,38 +71,38 @@ pub fn TrafficStage(props: &AppProps) -> Html {
     let painter = use_painter(app, &layers, view);
     let drag = use_mut_ref(|| None::<Drag>);
     let can_drag = !store.is_going() && store.beside.is_none();
-    let onpointerdown = on_pointer(app, &area, {
+    let onpointerdown = on_pressed_pointer(app, &container, {
         let drag = drag.clone();
-        move |app, _, at| {
-            let (from_x, from, has_moved) = (at.x, app.run().now(), false);
+        move |app, _, point| {
             drag.replace(can_drag.then_some(Drag {
-                from_x,
-                from,
-                has_moved,
+                start_x: point.x,
+                start_cursor: app.run().now(),
+                has_moved: false,
             }));
         }
     });
-    let onpointermove = on_pointer(app, &area, {
-        let (drag, painter) = (drag.clone(), painter.clone());
-        move |app, event, at| _ = drag_to(app, &painter, &drag, event, at.x)
+    let onpointermove = on_pressed_pointer(app, &container, {
+        let drag = drag.clone();
+        let painter = painter.clone();
+        move |app, event, point| _ = drag_to(app, &painter, &drag, event, point.x)
     });
-    let onclick = on_click(app, &area, &painter, &drag);
-    let open = with_picture(&painter, |picture| open_menu(app, picture));
-    let [width, height] = [size.0, size.1].map(|length| AttrValue::from(number(length)));
-    // On paper the picture has another size.
+    let onclick = on_click(app, &container, &painter, &drag);
+    let menu = with_picture(&painter, |picture| current_menu(app, picture));
+    let [width, height] = [width, height].map(|length| AttrValue::from(number(length)));
+    // The view box lets the picture scale when it is printed.
     let view_box = AttrValue::from(format!("0 0 {width} {height}"));
-    let layer = |class: &'static str, groups: &[NodeRef]| {
+    let svg_layer = |class: &'static str, groups: &[&NodeRef]| {
         html! {
             <svg class={classes!("scene", class)} aria-hidden="true" width={&width} height={&height} viewBox={&view_box}>
-                for group in groups { <g ref={group}/> }
+                for group in groups { <g ref={*group}/> }
             </svg>
         }
     };
     html! {
-        <div class={classes!("stage", "of-history", can_drag.then_some("draggable"))} ref={&area} data-stage-ready={(size.0 > 0.0).then_some("")}>
-            { layer("past", &layers[..1]) }
-            { layer("present", &layers[1..2]) }
-            { layer("moving", &layers[2..]) }
+        <div class={classes!("stage", "of-history", can_drag.then_some("draggable"))} ref={&container} data-stage-ready={is_measured.then_some("")}>
+            { svg_layer("past", &[&layers.past]) }
+            { svg_layer("present", &[&layers.present]) }
+            { svg_layer("moving", &[&layers.wires, &layers.chips]) }
             <svg
                 class="scene"
                 role="group"
@@ -98,55 +115,49 @@ pub fn TrafficStage(props: &AppProps) -> Html {
                 {onpointermove}
                 onkeydown={|event: KeyboardEvent| _ = keys::move_focus(&event)}
             >
-                if !app.is_only_watched() && size.0 > 0.0 {
-                    <Targets app={app.clone()} {size} painter={SameCell(painter.clone())}/>
+                if !app.is_only_watched() && is_measured {
+                    <ClickTargets app={app.clone()} {size} painter={painter.clone()}/>
                 }
             </svg>
-            if let Some((whose, at)) = open {
-                <Late key={key_of(whose)} app={app.clone()} view={LateView::Menu(whose, at, size)}/>
+            if let Some(Menu { owner, anchor }) = menu {
+                <Late key={menu_key(owner)} app={app.clone()} view={LateView::Menu(owner, anchor, size)}/>
             }
             { text_alternative(app) }
         </div>
     }
 }
 
-/// Makes the painter, lets the player call it for as long as the picture is shown, and paints again when the view changes.
+/// Creates the painter on mount, and registers it with the player until the stage is unmounted. Also repaints when
+/// `view` changes, and before printing.
 #[hook]
-fn use_painter(app: &AppContext, layers: &Rc<[NodeRef; 4]>, view: View) -> SharedPainter {
+fn use_painter(app: &AppContext, layers: &Rc<LayerRefs>, view: View) -> SharedPainter {
     let painter = use_mut_ref(|| None::<TrafficPainter>);
-    let paint_at_rest = {
-        let (app, painter) = (app.clone(), painter.clone());
+    let repaint = {
+        let app = app.clone();
+        let painter = painter.clone();
         move || {
             if let Some(painter) = painter.borrow_mut().as_mut() {
                 painter.view = view;
-                app.with(|run, index| painter.paint(run, index, false));
+                app.with(|run, index| painter.paint(run, index, None));
             }
         }
     };
-    // This can't be an effect: on a slow machine, Yew leaves effects for the next frame.
-    use_memo(view, |_| paint_at_rest());
-    use_listener(web_sys::window, "beforeprint", move |_| paint_at_rest());
-    let newest_view = use_mut_ref(View::default);
-    newest_view.replace(view);
-    let (shared, layers, player) = (painter.clone(), layers.clone(), app.player().clone());
+    // A memo runs during the render. On a slow machine, Yew would defer an effect to the next frame.
+    use_memo(view, |_| repaint());
+    use_listener(web_sys::window, "beforeprint", move |_| repaint());
+    // The view may change again before the mount effect runs.
+    let latest_view = use_mut_ref(View::default);
+    latest_view.replace(view);
+    let shared = painter.clone();
+    let layers = layers.clone();
+    let player = app.player().clone();
     use_effect_with((), move |()| {
-        if let [Some(past), Some(present), Some(wires), Some(chips)] =
-            layers.each_ref().map(NodeRef::cast)
-        {
-            let mut painter = TrafficPainter::new(Layers {
-                past,
-                present,
-                wires,
-                chips,
-            });
-            painter
-                .iter_mut()
-                .for_each(|painter| painter.view = *newest_view.borrow());
-            shared.replace(painter);
+        if let Some(layers) = layers.elements() {
+            shared.replace(TrafficPainter::new(layers, *latest_view.borrow()));
         }
         player.set_paint(Some(Box::new(move |run, index, pace| {
             if let Some(painter) = shared.borrow_mut().as_mut() {
-                painter.paint(run, index, pace.is_some());
+                painter.paint(run, index, pace);
             }
             Again::Frame
         })));
@@ -155,81 +166,100 @@ fn use_painter(app: &AppContext, layers: &Rc<[NodeRef; 4]>, view: View) -> Share
     painter
 }
 
-fn with_picture<T>(painter: &SharedPainter, ask: impl FnOnce(&Picture) -> Option<T>) -> Option<T> {
-    ask(painter.borrow().as_ref()?.picture()?)
+impl LayerRefs {
+    /// The groups' elements, once they are mounted.
+    fn elements(&self) -> Option<Layers> {
+        Some(Layers {
+            past: self.past.cast()?,
+            present: self.present.cast()?,
+            wires: self.wires.cast()?,
+            chips: self.chips.cast()?,
+        })
+    }
 }
 
-/// A callback that gets the position of a pointer in the picture.
-fn on_pointer(
+/// Queries the picture on the screen. Returns `None` before the first paint.
+fn with_picture<T>(
+    painter: &SharedPainter,
+    query: impl FnOnce(&Picture) -> Option<T>,
+) -> Option<T> {
+    query(painter.borrow().as_ref()?.picture()?)
+}
+
+/// A callback that passes the pointer's position on the stage to `handle`, if the primary button is down.
+fn on_pressed_pointer(
     app: &AppContext,
-    area: &NodeRef,
+    container: &NodeRef,
     handle: impl Fn(&AppContext, &PointerEvent, Point) + 'static,
 ) -> Callback<PointerEvent> {
-    let area = area.clone();
+    let container = container.clone();
     app.run_callback(move |app, event: PointerEvent| {
-        if let Some(at) = Some(&area)
-            .filter(|_| event.buttons() == 1)
-            .and_then(|area| point_of(area, &event))
+        if event.buttons() == PRIMARY_BUTTON
+            && let Some(point) = pointer_position(&container, &event)
         {
-            handle(app, &event, at);
+            handle(app, &event, point);
         }
     })
 }
 
-/// Moves the cursor so that the past follows a dragging pointer.
+/// Moves the cursor so that the scrolling history follows a dragging pointer, which is now at `x`.
 fn drag_to(
     app: &AppContext,
     painter: &SharedPainter,
-    drag: &RefCell<Option<Drag>>,
+    drag_state: &RefCell<Option<Drag>>,
     event: &PointerEvent,
     x: f64,
 ) -> Option<()> {
-    let start = drag
-        .borrow()
-        .filter(|drag| drag.has_moved || (x - drag.from_x).abs() >= DRAG_MIN)?;
-    if !start.has_moved {
-        drag.replace(Some(Drag {
-            has_moved: true,
-            ..start
-        }));
-        let picture: Element = platform::around(event, "svg")?;
-        picture.set_pointer_capture(event.pointer_id()).ok()?;
+    let mut drag = (*drag_state.borrow())?;
+    let distance_px = x - drag.start_x;
+    if !drag.has_moved {
+        if distance_px.abs() < DRAG_THRESHOLD_PX {
+            return None;
+        }
+        drag.has_moved = true;
+        drag_state.replace(Some(drag));
+        let svg: Element = platform::around(event, "svg")?;
+        svg.set_pointer_capture(event.pointer_id()).ok()?;
     }
     let px_per_us = with_picture(painter, |picture| Some(picture.layout.px_per_us))?;
-    let to_us = start.from.0 as f64 - (x - start.from_x) / px_per_us;
-    app.seek(SimTime((to_us as u64).min(app.run().length_us())));
+    let cursor_us = drag.start_cursor.0 as f64 - distance_px / px_per_us;
+    app.seek(SimTime((cursor_us as u64).min(app.run().length_us())));
     Some(())
 }
 
-/// Replays the violation under the pointer, opens the menu of the message there, or closes the open menu.
+/// Closes the open menu. If none is open, replays the violation under the pointer or opens the menu of the message there.
 fn on_click(
     app: &AppContext,
-    area: &NodeRef,
+    container: &NodeRef,
     painter: &SharedPainter,
     drag: &Rc<RefCell<Option<Drag>>>,
 ) -> Callback<MouseEvent> {
-    let (area, painter, drag) = (area.clone(), painter.clone(), drag.clone());
+    let container = container.clone();
+    let painter = painter.clone();
+    let drag = drag.clone();
     app.run_callback(move |app, event: MouseEvent| {
+        // The browser also fires a click at the end of a drag.
         let was_dragged = drag.take().is_some_and(|drag| drag.has_moved);
-        let Some(at) = point_of(&area, &event).filter(|_| !was_dragged && !app.is_only_watched())
-        else {
+        if was_dragged || app.is_only_watched() {
+            return;
+        }
+        let Some(point) = pointer_position(&container, &event) else {
             return;
         };
         let now = app.run().now();
+        let violation_at_pointer = |picture: &Picture| picture.violation_at(point, now);
+        let message_at_pointer = |picture: &Picture| picture.message_at(point, now);
         if app.store().open != Open::Nothing {
             app.close();
-        } else if let Some(violation) =
-            with_picture(&painter, |picture| picture.violation_at(at, now))
-        {
+        } else if let Some(violation) = with_picture(&painter, violation_at_pointer) {
             replay(app, violation);
-        } else if let Some(message) = with_picture(&painter, |picture| picture.message_at(at, now))
-        {
+        } else if let Some(message) = with_picture(&painter, message_at_pointer) {
             app.show(Open::Message(message));
         }
     })
 }
 
-/// A saved round that is open as a story has no replay, and goes to the violation.
+/// Replays the violation with this index. Saved traffic that was opened as a story has no replay, and jumps to it instead.
 fn replay(app: &AppContext, violation: usize) {
     match app.store().live() {
         Some(_) => app.click(Click::Replay(violation)),
@@ -237,74 +267,66 @@ fn replay(app: &AppContext, violation: usize) {
     }
 }
 
-/// Whose menu is open, and the area that it points at.
-fn open_menu(app: &AppContext, picture: &Picture) -> Option<(Whose, Rect)> {
-    let now_line = Rect::new(
-        picture.layout.past.right(),
-        picture.layout.past.centre().y,
-        0.0,
-        0.0,
-    );
-    let (whose, place) = match app.store().open {
-        Open::Menu(place) => (Whose::Place(place), Some(place)),
-        Open::Link(one, other) => (Whose::Link(one, other), Some(other)),
+/// The menu that is open, if any. It points at its owner's icon, or else at the right edge of the history, which is "now".
+fn current_menu(app: &AppContext, picture: &Picture) -> Option<Menu> {
+    let (owner, icon) = match app.store().open {
+        Open::Menu(place) => (Whose::Place(place), picture.icon(place)),
+        Open::Link(from, to) => (Whose::Link(from, to), picture.icon(to)),
         Open::Message(message) => (Whose::Message(message), None),
         _ => return None,
     };
-    Some((
-        whose,
-        place
-            .and_then(|place| picture.icon(place))
-            .unwrap_or(now_line),
-    ))
+    let history = picture.layout.past;
+    let anchor = icon.unwrap_or(Rect::new(history.right(), history.centre().y, 0.0, 0.0));
+    Some(Menu { owner, anchor })
 }
-
-/// A painter as a property. It is the same for as long as the picture is shown.
-struct SameCell(SharedPainter);
 
 #[derive(Properties)]
-struct TargetsProps {
+struct ClickTargetsProps {
     app: AppContext,
     size: (f64, f64),
-    painter: SameCell,
+    painter: SharedPainter,
 }
 
-/// The targets wait while a slider moves or the visitor drags, because nobody can use them meanwhile.
-impl PartialEq for TargetsProps {
+/// Skips re-rendering while the user drags a slider or the cursor, because the targets can't be used meanwhile.
+/// The painter is not compared, because it never changes.
+impl PartialEq for ClickTargetsProps {
     fn eq(&self, other: &Self) -> bool {
-        let waits = self.app.player().is_sliding() || self.app.player().is_scrubbing();
-        self.size == other.size && (waits || self.app == other.app)
+        let is_dragging = self.app.player().is_sliding() || self.app.player().is_scrubbing();
+        self.size == other.size && (is_dragging || self.app == other.app)
     }
 }
 
-/// The icons and their buttons, and the red marks while they stand still.
+/// The controls above the picture: a click target on each icon, the icons' buttons and, unless playback is running, a
+/// click target on each violation.
 #[component]
-fn Targets(props: &TargetsProps) -> Html {
+fn ClickTargets(props: &ClickTargetsProps) -> Html {
     let app = &use_turns(&props.app, Part::Said);
     let Controls { icons, buttons } = app.with(|run, index| controls(run, index, props.size));
-    let icon = |(index, (place, area, words)): (usize, (_, Rect, String))| {
+    let icon_target = |(index, (place, area, label)): (usize, (_, Rect, String))| {
         let is_open = app.store().open == Open::Menu(place);
-        let pressed = app.run_callback(move |app, ()| app.show(toggled_menu(place, is_open)));
+        let is_tab_stop = index == 0;
+        let on_press = app.run_callback(move |app, ()| app.show(toggled_menu(place, is_open)));
         html! {
-            <g class="actor" data-place={scene::Stage::key(place)}>{ hit(area, &words, Some(is_open), index == 0, pressed) }</g>
+            <g class="actor" data-place={scene::Stage::key(place)}>{ hit(area, &label, Some(is_open), is_tab_stop, on_press) }</g>
         }
     };
-    let stands = !app.store().playback.is_playing();
-    let marks = with_picture(&props.painter.0, |picture| {
-        stands.then(|| picture.violations(app.run().now()))
+    let is_paused = !app.store().playback.is_playing();
+    let violations = with_picture(&props.painter, |picture| {
+        is_paused.then(|| picture.violations(app.run().now()))
     });
-    let mark = |(violation, area): (usize, Rect)| {
+    let violation_target = |(violation, area): (usize, Rect)| {
         let title =
             app.with(|run, _| Some(run.all_violations().get(violation)?.promise.title()))?;
-        let name = tr!("Watch again: {promise}", promise = tr(title));
-        let pressed = app.run_callback(move |app, ()| replay(app, violation));
-        Some(hit(area.grown(5.0), &name, None, false, pressed))
+        let label = tr!("Watch again: {promise}", promise = tr(title));
+        let is_tab_stop = false;
+        let on_press = app.run_callback(move |app, ()| replay(app, violation));
+        Some(hit(area.grown(5.0), &label, None, is_tab_stop, on_press))
     };
     html! {
         <>
-            <g>{ for icons.into_iter().enumerate().map(icon) }</g>
+            <g>{ for icons.into_iter().enumerate().map(icon_target) }</g>
             <g class="buttons"><Buttons on_press={app.run_callback(buttons::press)} {buttons}/></g>
-            <g>{ for marks.into_iter().flatten().filter_map(mark) }</g>
+            <g>{ for violations.into_iter().flatten().filter_map(violation_target) }</g>
         </>
     }
 }
