@@ -1,33 +1,22 @@
 //! The stage at the cursor: who is there, what each one has, and what connects them.
 //!
 //! Everything has its position: a renderer draws the shapes, and needs to measure nothing. The positions depend only on
-//! the cast and the size, so nothing jumps when roles change. Live traffic has a picture of its own: see [`traffic`].
+//! the cast and the size, so nothing jumps when roles change.
+//!
+//! The folders are named after what they draw: `replicas`, `people`, the `wires` between them, `quorums`, and the `notes` beside
+//! them. They all draw with `pen`, and get room for labels from `signs`. Live traffic has a picture of its own: see [`traffic`].
 
-mod arrows;
 pub(crate) mod backups;
 mod buttons;
-mod cells;
-mod changed;
-mod cuts;
-mod cylinder;
-mod failover;
-mod inequality;
 pub(crate) mod notes;
 mod pen;
 pub(crate) mod people;
 mod picture;
-mod quorum_bars;
 mod quorums;
 mod replicas;
-mod screen;
 mod signs;
-mod spoken;
-mod stopwatch;
 pub mod traffic;
-mod two_reads;
-mod waits;
 mod wires;
-mod wrong_read;
 
 use replication::primitives::ids::Place;
 use replication::promise::AnyViolation;
@@ -42,15 +31,17 @@ use crate::query::moment::Moment;
 use crate::query::requests::exchange::Exchange;
 use crate::query::story::focus::Focus;
 use crate::query::story::harm::fresh_harm;
-use changed::Changes;
 use pen::{Pen, Style};
 use quorums::Quorums;
+use replicas::changed::{self, Changes};
+use replicas::failover;
 use signs::{Price, Signs};
+use wires::{arrows, cuts, two_reads};
 
 pub use crate::layout::draws_proxy;
 pub use buttons::{Button, Press};
-pub use cells::CellState;
 pub use picture::{Actor, Group, Stage, Wire};
+pub use replicas::cells::CellState;
 
 /// The stage at the run's cursor, for a size in pixels. It highlights `selected_violation`.
 ///
@@ -211,7 +202,7 @@ fn draw_mechanisms(
 ) {
     // What has a fixed place comes first. The rest asks for room, the most urgent first.
     signs.avoid_wires(wires);
-    quorum_bars::draw(context, &mut signs.pen);
+    quorums::bars::draw(context, &mut signs.pen);
     notes::outline_in_sync_set(context.now, nodes, ground, signs);
     arrows::draw(context, wires, signs);
     notes::chain::draw_arrows(context.now, wires, signs);

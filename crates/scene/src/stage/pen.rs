@@ -1,6 +1,6 @@
 //! Draws the small parts that everything on the stage is made of.
 
-use super::screen::Shown;
+use super::people::screen::Shown;
 use super::signs::Spot;
 use crate::layout::Sizes;
 use crate::picture::geometry::{Point, Rect};

@@ -14,9 +14,9 @@ use crate::query::moment::Moment;
 use crate::query::requests::handovers::Handed;
 use crate::query::story::role_names::stage_name;
 use crate::stage::Context;
-use crate::stage::arrows::arrow;
 use crate::stage::pen::Pen;
 use crate::stage::signs::Signs;
+use crate::stage::wires::arrows::arrow;
 
 /// For each client, the last hand-over that has left for it, until the client has gone on to another step.
 pub(in crate::stage) fn handovers(now: &Moment<'_>) -> Vec<Handed> {

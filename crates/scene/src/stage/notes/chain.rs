@@ -7,9 +7,9 @@ use text::tr;
 use super::Note;
 use crate::picture::tone::Tone;
 use crate::query::moment::Moment;
-use crate::stage::arrows::arrow;
 use crate::stage::picture::Wire;
 use crate::stage::signs::Signs;
+use crate::stage::wires::arrows::arrow;
 
 fn links(now: &Moment<'_>) -> Vec<(Place, Place)> {
     let members = now.chain(now.happened).unwrap_or_default();

@@ -14,7 +14,7 @@ use crate::phrases::places::{ahead, skew};
 use crate::picture::tone::Tone;
 use crate::quantity::listed;
 use crate::query::moment::Moment;
-use crate::stage::spoken::keys_of;
+use crate::stage::replicas::spoken::keys_of;
 
 /// Whether a leader's lease is over. `Some(false)` if the leader still waits for older leases, and `None` if it
 /// serves or does not lead.

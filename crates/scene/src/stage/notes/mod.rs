@@ -29,8 +29,8 @@ use text::tr;
 
 use super::Context;
 use super::picture::Actor;
+use super::replicas::spoken::with_comma;
 use super::signs::{Price, Signs, Urgency, Wish};
-use super::spoken::with_comma;
 use crate::options::Notes;
 use crate::picture::geometry::Rect;
 use crate::picture::shape::Shape;

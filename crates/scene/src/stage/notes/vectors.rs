@@ -9,7 +9,7 @@ use super::icons::Icon;
 use super::{Fate, Note, Piece};
 use crate::picture::tone::Tone;
 use crate::query::moment::Moment;
-use crate::stage::spoken::with_comma;
+use crate::stage::replicas::spoken::with_comma;
 
 /// The most siblings whose vectors are drawn.
 const SIBLINGS_MAX: usize = 3;

@@ -11,7 +11,7 @@ use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 use crate::stage::buttons::{Button, crash_or_restart, cut_or_heal};
 use crate::stage::people::doing;
-use crate::stage::spoken::{aria, with_comma};
+use crate::stage::replicas::spoken::{aria, with_comma};
 
 /// The controls on a picture of live traffic, from the top down.
 pub struct Controls {

@@ -11,7 +11,7 @@ use super::cast::Cast;
 use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 use crate::query::story::harm::PICTURED;
-use crate::stage::wrong_read::WrongRead;
+use crate::stage::people::wrong_read::WrongRead;
 
 /// For how long a violation lights its card and its victim, in microseconds. At the usual speed, that is 1.5 s.
 pub const LIT_US: u64 = 500_000;

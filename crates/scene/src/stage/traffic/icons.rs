@@ -20,8 +20,8 @@ use crate::picture::shape::Shape;
 use crate::query::moment::Moment;
 use crate::query::replicas::leadership::CopyRole;
 use crate::query::story::role_names::{current_role_name, partition_leader_names};
-use crate::stage::cylinder::Cylinder;
 use crate::stage::pen::{Pen, Style};
+use crate::stage::replicas::cylinder::Cylinder;
 
 /// The class of the colour of a state, and its words with the longest form first.
 type State = (&'static str, Vec<String>);

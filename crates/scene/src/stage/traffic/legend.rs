@@ -14,7 +14,7 @@ use crate::picture::label::{Face, Label, TextAnchor, width};
 use crate::picture::shape::{Form, Shape};
 use crate::picture::tone::Tone;
 use crate::query::moment::Moment;
-use crate::stage::inequality::Inequality;
+use crate::stage::quorums::inequality::Inequality;
 
 /// The width of a sign with the room after it, and the room after its words.
 const SIGN_W: f64 = 22.0;

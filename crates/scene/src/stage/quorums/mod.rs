@@ -1,14 +1,17 @@
 //! The quorums of a leaderless system. Under each copy are two marks: it has stored the write, and it has answered the
 //! read. A copy with both is lit.
 
+pub(super) mod bars;
+pub(super) mod inequality;
+
 use replication::primitives::ids::{KeyId, NodeId, Place};
 use replication::scenario::Does;
 use replication::trace::{Action, Kind};
 use text::tr;
 
 use super::Context;
-use super::changed::Changes;
 use super::pen::{Pen, Style, classes};
+use super::replicas::changed::Changes;
 use crate::picture::geometry::Rect;
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::query::indexes::trace_index::OpFacts;

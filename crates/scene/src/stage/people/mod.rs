@@ -1,5 +1,10 @@
 //! A client: a circle with a name, its screen, and what it is doing in words.
 
+pub(super) mod screen;
+pub(super) mod stopwatch;
+pub(super) mod waits;
+pub(super) mod wrong_read;
+
 use replication::primitives::ids::Place;
 use replication::promise::AnyViolation;
 use replication::run::ClientView;
@@ -7,17 +12,17 @@ use replication::scenario::ReadPolicy;
 use replication::trace::{Action, Outcome};
 use text::tr;
 
+use super::Context;
 use super::pen::{Pen, Style, classes};
 use super::picture::Actor;
-use super::spoken::with_comma;
-use super::waits::Wait;
-use super::{Context, screen};
+use super::replicas::spoken::with_comma;
 use crate::picture::geometry::Point;
 use crate::picture::glyphs;
 use crate::picture::label::{Face, width};
 use crate::quantity::listed;
 use crate::query::moment::{LastOp, Moment};
 use crate::query::story::role_names::stage_name;
+use waits::Wait;
 
 /// A client on the stage.
 pub(super) fn person(context: &Context<'_>, client: &ClientView) -> Actor {

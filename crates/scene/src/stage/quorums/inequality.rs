@@ -7,14 +7,15 @@ use replication::scenario::{
 use replication::trace::{Kind, Outcome};
 use text::{tr, trn};
 
-use super::changed::has_lost;
-use super::{Context, screen};
 use crate::query::moment::Moment;
 use crate::query::requests::exchange::Exchange;
+use crate::stage::Context;
+use crate::stage::people::screen;
+use crate::stage::replicas::changed::has_lost;
 
 /// A write's quorum, what it is compared with, and the number of copies.
 #[derive(Clone, Copy)]
-pub(super) struct Inequality {
+pub(in crate::stage) struct Inequality {
     pub write: QuorumSize,
     pub other: Other,
     pub n: u8,
@@ -24,7 +25,7 @@ pub(super) struct Inequality {
 
 /// A W or an R.
 #[derive(Clone, Copy)]
-pub(super) struct QuorumSize {
+pub(in crate::stage) struct QuorumSize {
     pub copies: u8,
     /// Whether a request has chosen another size than the settings.
     pub is_own: bool,
@@ -32,7 +33,7 @@ pub(super) struct QuorumSize {
 
 /// What a write's quorum has to overlap.
 #[derive(Clone, Copy)]
-pub(super) enum Other {
+pub(in crate::stage) enum Other {
     /// The quorum of a read.
     Read(QuorumSize),
     /// The quorum of another write.

@@ -1,12 +1,12 @@
 //! The outline of a copy: a stack of discs under a lid, and the crown of a leader.
 
-use super::pen::Pen;
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
+use crate::stage::pen::Pen;
 
 /// A cylinder, seen from a little above.
 #[derive(Clone, Copy)]
-pub(super) struct Cylinder {
+pub(in crate::stage) struct Cylinder {
     body: Rect,
     /// Half the height of its lid.
     pub ry: f64,
@@ -52,14 +52,14 @@ impl Cylinder {
 }
 
 /// Draws a crown that suits a copy of this size, on a point of its lid.
-pub(super) fn draw_crown(pen: &mut Pen<'_>, body: Rect, on: Point) {
+pub(in crate::stage) fn draw_crown(pen: &mut Pen<'_>, body: Rect, on: Point) {
     let h = (0.3 * body.h).min(2.2 * pen.m.gap);
     let at = Rect::around(on.moved(0.0, -0.12 * h), 1.6 * h, h);
     pen.path("crown", glyphs::crown(at));
 }
 
 /// Draws the badge of a node that is down or paused. It is on the rim, so that the value can still be read.
-pub(super) fn draw_badge(pen: &mut Pen<'_>, body: Rect, is_up: bool) {
+pub(in crate::stage) fn draw_badge(pen: &mut Pen<'_>, body: Rect, is_up: bool) {
     let m = pen.m;
     let at = Point::new(body.x + 0.5 * m.gap, body.y + 0.5 * m.gap);
     if is_up {

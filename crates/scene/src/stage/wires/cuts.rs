@@ -5,16 +5,16 @@ use replication::scenario::Topology;
 use replication::trace::Kind;
 use text::tr;
 
-use super::Context;
-use super::pen::slack;
-use super::picture::Wire;
-use super::signs::{Price, Signs, Urgency, Wish};
 use crate::options::Notes;
 use crate::phrases::places::cuts;
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
 use crate::quantity::duration;
 use crate::query::moment::Moment;
+use crate::stage::Context;
+use crate::stage::pen::slack;
+use crate::stage::picture::Wire;
+use crate::stage::signs::{Price, Signs, Urgency, Wish};
 
 /// A smaller distance between two regions is not worth a label, in microseconds.
 const FAR_US: u64 = 100;
@@ -26,7 +26,7 @@ const TAG_AT: [f64; 9] = [0.3, 0.35, 0.4, 0.45, 0.5, 0.55, 0.6, 0.65, 0.7];
 const DISTANCES_MAX: usize = 3;
 
 /// Draws the cuts.
-pub(super) fn draw_crosses(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
+pub(in crate::stage) fn draw_crosses(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
     let (now, m) = (context.now, signs.pen.m);
     for wire in wires.iter().filter(|wire| wire.is_cut) {
         let at = wire.curve.at(0.5);
@@ -43,7 +43,7 @@ pub(super) fn draw_crosses(context: &Context<'_>, wires: &[Wire], signs: &mut Si
 }
 
 /// Writes the tags. A tag for which there is no free place is left out.
-pub(super) fn draw_tags(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
+pub(in crate::stage) fn draw_tags(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
     let now = context.now;
     let links = now.run.links();
     for (from, to, both) in cuts(&links) {
@@ -63,7 +63,7 @@ pub(super) fn draw_tags(context: &Context<'_>, wires: &[Wire], signs: &mut Signs
     let mut told: Vec<(Place, Place)> = Vec::new();
     let mut distances = 0_u64;
     for wire in wires.iter().filter(|wire| !wire.is_cut) {
-        let slow_us = super::wires::slow_us(&links, wire.link);
+        let slow_us = super::slow_us(&links, wire.link);
         let (one, other) = (structure.region_of(wire.from), structure.region_of(wire.to));
         let far_us = network.distance_us(one, other, structure.regions);
         let pair = 1 << (8 * one.0.min(other.0) + one.0.max(other.0));
@@ -98,7 +98,7 @@ pub(super) fn draw_tags(context: &Context<'_>, wires: &[Wire], signs: &mut Signs
 }
 
 /// Writes a tag beside a wire. Returns whether there was room.
-pub(super) fn tag(signs: &mut Signs<'_>, wire: &Wire, tone: &str, text: &str) -> bool {
+pub(in crate::stage) fn tag(signs: &mut Signs<'_>, wire: &Wire, tone: &str, text: &str) -> bool {
     let wish = Wish {
         at: &TAG_AT.map(|t| Rect::around(wire.curve.at(t), 0.0, 0.0)),
         towards: wire.curve.at(0.5),

@@ -5,22 +5,23 @@ use replication::run::NodeView;
 use replication::trace::{Action, Kind, MessageKind, Record};
 use text::tr;
 
-use super::pen::Style;
-use super::picture::Wire;
-use super::signs::Signs;
-use super::{Context, cuts};
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::query::moment::Moment;
 use crate::query::story::beats::BEAT_US;
 use crate::query::story::values::hue_class;
+use crate::stage::Context;
+use crate::stage::pen::Style;
+use crate::stage::picture::Wire;
+use crate::stage::signs::Signs;
+use crate::stage::wires::cuts;
 
 /// Among more copies, the undelivered writes would cover each other.
 const UNDELIVERED_MAX: usize = 2;
 
 /// Whether it is a dead leader that has no successor yet.
-pub(super) fn keeps_crown(now: &Moment<'_>, node: &NodeView) -> bool {
+pub(in crate::stage) fn keeps_crown(now: &Moment<'_>, node: &NodeView) -> bool {
     !node.up
         && now.shows.failover_traces
         && now
@@ -29,7 +30,7 @@ pub(super) fn keeps_crown(now: &Moment<'_>, node: &NodeView) -> bool {
 }
 
 /// Where a leader's crown is: on it, or on the way from its predecessor.
-pub(super) fn crown_place(context: &Context<'_>, leader: NodeId) -> Point {
+pub(in crate::stage) fn crown_place(context: &Context<'_>, leader: NodeId) -> Point {
     let now = context.now;
     let top = |node: NodeId| {
         let body = context.layout.nodes[usize::from(node.0)].body;
@@ -59,7 +60,11 @@ pub(super) fn crown_place(context: &Context<'_>, leader: NodeId) -> Point {
 }
 
 /// The last write of a key on a copy that is down and has lost its disk.
-pub(super) fn wiped_write(now: &Moment<'_>, node: &NodeView, key: KeyId) -> Option<WriteId> {
+pub(in crate::stage) fn wiped_write(
+    now: &Moment<'_>,
+    node: &NodeView,
+    key: KeyId,
+) -> Option<WriteId> {
     if node.up || !now.shows.failover_traces || node.held[usize::from(key.0)].write.is_some() {
         return None;
     }
@@ -75,7 +80,7 @@ pub(super) fn wiped_write(now: &Moment<'_>, node: &NodeView, key: KeyId) -> Opti
 }
 
 /// The links on which a crash or a cut has killed a write, as long as the receiver has got nothing since.
-pub(super) fn undelivered(now: &Moment<'_>) -> Vec<((Place, Place), WriteId)> {
+pub(in crate::stage) fn undelivered(now: &Moment<'_>) -> Vec<((Place, Place), WriteId)> {
     let (records, mut found) = (&now.run.records()[..now.happened], Vec::new());
     let losses = if now.shows.failover_traces {
         now.index.losses()
@@ -106,7 +111,7 @@ pub(super) fn undelivered(now: &Moment<'_>) -> Vec<((Place, Place), WriteId)> {
 }
 
 /// A write that a copy has given up, because the new leader lacks it.
-pub(super) struct Discard {
+pub(in crate::stage) struct Discard {
     /// That copy, and the new leader.
     pub link: (Place, Place),
     write: WriteId,
@@ -115,7 +120,7 @@ pub(super) struct Discard {
 }
 
 /// The write that was discarded after the last crash or cut. That stays in sight until somebody writes again.
-pub(super) fn discard(now: &Moment<'_>) -> Option<Discard> {
+pub(in crate::stage) fn discard(now: &Moment<'_>) -> Option<Discard> {
     if !now.shows.failover_traces {
         return None;
     }
@@ -149,7 +154,7 @@ pub(super) fn discard(now: &Moment<'_>) -> Option<Discard> {
 }
 
 /// Draws that write beside its copy, on the wire to the new leader, and where a split was.
-pub(super) fn draw_discard(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
+pub(in crate::stage) fn draw_discard(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
     let Some((
         wire,
         Discard {
@@ -184,7 +189,11 @@ pub(super) fn draw_discard(context: &Context<'_>, wires: &[Wire], signs: &mut Si
 }
 
 /// Draws each undelivered write on its wire.
-pub(super) fn draw_undelivered(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
+pub(in crate::stage) fn draw_undelivered(
+    context: &Context<'_>,
+    wires: &[Wire],
+    signs: &mut Signs<'_>,
+) {
     let mut dead = Vec::new();
     for (link, write) in undelivered(context.now) {
         dead.extend(wire_of(wires, link).filter(|wire| {

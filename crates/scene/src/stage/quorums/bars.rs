@@ -3,12 +3,12 @@
 
 use text::tr;
 
-use super::Context;
 use super::inequality::{Inequality, Other, QuorumSize};
-use super::pen::{Pen, Style};
-use super::quorums::write_class;
+use super::write_class;
 use crate::picture::geometry::{Rect, path};
 use crate::picture::label::{Face, TextAnchor, width};
+use crate::stage::Context;
+use crate::stage::pen::{Pen, Style};
 
 /// The bar of one quorum.
 struct Bar {
@@ -19,7 +19,7 @@ struct Bar {
 }
 
 /// Draws the bars and their verdict, if the stage has room for them.
-pub(super) fn draw(context: &Context<'_>, pen: &mut Pen<'_>) {
+pub(in crate::stage) fn draw(context: &Context<'_>, pen: &mut Pen<'_>) {
     let (layout, m) = (context.layout, pen.m);
     if layout.bars.h == 0.0 {
         return;

@@ -1,16 +1,20 @@
 //! A copy is a cylinder in the colour of the version that it holds. A proxy or a failover manager is a box.
 
+pub(super) mod cells;
+pub(super) mod changed;
+pub(super) mod cylinder;
+pub(super) mod failover;
+pub(super) mod spoken;
+
 use replication::primitives::ids::{Held, KeyId, Place, Value, WriteId};
 use replication::run::{NodeView, Role};
 use text::tr;
 
-use super::cells::{self, Cell, CellState};
-use super::cylinder::{Cylinder, draw_badge, draw_crown};
+use super::Context;
 use super::pen::{Pen, classes};
+use super::people::waits::Wait;
 use super::picture::Actor;
-use super::spoken::{aria, keys_of, with_comma};
-use super::waits::Wait;
-use super::{Context, failover, quorums};
+use super::quorums;
 use crate::layout::{Sizes, Stand, failover_names};
 use crate::picture::geometry::Rect;
 use crate::picture::glyphs;
@@ -18,6 +22,9 @@ use crate::picture::label::{Face, TextAnchor, width};
 use crate::query::moment::Moment;
 use crate::query::story::role_names::current_role_name;
 use crate::query::story::values::hue_class;
+use cells::{Cell, CellState};
+use cylinder::{Cylinder, draw_badge, draw_crown};
+use spoken::{aria, keys_of, with_comma};
 
 /// A node on the stage.
 pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {

@@ -9,19 +9,20 @@ use replication::scenario::Conflicts;
 use replication::trace::{Kind, MessageKind};
 use text::tr;
 
-use super::picture::{Actor, Wire};
-use super::signs::{Signs, Urgency, Wish};
-use super::{Context, screen};
 use crate::picture::geometry::Point;
 use crate::query::moment::Moment;
 use crate::query::requests::exchange::Exchange;
+use crate::stage::Context;
+use crate::stage::people::screen;
+use crate::stage::picture::{Actor, Wire};
+use crate::stage::signs::{Signs, Urgency, Wish};
 
 /// What a copy has answered for a key.
 type Answer = (NodeId, KeyId, Held);
 
 /// What the changes of the copies mean for the marks on the stage.
 #[derive(Default)]
-pub(super) struct Changes {
+pub(in crate::stage) struct Changes {
     /// The operations whose marks are no longer drawn.
     gone: Vec<OpId>,
     /// The copies that get a tag: what each was, and whether it is to blame for that.
@@ -185,7 +186,12 @@ fn still_shows(now: &Moment<'_>, node: NodeId, key: KeyId, answers: &[Answer]) -
 }
 
 /// Whether a copy has shown a write that it has acknowledged, and no longer does.
-pub(super) fn has_lost(now: &Moment<'_>, it: &Exchange, node: NodeId, write: WriteId) -> bool {
+pub(in crate::stage) fn has_lost(
+    now: &Moment<'_>,
+    it: &Exchange,
+    node: NodeId,
+    write: WriteId,
+) -> bool {
     let view = &now.nodes()[usize::from(node.0)];
     let Some(key) = now.index.write(write).map(|facts| facts.key) else {
         return false;
@@ -203,7 +209,7 @@ pub(super) fn has_lost(now: &Moment<'_>, it: &Exchange, node: NodeId, write: Wri
 
 /// Draws the tags. They make marks true, so they come before the notes. If there is no room for one, the wires to its
 /// copy become plain.
-pub(super) fn draw_tags(
+pub(in crate::stage) fn draw_tags(
     context: &Context<'_>,
     nodes: &[Actor],
     wires: &mut [Wire],

@@ -3,22 +3,22 @@
 use replication::trace::Outcome;
 use text::tr;
 
-use super::Context;
-use super::pen::{Pen, Style};
 use crate::picture::geometry::{Rect, path};
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::quantity::wait_words;
 use crate::query::moment::Moment;
 use crate::query::requests::exchange::Exchange;
 use crate::query::story::values::hue_class;
+use crate::stage::Context;
+use crate::stage::pen::{Pen, Style};
 
 /// Whether the wait is the point: if the options say so, or if the rule for "done" is all that a visitor chooses.
-pub(super) fn is_wanted(now: &Moment<'_>) -> bool {
+pub(in crate::stage) fn is_wanted(now: &Moment<'_>) -> bool {
     now.shows.stopwatch || now.run.scenario().knobs == ["/protocol/ack/mode"]
 }
 
 /// Draws it at the lower edge of `within`, and returns the room that is left above.
-pub(super) fn draw(
+pub(in crate::stage) fn draw(
     context: &Context<'_>,
     pen: &mut Pen<'_>,
     within: Rect,
@@ -92,7 +92,7 @@ pub(super) fn draw(
 }
 
 /// In a replay, the price stays below the writer's next read. Returns the room that is left above.
-pub(super) fn draw_below_read(
+pub(in crate::stage) fn draw_below_read(
     context: &Context<'_>,
     pen: &mut Pen<'_>,
     within: Rect,

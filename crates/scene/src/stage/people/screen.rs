@@ -9,24 +9,28 @@ use replication::run::ClientView;
 use replication::trace::{Action, Outcome};
 use text::tr;
 
-use super::pen::{Pen, Style};
+use super::stopwatch;
 use super::wrong_read::WrongRead;
-use super::{Context, stopwatch};
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::query::moment::Moment;
 use crate::query::requests::exchange::Exchange;
 use crate::query::story::values::hue_class;
+use crate::stage::Context;
+use crate::stage::pen::{Pen, Style};
 
 /// The most keys of a read that a screen shows.
 const KEYS_MAX: usize = 6;
 
 /// A value in words, with the write that gives it its colour.
-pub(super) type Shown = (String, Option<WriteId>);
+pub(in crate::stage) type Shown = (String, Option<WriteId>);
 
 /// The violation for which an operation is red.
-pub(super) fn harm<'a>(context: &Context<'a>, last: &Exchange) -> Option<&'a AnyViolation> {
+pub(in crate::stage) fn harm<'a>(
+    context: &Context<'a>,
+    last: &Exchange,
+) -> Option<&'a AnyViolation> {
     let now = context.now;
     let violation = context.violation.filter(|_| now.shows.verdicts)?;
     let is_its = match last.write() {
@@ -37,7 +41,7 @@ pub(super) fn harm<'a>(context: &Context<'a>, last: &Exchange) -> Option<&'a Any
 }
 
 /// The words for two reads of one person.
-pub(super) fn first_and_then() -> [&'static str; 2] {
+pub(in crate::stage) fn first_and_then() -> [&'static str; 2] {
     [
         tr!(context: "before a value that was read", "first"),
         tr!(context: "before a value that was read", "then"),
@@ -45,7 +49,7 @@ pub(super) fn first_and_then() -> [&'static str; 2] {
 }
 
 /// How a request has ended, or that it has not: the class of its colour, and its words.
-pub(super) fn status(request: &Exchange) -> (&'static str, &'static str) {
+pub(in crate::stage) fn status(request: &Exchange) -> (&'static str, &'static str) {
     match request.ended {
         None if request.write().is_some() => ("t-muted", tr!("saving…")),
         None => ("t-muted", tr!("reading…")),
@@ -58,7 +62,7 @@ pub(super) fn status(request: &Exchange) -> (&'static str, &'static str) {
 }
 
 /// Draws a client's screen.
-pub(super) fn draw(
+pub(in crate::stage) fn draw(
     context: &Context<'_>,
     pen: &mut Pen<'_>,
     client: &ClientView,
@@ -290,7 +294,7 @@ impl PersonScreen<'_> {
 }
 
 /// What a key holds, in words.
-pub(super) fn shown(now: &Moment<'_>, key: KeyId, held: Held) -> Shown {
+pub(in crate::stage) fn shown(now: &Moment<'_>, key: KeyId, held: Held) -> Shown {
     let text = match held.value {
         Value::Absent if now.structure.keys > 1 => {
             tr!(context: "a key has no value", "no {key}", key = now.names.key(key))

@@ -5,14 +5,15 @@ use replication::promise::PromiseId;
 use replication::trace::Kind;
 use text::tr;
 
-use super::picture::Wire;
-use super::signs::{Signs, Urgency, Wish};
-use super::{Context, screen};
 use crate::picture::geometry::Rect;
 use crate::query::requests::exchange::Exchange;
+use crate::stage::Context;
+use crate::stage::people::screen;
+use crate::stage::picture::Wire;
+use crate::stage::signs::{Signs, Urgency, Wish};
 
 /// One of the two reads.
-pub(super) struct ReadWay {
+pub(in crate::stage) struct ReadWay {
     /// The reader, or the coordinator that has asked for them.
     pub asker: Place,
     /// The copy that has answered.
@@ -21,7 +22,7 @@ pub(super) struct ReadWay {
 }
 
 /// The first read and the second one, if a screen is red for them and they went to two copies.
-pub(super) fn ways(context: &Context<'_>) -> Option<[ReadWay; 2]> {
+pub(in crate::stage) fn ways(context: &Context<'_>) -> Option<[ReadWay; 2]> {
     let now = context.now;
     let violation = context
         .violation
@@ -65,7 +66,7 @@ pub(super) fn ways(context: &Context<'_>) -> Option<[ReadWay; 2]> {
 }
 
 /// Draws the tags beside the two wires, as far as there is room.
-pub(super) fn draw_tags(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
+pub(in crate::stage) fn draw_tags(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
     let Some([first, second]) = ways(context) else {
         return;
     };

@@ -6,17 +6,17 @@ use replication::scenario::Ack;
 use replication::trace::Kind;
 use text::{tr, trn};
 
-use super::Context;
-use super::pen::{Pen, Style, classes};
 use crate::layout::has_usual_names;
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, lines, width};
 use crate::query::moment::Moment;
 use crate::query::requests::waits::{AckSlot, Acks};
+use crate::stage::Context;
+use crate::stage::pen::{Pen, Style, classes};
 
 /// The slots of a write.
-pub(super) struct Wait {
+pub(in crate::stage) struct Wait {
     slots: Vec<NamedSlot>,
     /// "waits for a majority".
     pub words: String,

@@ -1,13 +1,20 @@
 //! Wires: which ones are shown, and which of them carry a write or a read, or are cut or slow.
 
+pub(super) mod arrows;
+pub(super) mod cuts;
+pub(super) mod two_reads;
+
 use replication::primitives::ids::{NodeId, Place, RegionId};
 use replication::run::{ClientView, LinkView};
 use replication::scenario::{ProtocolKind, Topology};
 use replication::trace::MessageKind;
 
+use super::Context;
+use super::notes;
 use super::pen::classes;
+use super::people::screen;
 use super::picture::Wire;
-use super::{Context, failover, notes, screen, two_reads};
+use super::replicas::failover;
 use crate::picture::shape::Shape;
 use crate::query::story::values::hue_class;
 use crate::records::is_chatter;

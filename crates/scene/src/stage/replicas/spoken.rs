@@ -10,14 +10,14 @@ use crate::query::moment::Moment;
 use crate::query::replicas::behind::Behind;
 
 /// The keys of which a node has a copy.
-pub(super) fn keys_of(moment: &Moment<'_>, node: &NodeView) -> Vec<KeyId> {
+pub(in crate::stage) fn keys_of(moment: &Moment<'_>, node: &NodeView) -> Vec<KeyId> {
     let keys = (0..node.held.len() as u8).map(KeyId);
     keys.filter(|key| moment.copies(*key).contains(&node.id))
         .collect()
 }
 
 /// What a screen reader says. `discarded` is the number of its entries that the leader will discard.
-pub(super) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: usize) -> String {
+pub(in crate::stage) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: usize) -> String {
     let name = moment.names.node(node.id);
     let crown = moment.is_leader(node.id);
     let epoch = node.logs.iter().map(|log| log.epoch).max().unwrap_or(0);
@@ -113,6 +113,6 @@ pub(super) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: usize) -> St
 }
 
 /// Two parts of what is said about somebody.
-pub(super) fn with_comma(said: &str, more: &str) -> String {
+pub(in crate::stage) fn with_comma(said: &str, more: &str) -> String {
     tr!("{said}, {more}")
 }

@@ -8,7 +8,7 @@ use super::screen::{Shown, shown};
 use crate::query::moment::Moment;
 
 /// What was wrong with a read.
-pub(super) enum WrongRead {
+pub(in crate::stage) enum WrongRead {
     /// It misses this write of the reader's own.
     OwnWrite(KeyId, Shown),
     /// The reader had seen this newer value before.

@@ -4,7 +4,6 @@ use replication::primitives::ids::{Change, PartitionId, Position, WriteId};
 use replication::run::NodeView;
 use replication::scenario::Conflicts;
 
-use super::pen::Pen;
 use crate::options::Logs;
 use crate::picture::geometry::Rect;
 use crate::picture::glyphs;
@@ -12,12 +11,13 @@ use crate::picture::label::TextAnchor;
 use crate::query::moment::Moment;
 use crate::query::replicas::leaders::entry_at;
 use crate::query::story::values::hue_class;
+use crate::stage::pen::Pen;
 
 /// The most cells in a row.
-pub(super) const COLUMNS: usize = 5;
+pub(in crate::stage) const COLUMNS: usize = 5;
 
 /// An entry of a log, or a write.
-pub(super) struct Cell {
+pub(in crate::stage) struct Cell {
     pub state: CellState,
     write: Option<WriteId>,
     /// The number of the write or, once a leader has failed, the epoch of the entry: "e2".
@@ -57,7 +57,7 @@ impl CellState {
 
 /// Whether a scenario asks for cells. Raft's elections compare logs, so they need them, unless they are only the setting of an
 /// exercise.
-pub(super) fn are_shown(moment: &Moment<'_>) -> bool {
+pub(in crate::stage) fn are_shown(moment: &Moment<'_>) -> bool {
     let scenario = moment.run.scenario();
     let is_needed = || match moment.shows.logs {
         Logs::ForSeveralKeys => moment.structure.keys > 1,
@@ -82,7 +82,7 @@ fn has_leader_failed(moment: &Moment<'_>) -> bool {
 }
 
 /// The rows of cells: one for each partition. A column has the same log index at every copy.
-pub(super) fn rows(moment: &Moment<'_>, node: &NodeView) -> Vec<Vec<Option<Cell>>> {
+pub(in crate::stage) fn rows(moment: &Moment<'_>, node: &NodeView) -> Vec<Vec<Option<Cell>>> {
     match moment.has_logs() {
         true => moment
             .partitions()
@@ -173,12 +173,12 @@ fn step(small: f64, row: &[Option<Cell>]) -> f64 {
 }
 
 /// How many of the last cells of a row fit into a width.
-pub(super) fn fitting(small: f64, w: f64, row: &[Option<Cell>]) -> usize {
+pub(in crate::stage) fn fitting(small: f64, w: f64, row: &[Option<Cell>]) -> usize {
     row.len().min(COLUMNS).min((w / step(small, row)) as usize)
 }
 
 /// Draws a row that fits into its line.
-pub(super) fn draw(
+pub(in crate::stage) fn draw(
     pen: &mut Pen<'_>,
     line: Rect,
     anchor: TextAnchor,

@@ -3,13 +3,13 @@
 use replication::primitives::ids::Place;
 use replication::scenario::Topology;
 
-use super::Context;
-use super::picture::Wire;
-use super::signs::Signs;
 use crate::picture::geometry::{Curve, Point, Rect, length, path};
+use crate::stage::Context;
+use crate::stage::picture::Wire;
+use crate::stage::signs::Signs;
 
 /// Draws the arrows.
-pub(super) fn draw(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
+pub(in crate::stage) fn draw(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>) {
     let (now, links) = (context.now, context.now.run.links());
     let is_cut = |from, to| {
         links
@@ -55,7 +55,7 @@ pub(super) fn draw(context: &Context<'_>, wires: &[Wire], signs: &mut Signs<'_>)
 }
 
 /// An arrowhead on a curve, pointing along it.
-pub(super) fn arrow(signs: &mut Signs<'_>, tone: &str, curve: Curve, t: f64) {
+pub(in crate::stage) fn arrow(signs: &mut Signs<'_>, tone: &str, curve: Curve, t: f64) {
     let r = 0.7 * signs.pen.m.chip_r;
     let (at, ahead) = (curve.at(t), curve.at(t + 0.01));
     let scale = r / length(ahead.x - at.x, ahead.y - at.y).max(1e-9);
