@@ -168,6 +168,7 @@ for (const hasWorker of [true, false]) {
         const frames = page.locator('.live iframe');
         await expect(frames.first()).toBeAttached();
         for (const frame of await frames.all()) await expect(frame.contentFrame().locator('.strip')).toBeAttached();
+        await page.waitForLoadState('networkidle');
         await visit(page, story);
         await shows(page, 'Corrected');
       };
