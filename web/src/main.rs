@@ -16,7 +16,7 @@ fn main() {
     let Some(document) = web_sys::window().and_then(|window| window.document()) else {
         return;
     };
-    app::panic_message::say_it_in_place();
+    app::panic_hook::install_hook();
     platform::normalize_url();
     platform::restore_theme();
     let app = document
@@ -24,7 +24,7 @@ fn main() {
         .expect("index.html has the element #app");
     yew::platform::spawn_local(async move {
         app::recording::warm_up().await;
-        let root = app::recording::room_behind(&document, app);
+        let root = app::recording::create_app_root(&document, app);
         yew::Renderer::<Watch>::with_root(root).render();
     });
 }

@@ -5,9 +5,9 @@ use std::error::Error;
 use std::sync::Arc;
 use std::{env, fs};
 
-use controls::store::Stopped;
+use controls::store::StopReason;
 use playback::simulation::Simulation;
-use playback::violations::most_telling;
+use playback::violations::most_relevant_violation;
 use replication::primitives::time::SimTime;
 use replication::run;
 use replication::scenario::Scenario;
@@ -23,12 +23,12 @@ fn main() -> Result<(), Box<dyn Error>> {
 
 fn read(scenario: &Arc<Scenario>) {
     let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
-    let mut stopped = Some(Stopped::Told);
+    let mut stopped = Some(StopReason::Narration);
     loop {
         println!("## {}", seconds(simulation.now()));
         simulation.with(|run, index| {
-            let broken =
-                most_telling(run, run.now()).filter(|_| stopped == Some(Stopped::Violation));
+            let broken = most_relevant_violation(run, run.now())
+                .filter(|_| stopped == Some(StopReason::Violation));
             let lit = broken.and_then(|place| run.all_violations().get(place));
             let caption = scene::caption(run, index, lit);
             println!("{}\n{}\n", caption.headline, caption.text);
@@ -45,7 +45,7 @@ fn read(scenario: &Arc<Scenario>) {
             }
             println!();
         });
-        if simulation.over().is_some() {
+        if simulation.end_reason().is_some() {
             return;
         }
         stopped = simulation.advance(SimTime(u64::MAX));

@@ -5,12 +5,13 @@
 
 use playground::Playground;
 use replication::fixes::{Finding, RealSystem};
-use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use scene::FixRow;
 
+use crate::edit::playground::{Click, apply_click};
+use crate::edit::story::{self, without_narration};
+use crate::edit::{EditError, Transition};
 use crate::editing::presets::best_known;
-use crate::next_run::{self, Edited, untold};
 use crate::searches::fixes::{Job, WorkProgress};
 use crate::store::PageState;
 
@@ -108,44 +109,49 @@ impl Job {
                 .find(|number| self.playground_with(*number).as_ref() == Some(current))?;
             return Some(number.map_or(InForce::NoFix, InForce::Fix));
         }
-        let plain = self.without_fix(store);
+        let (plain, seed) = self.subject();
         let settings = |scenario: &Scenario| {
-            let mut document = untold(scenario).ok()?.document;
+            let mut document = without_narration(scenario).ok()?.document;
             document["title"].take();
             Some(document)
         };
-        let current = settings(&store.scenario).filter(|_| plain.seed == store.seed)?;
+        let current = settings(&store.scenario).filter(|_| seed == store.seed)?;
         let is_current = |scenario: &Scenario| settings(scenario).as_ref() == Some(&current);
-        if is_current(&plain.scenario) {
+        if is_current(plain) {
             return Some(InForce::NoFix);
         }
         let mut tried = self.work().tried().into_iter();
         let applied = tried.find(|tried| {
-            let changed = tried.fix.applied_to(&plain.scenario);
+            let changed = tried.fix.applied_to(plain);
             changed.is_ok_and(|changed| is_current(&changed))
         });
         applied.map(|tried| InForce::Fix(tried.number))
     }
 
-    /// The run with one of the fixes, in place of any other one.
+    /// Opens the run of the search with the fix of this number, in place of any other fix, or without a fix.
     ///
     /// # Errors
     /// If the fix does not fit the scenario.
-    pub fn trying(&self, store: &PageState, now: SimTime, number: usize) -> Edited {
-        let plain = self.without_fix(store);
-        next_run::run_with(&plain, now, self.work().fix(number))
-    }
-
-    /// The run without any of the fixes. If the visitor has been in it, this goes back there.
-    pub fn taking_back(&self, store: &PageState, now: SimTime) -> Option<Edited> {
-        let mut branches = store.branches.all().iter();
-        match branches.find(|branch| self.is_about(&branch.scenario, branch.seed)) {
-            Some(own) => next_run::go_to(store, now, own.id).map(Ok),
-            _ => {
-                let plain = Scenario::clone(&self.without_fix(store).scenario);
-                Some(next_run::adjust(store, now, Ok(plain)))
-            }
+    pub fn try_fix(
+        &self,
+        store: &PageState,
+        number: Option<usize>,
+    ) -> Result<Transition, EditError> {
+        if let Some(open) = store.playground()
+            && let Some(next) = self.playground_with(number)
+        {
+            return Ok(apply_click(store, open, Click::Try(next)));
         }
+        let (scenario, seed) = self.subject();
+        let edit = match number {
+            Some(number) => story::apply_fix(scenario, seed, self.work().fix(number))?,
+            // If the visitor has been in the run without a fix, this goes back there.
+            None => (store.branches.all().iter())
+                .find(|branch| self.is_about(&branch.scenario, branch.seed))
+                .and_then(|branch| story::go_to_branch(store, branch.id))
+                .unwrap_or_else(|| story::adjust(store, Scenario::clone(scenario))),
+        };
+        Ok(edit.apply(store))
     }
 
     /// The playground of the search, with the fix of this number or without any.
@@ -155,12 +161,6 @@ impl Job {
             Some(number) => plain.with_fix(self.work().fix(number)).ok(),
             None => Some(plain),
         }
-    }
-
-    /// The store as it would be in the run of the search.
-    fn without_fix(&self, store: &PageState) -> PageState {
-        let (scenario, seed) = self.subject();
-        store.with_only(scenario, seed)
     }
 }
 
@@ -183,10 +183,8 @@ mod tests {
     use trials::shipped;
 
     use super::*;
-    use crate::clicks::Click;
+    use crate::edit::common;
     use crate::tests::visitor::Visitor;
-
-    const NOW: SimTime = SimTime::ZERO;
 
     /// A store, and a search in its run that has not begun.
     fn open(scenario: Arc<Scenario>) -> (PageState, Job) {
@@ -209,10 +207,6 @@ mod tests {
             advance(&mut job);
         }
         (store, job)
-    }
-
-    fn after(store: &PageState, edited: Edited) -> PageState {
-        store.after(edited.expect("the edit fits").action)
     }
 
     #[test]
@@ -264,25 +258,24 @@ mod tests {
         let (story, job) = tried(shipped::one("double-transfer"));
         let mut store = story.clone();
         for number in 0..job.work().of() {
-            store = after(&store, job.trying(&store, NOW, number));
+            store = job.try_fix(&store, Some(number)).unwrap().state;
             assert_eq!(job.in_force(&store), Some(InForce::Fix(number)));
-            let alone = after(
-                &story,
-                next_run::run_with(&story, NOW, job.work().fix(number)),
-            );
+            let alone = common::apply_fix(&story, job.work().fix(number))
+                .unwrap()
+                .state;
             assert_eq!(store.scenario.document, alone.scenario.document);
         }
-        let back = after(&store, job.taking_back(&store, NOW).unwrap());
+        let back = job.try_fix(&store, None).unwrap().state;
         assert!(Arc::ptr_eq(&back.scenario, &story.scenario));
     }
 
     #[test]
     fn the_list_is_not_about_another_seed_or_other_settings() {
         let (store, job) = tried(shipped::one("double-transfer"));
-        let reseeded = after(&store, next_run::reseed(&store, NOW, "77"));
+        let reseeded = story::reseed(&store, 77).apply(&store).state;
         assert_eq!(job.in_force(&reseeded), None);
         let slower = store.scenario.with("/network/client_ms", 77.into());
-        let slower = after(&store, next_run::adjust(&store, NOW, slower));
+        let slower = story::adjust(&store, slower.unwrap()).apply(&store).state;
         assert_eq!(job.in_force(&slower), None);
     }
 

@@ -5,14 +5,12 @@
 
 #![forbid(unsafe_code)]
 
-pub mod clicks;
+pub mod edit;
 pub mod editing;
 pub mod fix_list;
 pub mod judged;
 pub mod knobs;
 pub mod links;
-pub mod next_run;
-pub mod notice;
 pub mod puzzles;
 pub mod searches;
 pub mod settings_tab;

@@ -73,7 +73,7 @@ mod tests {
 
     use super::*;
     use crate::knobs::KnobLine;
-    use crate::next_run;
+    use crate::tests::visitor::changed;
 
     fn store_of(scenario: Scenario) -> PageState {
         PageState::open(Arc::new(scenario), 1, "".into())
@@ -122,9 +122,9 @@ mod tests {
                 .filter(|line| line.knob.id() != Some("regions"))
             {
                 for change in line.knob.changes() {
-                    if let Ok(edit) = next_run::change(&store, SimTime::ZERO, change) {
+                    if let Ok(changed) = changed(&store, SimTime::ZERO, change) {
                         // With many leaders, the run waits for more if conflicts are refused. The choice of W stays.
-                        let after = store.after(edit.action).playground().unwrap().setup;
+                        let after = changed.playground().unwrap().setup;
                         assert_eq!(after, Setup::of(&store.scenario), "{:?}", line.knob.id());
                     }
                 }

@@ -8,9 +8,9 @@ use std::fmt::Write;
 use std::path::Path;
 use std::sync::Arc;
 
-use playback::episode::START;
+use playback::episode::ROUND_START;
 use playback::simulation::Simulation;
-use playback::violations::most_telling;
+use playback::violations::most_relevant_violation;
 use playground::{
     Cell, ModeRow, ModeRows, Parameter, Playground, RateCache, Selection, Situation, Standing,
     payment,
@@ -48,14 +48,14 @@ fn the_page_begins_with_its_run() {
 
 #[test]
 fn it_lasts_while_a_slow_line_loads_and_the_payment_is_missing_within_six_seconds() {
-    let film = film(&Arc::new(playground::opening()), SIZES[0].1, START);
+    let film = film(&Arc::new(playground::opening()), SIZES[0].1, ROUND_START);
     assert!((5.5..6.0).contains(&film.length_s), "{}", film.length_s);
 }
 
 /// The figure and the sidebar.
 fn part_of_page() -> String {
     let round = Arc::new(playground::opening());
-    let films = SIZES.map(|(_, size)| film(&round, size, START));
+    let films = SIZES.map(|(_, size)| film(&round, size, ROUND_START));
     let [captions, cards] = start_and_end(&round, &films[0]);
     let mut out = format!(
         r#"<div class="figure">
@@ -147,12 +147,12 @@ fn remark(tag: &str, classes: &str, Cell { tone, words, .. }: &Cell) -> String {
 fn start_and_end(round: &Arc<Scenario>, film: &Film) -> [String; 2] {
     let [mut captions, mut cards] = [String::new(), String::new()];
     let simulation = Simulation::of(run::open(Arc::clone(round), round.seed));
-    simulation.look_ahead(&|| 0.0);
-    for (at, from_s, hidden) in [(START, 0.0, ""), (film.end, film.length_s, " hidden")] {
+    simulation.simulate_ahead(&|| 0.0);
+    for (at, from_s, hidden) in [(ROUND_START, 0.0, ""), (film.end, film.length_s, " hidden")] {
         simulation.seek(at);
         let when = format!(r#"data-from-s="{from_s:.2}"{hidden}"#);
         let scene::Caption { headline, text } = simulation.with(|run, _| {
-            let lit = most_telling(run, at).map(|number| &run.all_violations()[number]);
+            let lit = most_relevant_violation(run, at).map(|number| &run.all_violations()[number]);
             playground::caption(&simulation, lit, None)
         });
         let _ = writeln!(

@@ -58,7 +58,7 @@ impl Anchor {
 
     /// The matching position in `run`, clamped to just before the next client event there. `None` until enough of `run` has
     /// been simulated.
-    pub fn find(self, run: &dyn Run) -> Option<SimTime> {
+    pub fn position_in(self, run: &dyn Run) -> Option<SimTime> {
         if self.is_episode_end
             && let Some(episode) = Episode::of(run)
         {
@@ -102,7 +102,7 @@ mod tests {
     use trials::shipped;
 
     use super::*;
-    use crate::violations::moment_of;
+    use crate::violations::violation_time;
 
     /// The fully simulated double-transfer story, with one setting changed.
     fn run_with(pointer: &str, value: serde_json::Value) -> Box<dyn Run> {
@@ -120,10 +120,10 @@ mod tests {
     #[test]
     fn anchor_finds_the_same_read_when_another_mode_delays_it() {
         let mut before = async_run();
-        let violation_time = moment_of(before.as_ref(), 0);
+        let violation_time = violation_time(before.as_ref(), 0);
         before.seek(violation_time);
         let mut after = run_with("/protocol/ack/mode", json!("sync"));
-        let at = Anchor::of(before.as_ref()).find(after.as_ref());
+        let at = Anchor::of(before.as_ref()).position_in(after.as_ref());
         after.seek(at.expect("the run is fully simulated"));
         assert!(after.now() > violation_time);
         let newest_first = after.records()[..after.happened()].iter().rev();
@@ -138,7 +138,7 @@ mod tests {
         let mut before = async_run();
         before.seek(SimTime(900_000));
         let mut after = run_with("/clients/0/does/1/wait_ms", json!(100));
-        let at = Anchor::of(before.as_ref()).find(after.as_ref());
+        let at = Anchor::of(before.as_ref()).position_in(after.as_ref());
         after.seek(at.expect("the run is fully simulated"));
         let events = after.records()[..after.happened()].iter();
         assert_eq!(events.filter_map(client_event).count(), 2);
@@ -148,7 +148,7 @@ mod tests {
     fn start_maps_to_start_and_end_maps_to_end() {
         let mut before = async_run();
         let after = run_with("/limits/time_ms", json!(7000));
-        let find = |run: &dyn Run| Anchor::of(run).find(after.as_ref());
+        let find = |run: &dyn Run| Anchor::of(run).position_in(after.as_ref());
         assert_eq!(find(before.as_ref()), Some(SimTime(7_000_000)));
         before.seek(SimTime::ZERO);
         assert_eq!(find(before.as_ref()), Some(SimTime::ZERO));
@@ -160,7 +160,7 @@ mod tests {
         before.seek(SimTime(3_000_000));
         // If Alice sees her payment, she does not pay again.
         let after = run_with("/reads/policy", json!("leader"));
-        let at = Anchor::of(before.as_ref()).find(after.as_ref());
+        let at = Anchor::of(before.as_ref()).position_in(after.as_ref());
         assert_eq!(at, Some(SimTime(3_000_000)));
     }
 }

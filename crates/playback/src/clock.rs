@@ -1,49 +1,52 @@
-//! The player's clock: how the cursor moves while time runs, and when it stops by itself.
+//! The one clock of playback. It turns elapsed wall time into movement of the cursor, and times the render ticks.
 //!
-//! The clock never asks what time it is: the page tells it, in milliseconds since the page was opened.
+//! The conversion has two steps. Wall time, multiplied by the user's [`Speed`], gives *screen time*: the position in playback
+//! at 1×. The run's [`Pacing`] maps screen time to simulated time (`moment`) and back (`screen_ms`). It is piecewise linear:
+//! slow for messages that matter, and fast through silence.
+//!
+//! The clock has no timer. The caller passes the wall time as `now_ms`, in milliseconds since the page opened.
 
 use replication::primitives::time::SimTime;
 use scene::timeline::Pacing;
 
-use super::render_scheduler::TURN_MS;
+use super::render_scheduler::TICK_MS;
 use super::speed::Speed;
-use super::stops::Stopped;
+use super::state::StopReason;
 
-/// The longest time between two moves that is played. If more time has passed, the rest is skipped.
-pub const BREAK_MS: f64 = 250.0;
-/// How long each step stays on the screen if the visitor prefers reduced motion, in milliseconds.
-pub const STEP_MS: u32 = 900;
-/// The shortest time for which a [`Pace`] holds, in milliseconds. Changes of the pace that are closer are averaged, so
-/// that the page does not wake up for each of them.
+/// The longest gap between two updates that is played. The rest of a longer gap is skipped.
+const UPDATE_GAP_MS_MAX: f64 = 250.0;
+/// The shortest duration of a [`Pace`]. Shorter pieces of the pacing are merged, so that the page need not wake up for each.
 const PACE_MS_MIN: f64 = 40.0;
 
-/// How time runs, if it does.
+/// The speed of playback, and the wall times of its last update and tick.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Clock {
+    /// `None` while paused.
     speed: Option<Speed>,
-    until: Option<SimTime>,
-    /// When the cursor was last moved; `None` if time does not run, or if the page was hidden since.
-    moved_ms: Option<f64>,
-    /// Screen time that has passed, but is not a whole microsecond of model time yet.
-    rest_ms: f64,
-    /// When the page was last drawn in a turn.
-    turned_ms: f64,
+    /// The time at which playback must stop.
+    target: Option<SimTime>,
+    /// The wall time at which the cursor last moved. `None` before playback starts, or if the page was hidden since.
+    updated_ms: Option<f64>,
+    /// Screen time that has elapsed, but does not amount to a whole simulated microsecond yet.
+    screen_remainder_ms: f64,
+    /// The wall time at which the last render tick began.
+    ticked_ms: f64,
 }
 
-/// How the cursor moves for a short while: evenly, up to a moment.
+/// A short stretch in which the cursor moves at a constant rate. From it, the canvas worker animates messages between updates.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Pace {
-    /// When the cursor was at its current place, in milliseconds.
+    /// The wall time at which the cursor was at its current position.
     pub since_ms: f64,
-    /// Model microseconds that pass in one real millisecond; 0 if time does not run.
+    /// Simulated microseconds per millisecond of wall time; 0 while paused.
     pub us_per_ms: f64,
-    /// Where the cursor stops, unless the page sets a new pace before that.
+    /// Where the stretch ends.
     pub until: SimTime,
 }
 
 impl Pace {
-    /// The pace of a cursor that stays at a place.
-    pub fn at_rest(at: SimTime) -> Self {
+    /// The pace of a cursor that stays at `at`.
+    pub fn paused(at: SimTime) -> Self {
         Pace {
             since_ms: 0.0,
             us_per_ms: 0.0,
@@ -53,85 +56,87 @@ impl Pace {
 }
 
 impl Clock {
-    /// Starts time at a speed, up to a moment or without end. With no speed, it stops time.
+    /// Plays from `cursor` at a speed, up to an optional target. Without a speed, pauses.
     pub fn set(
         &mut self,
         speed: Option<Speed>,
-        until: Option<SimTime>,
+        target: Option<SimTime>,
         cursor: SimTime,
         now_ms: f64,
     ) {
-        (self.speed, self.until) = (speed, until);
-        self.put_down(cursor, now_ms);
+        self.speed = speed;
+        self.target = target;
+        self.on_seek(cursor, now_ms);
     }
 
-    /// Stops time.
+    /// Pauses.
     pub fn stop(&mut self) {
         self.speed = None;
     }
 
-    /// Whether time runs.
-    pub fn runs(&self) -> bool {
+    /// Whether the clock moves the cursor.
+    pub fn is_running(&self) -> bool {
         self.speed.is_some()
     }
 
-    /// Call this when the cursor was put somewhere. If time runs, the cursor goes on from there. A moment behind it does
-    /// not stop time any more, because that would take the cursor back.
-    pub fn put_down(&mut self, cursor: SimTime, now_ms: f64) {
-        self.until = self.until.filter(|until| *until >= cursor);
-        self.rest_ms = 0.0;
-        self.moved_ms = self.speed.map(|_| now_ms);
+    /// Continues from a cursor that has jumped. A target that is now behind the cursor is dropped.
+    pub fn on_seek(&mut self, cursor: SimTime, now_ms: f64) {
+        self.target = self.target.filter(|target| *target >= cursor);
+        self.screen_remainder_ms = 0.0;
+        self.updated_ms = self.is_running().then_some(now_ms);
     }
 
-    /// Call this when the page was hidden or is shown again. The time in between is not played.
-    pub fn skip(&mut self) {
-        self.moved_ms = None;
+    /// Skips the time since the last update. Call this when the page is hidden or shown.
+    pub fn discard_elapsed(&mut self) {
+        self.updated_ms = None;
     }
 
-    /// The next place of the cursor; `None` if time does not run.
-    pub fn go_on(&mut self, pacing: &Pacing, cursor: SimTime, now_ms: f64) -> Option<SimTime> {
+    /// Consumes the wall time since the last update, and returns the new position of the cursor. `None` while paused.
+    pub fn advance(&mut self, pacing: &Pacing, cursor: SimTime, now_ms: f64) -> Option<SimTime> {
         let speed = self.speed?;
-        let before_ms = self.moved_ms.replace(now_ms);
-        let passed_ms =
-            before_ms.map_or(0.0, |before_ms| (now_ms - before_ms).clamp(0.0, BREAK_MS));
-        let screen_ms = self.screen_ms(pacing, cursor) + passed_ms * speed.factor();
+        let updated_ms = self.updated_ms.replace(now_ms).unwrap_or(now_ms);
+        let elapsed_ms = (now_ms - updated_ms).clamp(0.0, UPDATE_GAP_MS_MAX);
+        let screen_ms = self.screen_ms(pacing, cursor) + elapsed_ms * speed.factor();
         let to = pacing.moment(screen_ms).max(cursor);
-        self.rest_ms = screen_ms - pacing.screen_ms(to);
-        Some(self.limited(to))
+        self.screen_remainder_ms = screen_ms - pacing.screen_ms(to);
+        Some(self.clamp_to_target(to))
     }
 
-    /// The screen time when the cursor was last moved.
+    /// The exact screen time of the last update.
     fn screen_ms(&self, pacing: &Pacing, cursor: SimTime) -> f64 {
-        pacing.screen_ms(cursor) + self.rest_ms
+        pacing.screen_ms(cursor) + self.screen_remainder_ms
     }
 
-    /// Where the cursor is this many milliseconds after it was at a moment.
-    pub fn later(&self, pacing: &Pacing, at: SimTime, real_ms: f64) -> SimTime {
+    /// Where the cursor is `wall_ms` after it was at `from`.
+    pub fn position_after(&self, pacing: &Pacing, from: SimTime, wall_ms: f64) -> SimTime {
         let factor = self.speed.map_or(0.0, Speed::factor);
-        pacing
-            .moment(pacing.screen_ms(at) + real_ms * factor)
-            .max(at)
+        let screen_ms = pacing.screen_ms(from) + wall_ms * factor;
+        pacing.moment(screen_ms).max(from)
     }
 
-    /// This moment, or the one at which time must stop, if that comes first.
-    pub fn limited(&self, to: SimTime) -> SimTime {
-        self.until.map_or(to, |until| to.min(until))
+    /// `to`, or the target if that comes first.
+    pub fn clamp_to_target(&self, to: SimTime) -> SimTime {
+        self.target.map_or(to, |target| to.min(target))
     }
 
-    /// Why time stops after a move to `to`; `None` if it goes on. `by_itself` is the reason for a stop on the way.
-    /// `is_over` says whether nothing is left to play.
-    pub fn stops(&self, to: SimTime, by_itself: Option<Stopped>, is_over: bool) -> Option<Stopped> {
-        let is_there = self.until.is_some_and(|until| until <= to);
-        match by_itself {
-            Some(Stopped::Violation) => by_itself,
-            _ if is_over => Some(Stopped::End),
-            None if is_there => Some(Stopped::There),
-            _ => by_itself,
+    /// Why playback stops after a move to `to`, or `None` if it continues. `passed_stop` is a stop of the run on the way.
+    pub fn stop_reason(
+        &self,
+        to: SimTime,
+        passed_stop: Option<StopReason>,
+        is_at_end: bool,
+    ) -> Option<StopReason> {
+        let is_at_target = self.target.is_some_and(|target| target <= to);
+        // A violation outranks the end of the run, that outranks the run's other stops, and those outrank the target.
+        match passed_stop {
+            Some(StopReason::Violation) => passed_stop,
+            _ if is_at_end => Some(StopReason::End),
+            None if is_at_target => Some(StopReason::Target),
+            _ => passed_stop,
         }
     }
 
-    /// How the cursor moves from now on: at most up to the next change of the pace, or to the next moment at which time
-    /// stops, as far as that is known.
+    /// How the cursor moves from now on: up to the next change of pacing, `next_stop` or the target, whichever comes first.
     pub fn pace(
         &self,
         pacing: &Pacing,
@@ -139,42 +144,42 @@ impl Clock {
         next_stop: Option<SimTime>,
         now_ms: f64,
     ) -> Pace {
-        let (until, takes_ms) = self.even_stretch(pacing, cursor, next_stop);
+        let (until, duration_ms) = self.constant_stretch(pacing, cursor, next_stop);
         Pace {
-            since_ms: self.moved_ms.unwrap_or(now_ms),
-            us_per_ms: (until.0 - cursor.0) as f64 / takes_ms,
+            since_ms: self.updated_ms.unwrap_or(now_ms),
+            us_per_ms: (until.0 - cursor.0) as f64 / duration_ms,
             until,
         }
     }
 
-    /// How far the cursor moves evenly, and how many milliseconds that takes.
-    fn even_stretch(
+    /// The end of the stretch that the cursor covers at a constant rate, and its duration in milliseconds of wall time.
+    fn constant_stretch(
         &self,
         pacing: &Pacing,
         cursor: SimTime,
         next_stop: Option<SimTime>,
     ) -> (SimTime, f64) {
         let Some(factor) = self.speed.map(Speed::factor) else {
-            return (cursor, BREAK_MS);
+            return (cursor, UPDATE_GAP_MS_MAX);
         };
         let from_ms = self.screen_ms(pacing, cursor);
-        let after = |real_ms: f64| {
-            pacing
-                .moment(from_ms + real_ms * factor)
-                .max(cursor.after_us(1))
+        let reached_after = |wall_ms: f64| {
+            let position = pacing.moment(from_ms + wall_ms * factor);
+            position.max(cursor.after_us(1))
         };
-        let change = pacing.changes_after(cursor).next();
-        let change = change.map(|at| at.max(after(PACE_MS_MIN)));
-        let ends = [self.until, next_stop, change].into_iter().flatten();
-        let until = ends
+        let pacing_change = pacing.changes_after(cursor).next();
+        let pacing_change = pacing_change.map(|at| at.max(reached_after(PACE_MS_MIN)));
+        let until = [self.target, next_stop, pacing_change]
+            .into_iter()
+            .flatten()
             .filter(|at| *at > cursor)
-            .fold(after(BREAK_MS), SimTime::min);
-        let takes_ms = (pacing.screen_ms(until) - from_ms) / factor;
-        (until, takes_ms.max(f64::EPSILON))
+            .fold(reached_after(UPDATE_GAP_MS_MAX), SimTime::min);
+        let duration_ms = (pacing.screen_ms(until) - from_ms) / factor;
+        (until, duration_ms.max(f64::EPSILON))
     }
 
-    /// Where the cursor is by now, if time runs; `None` otherwise. It stays just before the next stop, because the page
-    /// has to do more there.
+    /// The position that the animation has reached since the last update, or `None` while paused. It stays just before the
+    /// end of the pace, so that a stop there is left to the next regular update.
     pub fn catch_up(
         &mut self,
         pacing: &Pacing,
@@ -182,41 +187,44 @@ impl Clock {
         next_stop: Option<SimTime>,
         now_ms: f64,
     ) -> Option<SimTime> {
-        let since_ms = self.moved_ms.filter(|_| self.runs())?;
+        if !self.is_running() {
+            return None;
+        }
+        let elapsed_ms = (now_ms - self.updated_ms?).max(0.0);
         let pace = self.pace(pacing, cursor, next_stop, now_ms);
-        let passed_us = (now_ms - since_ms).max(0.0) * pace.us_per_ms;
-        let last = SimTime(pace.until.0.saturating_sub(1)).max(cursor);
-        (self.moved_ms, self.rest_ms) = (Some(now_ms), 0.0);
-        Some(cursor.after_us(passed_us.round() as u64).min(last))
+        let reached = cursor.after_us((elapsed_ms * pace.us_per_ms).round() as u64);
+        self.updated_ms = Some(now_ms);
+        self.screen_remainder_ms = 0.0;
+        Some(reached.min(SimTime(pace.until.0.saturating_sub(1)).max(cursor)))
     }
 
-    /// The milliseconds until the next turn, or until the pace changes, or until time must stop.
-    pub fn wait_ms(
+    /// The wall time until the next tick or the end of the pace, whichever comes first.
+    pub fn ms_until_update(
         &self,
         pacing: &Pacing,
         cursor: SimTime,
         next_stop: Option<SimTime>,
         now_ms: f64,
     ) -> u32 {
-        let (_, takes_ms) = self.even_stretch(pacing, cursor, next_stop);
-        let turn_ms = self.turned_ms + TURN_MS - now_ms;
-        turn_ms.min(takes_ms).clamp(0.0, TURN_MS).ceil() as u32
+        let (_, duration_ms) = self.constant_stretch(pacing, cursor, next_stop);
+        let until_tick_ms = self.ticked_ms + TICK_MS - now_ms;
+        until_tick_ms.min(duration_ms).clamp(0.0, TICK_MS).ceil() as u32
     }
 
-    /// Whether it is time for the next turn. If so, that turn begins.
-    pub fn turns(&mut self, now_ms: f64) -> bool {
-        let due_ms = self.turned_ms + TURN_MS;
+    /// Whether a render tick is due. If so, it counts as begun.
+    pub fn take_tick(&mut self, now_ms: f64) -> bool {
+        let due_ms = self.ticked_ms + TICK_MS;
         let is_due = now_ms >= due_ms;
         if is_due {
-            // After a late turn, the next one comes sooner.
-            self.turned_ms = due_ms.max(now_ms - TURN_MS);
+            // After a late tick, the next one comes sooner.
+            self.ticked_ms = due_ms.max(now_ms - TICK_MS);
         }
         is_due
     }
 
-    /// Call this after the whole page was drawn. The next turn then comes after the usual time.
-    pub fn show(&mut self, now_ms: f64) {
-        self.turned_ms = now_ms;
+    /// Starts a full interval until the next tick. Call this after rendering out of schedule.
+    pub fn restart_tick(&mut self, now_ms: f64) {
+        self.ticked_ms = now_ms;
     }
 }
 
@@ -236,92 +244,98 @@ mod tests {
 
     fn running(until: Option<SimTime>) -> Clock {
         let mut clock = Clock::default();
-        clock.set(Some(Speed::at(REAL)), until, SimTime::ZERO, 1000.0);
+        clock.set(Some(Speed::from_index(REAL)), until, SimTime::ZERO, 1000.0);
         clock
     }
 
     #[test]
-    fn the_cursor_goes_as_far_as_time_has_passed() {
+    fn the_cursor_advances_by_the_elapsed_time() {
         let mut clock = running(None);
         assert_eq!(
-            clock.go_on(&even(), SimTime(500), 1016.0),
+            clock.advance(&even(), SimTime(500), 1016.0),
             Some(SimTime(16_500))
         );
         assert_eq!(
-            clock.go_on(&even(), SimTime(16_500), 1032.5),
+            clock.advance(&even(), SimTime(16_500), 1032.5),
             Some(SimTime(33_000))
         );
         clock.stop();
-        assert_eq!(clock.go_on(&even(), SimTime(33_000), 1048.0), None);
+        assert_eq!(clock.advance(&even(), SimTime(33_000), 1048.0), None);
     }
 
     #[test]
-    fn parts_of_a_microsecond_are_not_lost() {
+    fn fractions_of_a_microsecond_accumulate() {
         let mut clock = Clock::default();
-        clock.set(Some(Speed::at(0)), None, SimTime::ZERO, 0.0);
+        clock.set(Some(Speed::from_index(0)), None, SimTime::ZERO, 0.0);
         // At a hundredth, half a millisecond is two and a half microseconds.
         let moves = (1..=40).map(|number| f64::from(number) * 0.5);
         let end = moves.fold(SimTime::ZERO, |at, now_ms| {
-            clock.go_on(&even(), at, now_ms).unwrap()
+            clock.advance(&even(), at, now_ms).unwrap()
         });
         assert_eq!(end, SimTime(100));
     }
 
     #[test]
-    fn a_long_break_is_not_played_and_neither_is_what_nobody_could_see() {
+    fn long_gaps_and_time_in_a_hidden_page_are_skipped() {
         let mut clock = running(None);
         assert_eq!(
-            clock.go_on(&even(), SimTime::ZERO, 9000.0),
+            clock.advance(&even(), SimTime::ZERO, 9000.0),
             Some(SimTime(250_000))
         );
-        clock.skip();
-        assert_eq!(clock.go_on(&even(), SimTime(5), 9100.0), Some(SimTime(5)));
+        clock.discard_elapsed();
+        assert_eq!(clock.advance(&even(), SimTime(5), 9100.0), Some(SimTime(5)));
         assert_eq!(
-            clock.go_on(&even(), SimTime(5), 9101.0),
+            clock.advance(&even(), SimTime(5), 9101.0),
             Some(SimTime(1005))
         );
     }
 
     #[test]
-    fn time_stops_where_it_was_to_stop() {
+    fn playback_stops_at_its_target() {
         let mut clock = running(Some(SimTime(10_000)));
-        let to = clock.go_on(&even(), SimTime::ZERO, 1100.0).unwrap();
+        let to = clock.advance(&even(), SimTime::ZERO, 1100.0).unwrap();
         assert_eq!(to, SimTime(10_000));
-        assert_eq!(clock.stops(to, None, false), Some(Stopped::There));
-        assert_eq!(clock.stops(SimTime(9999), None, false), None);
+        assert_eq!(clock.stop_reason(to, None, false), Some(StopReason::Target));
+        assert_eq!(clock.stop_reason(SimTime(9999), None, false), None);
     }
 
     #[test]
-    fn whoever_moves_the_cursor_past_that_moment_is_not_taken_back() {
+    fn seeking_past_the_target_cancels_it() {
         let mut clock = running(Some(SimTime(10_000)));
-        clock.put_down(SimTime(50_000), 1100.0);
+        clock.on_seek(SimTime(50_000), 1100.0);
         assert_eq!(
-            clock.go_on(&even(), SimTime(50_000), 1101.0),
+            clock.advance(&even(), SimTime(50_000), 1101.0),
             Some(SimTime(51_000))
         );
-        assert_eq!(clock.stops(SimTime(51_000), None, false), None);
+        assert_eq!(clock.stop_reason(SimTime(51_000), None, false), None);
         let mut clock = running(Some(SimTime(10_000)));
-        clock.put_down(SimTime(9_000), 1100.0);
+        clock.on_seek(SimTime(9_000), 1100.0);
         assert_eq!(
-            clock.go_on(&even(), SimTime(9_000), 1200.0),
+            clock.advance(&even(), SimTime(9_000), 1200.0),
             Some(SimTime(10_000))
         );
     }
 
     #[test]
-    fn a_broken_promise_says_more_than_the_end_and_the_end_more_than_a_stop() {
+    fn a_violation_outranks_the_end_which_outranks_other_stops() {
         let clock = running(Some(SimTime(1)));
         let at = SimTime(1);
-        let stops = |by_itself, is_over| clock.stops(at, by_itself, is_over);
-        let broken = Some(Stopped::Violation);
-        assert_eq!(stops(broken, true), broken);
-        assert_eq!(stops(Some(Stopped::Told), true), Some(Stopped::End));
-        assert_eq!(stops(Some(Stopped::Told), false), Some(Stopped::Told));
-        assert_eq!(stops(None, false), Some(Stopped::There));
+        let stops = |passed_stop, is_over| clock.stop_reason(at, passed_stop, is_over);
+        let violation = Some(StopReason::Violation);
+        assert_eq!(stops(violation, true), violation);
+        assert_eq!(
+            stops(Some(StopReason::Narration), true),
+            Some(StopReason::End)
+        );
+        assert_eq!(
+            stops(Some(StopReason::Narration), false),
+            Some(StopReason::Narration)
+        );
+        assert_eq!(stops(None, false), Some(StopReason::Target));
     }
 
     #[test]
-    fn what_moves_by_itself_goes_no_further_than_to_where_time_stops_by_itself() {
+    fn a_pace_ends_at_the_next_stop_or_the_target() {
         let clock = running(Some(SimTime(90_000)));
         let until = |next_stop| clock.pace(&even(), SimTime(1000), next_stop, 1000.0).until;
         assert_eq!(until(Some(SimTime(40_000))), SimTime(40_000));
@@ -335,36 +349,45 @@ mod tests {
     }
 
     #[test]
-    fn whoever_stops_time_finds_the_cursor_where_it_was_seen() {
+    fn catching_up_follows_the_pace_but_stays_before_the_next_stop() {
         let mut clock = running(None);
-        let broken = Some(SimTime(40_000));
+        let violation = Some(SimTime(40_000));
         assert_eq!(
-            clock.catch_up(&even(), SimTime::ZERO, broken, 1030.0),
+            clock.catch_up(&even(), SimTime::ZERO, violation, 1030.0),
             Some(SimTime(30_000))
         );
-        let last = clock.catch_up(&even(), SimTime(30_000), broken, 1100.0);
+        let last = clock.catch_up(&even(), SimTime(30_000), violation, 1100.0);
         assert_eq!(last, Some(SimTime(39_999)));
         clock.stop();
         assert_eq!(
-            clock.catch_up(&even(), SimTime(39_999), broken, 1200.0),
+            clock.catch_up(&even(), SimTime(39_999), violation, 1200.0),
             None
         );
     }
 
     #[test]
-    fn turns_come_at_their_time_and_sooner_after_a_late_one() {
+    fn ticks_are_regular_and_come_sooner_after_a_late_one() {
         let mut clock = running(None);
-        clock.show(1000.0);
-        assert!(!clock.turns(1149.0));
-        assert_eq!(clock.wait_ms(&even(), SimTime::ZERO, None, 1149.0), 1);
-        assert!(clock.turns(1200.0));
-        assert_eq!(clock.wait_ms(&even(), SimTime::ZERO, None, 1200.0), 100);
-        assert!(clock.turns(9000.0));
-        assert_eq!(clock.wait_ms(&even(), SimTime::ZERO, None, 9000.0), 0);
-        // If time must stop earlier, it waits only until then.
-        clock.show(9000.0);
+        clock.restart_tick(1000.0);
+        assert!(!clock.take_tick(1149.0));
         assert_eq!(
-            clock.wait_ms(&even(), SimTime::ZERO, Some(SimTime(20_000)), 9000.0),
+            clock.ms_until_update(&even(), SimTime::ZERO, None, 1149.0),
+            1
+        );
+        assert!(clock.take_tick(1200.0));
+        assert_eq!(
+            clock.ms_until_update(&even(), SimTime::ZERO, None, 1200.0),
+            100
+        );
+        assert!(clock.take_tick(9000.0));
+        assert_eq!(
+            clock.ms_until_update(&even(), SimTime::ZERO, None, 9000.0),
+            0
+        );
+        // A stop before the next tick shortens the wait.
+        clock.restart_tick(9000.0);
+        assert_eq!(
+            clock.ms_until_update(&even(), SimTime::ZERO, Some(SimTime(20_000)), 9000.0),
             20
         );
     }
@@ -378,8 +401,8 @@ mod tests {
         let (mut clock, mut cursor, mut now_ms) = (Clock::default(), SimTime::ZERO, 0.0);
         clock.set(Some(speed), None, cursor, now_ms);
         while cursor < run.now() {
-            clock.turns(now_ms);
-            let wait_ms = f64::from(clock.wait_ms(&pacing, cursor, None, now_ms));
+            clock.take_tick(now_ms);
+            let wait_ms = f64::from(clock.ms_until_update(&pacing, cursor, None, now_ms));
             each(
                 &pacing,
                 cursor,
@@ -387,15 +410,15 @@ mod tests {
                 wait_ms,
             );
             now_ms += wait_ms;
-            cursor = clock.go_on(&pacing, cursor, now_ms).unwrap();
+            cursor = clock.advance(&pacing, cursor, now_ms).unwrap();
         }
     }
 
     #[test]
-    fn what_moves_by_itself_stays_close_to_the_pacing_and_never_waits_for_the_page() {
+    fn a_pace_stays_close_to_the_pacing_and_lasts_until_the_next_update() {
         play(
             "slow-replica",
-            Speed::USUAL,
+            Speed::NORMAL,
             |pacing, cursor, pace, wait_ms| {
                 let shown = |real_ms: f64| cursor.after_us((real_ms * pace.us_per_ms) as u64);
                 let half_ms = pacing.screen_ms(shown(wait_ms / 2.0)) - pacing.screen_ms(cursor);
@@ -408,7 +431,7 @@ mod tests {
     #[test]
     fn changes_of_the_pace_wake_the_page_at_most_about_thirty_times_a_second() {
         let (mut moves, mut all_ms) = (0.0, 0.0);
-        play("slow-replica", Speed::at(9), |_, _, _, wait_ms| {
+        play("slow-replica", Speed::from_index(9), |_, _, _, wait_ms| {
             moves += 1.0;
             all_ms += wait_ms;
         });

@@ -12,40 +12,51 @@ const WINDOW_US_MIN: u64 = 2_000;
 
 /// The user's choice of the diagram's time range and scale.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Stretch {
+pub struct DiagramRange {
     /// The chosen time window; `None` while the diagram follows the cursor.
     pub window: Option<Window>,
     /// Whether events are spaced in proportion to simulated time, rather than evenly in their order.
-    pub is_true_time: bool,
+    pub is_time_proportional: bool,
 }
 
 /// A user action that changes the diagram's time range or scale.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum RangeChange {
-    /// `Zoom(factor, pivot)` scales the window's length by `factor`. The `pivot` stays put: 0 is the left edge, 1 the right.
-    Zoom(f64, f64),
+    /// Scales the window.
+    Zoom {
+        /// The factor for the window's length.
+        factor: f64,
+        /// The point that stays put: 0 is the left edge, and 1 the right.
+        pivot: f64,
+    },
     /// Moves the window later by this many window lengths, or earlier if negative.
     Pan(f64),
     /// Shows the whole run.
-    Whole,
+    ShowWholeRun,
     /// Drops the chosen window, so that the diagram follows the cursor again.
-    Follow,
+    FollowCursor,
     /// Switches between spacing events by time and by order.
-    TrueTime,
+    ToggleTimeScale,
 }
 
 impl RangeChange {
     /// Halves the window around its centre.
-    pub const CLOSER: RangeChange = RangeChange::Zoom(0.5, 0.5);
+    pub const ZOOM_IN: RangeChange = RangeChange::Zoom {
+        factor: 0.5,
+        pivot: 0.5,
+    };
     /// Doubles the window around its centre.
-    pub const FURTHER: RangeChange = RangeChange::Zoom(2.0, 0.5);
+    pub const ZOOM_OUT: RangeChange = RangeChange::Zoom {
+        factor: 2.0,
+        pivot: 0.5,
+    };
     /// Pans one step to the left.
-    pub const EARLIER: RangeChange = RangeChange::Pan(-PAN_STEP);
+    pub const PAN_LEFT: RangeChange = RangeChange::Pan(-PAN_STEP);
     /// Pans one step to the right.
-    pub const LATER: RangeChange = RangeChange::Pan(PAN_STEP);
+    pub const PAN_RIGHT: RangeChange = RangeChange::Pan(PAN_STEP);
 }
 
-impl Stretch {
+impl DiagramRange {
     /// The view for a diagram that is `width` pixels wide. `highlighted` is the index of the highlighted violation.
     ///
     /// If `previous_view` was zoomed to a violation, a diagram that follows the cursor stays there until the cursor leaves.
@@ -65,14 +76,14 @@ impl Stretch {
             None => DiagramView::at_cursor(run, index, width, highlighted, previous_violation),
         };
         DiagramView {
-            is_true_time: self.is_true_time,
+            is_true_time: self.is_time_proportional,
             ..view
         }
     }
 
     /// The range that results from applying `change` while the diagram shows `current_view`.
     #[must_use]
-    pub fn after(
+    pub fn apply(
         mut self,
         change: RangeChange,
         (run, index): (&dyn Run, &SceneIndex),
@@ -84,7 +95,7 @@ impl Stretch {
         let mut start = axis.share(window.from_us);
         let mut length = axis.share(window.to_us) - start;
         match change {
-            RangeChange::Zoom(factor, pivot) => {
+            RangeChange::Zoom { factor, pivot } => {
                 if factor < 1.0 && window.length_us() <= WINDOW_US_MIN {
                     return self;
                 }
@@ -92,16 +103,16 @@ impl Stretch {
                 length *= factor;
             }
             RangeChange::Pan(lengths) => start += lengths * length,
-            RangeChange::Whole => {
+            RangeChange::ShowWholeRun => {
                 start = 0.0;
                 length = 1.0;
             }
-            RangeChange::Follow => {
+            RangeChange::FollowCursor => {
                 self.window = None;
                 return self;
             }
-            RangeChange::TrueTime => {
-                self.is_true_time = !self.is_true_time;
+            RangeChange::ToggleTimeScale => {
+                self.is_time_proportional = !self.is_time_proportional;
                 return self;
             }
         }
@@ -131,24 +142,29 @@ mod tests {
     }
 
     /// The result of applying `changes` to the default range.
-    fn range_after(cached: &CachedRun, changes: &[RangeChange]) -> Stretch {
+    fn range_after(cached: &CachedRun, changes: &[RangeChange]) -> DiagramRange {
         let run_and_index = (cached.run.as_ref(), &cached.index);
-        changes.iter().fold(Stretch::default(), |range, change| {
-            range.after(
-                *change,
-                run_and_index,
-                range.view(run_and_index, 900.0, None, None),
-            )
-        })
+        changes
+            .iter()
+            .fold(DiagramRange::default(), |range, change| {
+                range.apply(
+                    *change,
+                    run_and_index,
+                    range.view(run_and_index, 900.0, None, None),
+                )
+            })
     }
 
     #[test]
     fn zooming_on_a_linear_time_axis_keeps_the_pivot_in_place() {
         let cached = cached();
         let changes = [
-            RangeChange::TrueTime,
-            RangeChange::Whole,
-            RangeChange::Zoom(0.5, 0.4),
+            RangeChange::ToggleTimeScale,
+            RangeChange::ShowWholeRun,
+            RangeChange::Zoom {
+                factor: 0.5,
+                pivot: 0.4,
+            },
         ];
         let whole_us = range_after(&cached, &changes[..2])
             .window
@@ -162,16 +178,17 @@ mod tests {
     #[test]
     fn range_follows_the_cursor_until_the_user_zooms_or_pans() {
         let cached = cached();
-        let view = Stretch::default().view((cached.run.as_ref(), &cached.index), 900.0, None, None);
+        let view =
+            DiagramRange::default().view((cached.run.as_ref(), &cached.index), 900.0, None, None);
         assert!(view.window.holds(cached.run.now().0));
         let changes = [
-            RangeChange::CLOSER,
-            RangeChange::EARLIER,
-            RangeChange::Follow,
+            RangeChange::ZOOM_IN,
+            RangeChange::PAN_LEFT,
+            RangeChange::FollowCursor,
         ];
         let zoomed = range_after(&cached, &changes[..1]).window.unwrap();
         let panned = range_after(&cached, &changes[..2]).window.unwrap();
         assert!(panned.from_us < zoomed.from_us && panned.to_us < zoomed.to_us);
-        assert_eq!(range_after(&cached, &changes), Stretch::default());
+        assert_eq!(range_after(&cached, &changes), DiagramRange::default());
     }
 }

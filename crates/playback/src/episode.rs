@@ -9,17 +9,18 @@ use replication::promise::{AnyViolation, PromiseId};
 use replication::run::Run;
 use replication::scenario::{PlaygroundScene, Scenario, Trigger};
 use replication::trace::{Action, Kind, Outcome};
-use scene::BEAT_US;
 
 /// When the visible part of a round starts. Before that, a setup write gives all replicas their initial value.
-pub const START: SimTime = SimTime(5_000_000);
+pub const ROUND_START: SimTime = SimTime(5_000_000);
+/// How long an episode continues after the last change on a replica. This stretch is played slowly.
+const SETTLE_US: u64 = scene::BEAT_US;
 /// The client who makes the round's main write.
 pub const ALICE: ClientId = ClientId(0);
 /// The second client.
 pub const BOB: ClientId = ClientId(1);
 /// The third client, who only reads.
 pub const CAROL: ClientId = ClientId(2);
-/// Bob's payment in [`PlaygroundScene::TwoPay`]: the only operation in a round's script that the user did not add.
+/// Bob's payment in [`PlaygroundScene::TwoPay`]: it is numbered like the user's actions, but the situation adds it.
 pub const SECOND_PAYMENT: OpId = OpId {
     client: BOB,
     number: OpId::SCRIPTED,
@@ -30,10 +31,10 @@ pub const SECOND_PAYMENT: OpId = OpId {
 pub struct Episode {
     /// The round's activity and situation (what the clients do, and what fails).
     pub scene: PlaygroundScene,
-    /// The last write that the user added, or else the scene's built-in write.
+    /// The last write that the user added, or else the round's built-in write.
     pub write: OpId,
-    /// The last read to finish after `write`: the scene's built-in read, or one that the user added.
-    pub read: Option<OpId>,
+    /// The last read to finish after `write`: the round's built-in read, or one that the user added.
+    pub last_read: Option<OpId>,
     /// The last read that can violate a promise (a consistency guarantee): the built-in read, or one by the writing client.
     pub deciding_read: Option<OpId>,
     /// When `write` is invoked.
@@ -42,10 +43,13 @@ pub struct Episode {
     pub end: SimTime,
 }
 
-/// The write and the read that a scene has before the user adds any operation.
-struct BuiltInOperations {
+/// The write of an episode, and the reads after it.
+struct EpisodeOperations {
     write: OpId,
-    read: Option<OpId>,
+    /// The read that the round has by itself.
+    built_in_read: Option<OpId>,
+    /// The last read that the user has added.
+    user_read: Option<OpId>,
 }
 
 struct Invocation {
@@ -53,6 +57,7 @@ struct Invocation {
     is_write: bool,
 }
 
+#[derive(Clone, Copy)]
 struct FinishedRead {
     op: OpId,
     end: SimTime,
@@ -63,68 +68,52 @@ impl Episode {
     pub fn of(run: &dyn Run) -> Option<Episode> {
         let scene = Episode::scene_of(run.scenario())?;
         let (_, run_end) = run.ended()?;
-        let built_in = built_in_operations(run, scene)?;
-        let last_user_action = action_times(run).max();
-        let is_by_user = |op: OpId| {
-            let is_second_payment = scene == PlaygroundScene::TwoPay && op == SECOND_PAYMENT;
-            last_user_action.is_some() && op.number >= OpId::SCRIPTED && !is_second_payment
-        };
-
-        // A write by the user starts a new episode, to which earlier reads don't belong.
-        let mut write = built_in.write;
-        let mut built_in_read = built_in.read;
-        let mut user_read = None;
-        for invocation in invocations(run).filter(|invocation| is_by_user(invocation.op)) {
-            if invocation.is_write {
-                write = invocation.op;
-                built_in_read = None;
-                user_read = None;
-            } else {
-                user_read = Some(invocation.op);
-            }
-        }
-        let finished_write = Finished::of(run, write)?;
-        if !finished_write.is_written() {
+        let mut operations = episode_operations(run, scene)?;
+        let write = operations.write;
+        let finished_write = FinishedOperation::of(run, write)?;
+        if !finished_write.is_acknowledged_write() {
             // The failed write is the result, so the built-in read does not matter.
-            built_in_read = None;
+            operations.built_in_read = None;
         }
-
-        let reads = built_in_read.into_iter().chain(user_read).filter_map(|op| {
-            let end = Finished::of(run, op)?.end;
+        let finish = |op: OpId| {
+            let end = FinishedOperation::of(run, op)?.end;
             Some(FinishedRead { op, end })
-        });
-        let last_read = reads.clone().max_by_key(|read| read.end);
-        let deciding_read = reads
-            .filter(|read| !is_by_user(read.op) || read.op.client == write.client)
-            .max_by_key(|read| read.end);
+        };
+        let built_in_read = operations.built_in_read.and_then(finish);
+        let user_read = operations.user_read.and_then(finish);
+        let last_read = later_read(built_in_read, user_read);
+        // Another client's read, added by the user, can't violate the promise that the round tests.
+        let writers_read = user_read.filter(|read| read.op.client == write.client);
 
-        // Unless the user's last action is a read, play on until its effects on the replicas have been seen.
-        let mut end = last_read
-            .as_ref()
-            .map_or(finished_write.end, |read| read.end);
-        if let Some(action_at) = last_user_action
-            && (user_read.is_none() || action_at > end)
-        {
-            let settled_at = last_replica_change(run, action_at).after_us(BEAT_US);
-            end = end.max(settled_at).min(run_end);
-        }
+        let last_answer_at = last_read.map_or(finished_write.end, |read| read.end);
+        let has_user_read = operations.user_read.is_some();
+        let end = match user_action_times(run).max() {
+            None => last_answer_at,
+            // The user's last action is a read, so its answer is the result.
+            Some(action_at) if has_user_read && action_at <= last_answer_at => last_answer_at,
+            // After another action, such as a crash, play on until its effects on the replicas have been seen.
+            Some(action_at) => {
+                let settled_at = last_replica_change(run, action_at).after_us(SETTLE_US);
+                last_answer_at.max(settled_at).min(run_end)
+            }
+        };
         Some(Episode {
             scene,
             write,
-            read: last_read.map(|read| read.op),
-            deciding_read: deciding_read.map(|read| read.op),
+            last_read: last_read.map(|read| read.op),
+            deciding_read: later_read(built_in_read, writers_read).map(|read| read.op),
             start: finished_write.start,
             end,
         })
     }
 
-    /// The playground scene of `scenario`; `None` if its runs have no episode.
+    /// The activity and situation of `scenario`; `None` if its runs have no episode.
     pub(crate) fn scene_of(scenario: &Scenario) -> Option<PlaygroundScene> {
         PlaygroundScene::of(scenario).filter(|scene| *scene != PlaygroundScene::Live)
     }
 
     /// Whether `at` is between the episode's start and end, inclusive.
-    pub fn holds(self, at: SimTime) -> bool {
+    pub fn contains(self, at: SimTime) -> bool {
         (self.start..=self.end).contains(&at)
     }
 
@@ -137,14 +126,14 @@ impl Episode {
     }
 
     /// Whether the user added the episode's write.
-    pub fn is_visitors_write(self) -> bool {
-        self.write.number >= OpId::SCRIPTED
+    pub fn is_user_write(self) -> bool {
+        is_added_action(self.write)
     }
 
     /// The index of the episode's last violation in which a write is lost or silently overwritten.
-    pub fn loss(self, run: &dyn Run) -> Option<usize> {
+    pub fn lost_write_violation(self, run: &dyn Run) -> Option<usize> {
         run.all_violations().iter().rposition(|violation| {
-            self.holds(run.records()[violation.at.index()].at) && loses_write(run, violation)
+            self.contains(run.records()[violation.at.index()].at) && loses_write(run, violation)
         })
     }
 }
@@ -167,27 +156,57 @@ pub fn is_legacy_round(scenario: &Scenario) -> bool {
     PlaygroundScene::of_released(scenario).is_some()
 }
 
-fn built_in_operations(run: &dyn Run, scene: PlaygroundScene) -> Option<BuiltInOperations> {
+fn episode_operations(run: &dyn Run, scene: PlaygroundScene) -> Option<EpisodeOperations> {
     let (reader, reads_to_skip) = match scene {
         PlaygroundScene::Chat => (CAROL, 0),
         PlaygroundScene::TwoReads => (BOB, 1),
         _ => (ALICE, 0),
     };
-    let mut steps = invocations(run).filter(|step| step.op.number < OpId::SCRIPTED);
-    let write = steps.find(|step| step.is_write && step.op.client == ALICE)?;
-    let read = steps
+    let mut built_in = invocations(run).filter(|step| !is_added_action(step.op));
+    let write = built_in.find(|step| step.is_write && step.op.client == ALICE)?;
+    let read = built_in
         .filter(|step| !step.is_write && step.op.client == reader)
         .nth(reads_to_skip);
-    Some(BuiltInOperations {
+    let mut operations = EpisodeOperations {
         write: write.op,
-        read: read.map(|read| read.op),
-    })
+        built_in_read: read.map(|read| read.op),
+        user_read: None,
+    };
+    if user_action_times(run).next().is_none() {
+        return Some(operations);
+    }
+    let is_second_payment = |op| scene == PlaygroundScene::TwoPay && op == SECOND_PAYMENT;
+    for step in
+        invocations(run).filter(|step| is_added_action(step.op) && !is_second_payment(step.op))
+    {
+        if step.is_write {
+            // A write by the user starts a new episode, to which earlier reads don't belong.
+            operations = EpisodeOperations {
+                write: step.op,
+                built_in_read: None,
+                user_read: None,
+            };
+        } else {
+            operations.user_read = Some(step.op);
+        }
+    }
+    Some(operations)
+}
+
+/// Whether an operation is an action that was added to the round, and not a step of a client's built-in program.
+/// The core numbers such operations from `OpId::SCRIPTED`.
+fn is_added_action(op: OpId) -> bool {
+    op.number >= OpId::SCRIPTED
+}
+
+fn later_read(one: Option<FinishedRead>, other: Option<FinishedRead>) -> Option<FinishedRead> {
+    one.into_iter().chain(other).max_by_key(|read| read.end)
 }
 
 /// The operations that are invoked in the visible part of the round, in order.
 fn invocations(run: &dyn Run) -> impl Iterator<Item = Invocation> {
     run.records().iter().filter_map(|record| match record.kind {
-        Kind::Invoked { op, action } if record.at >= START => Some(Invocation {
+        Kind::Invoked { op, action } if record.at >= ROUND_START => Some(Invocation {
             op,
             is_write: matches!(action, Action::Write { .. }),
         }),
@@ -196,17 +215,17 @@ fn invocations(run: &dyn Run) -> impl Iterator<Item = Invocation> {
 }
 
 /// When each action that the user added to the script takes effect. Faults that are in force from the start are left out.
-pub fn action_times(run: &dyn Run) -> impl Iterator<Item = SimTime> {
+pub fn user_action_times(run: &dyn Run) -> impl Iterator<Item = SimTime> {
     let scenario = run.scenario();
     let script = scenario.script.iter();
     script
         .filter(|scripted| scenario.entry_has(scripted.entry, "by_hand"))
-        .filter_map(|scripted| time_of(run, scenario.trigger(scripted.entry)?))
+        .filter_map(|scripted| trigger_time(run, scenario.trigger(scripted.entry)?))
 }
 
 /// When `trigger` fires in `run`; `None` if the operation that it refers to has not finished.
-pub fn time_of(run: &dyn Run, trigger: Trigger) -> Option<SimTime> {
-    let op = Finished::of(run, trigger.op)?;
+pub fn trigger_time(run: &dyn Run, trigger: Trigger) -> Option<SimTime> {
+    let op = FinishedOperation::of(run, trigger.op)?;
     let origin = if trigger.begun { op.start } else { op.end };
     Some(origin.after_us(trigger.wait_us))
 }
@@ -228,7 +247,7 @@ fn last_replica_change(run: &dyn Run, earliest: SimTime) -> SimTime {
 
 /// A client operation that has ended, successfully or not.
 #[derive(Clone, Copy)]
-pub struct Finished {
+pub struct FinishedOperation {
     /// When the client invoked the operation.
     pub start: SimTime,
     /// When the client got an answer or gave up.
@@ -237,14 +256,14 @@ pub struct Finished {
     pub outcome: Outcome,
 }
 
-impl Finished {
+impl FinishedOperation {
     /// Looks up the operation `id`; `None` if it does not end in the simulated part of `run`.
-    pub fn of(run: &dyn Run, id: OpId) -> Option<Finished> {
+    pub fn of(run: &dyn Run, id: OpId) -> Option<FinishedOperation> {
         let mut records = run.records().iter();
         let invoked =
             records.find(|record| matches!(record.kind, Kind::Invoked { op, .. } if op == id))?;
         records.find_map(|record| match record.kind {
-            Kind::Ended { op, outcome } if op == id => Some(Finished {
+            Kind::Ended { op, outcome } if op == id => Some(FinishedOperation {
                 start: invoked.at,
                 end: record.at,
                 outcome,
@@ -254,12 +273,12 @@ impl Finished {
     }
 
     /// How long the client waited, in simulated microseconds.
-    pub fn took_us(self) -> u64 {
+    pub fn latency_us(self) -> u64 {
         self.end.0 - self.start.0
     }
 
     /// Whether the operation is a write that was acknowledged.
-    pub fn is_written(self) -> bool {
+    pub fn is_acknowledged_write(self) -> bool {
         matches!(self.outcome, Outcome::Written { .. })
     }
 }

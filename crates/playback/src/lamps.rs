@@ -8,10 +8,10 @@ use replication::run::Run;
 use replication::scenario::Scenario;
 use replication::trace::Kind;
 
-use crate::violations::{moment_of, most_telling, violations_until};
+use crate::violations::{most_relevant_violation, violation_count_until, violation_time};
 
 /// The promises that are pinned if the scenario names none.
-pub const ALWAYS: [PromiseId; 3] = scene::PICTURED;
+pub const DEFAULT_PROMISES: [PromiseId; 3] = scene::PICTURED;
 /// Only this many of the first and of the last violations can add a lamp, which bounds the cost in a long run.
 const VIOLATIONS_SCANNED: usize = 64;
 
@@ -23,12 +23,12 @@ pub struct Lamp {
     /// Whether the promise has a verdict yet.
     pub is_tested: bool,
     /// The number of violations up to the cursor.
-    pub count: u32,
+    pub violation_count: u32,
 }
 
 /// The lamps to show at the cursor. `story` is the scenario before the user's edits.
 pub fn lamps(run: &dyn Run, story: &Scenario) -> Vec<Lamp> {
-    let pinned = standing(story);
+    let pinned = pinned_promises(story);
     let mut lamps: Vec<Lamp> = pinned.iter().map(|promise| lamp(run, *promise)).collect();
     let has_fixed_promises = scene::SceneOptions::of(run.scenario()).promises.is_some();
     if has_fixed_promises {
@@ -41,7 +41,7 @@ pub fn lamps(run: &dyn Run, story: &Scenario) -> Vec<Lamp> {
             && scene::is_about(run, promise)
         {
             let extra = lamp(run, promise);
-            if extra.count > 0 {
+            if extra.violation_count > 0 {
                 lamps.push(extra);
             }
         }
@@ -55,7 +55,7 @@ pub fn lamp(run: &dyn Run, promise: PromiseId) -> Lamp {
     Lamp {
         promise,
         is_tested: verdict.state != State::Unknown,
-        count: verdict.violations,
+        violation_count: verdict.violations,
     }
 }
 
@@ -65,11 +65,11 @@ pub fn lamp(run: &dyn Run, promise: PromiseId) -> Lamp {
 /// that the scenario expects to be violated are always eligible.
 fn eligible_promises(run: &dyn Run) -> [bool; PromiseId::COUNT] {
     let mut is_eligible = [false; PromiseId::COUNT];
-    let count = violations_until(run, run.now());
+    let count = violation_count_until(run, run.now());
     let earliest = 0..count.min(VIOLATIONS_SCANNED);
     let latest = count.saturating_sub(VIOLATIONS_SCANNED)..count;
     for index in earliest.chain(latest) {
-        if let Some(most_relevant) = most_telling(run, moment_of(run, index)) {
+        if let Some(most_relevant) = most_relevant_violation(run, violation_time(run, index)) {
             is_eligible[run.all_violations()[most_relevant].promise.number()] = true;
         }
     }
@@ -81,7 +81,7 @@ fn eligible_promises(run: &dyn Run) -> [bool; PromiseId::COUNT] {
 
 /// The promises that have a lamp from the start, at most three: the goal of an exercise, or else those that `story` expects
 /// to be violated, or else those that it is about, or else the defaults.
-pub fn standing(story: &Scenario) -> Vec<PromiseId> {
+pub fn pinned_promises(story: &Scenario) -> Vec<PromiseId> {
     let goal = story.goal.iter().flat_map(|goal| &goal.keep);
     let mut candidates: Vec<PromiseId> = goal.map(|promise| (*promise).into()).collect();
     if candidates.is_empty() {
@@ -96,11 +96,11 @@ pub fn standing(story: &Scenario) -> Vec<PromiseId> {
         }
     }
     if candidates.is_empty() {
-        return ALWAYS.into();
+        return DEFAULT_PROMISES.into();
     }
     let mut pinned = Vec::new();
     for promise in candidates {
-        if pinned.len() < ALWAYS.len() && !pinned.contains(&promise) {
+        if pinned.len() < DEFAULT_PROMISES.len() && !pinned.contains(&promise) {
             pinned.push(promise);
         }
     }
@@ -108,7 +108,7 @@ pub fn standing(story: &Scenario) -> Vec<PromiseId> {
 }
 
 /// The clients that get an answer to a read in the simulated part of `run`.
-pub fn readers(run: &dyn Run) -> Vec<ClientId> {
+pub fn reading_clients(run: &dyn Run) -> Vec<ClientId> {
     let has_read = |client: &ClientId| {
         run.records()
             .iter()
@@ -119,10 +119,10 @@ pub fn readers(run: &dyn Run) -> Vec<ClientId> {
 }
 
 /// The index of the violation that a click on the lamp of `promise` jumps to: the last up to the cursor, or else the next.
-pub fn violation_of(run: &dyn Run, promise: PromiseId) -> Option<usize> {
+pub fn violation_for_lamp(run: &dyn Run, promise: PromiseId) -> Option<usize> {
     let violations = run.all_violations();
     let is_of_promise = |index: &usize| violations[*index].promise == promise;
-    let past_count = violations_until(run, run.now());
+    let past_count = violation_count_until(run, run.now());
     let last_past = (0..past_count).rev().find(is_of_promise);
     last_past.or_else(|| (past_count..violations.len()).find(is_of_promise))
 }

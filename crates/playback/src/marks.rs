@@ -15,7 +15,7 @@ use crate::simulation::Simulation;
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum MarkShape {
     /// A triangle, for a violation of a promise (a consistency guarantee).
-    Broken,
+    Violation,
     /// A small crown, for a new leader.
     Leader,
     /// A bar, for any other notable event, such as a fault.
@@ -23,25 +23,25 @@ pub enum MarkShape {
     /// A forking line, for the point at which the user branched the run.
     Fork,
     /// A larger fork, for the point at which two compared runs diverge.
-    Parting,
+    Divergence,
 }
 
 impl MarkShape {
     /// The icon's CSS class, and its outline as an SVG path.
-    pub fn drawn(self) -> (&'static str, &'static str) {
+    pub fn class_and_path(self) -> (&'static str, &'static str) {
         match self {
-            MarkShape::Broken => ("violation", "M0 9l-5 -10h10z"),
+            MarkShape::Violation => ("violation", "M0 9l-5 -10h10z"),
             MarkShape::Leader => ("leader", "M-5 16v-7l3 3l2 -4l2 4l3 -3v7z"),
             MarkShape::Fault => ("intervention", "M1 16h-2v-7h2z"),
             MarkShape::Fork => ("fork", "M0 17v-4l-4 -5M0 13l4 -5"),
-            MarkShape::Parting => ("parting", "M0 17v-9l-6 -7M0 8l6 -7"),
+            MarkShape::Divergence => ("parting", "M0 17v-9l-6 -7M0 8l6 -7"),
         }
     }
 
     /// The icon's tap target as an SVG path. A violation's target lies above a fault's, because both may be at the same time.
-    pub fn hit(self) -> &'static str {
+    pub fn hit_area_path(self) -> &'static str {
         match self {
-            MarkShape::Broken | MarkShape::Parting => "M-7 -5h14v14h-14z",
+            MarkShape::Violation | MarkShape::Divergence => "M-7 -5h14v14h-14z",
             MarkShape::Leader | MarkShape::Fault | MarkShape::Fork => "M-6 9h12v8h-12z",
         }
     }
@@ -53,11 +53,11 @@ pub struct Mark {
     /// The cursor (playback) position of the marked event, in simulated microseconds.
     pub at_us: u64,
     /// Whether the event belongs to the second of two compared runs, whose marks are drawn below the timeline.
-    pub below: bool,
+    pub is_second_run: bool,
     /// The icon.
     pub shape: MarkShape,
     /// The description of the event.
-    pub words: String,
+    pub label: String,
 }
 
 /// The marks of the run, and of the second run if two are compared. `forks` has the time and name of each branch, and is
@@ -77,20 +77,20 @@ pub fn marks(
             }
         }
     }
-    if let Some(Course::Parted { at_us, words }) = simulation.course() {
+    if let Some(Course::Parted { at_us, words }) = simulation.comparison() {
         marks.push(Mark {
             at_us,
-            below: false,
-            shape: MarkShape::Parting,
-            words,
+            is_second_run: false,
+            shape: MarkShape::Divergence,
+            label: words,
         });
     }
-    if !simulation.is_pair() {
+    if !simulation.has_second_run() {
         marks.extend(forks.into_iter().map(|(at, name)| Mark {
             at_us: at.0,
-            below: false,
+            is_second_run: false,
             shape: MarkShape::Fork,
-            words: tr!("{moment}: {name}", moment = moment(at.0)),
+            label: tr!("{moment}: {name}", moment = moment(at.0)),
         }));
     }
     marks
@@ -107,7 +107,7 @@ fn is_relevant(simulation: &Simulation, marker: &Marker) -> bool {
 fn mark_for(simulation: &Simulation, marker: &Marker, is_second_run: bool) -> Mark {
     let side = if is_second_run {
         tr!(context: "which of two runs", "Right:")
-    } else if simulation.is_pair() {
+    } else if simulation.has_second_run() {
         tr!(context: "which of two runs", "Left:")
     } else {
         ""
@@ -119,13 +119,13 @@ fn mark_for(simulation: &Simulation, marker: &Marker, is_second_run: bool) -> Ma
     };
     Mark {
         at_us,
-        below: is_second_run,
+        is_second_run,
         shape: match marker.kind {
-            MarkerKind::Violation(_) => MarkShape::Broken,
+            MarkerKind::Violation(_) => MarkShape::Violation,
             MarkerKind::Promotion => MarkShape::Leader,
             _ => MarkShape::Fault,
         },
-        words: sentences(&[side, &marker.words]),
+        label: sentences(&[side, &marker.words]),
     }
 }
 
@@ -140,10 +140,12 @@ mod tests {
     fn violations_that_the_story_is_not_about_have_no_marks_by_default() {
         let scenario = shipped::one("five-budgets");
         let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
-        simulation.run_to_end();
+        simulation.simulate_to_end();
         let violation_marks = |all| {
             let marks = marks(&simulation, Vec::new(), all).into_iter();
-            marks.filter(|mark| mark.shape == MarkShape::Broken).count()
+            marks
+                .filter(|mark| mark.shape == MarkShape::Violation)
+                .count()
         };
         assert!(0 < violation_marks(false) && violation_marks(false) < violation_marks(true));
     }
@@ -153,20 +155,20 @@ mod tests {
         let scenario = shipped::one("double-transfer");
         let open = |seed| {
             let simulation = Simulation::of(run::open(scenario.clone(), seed));
-            simulation.run_to_end();
+            simulation.simulate_to_end();
             simulation
         };
         let first = open(scenario.seed);
         let second = open(scenario.seed + 1);
         let alone = marks(&first, Vec::new(), true);
-        assert!(alone.iter().any(|mark| mark.shape == MarkShape::Broken));
-        first.put_beside(Some(&second));
+        assert!(alone.iter().any(|mark| mark.shape == MarkShape::Violation));
+        first.set_second_run(Some(&second));
         let both = marks(&first, Vec::new(), true);
         assert!(both.len() > alone.len());
-        assert_eq!(both[0].words, format!("Left: {}", alone[0].words));
+        assert_eq!(both[0].label, format!("Left: {}", alone[0].label));
         assert!(
             both.iter()
-                .all(|mark| mark.below == mark.words.starts_with("Right: "))
+                .all(|mark| mark.is_second_run == mark.label.starts_with("Right: "))
         );
     }
 }

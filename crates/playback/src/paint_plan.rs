@@ -4,7 +4,8 @@
 //! timing. The worker caches two things, which it receives once and which are then referred to by index:
 //!
 //! - a *style*: the computed CSS of each shape of a chip;
-//! - a *sprite*: the shapes of a chip, and the index of their style. Chips that look the same share one.
+//! - a *sprite*: the shapes of a chip, and the index of their style. Chips that look the same share one. The JSON
+//!   key for sprites is `looks`.
 //!
 //! At each render tick, the worker also gets a flat `f64` buffer: a header, and then one trajectory for each chip.
 //! Times in `_us` are simulated time, and *progress* is the fraction of a curve that has been covered.
@@ -20,7 +21,7 @@
 //! |---|---|---|
 //! | 0 | `sprite` | The sprite's index |
 //! | 1–6 | `from`, `bend`, `to` | The x and y of the start, control point and end of a quadratic Bézier curve |
-//! | 7–9 | `start_progress`, `start_us`, `end_us` | The current or next stretch of uninterrupted movement |
+//! | 7–9 | `start_progress`, `from_us`, `until_us` | The current or next stretch of uninterrupted movement |
 //! | 10 | `flight_us` | How long the whole curve takes without interruptions |
 //! | 11 | `sent_us` | When the chip appears |
 //! | 12, 13 | `trail_length`, `half_height` | The size of the streak behind it: a fraction of the curve, and pixels |
@@ -123,7 +124,9 @@ impl PaintPlan {
         hide_us: Option<u64>,
     ) {
         let Flight { curve, trip, .. } = flight;
-        let stretch = trip.leg(now_us);
+        let movement = trip.leg(now_us);
+        let start_progress = movement.share;
+        let trail_length = flight.trail_share();
         let trajectory: [f64; TRAJECTORY_LEN] = [
             sprite.index as f64,
             curve.from.x,
@@ -132,12 +135,12 @@ impl PaintPlan {
             curve.bend.y,
             curve.to.x,
             curve.to.y,
-            stretch.share,
-            stretch.from_us as f64,
-            stretch.until_us as f64,
+            start_progress,
+            movement.from_us as f64,
+            movement.until_us as f64,
             trip.flight_us as f64,
             trip.sent_us as f64,
-            flight.trail_share(),
+            trail_length,
             flight.half_height,
             hide_us.map_or(f64::INFINITY, |hide_us| hide_us as f64),
         ];
@@ -202,7 +205,7 @@ fn shape_to_json(shape: &Shape) -> Value {
 }
 
 /// Formats a length for SVG, rounded to two decimals. Rust's own float formatting would enlarge the WebAssembly.
-pub fn number(length: f64) -> String {
+pub fn svg_number(length: f64) -> String {
     let hundredths = (length * 100.0).round() as i64;
     let sign = if hundredths < 0 { "-" } else { "" };
     let hundredths = hundredths.unsigned_abs();
@@ -249,7 +252,7 @@ mod tests {
     fn a_sprite_is_sent_once_until_the_cache_is_cleared() {
         let flights = flights();
         let mut plan = PaintPlan::default();
-        let pace = Pace::at_rest(SimTime(5));
+        let pace = Pace::paused(SimTime(5));
         let first = sprite(&mut plan, &flights[0]);
         let json = plan.take_update(5, pace).definitions;
         let definitions: Value = serde_json::from_str(&json).unwrap();
@@ -301,7 +304,7 @@ mod tests {
 
     #[test]
     fn lengths_are_rounded_to_two_decimals() {
-        let written = [0.0, -0.004, 1.0, 1.5, -12.345, 0.07].map(number);
+        let written = [0.0, -0.004, 1.0, 1.5, -12.345, 0.07].map(svg_number);
         assert_eq!(written, ["0", "0", "1", "1.50", "-12.35", "0.07"]);
     }
 }

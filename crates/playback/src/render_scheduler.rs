@@ -1,196 +1,194 @@
-//! Turns: which part of the page is drawn when, while time runs.
+//! Decides which components render at which tick during playback.
 //!
-//! Not all parts are drawn at each turn. On a slow machine, drawing may still take long, and sometimes there are more
-//! messages than anyone can follow. Then several turns are drawn together. The page changes less often, and can react
-//! to taps and keys in between. Moving messages wait only for a [change of the stage](super::stage_changes), which is drawn
-//! at once.
+//! A tick comes every [`TICK_MS`]. Components subscribe in groups, and groups that show text skip most ticks. If rendering is
+//! slow, or too many messages are in flight to follow, several ticks are batched into one render. That leaves the main thread
+//! time for input. A [change of the stage](super::stage_changes) is rendered in the next frame, outside this schedule.
 
 use std::cell::{Cell, RefCell};
 use std::ops::Range;
 use std::rc::{Rc, Weak};
 
-/// The time between two turns, in milliseconds: nine frames on most screens.
-pub const TURN_MS: f64 = 150.0;
-/// The share of its time that the page's thread may spend on drawing.
-const SHARE: f64 = 0.1;
-/// The most turns that are drawn together. It keeps slow frames below three a second, of the sixty that most screens
-/// show.
-const TOGETHER_MAX: u32 = 3;
-/// With more messages than this, people can't follow single ones any more.
-const CROWD: usize = 64;
-/// The weight of the newest drawing in the average time that drawing takes.
-const NEWEST: f64 = 0.25;
+/// The wall time between two ticks: nine frames on most screens.
+pub const TICK_MS: f64 = 150.0;
+/// The share of the main thread's time that rendering may take.
+const RENDER_SHARE: f64 = 0.1;
+/// The most ticks in one batch. Three ticks make about two renders a second.
+const BATCH_MAX: u32 = 3;
+/// With more messages in flight, nobody can follow a single one, so ticks are always batched.
+const LEGIBLE_MESSAGES_MAX: usize = 64;
+/// The weight of the newest render in the moving average of the render time.
+const SMOOTHING: f64 = 0.25;
 
-/// The parts of the page that show the run.
+/// Components that render at the same ticks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum RenderGroup {
     /// The stage.
     Stage,
-    /// The player below it.
+    /// The play button and the timeline.
     Player,
-    /// The diagram.
+    /// The space-time diagram.
     Diagram,
-    /// What people see, and other parts that are read rather than watched. They are drawn less often, since nobody can
-    /// read as fast as the stage is drawn. When a promise breaks, time stops and everything is drawn at once.
-    Read,
+    /// The caption and the cards above the stage.
+    Caption,
+    /// Other text that follows the cursor.
+    Text,
     /// The verdicts on the promises.
     Promises,
-    /// The measurements.
-    Measured,
-    /// The sentence above the stage.
-    Said,
-    /// What screen readers say. While somebody scrubs, this waits until they stop.
-    Told,
+    /// The run's measurements.
+    Measurements,
+    /// The description for screen readers.
+    ScreenReader,
 }
 
-impl Part {
-    /// Whether a part is drawn at a turn. Parts that people watch are drawn at every turn. Parts that people read are
-    /// drawn less often, and not all at the same turn.
-    fn has(self, turn: u32) -> bool {
-        let (every, first) = match self {
-            Part::Stage | Part::Player | Part::Diagram => (1, 0),
-            Part::Said => (2, 0),
-            Part::Read => (2, 1),
-            // These two are read together: the promises show what is at risk, and the measurements how much.
-            Part::Promises | Part::Measured => (8, 1),
-            Part::Told => (8, 5),
+impl RenderGroup {
+    /// Pictures render at every tick. Text renders less often, because nobody reads that fast, and in different phases, which
+    /// spreads the load.
+    fn is_due(self, tick: u32) -> bool {
+        let (period, phase) = match self {
+            Self::Stage | Self::Player | Self::Diagram => (1, 0),
+            Self::Caption => (2, 0),
+            Self::Text => (2, 1),
+            // These two are read side by side, so they must show the same moment.
+            Self::Promises | Self::Measurements => (8, 1),
+            Self::ScreenReader => (8, 5),
         };
-        turn % every == first
+        tick % period == phase
     }
 }
 
-/// Draws a part of the page when it has its turn.
-pub struct Drawer {
-    part: Part,
-    draw: Box<dyn Fn()>,
+/// A component's callback for the ticks of its group. Dropping it unsubscribes.
+pub struct Subscription {
+    group: RenderGroup,
+    render: Box<dyn Fn()>,
 }
 
-impl Drawer {
-    fn has(&self, turns: &Range<u32>) -> bool {
-        turns.clone().any(|turn| self.part.has(turn))
-    }
-}
-
-/// The turns of one page.
+/// The subscriptions of one player, and its count of ticks.
 #[derive(Default)]
-pub struct Turns {
-    drawers: RefCell<Vec<Weak<Drawer>>>,
-    /// How many turns there were, and how many of them were drawn.
-    passed: Cell<u32>,
-    drawn: Cell<u32>,
-    /// How long drawing has taken lately, in milliseconds.
-    takes_ms: Cell<f64>,
+pub struct RenderScheduler {
+    subscriptions: RefCell<Vec<Weak<Subscription>>>,
+    ticks_elapsed: Cell<u32>,
+    ticks_rendered: Cell<u32>,
+    average_render_ms: Cell<f64>,
 }
 
-impl Turns {
-    /// Calls `draw` whenever a part has its turn, until the returned drawer is dropped.
-    pub fn on(&self, part: Part, draw: Box<dyn Fn()>) -> Rc<Drawer> {
-        let drawer = Rc::new(Drawer { part, draw });
-        let mut drawers = self.drawers.borrow_mut();
-        drawers.retain(|drawer| drawer.strong_count() > 0);
-        drawers.push(Rc::downgrade(&drawer));
-        drawer
+impl RenderScheduler {
+    /// Calls `render` whenever the group is due, until the subscription is dropped.
+    pub fn subscribe(&self, group: RenderGroup, render: Box<dyn Fn()>) -> Rc<Subscription> {
+        let subscription = Rc::new(Subscription { group, render });
+        let mut subscriptions = self.subscriptions.borrow_mut();
+        subscriptions.retain(|subscription| subscription.strong_count() > 0);
+        subscriptions.push(Rc::downgrade(&subscription));
+        subscription
     }
 
-    /// Counts the next turn, with this many messages on the wire. Returns whether it is time to draw.
-    pub fn pass(&self, on_the_wire: usize) -> bool {
-        self.passed.set(self.passed.get() + 1);
-        self.waiting().len() as u32 >= self.together(on_the_wire)
+    /// Adds a tick to the batch.
+    pub fn count_tick(&self) {
+        self.ticks_elapsed.set(self.ticks_elapsed.get() + 1);
     }
 
-    fn together(&self, on_the_wire: usize) -> u32 {
-        let affordable = (self.takes_ms.get() / (SHARE * TURN_MS)).ceil();
-        match on_the_wire > CROWD {
-            true => TOGETHER_MAX,
-            false => (affordable as u32).clamp(1, TOGETHER_MAX),
+    /// Whether the batch should be rendered now.
+    pub fn is_batch_full(&self, messages_in_flight: usize) -> bool {
+        let pending = self.ticks_elapsed.get() - self.ticks_rendered.get();
+        pending >= self.batch_size(messages_in_flight)
+    }
+
+    fn batch_size(&self, messages_in_flight: usize) -> u32 {
+        if messages_in_flight > LEGIBLE_MESSAGES_MAX {
+            return BATCH_MAX;
         }
+        let ticks_needed = self.average_render_ms.get() / (RENDER_SHARE * TICK_MS);
+        (ticks_needed.ceil() as u32).clamp(1, BATCH_MAX)
     }
 
-    /// The turns that have passed and are not drawn yet. The caller has to draw them.
-    pub fn take(&self) -> Range<u32> {
-        let waiting = self.waiting();
-        self.drawn.set(waiting.end);
-        waiting
+    /// Takes the ticks that have not been rendered yet. The caller must pass them to [`Self::render_ticks`].
+    pub fn take_batch(&self) -> Range<u32> {
+        let elapsed = self.ticks_elapsed.get();
+        self.ticks_rendered.replace(elapsed)..elapsed
     }
 
-    fn waiting(&self) -> Range<u32> {
-        self.drawn.get()..self.passed.get()
+    /// Renders every group that is due at one of these ticks.
+    pub fn render_ticks(&self, ticks: Range<u32>) {
+        self.render_if(&|group| ticks.clone().any(|tick| group.is_due(tick)));
     }
 
-    /// Draws every part that is due at one of these turns. If the stage has changed, its sentence is due too.
-    pub fn draw(&self, turns: &Range<u32>, has_changed: bool) {
-        let drawers = self.drawers.borrow().clone();
-        for drawer in drawers.iter().filter_map(Weak::upgrade) {
-            if drawer.has(turns) || has_changed && drawer.part == Part::Said {
-                (drawer.draw)();
+    /// Renders the caption outside its schedule, so that it changes together with the picture.
+    pub fn render_caption(&self) {
+        self.render_if(&|group| group == RenderGroup::Caption);
+    }
+
+    fn render_if(&self, is_wanted: &dyn Fn(RenderGroup) -> bool) {
+        // A callback may subscribe, so the list must not be borrowed meanwhile.
+        let subscriptions = self.subscriptions.borrow().clone();
+        for subscription in subscriptions.iter().filter_map(Weak::upgrade) {
+            if is_wanted(subscription.group) {
+                (subscription.render)();
             }
         }
     }
 
-    /// Notes how long the page's thread has taken to draw, in milliseconds.
-    pub fn note(&self, took_ms: f64) {
-        let before_ms = self.takes_ms.get();
-        self.takes_ms
-            .set(before_ms + NEWEST * (took_ms - before_ms));
+    /// Records how long a render has occupied the main thread.
+    pub fn record_render_time(&self, render_ms: f64) {
+        let average_ms = self.average_render_ms.get();
+        self.average_render_ms
+            .set(average_ms + SMOOTHING * (render_ms - average_ms));
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use super::RenderGroup::{Caption, Promises, ScreenReader, Stage, Text};
     use super::*;
 
     #[test]
-    fn each_part_is_drawn_at_its_own_turns() {
-        let parts = [
-            Part::Stage,
-            Part::Said,
-            Part::Read,
-            Part::Promises,
-            Part::Told,
-        ];
-        let drawn = parts.map(|part| (0..16).filter(|turn| part.has(*turn)).count());
-        assert_eq!(drawn, [16, 8, 8, 2, 2]);
-        let read_at_once =
-            (0..16).filter(|turn| Part::Promises.has(*turn) && Part::Told.has(*turn));
-        assert_eq!(read_at_once.count(), 0);
+    fn each_group_renders_at_its_own_ticks() {
+        let groups = [Stage, Caption, Text, Promises, ScreenReader];
+        let renders = groups.map(|group| (0..16).filter(|tick| group.is_due(*tick)).count());
+        assert_eq!(renders, [16, 8, 8, 2, 2]);
+        let together = (0..16).filter(|tick| Promises.is_due(*tick) && ScreenReader.is_due(*tick));
+        assert_eq!(together.count(), 0);
     }
 
     #[test]
-    fn a_drawer_is_called_at_its_turns_until_it_is_dropped() {
-        let turns = Turns::default();
+    fn a_subscription_is_called_at_its_ticks_until_it_is_dropped() {
+        let scheduler = RenderScheduler::default();
         let calls = Rc::new(Cell::new(0));
         let counted = calls.clone();
-        let drawer = turns.on(Part::Said, Box::new(move || counted.set(counted.get() + 1)));
-        for turn in 0..4 {
-            turns.draw(&(turn..turn + 1), false);
+        let count = Box::new(move || counted.set(counted.get() + 1));
+        let subscription = scheduler.subscribe(Caption, count);
+        for tick in 0..4 {
+            scheduler.render_ticks(tick..tick + 1);
         }
         assert_eq!(calls.get(), 2);
-        turns.draw(&(1..2), true);
+        scheduler.render_caption();
         assert_eq!(calls.get(), 3);
-        drop(drawer);
-        turns.draw(&(0..4), false);
+        drop(subscription);
+        scheduler.render_ticks(0..4);
         assert_eq!(calls.get(), 3);
     }
 
-    /// How many turns pass before they are drawn.
-    fn until_drawn(turns: &Turns, on_the_wire: usize) -> usize {
-        let passed = (1..).find(|_| turns.pass(on_the_wire));
-        assert_eq!(turns.take().len(), passed.unwrap());
-        passed.unwrap()
+    /// The number of ticks in the next batch.
+    fn next_batch(scheduler: &RenderScheduler, messages_in_flight: usize) -> usize {
+        let fills_batch = |_: &usize| {
+            scheduler.count_tick();
+            scheduler.is_batch_full(messages_in_flight)
+        };
+        let ticks = (1..).find(fills_batch).unwrap();
+        assert_eq!(scheduler.take_batch().len(), ticks);
+        ticks
     }
 
     #[test]
-    fn turns_are_drawn_together_if_drawing_takes_long_or_many_messages_are_on_the_wire() {
-        let turns = Turns::default();
-        assert_eq!(until_drawn(&turns, 0), 1);
-        assert_eq!(until_drawn(&turns, CROWD + 1), 3);
+    fn ticks_are_batched_if_rendering_is_slow_or_many_messages_are_in_flight() {
+        let scheduler = RenderScheduler::default();
+        assert_eq!(next_batch(&scheduler, 0), 1);
+        assert_eq!(next_batch(&scheduler, LEGIBLE_MESSAGES_MAX + 1), 3);
         for _ in 0..20 {
-            turns.note(2.0 * SHARE * TURN_MS - 1.0);
+            scheduler.record_render_time(2.0 * RENDER_SHARE * TICK_MS - 1.0);
         }
-        assert_eq!(until_drawn(&turns, 0), 2);
+        assert_eq!(next_batch(&scheduler, 0), 2);
         for _ in 0..20 {
-            turns.note(1000.0);
+            scheduler.record_render_time(1000.0);
         }
-        assert_eq!(until_drawn(&turns, 0), 3);
+        assert_eq!(next_batch(&scheduler, 0), 3);
     }
 }

@@ -35,36 +35,36 @@ const STEPS: [Step; 11] = [
 
 impl Speed {
     /// The slider index of the fastest speed. The slowest has index 0.
-    pub const LAST: u8 = STEPS.len() as u8 - 1;
+    pub const MAX_INDEX: u8 = STEPS.len() as u8 - 1;
     /// 1×, at which a viewer can follow each message that matters.
-    pub const USUAL: Speed = Speed { index: 5 };
+    pub const NORMAL: Speed = Speed { index: 5 };
 
     /// The speed at a slider index, clamped to the fastest.
-    pub fn at(index: u8) -> Self {
-        let index = index.min(Self::LAST);
+    pub fn from_index(index: u8) -> Self {
+        let index = index.min(Self::MAX_INDEX);
         Speed { index }
     }
 
     /// Raises 1× just enough to play `screen_ms` of screen time within `UNPAUSED_MS_MAX`, so that a story with much traffic
     /// doesn't drag. Any other speed is the user's choice, and is returned unchanged.
-    pub fn hurried(self, screen_ms: f64) -> Self {
-        if self != Self::USUAL {
+    pub fn raised_to_fit(self, screen_ms: f64) -> Self {
+        if self != Self::NORMAL {
             return self;
         }
-        (self.index..=Self::LAST)
-            .map(Speed::at)
+        (self.index..=Self::MAX_INDEX)
+            .map(Speed::from_index)
             .find(|speed| screen_ms / speed.factor() <= UNPAUSED_MS_MAX)
-            .unwrap_or(Speed::at(Self::LAST))
+            .unwrap_or(Speed::from_index(Self::MAX_INDEX))
     }
 
     /// The speed two slider steps slower, at which a violation is replayed.
     #[must_use]
-    pub fn slowed(self) -> Self {
-        Speed::at(self.index.saturating_sub(2))
+    pub fn for_replay(self) -> Self {
+        Speed::from_index(self.index.saturating_sub(2))
     }
 
     /// The position on the slider.
-    pub fn step(self) -> u8 {
+    pub fn index(self) -> u8 {
         self.index
     }
 
@@ -74,7 +74,7 @@ impl Speed {
     }
 
     /// The text for the UI, such as "½×".
-    pub fn written(self) -> &'static str {
+    pub fn label(self) -> &'static str {
         STEPS[usize::from(self.index)].label
     }
 }
@@ -85,24 +85,30 @@ mod tests {
 
     #[test]
     fn index_is_clamped_to_the_fastest_speed() {
-        assert_eq!(Speed::at(200), Speed::at(Speed::LAST));
+        assert_eq!(Speed::from_index(200), Speed::from_index(Speed::MAX_INDEX));
     }
 
     #[test]
     fn normal_speed_has_factor_one() {
-        assert_eq!(Speed::USUAL.factor(), 1.0);
-        assert_eq!(Speed::USUAL.written(), "1×");
+        assert_eq!(Speed::NORMAL.factor(), 1.0);
+        assert_eq!(Speed::NORMAL.label(), "1×");
     }
 
     #[test]
     fn normal_speed_is_raised_only_as_far_as_needed() {
-        assert_eq!(Speed::USUAL.hurried(9_000.0), Speed::USUAL);
-        assert_eq!(Speed::USUAL.hurried(39_000.0).written(), "2×");
-        assert_eq!(Speed::USUAL.hurried(f64::MAX), Speed::at(Speed::LAST));
+        assert_eq!(Speed::NORMAL.raised_to_fit(9_000.0), Speed::NORMAL);
+        assert_eq!(Speed::NORMAL.raised_to_fit(39_000.0).label(), "2×");
+        assert_eq!(
+            Speed::NORMAL.raised_to_fit(f64::MAX),
+            Speed::from_index(Speed::MAX_INDEX)
+        );
     }
 
     #[test]
     fn speed_that_the_user_chose_is_never_raised() {
-        assert_eq!(Speed::at(2).hurried(f64::MAX), Speed::at(2));
+        assert_eq!(
+            Speed::from_index(2).raised_to_fit(f64::MAX),
+            Speed::from_index(2)
+        );
     }
 }

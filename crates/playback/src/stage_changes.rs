@@ -3,9 +3,8 @@
 //! Between render ticks only the messages move. They wait at that time until the stage has been rendered, so that no effect
 //! is seen before its cause.
 
-use std::iter::successors;
-
 use replication::primitives::time::SimTime;
+use replication::run::Run;
 use replication::trace::{Kind, Seq};
 use scene::timeline::hop_us;
 
@@ -21,34 +20,52 @@ const BUSY_WINDOW_MS: f64 = 2_000.0;
 
 /// The first simulated time after the cursor at which the stage changes. `None` if there is none, or if the run is too busy
 /// for messages to wait.
-pub fn next_change(simulation: &Simulation, clock: &Clock) -> Option<SimTime> {
-    if simulation.is_steady() {
-        // Live traffic repaints its picture in every frame, so only changes of its cards and headline need a tick.
+pub fn next_stage_change(simulation: &Simulation, clock: &Clock) -> Option<SimTime> {
+    if simulation.is_live_traffic() {
+        // Live traffic repaints its picture in every frame, so only the next change of its cards or headline needs a render.
         return simulation.with(scene::stage::traffic::next_news);
     }
     let first = change_after(simulation, simulation.now())?;
-    let is_busy = simulation.with_pacing(|pacing| {
-        let next_batch =
-            |at: &SimTime| change_after(simulation, clock.later(pacing, *at, BATCH_MS));
-        let first_excess = successors(Some(first), next_batch).nth(BUSY_CHANGE_COUNT);
-        first_excess.is_some_and(|at| at < clock.later(pacing, first, BUSY_WINDOW_MS))
-    });
-    if is_busy { None } else { Some(first) }
+    (!is_busy(simulation, clock, first)).then_some(first)
 }
 
-/// The time of the next notable event after `after`, or of an earlier arrival of an animated message. An arrival can change
-/// the stage without being notable, as when an acknowledgement fills one slot of a quorum.
+/// Whether more than `BUSY_CHANGE_COUNT` changes happen within `BUSY_WINDOW_MS` from the change at `first`.
+fn is_busy(simulation: &Simulation, clock: &Clock, first: SimTime) -> bool {
+    simulation.with_pacing(|pacing| {
+        let window_end = clock.position_after(pacing, first, BUSY_WINDOW_MS);
+        let mut change = first;
+        for _ in 0..BUSY_CHANGE_COUNT {
+            let batch_end = clock.position_after(pacing, change, BATCH_MS);
+            match change_after(simulation, batch_end) {
+                Some(next) if next < window_end => change = next,
+                _ => return false,
+            }
+        }
+        true
+    })
+}
+
+/// The time of the next change after `after`. That is the next event at which single-stepping stops, unless a message arrives
+/// earlier: an acknowledgement that only fills one slot of a quorum changes the stage too.
 fn change_after(simulation: &Simulation, after: SimTime) -> Option<SimTime> {
     let next_event = simulation.next_event(after)?;
     simulation.with(|run, _| {
         let records = run.records();
-        let is_animated = |sent: Seq| hop_us(&records[sent.index()], run.scenario()).is_some();
         let arrival = records[records.partition_point(|record| record.at <= after)..]
             .iter()
             .take_while(|record| record.at < next_event)
-            .find(|record| record.kind == Kind::Delivered && record.cause.is_some_and(is_animated));
+            .find(|record| {
+                record.kind == Kind::Delivered
+                    && record.cause.is_some_and(|sent| is_animated(run, sent))
+            });
         Some(arrival.map_or(next_event, |arrival| arrival.at))
     })
+}
+
+/// Whether playback slows down to show the message that this record sent. Heartbeats, for example, are not shown that way.
+fn is_animated(run: &dyn Run, sent: Seq) -> bool {
+    let flight_us = hop_us(&run.records()[sent.index()], run.scenario());
+    flight_us.is_some()
 }
 
 #[cfg(test)]
@@ -61,34 +78,35 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::episode::START;
+    use crate::episode::ROUND_START;
     use crate::speed::Speed;
 
     /// Plays like the web app, with every timer `late_ms` late. `on_tick` gets the time up to which messages may move.
     fn play(scenario: Scenario, late_ms: f64, mut on_tick: impl FnMut(&Simulation, SimTime)) {
         let seed = scenario.seed;
         let simulation = Simulation::of(run::open(Arc::new(scenario), seed));
-        simulation.run_to_end();
-        simulation.seek(START);
+        simulation.simulate_to_end();
+        simulation.seek(ROUND_START);
         let mut clock = Clock::default();
         let mut now_ms = 0.0;
-        clock.set(Some(Speed::USUAL), None, START, now_ms);
-        while simulation.now() < START.after_us(4_000_000) {
+        clock.set(Some(Speed::NORMAL), None, ROUND_START, now_ms);
+        while simulation.now() < ROUND_START.after_us(4_000_000) {
             let cursor = simulation.now();
-            let change = next_change(&simulation, &clock);
-            clock.turns(now_ms);
+            let change = next_stage_change(&simulation, &clock);
+            clock.take_tick(now_ms);
             let pace = simulation.with_pacing(|pacing| clock.pace(pacing, cursor, change, now_ms));
             on_tick(&simulation, pace.until);
-            let wait_ms =
-                simulation.with_pacing(|pacing| clock.wait_ms(pacing, cursor, change, now_ms));
+            let wait_ms = simulation
+                .with_pacing(|pacing| clock.ms_until_update(pacing, cursor, change, now_ms));
             now_ms += f64::from(wait_ms) + late_ms;
-            let to = simulation.with_pacing(|pacing| clock.go_on(pacing, cursor, now_ms));
-            simulation.seek(to.expect("time runs"));
+            let to = simulation.with_pacing(|pacing| clock.advance(pacing, cursor, now_ms));
+            simulation.seek(to.expect("the clock is running"));
         }
     }
 
     #[test]
     fn messages_wait_when_a_replica_changes_or_a_quorum_slot_fills() {
+        // For each replica: how many acknowledgements its pending writes have, and the values that it holds.
         let stage_state = |simulation: &Simulation| {
             let nodes = simulation.with(|run, _| run.nodes()).into_iter();
             let filled_slots =
@@ -123,14 +141,15 @@ mod tests {
     #[test]
     fn in_a_busy_run_messages_do_not_wait() {
         let random = json!({ "writes_per_s": 100, "reads_per_s": 100, "keys": ["balance"] });
-        let busy = opening().with_all([
+        let default_round = opening();
+        let busy = default_round.with_all([
             ("/clients", json!([{ "name": "Ann", "random": random }])),
             ("/limits/time_ms", json!(10_000)),
         ]);
         let mut clock = Clock::default();
-        clock.set(Some(Speed::USUAL), None, START, 0.0);
+        clock.set(Some(Speed::NORMAL), None, ROUND_START, 0.0);
         play(busy.unwrap(), 1.0, |simulation, _| {
-            assert_eq!(next_change(simulation, &clock), None);
+            assert_eq!(next_stage_change(simulation, &clock), None);
         });
     }
 }

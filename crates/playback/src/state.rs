@@ -1,37 +1,45 @@
-//! Whether time runs, and what happens when it stops.
+//! Whether a run plays, and why it has stopped.
 
 use replication::primitives::time::SimTime;
 
-use super::stops::Stopped;
-
-/// The state of the player.
+/// The state of playback.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Playback {
-    /// Time stands still until the visitor goes on. If it has stopped by itself, this has the reason.
-    Paused(Option<Stopped>),
-    /// Time runs up to the next stop.
+    /// Paused until the user resumes. The reason is set if playback has stopped by itself.
+    Paused(Option<StopReason>),
+    /// Playing, up to the next stop.
     Playing {
-        /// The revision of the store with which it began to.
-        since: u32,
-        /// Where it stops at the latest.
+        /// The revision of the page's state at which playback began. It tells a restart from uninterrupted playback.
+        revision: u32,
+        /// The latest time at which playback stops.
         until: Option<SimTime>,
     },
-    /// A replayed violation waits until its caption could be read. Then live traffic goes on.
-    Resting(Stopped),
+    /// Waiting at a replayed violation for as long as its caption takes to read. Live traffic then resumes by itself.
+    AfterReplay,
+}
+
+/// Why playback has stopped by itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StopReason {
+    /// A promise (a consistency guarantee) was violated.
+    Violation,
+    /// A story has reached its next sentence.
+    Narration,
+    /// The playground's payment has reached a result without a violation.
+    Result,
+    /// The cursor has reached the time up to which it was asked to play.
+    Target,
+    /// The run is over.
+    End,
 }
 
 impl Playback {
-    /// Whether time runs.
+    /// Whether the cursor moves.
     pub fn is_playing(self) -> bool {
         matches!(self, Self::Playing { .. })
     }
 
-    /// Whether time stands still, but will go on by itself.
-    pub fn is_resting(self) -> bool {
-        matches!(self, Self::Resting(_))
-    }
-
-    /// Where time must stop, if anywhere.
+    /// The time at which playback must stop, if it has one.
     pub fn until(self) -> Option<SimTime> {
         match self {
             Self::Playing { until, .. } => until,
@@ -39,12 +47,12 @@ impl Playback {
         }
     }
 
-    /// Why time has stopped, if it has by itself.
-    pub fn stopped(self) -> Option<Stopped> {
+    /// Why playback has stopped, if it has by itself.
+    pub fn stop_reason(self) -> Option<StopReason> {
         match self {
-            Self::Paused(why) => why,
-            Self::Resting(why) => Some(why),
-            _ => None,
+            Self::Paused(reason) => reason,
+            Self::AfterReplay => Some(StopReason::Violation),
+            Self::Playing { .. } => None,
         }
     }
 }

@@ -8,7 +8,7 @@ use scene::{PromiseRow, SceneIndex};
 #[derive(Clone, Debug, Default)]
 pub struct Verdicts {
     /// Promises with at least one violation.
-    pub broken: Vec<PromiseRow>,
+    pub violated: Vec<PromiseRow>,
     /// Promises that were tested and not violated, including those at risk.
     pub kept: Vec<PromiseRow>,
     /// Promises that this run has not violated, but that the real system which it models can violate.
@@ -23,7 +23,7 @@ impl Verdicts {
         let mut verdicts = Verdicts::default();
         for row in scene::promise_rows(run, index) {
             match row.state {
-                State::Broken => verdicts.broken.push(row),
+                State::Broken => verdicts.violated.push(row),
                 _ if row.is_unsure => verdicts.unsure.push(row),
                 State::Kept | State::AtRisk => verdicts.kept.push(row),
                 State::Unknown => verdicts.untested.push(row),
@@ -54,9 +54,12 @@ mod tests {
         let verdicts = Verdicts::of(run, &cached.index);
         let unsure = Vec::from_iter(verdicts.unsure.iter().map(|row| (row.title, row.mark)));
         assert_eq!(unsure, [("Linearizable", "?")]);
-        assert!(scene::verdict_words(run).starts_with("Unsure"));
-        let news = controls::links::host::HostState::default().news(run, "", true);
-        let ended = serde_json::json!(news.last().unwrap().message());
+        let summary_sentence = scene::verdict_words(run);
+        assert!(summary_sentence.starts_with("Unsure"));
+        // A figure must not report the promise as kept to the page around it either.
+        let (url, has_ended) = ("", true);
+        let events = controls::links::host::HostState::default().news(run, url, has_ended);
+        let ended = serde_json::json!(events.last().unwrap().message());
         assert_eq!(ended["verdicts"]["linearizable"], "unknown");
         assert_eq!(ended["unsure"][0], "linearizable");
     }

@@ -10,12 +10,12 @@ use replication::run::Run;
 use super::episode::Episode;
 
 /// The simulated time of the violation at `index`.
-pub fn moment_of(run: &dyn Run, index: usize) -> SimTime {
+pub fn violation_time(run: &dyn Run, index: usize) -> SimTime {
     run.records()[run.all_violations()[index].at.index()].at
 }
 
 /// The number of violations up to and including `at`, which is also the index of the first later one.
-pub fn violations_until(run: &dyn Run, at: SimTime) -> usize {
+pub fn violation_count_until(run: &dyn Run, at: SimTime) -> usize {
     let time_of = |violation: &AnyViolation| run.records()[violation.at.index()].at;
     run.all_violations()
         .partition_point(|violation| time_of(violation) <= at)
@@ -23,8 +23,8 @@ pub fn violations_until(run: &dyn Run, at: SimTime) -> usize {
 
 /// The most relevant of the violations at exactly `at`; one stale read may cause several. On-topic violations come first,
 /// then the order of `PromiseId`: weaker promises are earlier there, and violating a weaker promise says more.
-pub fn most_telling(run: &dyn Run, at: SimTime) -> Option<usize> {
-    let simultaneous = violation_count_before(run, at)..violations_until(run, at);
+pub fn most_relevant_violation(run: &dyn Run, at: SimTime) -> Option<usize> {
+    let simultaneous = violation_count_before(run, at)..violation_count_until(run, at);
     simultaneous.min_by_key(|index| {
         let is_off_topic = !is_on_topic(run, *index);
         (is_off_topic, run.all_violations()[*index].promise)
@@ -38,28 +38,28 @@ pub fn violation_at_cursor(run: &dyn Run) -> Option<usize> {
         return Some(index);
     }
     let episode = Episode::of(run).filter(|episode| episode.end == run.now())?;
-    episode.loss(run)
+    episode.lost_write_violation(run)
 }
 
 /// The most relevant on-topic violation at exactly `at`.
 pub fn violation_at(run: &dyn Run, at: SimTime) -> Option<usize> {
-    most_telling(run, at).filter(|index| is_on_topic(run, *index))
+    most_relevant_violation(run, at).filter(|index| is_on_topic(run, *index))
 }
 
 /// The violation to describe, among those up to the cursor: `highlighted`, or else the latest on-topic one, or else the latest.
 pub fn current_violation(run: &dyn Run, highlighted: Option<usize>) -> Option<usize> {
-    let past_count = violations_until(run, run.now());
+    let past_count = violation_count_until(run, run.now());
     if highlighted.is_some_and(|index| index < past_count) {
         return highlighted;
     }
     let latest = past_count.checked_sub(1)?;
     let latest_on_topic = (0..past_count).rfind(|index| is_on_topic(run, *index));
-    most_telling(run, moment_of(run, latest_on_topic.unwrap_or(latest)))
+    most_relevant_violation(run, violation_time(run, latest_on_topic.unwrap_or(latest)))
 }
 
 /// Like [`current_violation`], but also considers violations after the cursor, and prefers an upcoming on-topic violation
 /// to a past one that is neither on topic nor highlighted. `None` only if the run has no violation.
-pub fn told_or_coming(run: &dyn Run, highlighted: Option<usize>) -> Option<usize> {
+pub fn current_or_upcoming_violation(run: &dyn Run, highlighted: Option<usize>) -> Option<usize> {
     let count = run.all_violations().len();
     if count == 0 {
         return None;
@@ -69,36 +69,44 @@ pub fn told_or_coming(run: &dyn Run, highlighted: Option<usize>) -> Option<usize
         return current;
     }
     match (0..count).find(|index| is_on_topic(run, *index)) {
-        Some(first_on_topic) => most_telling(run, moment_of(run, first_on_topic)),
+        Some(first_on_topic) => most_relevant_violation(run, violation_time(run, first_on_topic)),
         None => current.or(Some(0)),
     }
 }
 
-/// The previous and the next violation of the same promise as the violation at `index`, in this order.
-pub fn cases_beside(run: &dyn Run, index: usize) -> (Option<usize>, Option<usize>) {
+/// The neighbours of a position in a sequence.
+pub struct Adjacent<T> {
+    /// The nearest item before the position.
+    pub previous: Option<T>,
+    /// The nearest item after the position.
+    pub next: Option<T>,
+}
+
+/// The nearest violations of the same promise as the violation at `index`.
+pub fn adjacent_violations(run: &dyn Run, index: usize) -> Adjacent<usize> {
     let violations = run.all_violations();
     let is_same_promise = |other: &usize| violations[*other].promise == violations[index].promise;
     let previous = (0..index).rfind(is_same_promise);
     let next = (index + 1..violations.len()).find(is_same_promise);
-    (previous, next)
+    Adjacent { previous, next }
 }
 
 /// The time of the first violation after `after`.
-pub fn next_violation(run: &dyn Run, after: SimTime) -> Option<SimTime> {
-    let next = violations_until(run, after);
-    (next < run.all_violations().len()).then(|| moment_of(run, next))
+pub fn next_violation_time(run: &dyn Run, after: SimTime) -> Option<SimTime> {
+    let next = violation_count_until(run, after);
+    (next < run.all_violations().len()).then(|| violation_time(run, next))
 }
 
 /// The time of the last violation before `before`.
-pub fn previous_violation(run: &dyn Run, before: SimTime) -> Option<SimTime> {
+pub fn previous_violation_time(run: &dyn Run, before: SimTime) -> Option<SimTime> {
     let previous = violation_count_before(run, before).checked_sub(1)?;
-    Some(moment_of(run, previous))
+    Some(violation_time(run, previous))
 }
 
 /// The number of violations strictly before `at`.
 fn violation_count_before(run: &dyn Run, at: SimTime) -> usize {
     match at.0.checked_sub(1) {
-        Some(just_before_us) => violations_until(run, SimTime(just_before_us)),
+        Some(just_before_us) => violation_count_until(run, SimTime(just_before_us)),
         None => 0,
     }
 }
@@ -128,10 +136,10 @@ mod tests {
     fn next_and_previous_visit_the_same_times() {
         let run = whole_run();
         let run = run.as_ref();
-        let next = |now: &SimTime| next_violation(run, *now);
+        let next = |now: &SimTime| next_violation_time(run, *now);
         let forward: Vec<SimTime> = std::iter::successors(next(&SimTime::ZERO), next).collect();
         let end = SimTime(u64::MAX);
-        let previous = |now: &SimTime| previous_violation(run, *now);
+        let previous = |now: &SimTime| previous_violation_time(run, *now);
         let mut backward: Vec<SimTime> = std::iter::successors(previous(&end), previous).collect();
         backward.reverse();
         assert_eq!(forward, backward);
@@ -144,7 +152,8 @@ mod tests {
         run.seek(SimTime::ZERO);
         let run = run.as_ref();
         assert_eq!(current_violation(run, None), None);
-        let upcoming = told_or_coming(run, None).expect("the story breaks a promise");
+        let upcoming =
+            current_or_upcoming_violation(run, None).expect("the story breaks a promise");
         assert_eq!(Some(upcoming), first_of(run, PromiseId::ReadYourWrites));
     }
 
@@ -154,17 +163,15 @@ mod tests {
         let mut run = run::open(scenario.clone(), scenario.seed);
         run.seek(SimTime(u64::MAX));
         let (run, promise) = (run.as_ref(), PromiseId::Linearizable);
-        let later = |index: &usize| {
-            let (_, next) = cases_beside(run, *index);
-            next
-        };
+        let later = |index: &usize| adjacent_violations(run, *index).next;
         let indexes: Vec<usize> = std::iter::successors(first_of(run, promise), later).collect();
         assert!(indexes.len() > 1);
         assert_eq!(indexes.len() as u32, run.verdict_of(promise).violations);
-        let (before_first, _) = cases_beside(run, indexes[0]);
-        assert_eq!(before_first, None);
-        let (before_second, _) = cases_beside(run, indexes[1]);
-        assert_eq!(before_second, Some(indexes[0]));
+        assert_eq!(adjacent_violations(run, indexes[0]).previous, None);
+        assert_eq!(
+            adjacent_violations(run, indexes[1]).previous,
+            Some(indexes[0])
+        );
     }
 
     #[test]
@@ -178,7 +185,7 @@ mod tests {
             run.all_violations()[first].promise,
             PromiseId::BoundedStaleness
         );
-        assert!(next_violation(run, SimTime::ZERO) < Some(moment_of(run, first)));
+        assert!(next_violation_time(run, SimTime::ZERO) < Some(violation_time(run, first)));
         assert_eq!(first_of(run, PromiseId::OneLeaderAtATime), None);
     }
 
@@ -197,8 +204,9 @@ mod tests {
                 named,
                 "{name}"
             );
-            later_than_another +=
-                u32::from(moment_of(run.as_ref(), 0) < moment_of(run.as_ref(), main_violation));
+            later_than_another += u32::from(
+                violation_time(run.as_ref(), 0) < violation_time(run.as_ref(), main_violation),
+            );
         }
         assert!(later_than_another > 0);
     }
@@ -208,13 +216,14 @@ mod tests {
         let run = whole_run();
         let run = run.as_ref();
         for index in 0..run.all_violations().len() {
-            let at = moment_of(run, index);
-            let most_relevant = most_telling(run, at).expect("there is one at that moment");
-            assert_eq!(moment_of(run, most_relevant), at);
+            let at = violation_time(run, index);
+            let most_relevant =
+                most_relevant_violation(run, at).expect("there is one at that moment");
+            assert_eq!(violation_time(run, most_relevant), at);
             assert!(
                 run.all_violations()[most_relevant].promise <= run.all_violations()[index].promise
             );
         }
-        assert_eq!(most_telling(run, SimTime::ZERO), None);
+        assert_eq!(most_relevant_violation(run, SimTime::ZERO), None);
     }
 }

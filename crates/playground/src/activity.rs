@@ -2,7 +2,7 @@
 //!
 //! URLs, files and the row of buttons have one name for both: a [`PlaygroundScene`].
 
-use playback::episode::START;
+use playback::episode::ROUND_START;
 use replication::primitives::time::SimTime;
 use replication::scenario::{PlaygroundScene, Scenario};
 use text::tr;
@@ -198,7 +198,7 @@ pub fn is_round(scenario: &Scenario) -> bool {
 /// Where a scenario is worth watching from.
 pub fn start_of(scenario: &Scenario) -> SimTime {
     match Activity::of(scenario) {
-        Some(Activity::Payment(_)) => START,
+        Some(Activity::Payment(_)) => ROUND_START,
         Some(Activity::Live) => live::WARM_UP,
         None => SimTime::ZERO,
     }

@@ -1,6 +1,6 @@
 //! The labels below the picture: one for each extra, with its price, and one for the visitor's actions.
 
-use playback::episode::{Episode, Finished};
+use playback::episode::{Episode, FinishedOperation};
 use replication::fixes::has_unchecked_times;
 use replication::scenario::Scenario;
 use replication::trace::{Kind, Outcome};
@@ -136,15 +136,15 @@ impl Costs {
             let run = playground.with_seed(seed).run();
             let episode = Episode::of(run.as_ref());
             if let Some(write) =
-                episode.and_then(|episode| Finished::of(run.as_ref(), episode.write))
+                episode.and_then(|episode| FinishedOperation::of(run.as_ref(), episode.write))
             {
-                costs.write_us += write.took_us() / PRICE_SEEDS;
-                costs.failed += u32::from(!write.is_written());
+                costs.write_us += write.latency_us() / PRICE_SEEDS;
+                costs.failed += u32::from(!write.is_acknowledged_write());
             }
             if let Some(read) =
-                episode.and_then(|episode| Finished::of(run.as_ref(), episode.read?))
+                episode.and_then(|episode| FinishedOperation::of(run.as_ref(), episode.last_read?))
             {
-                costs.read_us += read.took_us() / PRICE_SEEDS;
+                costs.read_us += read.latency_us() / PRICE_SEEDS;
                 costs.failed += u32::from(read.outcome != Outcome::Answered);
             }
             for record in run.records() {

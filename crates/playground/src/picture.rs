@@ -177,7 +177,7 @@ impl RoundSurround {
     ) -> Self {
         let film = (!is_live(run)).then(|| {
             let film = Simulation::of(run::open(Arc::clone(run.scenario()), run.seed()));
-            film.run_to_end();
+            film.simulate_to_end();
             film
         });
         RoundSurround {

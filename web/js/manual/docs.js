@@ -12,7 +12,7 @@
   const FOLDER = new URL('.', location.href).pathname;
   /** The language that the visitor has chosen: see `web/src/app/language.rs`. */
   const LANGUAGE = `replicascope.language:${FOLDER}`;
-  /** The visitor's run in the playground: see `web/src/app/stories.rs`. */
+  /** The visitor's run in the playground: see `web/src/app/routing.rs`. */
   const PLAYGROUND = `replicascope.playground:${FOLDER}`;
   /** The run to which “Back to the run” leads: see the same file. */
   const LEFT_RUN = `replicascope.left-run:${FOLDER}`;

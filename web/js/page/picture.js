@@ -2,7 +2,7 @@
 // what it is to draw and the name of the file as attributes. It answers with the event `saved` or `error` on its own tag.
 //
 // The page's policy does not allow images that a program has made, so the browser can't draw the SVG by itself. This
-// script knows the few elements and attributes that `web/src/paint/picture.rs` writes.
+// script knows the few elements and attributes that `web/src/paint/picture/standalone.rs` writes.
 (() => {
   const PNG_SCALE = 2;
   /** What a frame gets from the page's style sheets. */

@@ -11,8 +11,8 @@ use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
-use crate::app::shipped_languages::{ORIGINAL, TRANSLATED, TRANSLATED_BY};
-use crate::app::stories;
+use crate::app::routing;
+use crate::app::shipped_languages::{SOURCE_LANGUAGE, TRANSLATIONS, TRANSLATIONS_HEADING};
 use crate::platform;
 
 /// The storage key of the chosen language. The user's choice goes to `localStorage`, and a URL's only to `sessionStorage`.
@@ -26,7 +26,7 @@ thread_local! {
 }
 
 /// The tag of the language that the UI should be in. Its translations may not have loaded yet.
-pub fn wanted(app: &AppContext) -> String {
+pub fn requested_tag(app: &AppContext) -> String {
     let store = app.store();
     let scenario_tag = of_story(&store.scenario);
     let chosen = CHOSEN_TAG.with_borrow_mut(|tag| tag.get_or_insert_with(initial_choice).clone());
@@ -65,28 +65,28 @@ fn browser_tag() -> Option<&'static str> {
             best_match(&platform::languages(), &shipped_tags())
         };
     }
-    PREFERRED.with(|tag| tag.filter(|tag| *tag != ENGLISH && !stories::is_small()))
+    PREFERRED.with(|tag| tag.filter(|tag| *tag != ENGLISH && !routing::is_embedded()))
 }
 
 fn shipped_tags() -> Vec<&'static str> {
-    let languages = TRANSLATED.iter().chain([&ORIGINAL]);
+    let languages = TRANSLATIONS.iter().chain([&SOURCE_LANGUAGE]);
     languages.map(|(tag, _name)| *tag).collect()
 }
 
 /// How often the displayed language has changed. Components that cache text use this as their `key`, so they are remounted.
-pub fn changes() -> u32 {
+pub fn change_count() -> u32 {
     CHANGE_COUNT.get()
 }
 
 /// Call this when the displayed language has changed.
-pub fn note_change() {
+pub fn increment_change_count() {
     CHANGE_COUNT.set(CHANGE_COUNT.get() + 1);
 }
 
 /// The language menu. It lists the shipped languages, plus the current one if a URL or a scenario asks for another.
 #[component]
-pub fn LanguageChoice(props: &AppProps) -> Html {
-    let current = wanted(&props.app);
+pub fn LanguageMenu(props: &AppProps) -> Html {
+    let current = requested_tag(&props.app);
     let select = use_node_ref();
     use_effect_with(current.clone(), {
         let select = select.clone();
@@ -104,9 +104,9 @@ pub fn LanguageChoice(props: &AppProps) -> Html {
     let is_shipped = shipped_tags().iter().any(|tag| current == *tag);
     html! {
         <select ref={select} class="language" aria-label={tr!("Language")} {onchange}>
-            { option(ORIGINAL) }
+            { option(SOURCE_LANGUAGE) }
             if !is_shipped { { option((&current, &current)) } }
-            <optgroup label={tr(TRANSLATED_BY)}>{ for TRANSLATED.map(option) }</optgroup>
+            <optgroup label={tr(TRANSLATIONS_HEADING)}>{ for TRANSLATIONS.map(option) }</optgroup>
         </select>
     }
 }
@@ -117,15 +117,15 @@ fn apply_user_choice(app: &AppContext, tag: &str) {
         Some(_) => url.with("lang", tag),
         None => url,
     };
-    let was_url_in_sync = stories::is_shown();
+    let was_url_in_sync = routing::is_url_in_sync();
     if platform::fragment().part("lang").is_some() {
         platform::replace_fragment(&with_new_lang(platform::fragment()));
     }
     if was_url_in_sync {
-        stories::note_address();
+        routing::mark_url_in_sync();
     }
-    stories::save_playground_url(&with_new_lang(stories::playground_address()));
+    routing::save_playground_url(&with_new_lang(routing::playground_url()));
     platform::keep(LANGUAGE_KEY, tag);
     set_for_tab(tag);
-    app.player().changed();
+    app.player().refresh();
 }

@@ -3,29 +3,29 @@
 //! There are no accounts: the names of the finished stories are in `localStorage`, separated by spaces.
 //! `web/js/gallery/kept.js` reads them, too.
 
-use controls::store::Stopped;
+use controls::store::StopReason;
 use text::language::title;
 use text::tr;
 use yew::prelude::*;
 
-use crate::app::catalogue::{self, Story};
 use crate::app::context::{AppContext, AppProps};
-use crate::app::stories;
+use crate::app::routing;
+use crate::app::story_list::{self, Story};
 use crate::platform;
 
 /// Links to the next story of the same kind, and marks the open story as finished when playback reaches its end.
 #[component]
-pub fn Onward(props: &AppProps) -> Html {
+pub fn NextStoryLink(props: &AppProps) -> Html {
     let store = props.app.store();
-    let list = catalogue::use_stories();
+    let list = story_list::use_stories();
     let index = index_of_open_story(&list, &store.scenario.title);
     let open_story = index.map(|index| list[index].clone());
     let app = props.app.clone();
     use_effect_with(
-        (open_story, store.playback.stopped()),
+        (open_story, store.playback.stop_reason()),
         move |(open_story, stopped)| {
             if let Some(story) = open_story
-                && *stopped == Some(Stopped::End)
+                && *stopped == Some(StopReason::End)
             {
                 mark_finished(&app, story);
             }
@@ -41,8 +41,8 @@ pub fn Onward(props: &AppProps) -> Html {
 
 /// Links to the first story that the user has not finished. Renders nothing until they have finished one.
 #[component]
-pub fn Unseen() -> Html {
-    let list = catalogue::use_stories();
+pub fn WelcomeBackLink() -> Html {
+    let list = story_list::use_stories();
     let mut ordinary = list.iter().filter(|story| story.folder.is_empty());
     if !ordinary.clone().any(is_finished) {
         return Html::default();
@@ -57,7 +57,7 @@ pub fn Unseen() -> Html {
 
 /// Whether the cursor is at the end of the run, outside a side-by-side comparison.
 pub fn is_at_end(app: &AppContext) -> bool {
-    app.store().beside.is_none() && app.run().over().is_some()
+    app.store().comparison.is_none() && app.run().end_reason().is_some()
 }
 
 /// Finds the open story by its title. Entries of different folders can share a title, so the name in the URL decides first.
@@ -81,7 +81,7 @@ fn next_in_folder(list: &[Story], index: usize) -> Option<&Story> {
 
 /// Whether the URL of the open run names this story.
 fn is_open(story: &Story) -> bool {
-    stories::shown().name() == story.name
+    routing::synced_url().name() == story.name
 }
 
 fn is_finished(story: &Story) -> bool {
@@ -96,6 +96,6 @@ fn mark_finished(app: &AppContext, story: &Story) {
     let finished = platform::kept(platform::SEEN).unwrap_or_default();
     let is_saved = platform::keep(platform::SEEN, format!("{finished} {}", story.name).trim());
     if !is_saved {
-        stories::report_unsaved_progress(app);
+        routing::report_unsaved_progress(app);
     }
 }

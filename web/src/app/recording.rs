@@ -7,9 +7,9 @@ use std::hint::black_box;
 use std::sync::Arc;
 use std::time::Duration;
 
-use playback::episode::START;
+use playback::episode::ROUND_START;
 use playback::simulation::Simulation;
-use playback::violations::most_telling;
+use playback::violations::most_relevant_violation;
 use replication::primitives::time::SimTime;
 use replication::run;
 use scene::export::film::SLOWDOWN;
@@ -20,7 +20,7 @@ use yew::platform::time::sleep;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::stories;
+use crate::app::routing;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
@@ -39,8 +39,8 @@ pub async fn warm_up() {
     yield_to_browser().await;
     let simulation = Simulation::of(run::open(Arc::clone(&scenario), scenario.seed));
     yield_to_browser().await;
-    simulation.look_ahead(&platform::now_ms);
-    simulation.seek(START);
+    simulation.simulate_ahead(&platform::now_ms);
+    simulation.seek(ROUND_START);
     yield_to_browser().await;
     black_box((
         simulation.markers(),
@@ -54,7 +54,7 @@ pub async fn warm_up() {
 
 /// Appends an element to `container` for Yew to render into. Rendering into `container` itself would remove the recording
 /// before the app is ready, and the screen would flash.
-pub fn room_behind(document: &Document, container: Element) -> Element {
+pub fn create_app_root(document: &Document, container: Element) -> Element {
     match document.create_element("div") {
         Ok(root) if container.append_child(&root).is_ok() => root,
         _ => container,
@@ -63,13 +63,13 @@ pub fn room_behind(document: &Document, container: Element) -> Element {
 
 /// Moves the cursor to the recording's position, and starts playback at the handover unless the user has paused the recording.
 #[hook]
-pub fn use_recording(app: &AppContext) {
+pub fn use_recording_handover(app: &AppContext) {
     // Unlike an effect, a memo runs before the first render.
     let recording = use_memo((), |()| {
         let recording = visible_recording();
         let cursor = recording
             .as_ref()
-            .map_or(START, |recording| position_of(recording, &app.run()));
+            .map_or(ROUND_START, |recording| position_of(recording, &app.run()));
         app.player().seek(cursor);
         recording
     });
@@ -78,15 +78,15 @@ pub fn use_recording(app: &AppContext) {
         let app = app.clone();
         move |()| {
             // Without a recording there is no handover. In a background tab, the cursor waits until the tab is shown.
-            if !has_recording && stories::is_opening() && !platform::prefers_still() {
-                app.play_on();
+            if !has_recording && routing::is_default_playground() && !platform::prefers_still() {
+                app.autoplay();
             }
         }
     });
     let app = app.clone();
     use_listener(web_sys::window, HANDOVER_EVENT, move |_| {
         if let Some(recording) = &*recording
-            && stories::is_opening()
+            && routing::is_default_playground()
         {
             take_over(&app, recording);
         }
@@ -105,9 +105,9 @@ fn take_over(app: &AppContext, recording: &SvgsvgElement) {
         // The user has already pressed a key. Starting playback would close whatever that key opened.
         return;
     }
-    let violation = app.with(|run, _| most_telling(run, run.now()));
+    let violation = app.with(|run, _| most_relevant_violation(run, run.now()));
     if violation.is_some() || !recording.animations_paused() {
-        app.play_on();
+        app.autoplay();
     }
     if let Some(index) = violation {
         app.return_to_violation(index);
@@ -119,14 +119,16 @@ fn position_of(recording: &SvgsvgElement, simulation: &Simulation) -> SimTime {
     let end = recording
         .get_attribute("data-end-us")
         .and_then(|text| text.parse().ok())
-        .map_or(START, SimTime);
+        .map_or(ROUND_START, SimTime);
     // `Pacing` maps screen time to simulated time. It matches the recording only once the run is simulated to `end`.
-    while !simulation.is_known_at(end) {
-        simulation.look_ahead(&platform::now_ms);
+    while !simulation.is_simulated_until(end) {
+        simulation.simulate_ahead(&platform::now_ms);
     }
     let played_ms = f64::from(recording.get_current_time()) * 1000.0 / SLOWDOWN;
     let pacing = simulation.with(|run, _| Pacing::of(run));
-    pacing.moment(pacing.screen_ms(START) + played_ms).min(end)
+    pacing
+        .moment(pacing.screen_ms(ROUND_START) + played_ms)
+        .min(end)
 }
 
 /// The recording's element. `None` after the handover, for another URL, in a background tab, and with reduced motion.

@@ -1,10 +1,10 @@
 //! The languages in the language menu. `crates/xtask` includes this file to build the same menu for the static pages.
 
 /// The source language, as `(language tag, native name)`.
-pub const ORIGINAL: (&str, &str) = ("en", "English");
+pub const SOURCE_LANGUAGE: (&str, &str) = ("en", "English");
 
 /// The translations, each as `(language tag, native name)`.
-pub const TRANSLATED: [(&str, &str); 2] = [("es", "Español"), ("zh", "中文")];
+pub const TRANSLATIONS: [(&str, &str); 2] = [("es", "Español"), ("zh", "中文")];
 
 /// The menu's heading above the translations.
-pub const TRANSLATED_BY: &str = text::msg!("Translated by a model");
+pub const TRANSLATIONS_HEADING: &str = text::msg!("Translated by a model");

@@ -1,13 +1,13 @@
 //! The table of all modes in all situations. A click on a cell plays a run with its result.
 
-use controls::clicks::Click;
+use controls::edit::playground::Click;
 use playground::{Activity, Column, ModeTable, RateCache, Situation, live, payment, scene_name};
 use scene::quantity::wait_words;
 use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
-use crate::app::stories;
+use crate::app::routing;
 use crate::components::widgets::derived::use_derived;
 use crate::platform;
 use crate::platform::observers::use_size;
@@ -43,7 +43,7 @@ pub fn AllModes(props: &AppProps) -> Html {
                 <p>
                     { tr!("✓ is guaranteed. (✓) never went wrong in {runs} runs.", runs = if table.activity == Activity::Live { live::SEEDS } else { payment::SEEDS }) }{ " " }
                     <span>{ table.caveat.clone() }</span>{ " " }
-                    <a href={compare} target={stories::is_small().then_some("_blank")} rel="noopener">{ tr!("Compare real systems over many runs") }</a>
+                    <a href={compare} target={routing::is_embedded().then_some("_blank")} rel="noopener">{ tr!("Compare real systems over many runs") }</a>
                 </p>
             }
         </div>

@@ -4,9 +4,9 @@
 use text::tr;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, AppProps, Part};
-use crate::app::late::{Late, LateView};
-use crate::app::stories;
+use crate::app::chunks::{Late, LateView};
+use crate::app::context::{AppContext, AppProps, RenderGroup};
+use crate::app::routing;
 use crate::components::panels::activities::activities;
 use crate::components::panels::lamps::lamps;
 use crate::components::panels::offer::Offer;
@@ -17,7 +17,7 @@ use crate::components::stage::caption::caption;
 use crate::components::stage::sight::use_sight;
 use crate::components::stage::{Stage, text_alternative};
 use crate::components::widgets::after_sliding::after_sliding;
-use crate::components::widgets::in_turn::in_turn;
+use crate::components::widgets::per_tick::per_tick;
 use crate::platform;
 use controls::store::RunPicture;
 
@@ -36,8 +36,8 @@ pub struct Props {
 pub fn Figure(props: &Props) -> Html {
     let app = &props.app;
     // Until the story of an address has loaded, the playground only stands in for it.
-    let has_rates =
-        app.store().is_playground() && (app.store().revision > 0 || stories::is_opening());
+    let has_rates = app.store().is_playground()
+        && (app.store().revision > 0 || routing::is_default_playground());
     // The figure of a story is about that story's promise alone.
     let has_lamps = !app.store().is_playground() && !props.is_small;
     let has_extras = (app.store().playground())
@@ -45,36 +45,36 @@ pub fn Figure(props: &Props) -> Html {
     // The full playground prints what is on the screen.
     let has_still = props.is_small || !app.store().is_playground();
     html! {
-        <section class="figure" role={stories::section_role()} aria-label={tr!("The run")}>
+        <section class="figure" role={routing::section_role()} aria-label={tr!("The run")}>
             if app.store().picture == RunPicture::AllModes {
                 <Late app={app.clone()} view={LateView::AllModes}/>
             } else {
                 <div class={classes!("heading", (!app.store().is_playground()).then_some("of-story"))}>
-                    { in_turn(app, Part::Said, caption) }
-                    if has_lamps { { in_turn(app, Part::Said, lamps) } }
+                    { per_tick(app, RenderGroup::Caption, caption) }
+                    if has_lamps { { per_tick(app, RenderGroup::Caption, lamps) } }
                     <Offer app={app.clone()}/>
                     if !props.is_small { { activities(app) } }
                 </div>
                 if app.store().picture == RunPicture::Stage {
-                    <Stage app={app.clone()} part={Part::Stage}/>
+                    <Stage app={app.clone()} group={RenderGroup::Stage}/>
                 } else {
                     <DiagramInPlace app={app.clone()}/>
                 }
             }
             if has_extras { <Late app={app.clone()} view={LateView::Extras}/> }
-            { in_turn(app, Part::Player, transport) }
+            { per_tick(app, RenderGroup::Player, transport) }
             if has_rates { <Late app={app.clone()} view={LateView::Measurer}/> }
             if has_still {
                 { after_sliding(app, |app| html! { <Late {app} view={LateView::PrintedStill}/> }) }
             }
             if !platform::is_framed() {
                 // A frame is printed with its height on the screen, so it has no room for the verdicts.
-                { after_sliding(app, |app| in_turn(&app, Part::Promises, on_paper)) }
+                { after_sliding(app, |app| per_tick(&app, RenderGroup::Promises, on_paper)) }
             }
             { after_sliding(app, |app| html! {
                 <>
-                    <Announce app={app.clone()} part={Part::Told}/>
-                    if app.run().cached().may_be_luck() { <Late {app} view={LateView::Luck}/> }
+                    <Announce app={app.clone()} group={RenderGroup::ScreenReader}/>
+                    if app.run().cached().needs_luck_check() { <Late {app} view={LateView::Luck}/> }
                 </>
             }) }
         </section>

@@ -5,7 +5,7 @@ use web_sys::{Document, Element};
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
-use crate::app::stories;
+use crate::app::routing;
 use crate::components::panels::activities::activities;
 use crate::platform;
 use crate::platform::listeners::use_listener;
@@ -16,11 +16,11 @@ const CORNERS_IN: &str = "M1 5h4V1M9 1v4h4M13 9H9v4M5 13V9H1";
 /// The head. It is empty if the figure could not be opened.
 pub fn figure_head(app: &AppContext) -> Html {
     html! {
-        <@{stories::landmark("header")} class="head-row">
-            if stories::failure(app).is_none() {
+        <@{routing::landmark_tag("header")} class="head-row">
+            if routing::figure_error(app).is_none() {
                 <h1>{ text::language::title(&app.store().scenario.title) }</h1>
                 { activities(app) }
-                <a class="quiet" href={stories::whole_page(app)} onclick={updates_link(app, stories::whole_page)} target="_blank" rel="noopener">{ tr!("Open in Replicascope") }</a>
+                <a class="quiet" href={routing::full_app_href(app)} onclick={updates_link(app, routing::full_app_href)} target="_blank" rel="noopener">{ tr!("Open in Replicascope") }</a>
                 <FullScreen app={app.clone()}/>
             }
         </@>
@@ -67,7 +67,7 @@ fn toggle_full_screen(document: &Document) {
 fn updates_link(app: &AppContext, target: fn(&AppContext) -> String) -> Callback<MouseEvent> {
     let app = app.clone();
     Callback::from(move |event: MouseEvent| {
-        stories::write_address(&app);
+        routing::write_url(&app);
         let link: Option<Element> = platform::around(&event, "a");
         _ = link.map(|link| link.set_attribute("href", &target(&app)));
     })

@@ -1,5 +1,6 @@
 //! The page around a figure: it hears what happens here, and can ask for things. [`controls::links::host`] knows the words.
 
+use controls::edit::common::change_setting_for_host;
 use controls::knobs::KnobChange;
 use controls::links::address::{Address, FigureHeight};
 use controls::links::host::{HostEvent, HostRequest, HostState, MAX, read};
@@ -14,9 +15,9 @@ use wasm_bindgen::JsCast;
 use web_sys::MessageEvent;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Turning, use_turns};
-use crate::app::stories;
-use crate::app::{links, opening};
+use crate::app::context::{AppContext, TickProps, use_ticks};
+use crate::app::routing;
+use crate::app::{url_reader, url_writer};
 use crate::components::panels::exercise::use_attempt;
 use crate::paint::picture;
 use crate::platform;
@@ -27,8 +28,8 @@ use controls::store::RunPicture;
 
 /// Nothing that one sees.
 #[component]
-pub fn Host(props: &Turning) -> Html {
-    let app = &use_turns(&props.app, props.part);
+pub fn Host(props: &TickProps) -> Html {
+    let app = &use_ticks(&props.app, props.group);
     use_effect_with(wanted_height(app), |wanted| {
         if let Some(wanted) = *wanted {
             ask_for(wanted);
@@ -53,19 +54,19 @@ pub fn Host(props: &Turning) -> Html {
         let start = Address {
             at: None,
             made: None,
-            ..links::address(app, true)
+            ..url_writer::current_address(app, true)
         };
         start.to_string()
     });
     let told = use_mut_ref(HostState::default);
-    let failure = stories::failure(app);
+    let failure = routing::figure_error(app);
     use_effect_with(failure.clone(), |failure| {
         if let Some(text) = failure.clone() {
             say(&HostEvent::Error { text });
         }
     });
     // Else what the address names is on its way.
-    let is_ready = app.store().revision > 0 || stories::is_opening();
+    let is_ready = app.store().revision > 0 || routing::is_default_playground();
     {
         let app = app.clone();
         use_effect_with(is_ready, move |is_ready| {
@@ -79,7 +80,7 @@ pub fn Host(props: &Turning) -> Html {
     if !is_ready || failure.is_some() {
         return Html::default();
     }
-    let has_ended = app.run().over().is_some();
+    let has_ended = app.run().end_reason().is_some();
     let news = app.with(|run, _| told.borrow_mut().news(run, &address, has_ended));
     news.iter().for_each(say);
     Html::default()
@@ -88,9 +89,10 @@ pub fn Host(props: &Turning) -> Html {
 /// A run fills its frame, so its own height says nothing. `None` for a page or an error, which are as high as their text.
 fn wanted_height(app: &AppContext) -> Option<FigureHeight> {
     let store = app.store();
-    let is_run = platform::fragment().page().is_none() && stories::failure(app).is_none();
+    let is_run = platform::fragment().page().is_none() && routing::figure_error(app).is_none();
     let is_exercise = store.scenario.goal.is_some();
-    (is_run && stories::is_small()).then(|| FigureHeight::of(is_exercise, store.beside.is_some()))
+    (is_run && routing::is_embedded())
+        .then(|| FigureHeight::of(is_exercise, store.comparison.is_some()))
 }
 
 fn ask_for(wanted: FigureHeight) {
@@ -102,7 +104,7 @@ fn ask_for(wanted: FigureHeight) {
 fn pass_on_page_keys(event: &Event) {
     let pressed = event.unchecked_ref::<KeyboardEvent>();
     let key = pressed.key();
-    if stories::is_small()
+    if routing::is_embedded()
         && matches!(&*key, "PageDown" | "PageUp")
         && !platform::is_shortcut(pressed)
     {
@@ -138,21 +140,25 @@ fn grant(
     attempt: &FixWorker<Attempt>,
     request: HostRequest,
 ) -> Result<(), String> {
-    if let Some(why) = stories::failure(app).filter(|_| !matches!(request, HostRequest::Theme(_))) {
+    if let Some(why) =
+        routing::figure_error(app).filter(|_| !matches!(request, HostRequest::Theme(_)))
+    {
         return Err(why);
     }
     match request {
-        HostRequest::Shown if stories::waits_for_click() => {}
+        HostRequest::Shown if routing::waits_for_click() => {}
         HostRequest::Play | HostRequest::Shown => app.play(),
         HostRequest::Pause => app.pause(),
         HostRequest::Picture => {
             let app = app.clone();
             let parts = match app.store().picture {
-                RunPicture::Diagram if app.store().beside.is_none() => picture::DIAGRAM,
-                _ => picture::RUN,
+                RunPicture::Diagram if app.store().comparison.is_none() => {
+                    picture::DIAGRAM_SELECTOR
+                }
+                _ => picture::STAGE_SELECTOR,
             };
             // By then the page shows what was asked for before.
-            let drawn = move || match picture::draw(&app, parts, true) {
+            let drawn = move || match picture::export_svg(&app, parts, true) {
                 Ok(svg) => say(&HostEvent::Picture { svg }),
                 Err(_) => say(&HostEvent::Error {
                     text: "there is no picture of this page".to_owned(),
@@ -160,11 +166,15 @@ fn grant(
             };
             Timeout::new(0, drawn).forget();
         }
-        HostRequest::Seek(at) => app.wait_at(at),
+        HostRequest::Seek(at) => app.pause_at(at),
         HostRequest::SeekBroken => app.next_violation(),
-        HostRequest::Set(changes) => return app.try_change(&KnobChange::Set(changes)),
-        HostRequest::Reset => stories::open_again(app),
-        HostRequest::Theme(theme) => opening::follow_theme(theme),
+        HostRequest::Set(changes) => {
+            let change = KnobChange::Set(changes);
+            let edit = app.try_edit(&|state| change_setting_for_host(state, &change));
+            return edit.map_err(|error| error.0);
+        }
+        HostRequest::Reset => routing::reopen_original_url(app),
+        HostRequest::Theme(theme) => url_reader::apply_host_theme(theme),
         HostRequest::Run(seeds) => {
             let scenario = &app.store().scenario;
             let work = Attempt::at(&story_of(&app.store()), scenario, seeds);

@@ -3,8 +3,8 @@
 use text::tr;
 use yew::prelude::*;
 
+use crate::app::chunks::{Late, LateView};
 use crate::app::context::{AppContext, AppProps};
-use crate::app::late::{Late, LateView};
 use crate::platform;
 use controls::store::PanelTab;
 
@@ -77,7 +77,7 @@ fn content(app: &AppContext, tab: PanelTab) -> Html {
     let app = app.clone();
     match tab {
         PanelTab::Settings if app.store().shows_survey => {
-            html! { <Late app={app.to_renew()} view={LateView::Knobs}/> }
+            html! { <Late app={app.always_restarting()} view={LateView::Knobs}/> }
         }
         PanelTab::Settings => html! { <Late {app} view={LateView::Knobs}/> },
         PanelTab::Why => html! { <Late {app} view={LateView::Why}/> },

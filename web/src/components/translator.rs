@@ -9,7 +9,7 @@ use text::language::speak_english;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
-use crate::app::language::{note_change, wanted};
+use crate::app::language::{increment_change_count, requested_tag};
 use crate::platform;
 
 /// The catalogue for a language. English needs none.
@@ -26,7 +26,7 @@ pub fn Translator(props: &AppProps) -> Html {
     let error = use_state_eq(|| None::<String>);
     {
         let (app, error) = (props.app.clone(), error.setter());
-        use_effect_with(wanted(&app), move |tag| {
+        use_effect_with(requested_tag(&app), move |tag| {
             let asked = tag.clone();
             // The page may want another language before this one has come.
             let wait = Rc::new(());
@@ -62,14 +62,14 @@ pub fn Translator(props: &AppProps) -> Html {
 /// Calls `open` once the page is in the language that is wanted, or can't be. So what a link names gets its name in that
 /// language. [`Translator`] says what has gone wrong.
 pub fn in_wanted_language(app: &AppContext, open: impl Fn() + 'static) {
-    let (app, tag) = (app.clone(), wanted(app));
+    let (app, tag) = (app.clone(), requested_tag(app));
     let Ok(names) = language::catalogues_for(&tag) else {
         return open();
     };
     let names = names.into_iter().map(str::to_owned).collect();
     let heard = Callback::from(move |found: Found| {
         if let Ok(found) = found
-            && wanted(&app) == tag
+            && requested_tag(&app) == tag
         {
             speak(&app, found.map(|found| (&*tag, found)));
         }
@@ -135,6 +135,6 @@ fn speak(app: &AppContext, found: Option<(&str, &'static Catalogue)>) {
         };
         Timeout::new(0, focus).forget();
     }
-    note_change();
-    app.reword();
+    increment_change_count();
+    app.on_language_changed();
 }

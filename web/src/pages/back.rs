@@ -3,18 +3,18 @@
 use text::tr;
 use yew::prelude::*;
 
-use crate::app::stories;
+use crate::app::routing;
 use crate::platform;
 
 /// A link to where the visitor came from: a run, or another file of the site, such as a lesson. Visitors from outside get
 /// the playground.
 pub fn way_back() -> Html {
-    let link = match (stories::left_run(), referring_file()) {
+    let link = match (routing::return_url(), referring_file()) {
         (None, Some(href)) => {
             html! { <a class="back" {href} onclick={go_back}>{ tr!("← Back") }</a> }
         }
         (run, _) => {
-            let href = format!("#{}", run.unwrap_or_else(stories::playground_address));
+            let href = format!("#{}", run.unwrap_or_else(routing::playground_url));
             html! { <a class="back" {href}>{ tr!("← Back to the run") }</a> }
         }
     };

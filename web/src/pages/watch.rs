@@ -10,14 +10,14 @@ use text::tr;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
+use crate::app::auto_resume::AutoResume;
+use crate::app::chunks::{ChunkLoadAlert, Late, LateView};
 use crate::app::context::{AppContext, use_app};
-use crate::app::flow::Flow;
 use crate::app::language;
-use crate::app::late::{Late, LateView, Missing};
-use crate::app::player::first_state;
-use crate::app::progress::Unseen;
-use crate::app::recording::use_recording;
-use crate::app::stories;
+use crate::app::player::initial_state;
+use crate::app::progress::WelcomeBackLink;
+use crate::app::recording::use_recording_handover;
+use crate::app::routing;
 use crate::components::dialogs::terms::TermCard;
 use crate::components::figure::Figure;
 use crate::components::figure_head::figure_head;
@@ -31,7 +31,7 @@ use crate::components::title::Title;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
 use crate::platform::listeners::use_listener;
-use controls::store::{MessageLink, Open};
+use controls::store::{MessageLink, Overlay};
 
 /// How long the visitor has to stay somewhere before the address says it: Safari refuses more than a few changes a second.
 const FOLLOW_MS: u32 = 500;
@@ -42,41 +42,41 @@ pub fn Watch() -> Html {
     let app = use_app(|| {
         let scenario = Arc::new(playground::opening());
         let seed = scenario.seed;
-        let mut state = first_state(scenario, seed, playground::OPENING);
-        state.flows = platform::is_chosen(platform::FLOW);
+        let mut state = initial_state(scenario, seed, playground::OPENING);
+        state.auto_resumes = platform::is_chosen(platform::FLOW);
         state
     });
-    use_recording(&app);
+    use_recording_handover(&app);
     let beside = use_address(&app);
     use_keys(&app);
-    use_focus(app.store().beside.is_some(), None);
+    use_focus(app.store().comparison.is_some(), None);
     use_focus(app.store().panel.is_some(), None);
     use_focus(app.store().shows_survey, Some(".watch"));
-    use_focus(app.store().lecture, Some(".lecture-bar .on"));
+    use_focus(app.store().is_lecture, Some(".lecture-bar .on"));
     use_focus(beside.is_some(), None);
-    let is_small = stories::is_small();
+    let is_small = routing::is_embedded();
     // Somebody who sees a first story to its end is not back yet.
-    let is_return = *use_state(stories::is_return);
+    let is_return = *use_state(routing::is_returning_user);
     let store = app.store();
-    let has_failed = stories::failure(&app).is_some();
-    let is_offer = matches!(store.refused_link, Some(MessageLink::NewestVersion(_)));
-    let language = language::changes();
+    let has_failed = routing::figure_error(&app).is_some();
+    let is_offer = matches!(store.error_link, Some(MessageLink::NewestVersion(_)));
+    let language = language::change_count();
     // These pages are English, and hold what the visitor has given them.
     let keeps_work = matches!(beside, Some(Page::Write | Page::History));
     let page_language = if keeps_work { 0 } else { language };
     html! {
-        <div class={classes!("app", is_small.then_some("small"), (store.revision == 0 && store.refused.is_none() && beside.is_none() && !stories::is_opening()).then_some("awaits"))}>
+        <div class={classes!("app", is_small.then_some("small"), (store.revision == 0 && store.error.is_none() && beside.is_none() && !routing::is_default_playground()).then_some("awaits"))}>
             <div key={language}>
-                if is_small { { figure_head(&app) } } else if !store.lecture { <Topbar app={app.clone()} shows_run={beside.is_none() && !has_failed}/> }
-                if !is_small && !store.lecture && is_return && stories::is_return() {
-                    <nav class="return" aria-label={tr!("Next story")}><Unseen/></nav>
+                if is_small { { figure_head(&app) } } else if !store.is_lecture { <Topbar app={app.clone()} shows_run={beside.is_none() && !has_failed}/> }
+                if !is_small && !store.is_lecture && is_return && routing::is_returning_user() {
+                    <nav class="return" aria-label={tr!("Next story")}><WelcomeBackLink/></nav>
                 }
-                <Missing/>
-                if let Some(why) = &store.refused {
+                <ChunkLoadAlert/>
+                if let Some(why) = &store.error {
                     <div class="error" role={if is_offer { "status" } else { "alert" }}>
                         <p>{ why }</p>
-                        if let Some(link) = &store.refused_link { { message_link(&app, link) } }
-                        if !has_failed { <button type="button" onclick={app.callback(|app| app.dispatch(Intent::Accept))}>{ tr!("Close") }</button> }
+                        if let Some(link) = &store.error_link { { message_link(&app, link) } }
+                        if !has_failed { <button type="button" onclick={app.callback(|app| app.dispatch(Intent::DismissError))}>{ tr!("Close") }</button> }
                     </div>
                 }
             </div>
@@ -87,18 +87,18 @@ pub fn Watch() -> Html {
                     <Late key={page.name()} app={app.clone()} view={LateView::Page(page)}/>
                 } else if store.scenario.is_puzzle() {
                     <Late app={app.clone()} view={LateView::Puzzle}/>
-                } else if store.beside.is_some() {
+                } else if store.comparison.is_some() {
                     <Late app={app.clone()} view={LateView::Compare}/>
                 } else {
                     { whole(&app, is_small) }
                 }
             </></>
-            if store.open == Open::Keys { <Late app={app.clone()} view={LateView::Keys}/> }
+            if store.overlay == Overlay::Keys { <Late app={app.clone()} view={LateView::Keys}/> }
             // That page shares its own run.
-            if store.open == Open::Share && beside != Some(Page::Write) { <Late app={app.clone()} view={LateView::Share}/> }
+            if store.overlay == Overlay::Share && beside != Some(Page::Write) { <Late app={app.clone()} view={LateView::Share}/> }
             <TermCard key={language}/>
-            { after_sliding(&app, |app| html! { <><Flow app={app.clone()}/><Title {app}/></> }) }
-            if language > 0 || language::wanted(&app) != ENGLISH { <Late app={app.clone()} view={LateView::Translator}/> }
+            { after_sliding(&app, |app| html! { <><AutoResume app={app.clone()}/><Title {app}/></> }) }
+            if language > 0 || language::requested_tag(&app) != ENGLISH { <Late app={app.clone()} view={LateView::Translator}/> }
             if platform::is_framed() { <Late app={app.clone()} view={LateView::Host}/> }
         </div>
     }
@@ -107,11 +107,11 @@ pub fn Watch() -> Html {
 /// The link after a message. A figure has no room for the editor, so that opens in a new tab.
 fn message_link(app: &AppContext, link: &MessageLink) -> Html {
     let (address, words, opens_tab) = match link {
-        MessageLink::Text(address) => (address, tr!("Open in Write"), stories::is_small()),
+        MessageLink::Text(address) => (address, tr!("Open in Write"), routing::is_embedded()),
         MessageLink::NewestVersion(address) => (address, tr!("Open the newest version"), false),
     };
     let onclick: Option<Callback<MouseEvent>> =
-        (!opens_tab).then(|| app.callback(|app| app.dispatch(Intent::Accept)));
+        (!opens_tab).then(|| app.callback(|app| app.dispatch(Intent::DismissError)));
     html! { <a href={format!("#{address}")} target={opens_tab.then_some("_blank")} rel="noopener" {onclick}>{ words }</a> }
 }
 
@@ -119,7 +119,10 @@ fn message_link(app: &AppContext, link: &MessageLink) -> Html {
 fn whole(app: &AppContext, is_small: bool) -> Html {
     let store = app.store();
     // A figure in somebody else's page shows only the run.
-    let (is_lecture, is_survey) = (store.lecture && !is_small, store.shows_survey && !is_small);
+    let (is_lecture, is_survey) = (
+        store.is_lecture && !is_small,
+        store.shows_survey && !is_small,
+    );
     let panel = store.panel.filter(|_| !is_small);
     let is_own_page = !is_lecture && !is_survey && !is_small;
     // A figure with only some controls keeps them below its picture.
@@ -136,7 +139,7 @@ fn whole(app: &AppContext, is_small: bool) -> Html {
         is_sided.then_some("sided"),
         panel.map(|_| "inspected"),
         store.is_playground().then_some("of-playground"),
-        store.live().map(|_| "of-live"),
+        store.live_traffic().map(|_| "of-live"),
         store.selection.controls.as_ref().map(|_| "few-controls"),
         (is_compact(&store) && has_cards(app)).then_some("compact"),
     );
@@ -144,7 +147,7 @@ fn whole(app: &AppContext, is_small: bool) -> Html {
     let has_more = !is_lecture && !is_small;
     let toolbar = || html! { <Toolbar app={app.clone()} {has_more}/> };
     html! {
-        <@{stories::landmark("main")} {class} tabindex="-1" data-figure="" data-run-title={store.scenario.title.clone()}>
+        <@{routing::landmark_tag("main")} {class} tabindex="-1" data-figure="" data-run-title={store.scenario.title.clone()}>
             if is_lecture { <Late app={app.clone()} view={LateView::Lecture}/> }
             if has_toolbar && !is_small { { toolbar() } }
             if is_survey {
@@ -179,14 +182,14 @@ fn use_address(app: &AppContext) -> Option<Page> {
     let asked = use_state_eq(|| platform::fragment().page());
     {
         let app = app.clone();
-        use_effect_with((), move |()| stories::start(&app));
+        use_effect_with((), move |()| routing::open_initial_url(&app));
     }
     use_following(app);
     use_effect_with(app.store().revision, {
         let app = app.clone();
         move |revision| {
             if *revision > 0 {
-                stories::keep_runs(&app);
+                routing::save_runs(&app);
             }
         }
     });
@@ -194,14 +197,14 @@ fn use_address(app: &AppContext) -> Option<Page> {
     use_listener(web_sys::window, "hashchange", move |_| {
         platform::normalize_url();
         turned.set(platform::fragment().page());
-        if stories::follow_panel(&app) {
+        if routing::restore_panel_from_history(&app) {
             return;
         }
         app.pause();
-        app.close();
+        app.close_overlay();
         // Back from another page, whatever was made of a story stays.
-        if !stories::is_shown() {
-            stories::open(&app);
+        if !routing::is_url_in_sync() {
+            routing::open_current_url(&app);
         }
     });
     *asked
@@ -211,11 +214,11 @@ fn use_address(app: &AppContext) -> Option<Page> {
 #[hook]
 fn use_following(app: &AppContext) {
     let store = app.store();
-    let later = |app: AppContext| Timeout::new(FOLLOW_MS, move || stories::write_address(&app));
+    let later = |app: AppContext| Timeout::new(FOLLOW_MS, move || routing::write_url(&app));
     let waits = use_mut_ref(|| None::<Timeout>);
     let moved = app.clone();
     use_effect_with(app.player().version(), move |_| {
-        waits.replace(stories::has_moved(&moved).then(|| later(moved)));
+        waits.replace(routing::should_write_url(&moved).then(|| later(moved)));
     });
     // A click in the playground plays for a while, and its address should not wait for that.
     let setup = store
@@ -223,8 +226,8 @@ fn use_following(app: &AppContext) {
         .filter(|_| store.branches.count() > 1)
         .cloned();
     let view = (
-        store.lecture,
-        store.beside.is_some(),
+        store.is_lecture,
+        store.comparison.is_some(),
         store.panel,
         store.picture,
     );
@@ -232,12 +235,12 @@ fn use_following(app: &AppContext) {
     let app = app.clone();
     use_effect_with((setup.clone(), view), move |_| {
         let (old_setup, old_view, _) = last.replace((setup.clone(), view, None));
-        if stories::is_small() {
+        if routing::is_embedded() {
             return;
         }
         let is_changed = setup.is_some() && setup != old_setup;
-        if view != old_view || is_changed && !app.player().is_sliding() {
-            stories::write_address(&app);
+        if view != old_view || is_changed && !app.store().is_dragging() {
+            routing::write_url(&app);
         } else if is_changed {
             last.borrow_mut().2 = Some(later(app));
         }
@@ -287,22 +290,22 @@ fn act(app: &AppContext, event: &KeyboardEvent) -> bool {
             "button:not(.activities [aria-pressed=true]), summary, a, [role=button]",
         ) =>
         {
-            app.toggle()
+            app.toggle_playback()
         }
         "ArrowRight" => app.step(),
         "ArrowLeft" => app.step_back(),
         "Home" => app.restart(),
-        "PageDown" if app.store().lecture => app.next_beat(),
-        "PageUp" if app.store().lecture => app.previous_beat(),
+        "PageDown" if app.store().is_lecture => app.next_lecture_stop(),
+        "PageUp" if app.store().is_lecture => app.previous_lecture_stop(),
         "l" | "L" => app.toggle_lecture(),
         "n" => app.next_violation(),
         "N" => app.previous_violation(),
         "u" | "U" => app.undo(),
         "c" | "C" => app.toggle_comparing(),
-        "?" => app.show(Open::Keys),
-        "Escape" if app.store().open != Open::Nothing => app.close(),
-        "Escape" if app.store().lecture && !app.is_choosing() => app.toggle_lecture(),
-        "Escape" if app.store().beside.is_some() => app.dispatch(Intent::Compare(None)),
+        "?" => app.show_overlay(Overlay::Keys),
+        "Escape" if app.store().overlay != Overlay::None => app.close_overlay(),
+        "Escape" if app.store().is_lecture && !app.is_choosing_second_run() => app.toggle_lecture(),
+        "Escape" if app.store().comparison.is_some() => app.dispatch(Intent::Compare(None)),
         "Escape" if app.store().panel.is_some() => app.show_panel(None),
         _ => return false,
     }

@@ -1,6 +1,6 @@
 //! Turns the shapes of the crate `scene` into SVG elements and canvas pixels.
 //!
-//! - [`shapes`] renders static shapes with Yew.
+//! - [`render_shapes`] renders static shapes with Yew.
 //! - [`chips`] animates the messages of a story or a payment, outside Yew's virtual DOM.
 //! - [`traffic`] animates live traffic, also outside the virtual DOM.
 //! - [`picture`] exports what is shown as standalone SVG.
@@ -11,5 +11,5 @@ mod shape;
 mod shape_list;
 pub mod traffic;
 
-pub use playback::paint_plan::number;
-pub use shape::shapes;
+pub use playback::paint_plan::svg_number;
+pub use shape::render_shapes;

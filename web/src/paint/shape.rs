@@ -15,7 +15,7 @@ struct RoleCount<'a> {
 ///
 /// Each element's key is the shape's role and its ordinal within that role, such as `name 2`. Without keys, Yew diffs
 /// two lists from their ends, so one more shape would rewrite all shapes before it.
-pub fn shapes(shapes: &[Shape]) -> Html {
+pub fn render_shapes(shapes: &[Shape]) -> Html {
     let mut counts: Vec<RoleCount> = Vec::new();
     let mut elements = Vec::new();
     for shape in shapes {

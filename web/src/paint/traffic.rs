@@ -16,8 +16,8 @@ use scene::stage::traffic::{Chip, Picture, Traffic, View};
 use wasm_bindgen::JsCast;
 use web_sys::{CssStyleDeclaration, Element, SvgElement};
 
-use super::number;
 use super::shape_list::ShapeList;
+use super::svg_number;
 use crate::app::player::Pace;
 use crate::platform;
 
@@ -129,14 +129,14 @@ impl TrafficPainter {
     fn scroll_to(&mut self, scroll_px: f64, is_paused: bool) {
         if self.base_scroll_px.is_none() || (is_paused && self.base_scroll_px != Some(scroll_px)) {
             self.base_scroll_px = Some(scroll_px);
-            let transform = format!("translate({} 0)", number(-scroll_px));
+            let transform = format!("translate({} 0)", svg_number(-scroll_px));
             let _ = self.past.parent().set_attribute("transform", &transform);
         }
         let shift_px = self.base_scroll_px.unwrap_or(scroll_px) - scroll_px;
         // A layer that is moved by whole device pixels stays sharp.
         let pixel_ratio = platform::pixels_per_length();
         let snapped_px = (shift_px * pixel_ratio).round() / pixel_ratio;
-        let transform = format!("translateX({}px)", number(snapped_px));
+        let transform = format!("translateX({}px)", svg_number(snapped_px));
         let _ = self.past_svg_style.set_property("transform", &transform);
     }
 
@@ -159,7 +159,11 @@ impl TrafficPainter {
             group.shapes.update(chip.shapes.iter());
             if group.position != chip.at {
                 group.position = chip.at;
-                let transform = format!("translate({} {})", number(chip.at.x), number(chip.at.y));
+                let transform = format!(
+                    "translate({} {})",
+                    svg_number(chip.at.x),
+                    svg_number(chip.at.y)
+                );
                 let element = group.shapes.parent();
                 element.set_attribute("transform", &transform).ok()?;
             }

@@ -18,7 +18,7 @@ use web_sys::{Blob, Element, Event, HtmlAnchorElement, Url};
 use yew::Callback;
 
 use crate::app::context::AppContext;
-use crate::paint::picture::{self, DIAGRAM, RUN};
+use crate::paint::picture::{self, DIAGRAM_SELECTOR, STAGE_SELECTOR};
 use crate::platform;
 use crate::workers::requests::ExportedRun;
 use crate::workers::worker::{self, Worker};
@@ -53,11 +53,23 @@ pub enum File {
 
 /// All files, with what the page calls them.
 const FILES: [(&str, File); 11] = [
-    (msg!("Picture of the stage (SVG)"), File::Svg(RUN)),
-    (msg!("Picture of the stage (PNG)"), File::Png(RUN)),
+    (
+        msg!("Picture of the stage (SVG)"),
+        File::Svg(STAGE_SELECTOR),
+    ),
+    (
+        msg!("Picture of the stage (PNG)"),
+        File::Png(STAGE_SELECTOR),
+    ),
     (msg!("Moving picture of the stage (GIF)"), File::Gif),
-    (msg!("Space-time diagram (SVG)"), File::Svg(DIAGRAM)),
-    (msg!("Space-time diagram (PNG)"), File::Png(DIAGRAM)),
+    (
+        msg!("Space-time diagram (SVG)"),
+        File::Svg(DIAGRAM_SELECTOR),
+    ),
+    (
+        msg!("Space-time diagram (PNG)"),
+        File::Png(DIAGRAM_SELECTOR),
+    ),
     (msg!("The story, to open again (JSON)"), File::Story),
     (msg!("All records: JSON Lines"), File::Run(Format::Trace)),
     (msg!("All records: table (CSV)"), File::Run(Format::Csv)),
@@ -81,7 +93,7 @@ pub fn offered() -> impl Iterator<Item = (&'static str, File)> {
     };
     FILES.into_iter().filter(move |(_, file)| match file {
         File::Svg(parts) | File::Png(parts) => has(parts),
-        File::Gif => has(RUN),
+        File::Gif => has(STAGE_SELECTOR),
         File::Story | File::Run(_) => true,
     })
 }
@@ -89,14 +101,14 @@ pub fn offered() -> impl Iterator<Item = (&'static str, File)> {
 /// Has the browser save a file; a picture with its title and what is said of it, if it is to have words. `told` hears how that
 /// went.
 pub fn save(app: &AppContext, file: File, has_words: bool, told: Callback<String>) {
-    let draw = |parts| picture::draw(app, parts, has_words);
+    let draw = |parts| picture::export_svg(app, parts, has_words);
     let name = file_name(&app.store().scenario.title);
     let saved = match file {
         File::Svg(parts) => draw(parts).and_then(|svg| save_picture(&svg, &name, false, &told)),
         File::Png(parts) => draw(parts).and_then(|svg| save_picture(&svg, &name, true, &told)),
         File::Gif => {
-            let frames = picture::frames(app, has_words);
-            let theme = if picture::is_dark(app) {
+            let frames = picture::gif_frames(app, has_words);
+            let theme = if picture::uses_dark_theme(app) {
                 "dark"
             } else {
                 "light"
@@ -123,7 +135,7 @@ pub fn save_chart(
     is_png: bool,
     told: &Callback<String>,
 ) {
-    let svg = picture::of_chart(app, chart, title);
+    let svg = picture::chart_svg(app, chart, title);
     if svg
         .and_then(|svg| save_picture(&svg, &file_name(title), is_png, told))
         .is_err()
@@ -156,7 +168,7 @@ fn story(app: &AppContext) -> String {
     let store = app.store();
     let surveyed = SURVEYED.with_borrow(|scenario| Some(scenario.as_ref()?.to_text()));
     let surveyed = surveyed.filter(|_| store.shows_survey);
-    surveyed.unwrap_or_else(|| store.text())
+    surveyed.unwrap_or_else(|| store.scenario_text())
 }
 
 /// Has the browser save the whole run. `told` hears how that went.

@@ -2,7 +2,7 @@
 
 use wasm_bindgen::prelude::*;
 
-use crate::app::late::Later;
+use crate::app::chunks::Chunk;
 use crate::workers::requests::{
     ExportRun, JudgeHistory, ListResults, MeasureRates, RunSurvey, SearchOrders, WorkerRequest,
 };
@@ -11,12 +11,12 @@ use crate::workers::requests::{
 #[wasm_bindgen]
 pub async fn answer(name: String, request: JsValue) -> Result<JsValue, JsValue> {
     let part = match name.as_str() {
-        JudgeHistory::NAME => Later::Judge,
-        ExportRun::NAME => Later::Authoring,
-        MeasureRates::NAME => Later::Common,
-        RunSurvey::NAME => Later::Surveys,
-        SearchOrders::NAME | ListResults::NAME => Later::Searches,
-        _ => Later::Tools,
+        JudgeHistory::NAME => Chunk::Judge,
+        ExportRun::NAME => Chunk::Authoring,
+        MeasureRates::NAME => Chunk::Common,
+        RunSurvey::NAME => Chunk::Surveys,
+        SearchOrders::NAME | ListResults::NAME => Chunk::Searches,
+        _ => Chunk::Tools,
     };
-    (part.offered().await?.answer)(&name, request)
+    (part.load_functions().await?.serve_request)(&name, request)
 }

@@ -13,7 +13,7 @@ use yew::prelude::*;
 use super::requests::MeasureRates;
 use super::worker::Worker;
 use crate::app::context::{AppContext, AppProps, use_status};
-use crate::components::widgets::derived::SLIDER_MS;
+use crate::app::player::SLIDER_REST_MS;
 
 /// How long the page draws between two batches, if it has no worker.
 const BREAK_MS: u32 = 100;
@@ -56,7 +56,7 @@ fn use_measuring(app: &AppContext, is_main: bool) {
         }
         let resting = measuring.clone();
         let timers = (
-            waits.then(|| Timeout::new(SLIDER_MS, move || measuring.go_on())),
+            waits.then(|| Timeout::new(SLIDER_REST_MS, move || measuring.go_on())),
             Timeout::new(IDLE_MS, move || resting.stop_if_idle()),
         );
         move || drop(timers)
@@ -87,7 +87,7 @@ impl Measuring {
         match self.pending.take().zip(rates) {
             // Storing it would render the page once more under the moving finger.
             Some(((batch, _), _)) if self.has_slid_past(&batch.settings) => {}
-            Some(((batch, _), rates)) => self.app.dispatch(Intent::Measured(batch, rates.into())),
+            Some(((batch, _), rates)) => self.app.dispatch(Intent::AddRates(batch, rates.into())),
             None => {
                 self.worker.take();
                 self.lacks_worker.set(true);
@@ -99,18 +99,20 @@ impl Measuring {
     }
 
     fn stop_if_idle(&self) {
-        if self.pending.borrow().is_none() && !(self.is_main && self.app.store().live().is_some()) {
+        if self.pending.borrow().is_none()
+            && !(self.is_main && self.app.store().live_traffic().is_some())
+        {
             self.worker.take();
         }
     }
 
     fn has_slid_past(&self, batch: &Playground) -> bool {
         let is_elsewhere = |now: &Playground| now.in_mode(batch.setup.mode).setup != batch.setup;
-        self.app.player().is_sliding() && self.app.store().live().is_some_and(is_elsewhere)
+        self.app.store().is_dragging() && self.app.store().live_traffic().is_some_and(is_elsewhere)
     }
 
     fn waits_for_slider(&self) -> bool {
-        self.app.player().is_sliding() && self.app.store().live().is_none()
+        self.app.store().is_dragging() && self.app.store().live_traffic().is_none()
     }
 
     fn go_on(&self) {
@@ -133,7 +135,8 @@ impl Measuring {
             } else {
                 let status = store.status()?;
                 let in_force = &status.settings;
-                let has_chart = store.panel == Some(PanelTab::Often) && store.live().is_some();
+                let has_chart =
+                    store.panel == Some(PanelTab::Often) && store.live_traffic().is_some();
                 let of_chart = || {
                     let chart = has_chart.then(|| RateChart::of(in_force))?;
                     chart.next_batch(&store.rates, self.is_main.into())

@@ -1,6 +1,6 @@
 //! What a worker can be asked, and what it answers. Both cross as JavaScript values, by `serde-wasm-bindgen`.
 //!
-//! To add a request, implement [`WorkerRequest`], and offer it in a part of the program (`app/late.rs`). If that part is not
+//! To add a request, implement [`WorkerRequest`], and offer it in a part of the program (`app/chunks.rs`). If that part is not
 //! `tools`, name it in [`exports`](crate::workers::exports).
 
 use std::cell::RefCell;

@@ -40,8 +40,12 @@ impl PlaygroundUrl {
     pub fn state(&self) -> PageState {
         let scenario = &self.opened.scenario;
         let empty = PageState::open(scenario.clone(), scenario.seed, "".into());
-        let state = empty.after(self.opened.intent(playground::OPENING.into()));
-        state.run.run_to_end();
+        let state = self
+            .opened
+            .edit(playground::OPENING.into())
+            .apply(&empty)
+            .state;
+        state.run.simulate_to_end();
         state
     }
 

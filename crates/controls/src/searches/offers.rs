@@ -101,7 +101,7 @@ mod tests {
     use trials::shipped;
 
     use super::*;
-    use crate::next_run;
+    use crate::edit::story;
 
     fn opened(name: &str) -> (PageState, Box<dyn Run>) {
         let scenario = shipped::one(name);
@@ -118,7 +118,9 @@ mod tests {
         let rivals = offers.iter().flat_map(|offer| &offer.rivals);
         let changes: Vec<Arc<Scenario>> = rivals
             .filter_map(|rival| match rival {
-                CompareOffer::Change(fix) => Some(next_run::rival(&store, fix).unwrap().scenario),
+                CompareOffer::Change(fix) => {
+                    Some(story::second_run_with_fix(&store, fix).unwrap().scenario)
+                }
                 CompareOffer::Branch(..) => None,
             })
             .collect();
@@ -146,8 +148,7 @@ mod tests {
     #[test]
     fn other_runs_of_the_story_are_offered_and_the_current_one_is_not() {
         let (store, run) = opened("double-transfer");
-        let edit = next_run::reseed(&store, SimTime(5), "12").unwrap_or_else(|why| panic!("{why}"));
-        let store = store.after(edit.action);
+        let store = story::reseed(&store, 12).apply(&store).state;
         let offers = offers(&store, run.as_ref());
         assert_eq!(offers[0].name, "Runs of this story");
         let names: Vec<&str> = offers[0].rivals.iter().map(CompareOffer::name).collect();

@@ -8,7 +8,7 @@ use replication::scenario::{ProtocolKind, Scenario};
 use serde_json::json;
 use text::tr;
 
-use crate::next_run::untold;
+use crate::edit::story::without_narration;
 use crate::survey::has_same_runs;
 
 /// The lags of the columns, in milliseconds. The lag that the visitor has takes the place of the nearest one.
@@ -205,7 +205,7 @@ fn mode_at(scenario: &Scenario, w: u32) -> Mode {
 }
 
 fn without_story(scenario: &Scenario) -> Scenario {
-    untold(scenario).unwrap_or_else(|_| scenario.clone())
+    without_narration(scenario).unwrap_or_else(|_| scenario.clone())
 }
 
 fn is_leaderless(scenario: &Scenario) -> bool {

@@ -124,10 +124,10 @@ pub fn text_of_run(kept: &str, store: &PageState) -> String {
         .find(is_own)
     {
         Some(own) => own.text.to_owned(),
-        None if writing::is_laid_out(&store.written) && is_it(&store.written) => {
-            store.written.to_string()
+        None if writing::is_laid_out(&store.story_text) && is_it(&store.story_text) => {
+            store.story_text.to_string()
         }
-        None => store.text(),
+        None => store.scenario_text(),
     }
 }
 

@@ -4,14 +4,13 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use crate::store::{Branch, Branches};
+use crate::store::{Branch, Branches, NewRun, PageState};
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
 
+use crate::edit::story::without_narration;
 use crate::links::address::seeded;
-use crate::next_run::untold;
-use crate::store::PageState;
 
 /// How many bytes are kept. A run usually takes 2 to 5 kB.
 const BYTES_MAX: usize = 400_000;
@@ -19,7 +18,7 @@ const BYTES_MAX: usize = 400_000;
 /// With the runs of the current story as they are now. If there is not enough room, the oldest ones are left out.
 pub fn with_runs(kept: &str, store: &PageState) -> String {
     // The page calls this after each action, so it reads no JSON.
-    let begin = format!(r#"{{"written":{},"runs":["#, json!(&*store.written));
+    let begin = format!(r#"{{"written":{},"runs":["#, json!(&*store.story_text));
     let mut all = match store.branches.count() {
         1 => String::new(),
         _ => line(&begin, store).unwrap_or_default(),
@@ -71,7 +70,7 @@ pub fn recalled(kept: &str, store: &PageState) -> Option<(Branches, Rc<str>)> {
         let mut runs = story["runs"].as_array().into_iter().flatten();
         runs.position(|run| run["scenario"] == here)
     };
-    let is_same = |story: &Json| story["written"] == *store.written;
+    let is_same = |story: &Json| story["written"] == *store.story_text;
     let stories = kept.lines().filter_map(read);
     let known = stories.filter(|story| is_same(story) || place(story).is_some());
     // A run of the visitor's own has an address without a story. Then its text is not known.
@@ -87,7 +86,11 @@ pub fn recalled(kept: &str, store: &PageState) -> Option<(Branches, Rc<str>)> {
         let seeds = (first.seed, store.seed);
         let name = scene::describe_change(&first.scenario, &store.scenario, seeds);
         let scenario = Arc::clone(&store.scenario);
-        branches.grow(name, scenario, store.seed, first.cursor, SimTime::ZERO);
+        branches.add(
+            NewRun::new(name, scenario, store.seed),
+            first.cursor,
+            SimTime::ZERO,
+        );
     }
     Some((branches, story["written"].as_str()?.into()))
 }
@@ -99,7 +102,7 @@ pub fn reworded(kept: &str, store: &PageState) -> Option<String> {
     let here = seeded(&store.scenario, store.seed);
     let wordless = |document: &Json| {
         let scenario = Scenario::from_document(document.clone()).ok()?;
-        Some(untold(&scenario).ok()?.document)
+        Some(without_narration(&scenario).ok()?.document)
     };
     let (line, mut story) = kept.lines().find_map(|line| {
         let story = read(line)?;
@@ -107,7 +110,7 @@ pub fn reworded(kept: &str, store: &PageState) -> Option<String> {
         let is_alike = first["title"] == here["title"] && wordless(first)? == wordless(&here)?;
         is_alike.then_some((line, story))
     })?;
-    story["written"] = json!(&*store.written);
+    story["written"] = json!(&*store.story_text);
     story["runs"][0]["scenario"] = here;
     Some(kept.replacen(line, &story.to_string(), 1))
 }
@@ -138,7 +141,7 @@ mod tests {
     use trials::shipped;
 
     use super::*;
-    use crate::next_run;
+    use crate::edit::story;
     use crate::store::Intent;
 
     fn open(name: &str) -> PageState {
@@ -150,10 +153,12 @@ mod tests {
     /// The store after two changes. The last run has a name of its own.
     fn changed(name: &str) -> PageState {
         let store = open(name);
-        let heal = next_run::act(&store, SimTime(1000), &[json!({ "heal": "all" })]);
-        let store = store.after(heal.unwrap().action);
-        let store = store.after(next_run::reseed(&store, SimTime(2000), "8").unwrap().action);
-        store.after(Intent::Rename(
+        store.run.seek(SimTime(1000));
+        let heal = story::intervene(&store, &[json!({ "heal": "all" })]);
+        let store = heal.unwrap().apply(&store).state;
+        store.run.seek(SimTime(2000));
+        let store = story::reseed(&store, 8).apply(&store).state;
+        store.after(Intent::RenameBranch(
             store.branches.current().id,
             "mine".to_owned(),
         ))
@@ -172,12 +177,12 @@ mod tests {
         let again = open("double-transfer");
         let (branches, written) = recalled(&kept, &again).unwrap();
         assert_eq!(names(&branches), names(&before.branches));
-        assert_eq!((branches.current().id, &*written), (0, &*before.written));
+        assert_eq!((branches.current().id, &*written), (0, &*before.story_text));
         let run = Arc::new(before.scenario.with("/seed", json!(8)).unwrap());
         let again = PageState::open(run.clone(), 8, run.to_text().as_str().into());
         let (branches, written) = recalled(&kept, &again).unwrap();
         assert_eq!(branches.current().name, "mine");
-        assert_eq!((branches.count(), &*written), (3, &*before.written));
+        assert_eq!((branches.count(), &*written), (3, &*before.story_text));
     }
 
     #[test]
@@ -185,7 +190,7 @@ mod tests {
         let kept = with_runs("", &changed("double-transfer"));
         let story = open("double-transfer");
         let linked = Arc::new(story.scenario.with("/seed", json!(77)).unwrap());
-        let linked = PageState::open(linked, 77, story.written.clone());
+        let linked = PageState::open(linked, 77, story.story_text.clone());
         let (branches, _) = recalled(&kept, &linked).unwrap();
         assert_eq!((branches.count(), branches.current().seed), (4, 77));
         assert_eq!(branches.current().name, "seed 77");
@@ -212,7 +217,7 @@ mod tests {
             branches.current().scenario.document,
             today.scenario.document
         );
-        assert_eq!(written, today.written);
+        assert_eq!(written, today.story_text);
         // The entry now belongs to the new text, so it goes when its runs are removed.
         assert_eq!(
             with_runs(&kept, &today),
@@ -226,8 +231,8 @@ mod tests {
         let kept = with_runs("", &store);
         assert!(recalled(&kept, &open("split-brain")).is_none());
         assert!(recalled("damaged\n{}", &store).is_none());
-        let mut alone = store.after(Intent::Remove(0));
-        alone = alone.after(Intent::Remove(1));
+        let mut alone = store.after(Intent::RemoveBranch(0));
+        alone = alone.after(Intent::RemoveBranch(1));
         assert_eq!(with_runs(&kept, &alone), "");
     }
 
@@ -236,11 +241,10 @@ mod tests {
         let mut store = open("double-transfer");
         // A story as long as it may be, in each of 50 runs.
         let long = store.scenario.with("/story", json!("ä".repeat(2000)));
-        store = store.after(next_run::rewrite(&store, SimTime(0), long).unwrap().action);
-        store.written = "x".repeat(BYTES_MAX / 2).into();
+        store = story::rewrite(&store, long.unwrap()).apply(&store).state;
+        store.story_text = "x".repeat(BYTES_MAX / 2).into();
         for seed in 100..148 {
-            let reseeded = next_run::reseed(&store, SimTime(0), &seed.to_string());
-            store = store.after(reseeded.unwrap().action);
+            store = story::reseed(&store, seed).apply(&store).state;
         }
         let kept = with_runs("", &store);
         assert!(kept.len() < BYTES_MAX + 1000, "{}", kept.len());
@@ -248,7 +252,7 @@ mod tests {
         assert!((10..50).contains(&branches.count()));
         assert_eq!(branches.first().name, "the story as it was");
         assert_eq!(branches.current().seed, 147);
-        store.written = "x".repeat(BYTES_MAX).into();
+        store.story_text = "x".repeat(BYTES_MAX).into();
         assert_eq!(with_runs("", &store), "");
     }
 }

@@ -1,6 +1,6 @@
-//! The runs that a visitor has tried, as a tree. An intervention in the past starts a new branch.
+//! The undo tree: every run of a story that the user has opened. Each edit adds a branch.
 //!
-//! A branch is only a scenario, a seed and a cursor. That is enough to return to it exactly.
+//! Runs are deterministic, so a branch stores only a scenario, a seed and a cursor, and no simulation.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -10,94 +10,114 @@ use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use text::{msg, tr};
 
-/// The first run, or one that was made from another.
+use super::NewRun;
+
+/// One run in the tree.
 #[derive(Clone, Debug)]
 pub struct Branch {
-    /// Its key, which no other branch ever has.
+    /// An ID that is never reused.
     pub id: u32,
-    /// The branch that it was made from, if that is still kept.
+    /// The ID of the branch that this one was made from, if that still exists.
     pub parent: Option<u32>,
-    /// The change that made it: "crash L at 1.200 s".
+    /// The change that made the branch: "crash L at 1.200 s".
     pub name: String,
-    /// Its scenario.
+    /// The run's scenario.
     pub scenario: Arc<Scenario>,
-    /// Its seed.
+    /// The run's seed.
     pub seed: u64,
-    /// The value from which the playground has made the scenario.
+    /// The value from which the playground has generated the scenario.
     pub playground: Option<Rc<Playground>>,
-    /// Where the cursor was when the visitor left the branch.
+    /// Where the cursor was when the user left the branch.
     pub cursor: SimTime,
-    /// Up to this moment, it is the same as its parent's run.
+    /// The time up to which the run equals its parent's.
     pub forked_at: SimTime,
 }
 
 /// All branches of one story, and which of them is the current one.
 #[derive(Clone, Debug)]
 pub struct Branches {
-    /// In the order in which they were made, so a parent comes before its children.
+    /// Ordered by ID, so a parent comes before its children.
     all: Vec<Branch>,
-    current: u32,
-    next: u32,
+    current_id: u32,
+    next_id: u32,
+}
+
+impl Branch {
+    fn new(id: u32, parent: Option<u32>, run: NewRun, forked_at: SimTime) -> Self {
+        Branch {
+            id,
+            parent,
+            name: run.name,
+            scenario: run.scenario,
+            seed: run.seed,
+            playground: run.playground,
+            cursor: forked_at,
+            forked_at,
+        }
+    }
 }
 
 impl Branches {
     /// The most branches that are kept.
     pub const MAX: usize = 50;
+    /// The most characters in a name that the user or a link gives.
+    pub const NAME_MAX: usize = 60;
+    /// The untranslated name of the unchanged story's branch.
+    pub const ORIGINAL_NAME: &str = msg!("the story as it was");
 
-    /// The name of a story that nobody has changed, in English.
-    pub const STORY: &str = msg!("the story as it was");
-
-    /// A story that nobody has changed.
+    /// A tree with only the unchanged story.
     pub fn of(scenario: Arc<Scenario>, seed: u64) -> Self {
-        let first = Branch {
-            id: 0,
-            parent: None,
-            name: tr(Self::STORY).to_owned(),
-            scenario,
-            seed,
-            playground: None,
-            cursor: SimTime::ZERO,
-            forked_at: SimTime::ZERO,
+        Self::starting_with(NewRun::new(String::new(), scenario, seed))
+    }
+
+    /// A tree with only this run. Without a name, the run is called the unchanged story.
+    pub(super) fn starting_with(mut run: NewRun) -> Self {
+        let name = std::mem::replace(&mut run.name, tr(Self::ORIGINAL_NAME).to_owned());
+        let mut branches = Branches {
+            all: vec![Branch::new(0, None, run, SimTime::ZERO)],
+            current_id: 0,
+            next_id: 1,
         };
-        Branches {
-            all: vec![first],
-            current: 0,
-            next: 1,
-        }
+        branches.rename(0, &name);
+        branches
     }
 
-    /// Branches that were kept elsewhere, with the current one. Returns `None` if they don't belong together.
-    pub fn restored(all: Vec<Branch>, current: u32) -> Option<Self> {
-        let next = all.last()?.id.checked_add(1)?;
-        let is_in_order = all.is_sorted_by(|one, other| one.id < other.id);
-        let restored = Branches { all, current, next };
-        (is_in_order && restored.get(current).is_some()).then_some(restored)
+    /// A tree from the browser's storage. `None` if the IDs are not ascending, or `current_id` is not among them.
+    pub fn restored(all: Vec<Branch>, current_id: u32) -> Option<Self> {
+        let next_id = all.last()?.id.checked_add(1)?;
+        let is_ordered = all.is_sorted_by(|earlier, later| earlier.id < later.id);
+        let restored = Branches {
+            all,
+            current_id,
+            next_id,
+        };
+        (is_ordered && restored.get(current_id).is_some()).then_some(restored)
     }
 
-    /// All of them, in the order in which they were made.
+    /// All branches, oldest first.
     pub fn all(&self) -> &[Branch] {
         &self.all
     }
 
-    /// How many there are, at least 1.
+    /// The number of branches, at least 1.
     pub fn count(&self) -> usize {
         self.all.len()
     }
 
-    /// The branch with this key.
+    /// The branch with this ID.
     pub fn get(&self, id: u32) -> Option<&Branch> {
         self.all.iter().find(|branch| branch.id == id)
     }
 
-    /// The oldest branch that is kept. This is the story as it was, unless there were too many.
+    /// The oldest branch. Unless the user has removed that, it is the story as it was opened.
     pub fn first(&self) -> &Branch {
         self.all.first().unwrap_or_else(|| self.current())
     }
 
     /// The current branch.
     pub fn current(&self) -> &Branch {
-        self.get(self.current)
-            .expect("the branch that is run is never removed")
+        self.get(self.current_id)
+            .expect("the current branch is never removed")
     }
 
     /// The branch that the current one was made from.
@@ -105,92 +125,64 @@ impl Branches {
         self.get(self.current().parent?)
     }
 
-    /// The moments at which other branches leave the current run, with their names.
+    /// The time and name of each branch that forks off the current run after its start.
     pub fn forks(&self) -> Vec<(SimTime, &str)> {
         let children = self.all.iter().filter(|branch| {
-            branch.parent == Some(self.current) && branch.forked_at > SimTime::ZERO
+            branch.parent == Some(self.current_id) && branch.forked_at > SimTime::ZERO
         });
         children
             .map(|branch| (branch.forked_at, branch.name.as_str()))
             .collect()
     }
 
-    /// Leaves the current run at `left` for a new one, which is made from it at `forked_at`. If there are too many
-    /// branches, it removes the oldest one and returns it, but never the first or the current branch.
-    pub fn grow(
+    /// Leaves the current branch at `cursor` for a new child. Returns the branch that was evicted to make room, if any.
+    pub(crate) fn add(
         &mut self,
-        name: String,
-        scenario: Arc<Scenario>,
-        seed: u64,
-        left: SimTime,
+        mut run: NewRun,
+        cursor: SimTime,
         forked_at: SimTime,
     ) -> Option<Branch> {
-        self.leave(left);
-        let full = self.all.len() >= Self::MAX;
-        let oldest = || {
-            let mut others = self.all.iter().skip(1);
-            others.find(|branch| branch.id != self.current)
-        };
-        let oldest = full.then(oldest).flatten().map(|branch| branch.id);
-        let forgotten = oldest.and_then(|id| self.remove(id));
-        let id = self.next;
-        self.next += 1;
-        self.all.push(Branch {
-            id,
-            parent: Some(self.current),
-            name: self.unused(name),
-            scenario,
-            seed,
-            playground: None,
-            cursor: forked_at,
-            forked_at,
-        });
-        self.current = id;
-        forgotten
+        self.current_mut().cursor = cursor;
+        let evicted = self.evict_if_full();
+        run.name = self.unique_name(&run.name);
+        let child = Branch::new(self.next_id, Some(self.current_id), run, forked_at);
+        self.all.push(child);
+        self.current_id = self.next_id;
+        self.next_id += 1;
+        evicted
     }
 
-    /// Gives the current branch another scenario. So all moves of one slider make a single branch.
-    pub fn amend(&mut self, name: String, scenario: Arc<Scenario>, seed: u64) {
-        let (id, mut all) = (self.current, self.all.iter_mut());
-        if let Some(branch) = all.find(|branch| branch.id == id) {
-            (branch.name, branch.scenario, branch.playground) = (name, scenario, None);
-            branch.seed = seed;
-        }
+    /// Replaces the run of the current branch, so that all moves of a slider make a single branch.
+    pub(super) fn amend(&mut self, run: NewRun) {
+        let branch = self.current_mut();
+        *branch = Branch::new(branch.id, branch.parent, run, branch.forked_at);
     }
 
-    /// Records the value from which the current branch was made.
-    pub(super) fn set_playground(&mut self, playground: Option<Rc<Playground>>) {
-        if let Some(branch) = self.find(self.current) {
-            branch.playground = playground;
-        }
-    }
-
-    /// Goes to another branch, and remembers the cursor of the current one.
-    pub fn go_to(&mut self, id: u32, left: SimTime) {
+    /// Leaves the current branch at `cursor` for the branch with this ID, if that exists.
+    pub(super) fn go_to(&mut self, id: u32, cursor: SimTime) {
         if self.get(id).is_some() {
-            self.leave(left);
-            self.current = id;
+            self.current_mut().cursor = cursor;
+            self.current_id = id;
         }
     }
 
     /// Renames a branch. An empty name changes nothing.
     pub fn rename(&mut self, id: u32, name: &str) {
         let name: String = name.trim().chars().take(Self::NAME_MAX).collect();
-        if let (false, Some(branch)) = (name.is_empty(), self.find(id)) {
+        if !name.is_empty()
+            && let Some(branch) = self.get_mut(id)
+        {
             branch.name = name;
         }
     }
 
-    /// How long a name may be, in characters.
-    pub const NAME_MAX: usize = 60;
-
-    /// Removes a branch that is not the current one. Its children then belong to its parent.
+    /// Removes a branch, unless it is the current one. Its children become children of its parent.
     pub fn remove(&mut self, id: u32) -> Option<Branch> {
-        let place = self.all.iter().position(|branch| branch.id == id)?;
-        if id == self.current {
+        if id == self.current_id {
             return None;
         }
-        let removed = self.all.remove(place);
+        let index = self.all.iter().position(|branch| branch.id == id)?;
+        let removed = self.all.remove(index);
         for child in &mut self.all {
             if child.parent == Some(id) {
                 child.parent = removed.parent;
@@ -201,24 +193,32 @@ impl Branches {
         Some(removed)
     }
 
-    fn leave(&mut self, left: SimTime) {
-        let current = self.current;
-        if let Some(branch) = self.find(current) {
-            branch.cursor = left;
+    /// At the limit, removes the oldest branch that is neither the first nor the current one.
+    fn evict_if_full(&mut self) -> Option<Branch> {
+        if self.all.len() < Self::MAX {
+            return None;
         }
+        let mut ids = self.all.iter().skip(1).map(|branch| branch.id);
+        let oldest = ids.find(|id| *id != self.current_id)?;
+        self.remove(oldest)
     }
 
-    fn find(&mut self, id: u32) -> Option<&mut Branch> {
+    fn get_mut(&mut self, id: u32) -> Option<&mut Branch> {
         self.all.iter_mut().find(|branch| branch.id == id)
     }
 
-    /// The name, with a number if another branch already has it.
-    fn unused(&self, name: String) -> String {
-        let taken = |name: &String| self.all.iter().any(|branch| branch.name == *name);
+    fn current_mut(&mut self) -> &mut Branch {
+        self.get_mut(self.current_id)
+            .expect("the current branch is never removed")
+    }
+
+    /// The name, with a number appended if another branch has it already.
+    fn unique_name(&self, name: &str) -> String {
+        let is_taken = |name: &String| self.all.iter().any(|branch| branch.name == *name);
         let numbered = (2..).map(|number| format!("{name} ({number})"));
-        let mut names = [name.clone()].into_iter().chain(numbered);
-        names
-            .find(|name| !taken(name))
+        let mut candidates = [name.to_owned()].into_iter().chain(numbered);
+        candidates
+            .find(|candidate| !is_taken(candidate))
             .expect("there are more numbers than branches")
     }
 }
@@ -231,7 +231,7 @@ mod tests {
 
     use super::*;
 
-    fn at_its_end(run: &mut dyn Run) -> String {
+    fn final_fingerprint(run: &mut dyn Run) -> String {
         run.seek(SimTime(u64::MAX));
         fingerprint(run.records())
     }
@@ -254,8 +254,8 @@ mod tests {
         );
         let mut forked = run.fork(Arc::clone(&crashed));
         let name = scene::describe_change(&scenario, &crashed, (7, 7));
-        branches.grow(name, crashed, scenario.seed, at, at);
-        let of_fork = at_its_end(forked.as_mut());
+        branches.add(NewRun::new(name, crashed, scenario.seed), at, at);
+        let of_fork = final_fingerprint(forked.as_mut());
 
         let first = branches.parent().unwrap().id;
         branches.go_to(first, forked.now());
@@ -263,17 +263,17 @@ mod tests {
         assert_eq!(back.cursor, at, "where it was left");
         let mut run = fresh(back);
         run.seek(back.cursor);
-        let of_first = at_its_end(run.as_mut());
+        let of_first = final_fingerprint(run.as_mut());
         assert_ne!(of_first, of_fork);
-        let straight = at_its_end(run::open(Arc::clone(&scenario), scenario.seed).as_mut());
+        let straight = final_fingerprint(run::open(Arc::clone(&scenario), scenario.seed).as_mut());
         assert_eq!(of_first, straight);
 
         branches.go_to(1, run.now());
         let again = branches.current();
         let mut run = fresh(again);
         run.seek(again.forked_at);
-        assert_eq!(at_its_end(run.as_mut()), of_fork);
-        assert_eq!(at_its_end(fresh(again).as_mut()), of_fork);
+        assert_eq!(final_fingerprint(run.as_mut()), of_fork);
+        assert_eq!(final_fingerprint(fresh(again).as_mut()), of_fork);
     }
 
     /// Each branch with the name of its parent.
@@ -296,7 +296,11 @@ mod tests {
         let mut branches = Branches::of(Arc::clone(&scenario), 7);
         let grow = |branches: &mut Branches, name: &str, at_us: u64| {
             let at = SimTime(at_us);
-            branches.grow(name.to_owned(), Arc::clone(&scenario), 7, at, at);
+            branches.add(
+                NewRun::new(name.to_owned(), Arc::clone(&scenario), 7),
+                at,
+                at,
+            );
         };
         grow(&mut branches, "a", 500);
         grow(&mut branches, "b", 900);
@@ -324,14 +328,18 @@ mod tests {
             listed(&branches),
             [">the story as it was", "t>b", "t>c", "t>b (2)*"]
         );
-        let forked_us: Vec<u64> = branches.all().iter().map(|it| it.forked_at.0).collect();
+        let forked_us: Vec<u64> = branches
+            .all()
+            .iter()
+            .map(|branch| branch.forked_at.0)
+            .collect();
         assert_eq!(forked_us, [0, 500, 300, 500]);
         assert_eq!(branches.parent().unwrap().id, 0);
         assert!(branches.remove(branches.current().id).is_none());
     }
 
     #[test]
-    fn a_name_is_given_and_never_empty() {
+    fn a_new_name_is_trimmed_and_shortened_but_never_empty() {
         let mut branches = grown();
         branches.rename(1, "  the crash ");
         branches.rename(2, "   ");
@@ -343,13 +351,17 @@ mod tests {
     }
 
     #[test]
-    fn of_more_than_are_kept_the_oldest_is_forgotten_but_never_the_story() {
+    fn at_the_limit_the_oldest_branch_is_evicted_but_never_the_first() {
         let scenario = shipped::one("double-transfer");
         let mut branches = Branches::of(Arc::clone(&scenario), 7);
         let mut forgotten = Vec::new();
         for number in 1..Branches::MAX + 3 {
             let at = SimTime(number as u64);
-            let gone = branches.grow(number.to_string(), Arc::clone(&scenario), 7, at, at);
+            let gone = branches.add(
+                NewRun::new(number.to_string(), Arc::clone(&scenario), 7),
+                at,
+                at,
+            );
             forgotten.extend(gone.map(|branch| branch.name));
         }
         assert_eq!(branches.count(), Branches::MAX);

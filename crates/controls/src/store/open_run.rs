@@ -1,7 +1,7 @@
-//! The open run: everything about it is in one value, and is replaced together.
+//! The open run: its inputs and its simulation in one value, so that they are always replaced together.
 //!
-//! Timers, workers and event handlers outlive the run for which they were made. So whatever points into a run is
-//! [`Tagged`] with its generation, and [`OpenRun::accept`] drops it if another run has opened since.
+//! Timers, workers and event handlers outlive the run for which they were made. So a value that refers to a run,
+//! such as a violation's index, is [`Tagged`] with the run's generation. [`OpenRun::accept`] rejects it once another run is open.
 
 use std::ops::Deref;
 use std::rc::Rc;
@@ -15,9 +15,9 @@ use super::Branch;
 
 /// A run with the inputs that it was made from. Only its cursor and its caches ever change.
 pub struct OpenRun {
-    /// Tells it from the runs that were open before.
+    /// Distinguishes this run from those that were open before.
     pub generation: Generation,
-    /// What is run.
+    /// The run's scenario.
     pub scenario: Arc<Scenario>,
     /// The seed, which may differ from the scenario's own.
     pub seed: u64,
@@ -30,6 +30,12 @@ pub struct OpenRun {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Generation(pub u32);
 
+impl Generation {
+    pub(super) fn next(self) -> Self {
+        Generation(self.0.wrapping_add(1))
+    }
+}
+
 /// A value that is valid only in the run that has [tagged](OpenRun::tag) it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Tagged<T> {
@@ -38,14 +44,14 @@ pub struct Tagged<T> {
 }
 
 impl OpenRun {
-    /// A round that has come as a document gets its playground value from that.
+    /// If the branch is a round of the playground that was saved as a scenario, its playground value is reconstructed.
     pub(super) fn new(generation: Generation, branch: &Branch, simulation: Simulation) -> Rc<Self> {
-        let of_document = || Playground::of_document(&branch.scenario, branch.seed).map(Rc::new);
+        let reconstruct = || Playground::of_document(&branch.scenario, branch.seed).map(Rc::new);
         Rc::new(OpenRun {
             generation,
             scenario: Arc::clone(&branch.scenario),
             seed: branch.seed,
-            playground: branch.playground.clone().or_else(of_document),
+            playground: branch.playground.clone().or_else(reconstruct),
             simulation,
         })
     }

@@ -2,7 +2,9 @@ use serde_json::{Value as Json, json};
 use trials::shipped;
 
 use super::*;
-use crate::next_run::untold;
+use crate::edit::story::without_narration;
+use crate::edit::{CursorTarget, Edit, Start, story};
+use crate::tests::visitor::load;
 
 fn open() -> PageState {
     let scenario = shipped::one("double-transfer");
@@ -10,152 +12,164 @@ fn open() -> PageState {
     PageState::open(scenario, seed, "".into())
 }
 
-fn replace(seed: u64, goes_on: bool) -> Intent {
-    Intent::Replace {
-        new: NewRun {
-            scenario: shipped::one("double-transfer"),
-            seed,
-            name: format!("seed {seed}"),
-        },
-        previous_cursor: SimTime(5),
-        forked_at: SimTime(3),
-        notice: Some("New.".to_owned()).into(),
-        goes_on,
-    }
+/// The state with a run under another seed, which is paused at its start.
+fn reseeded(state: &PageState, seed: u64) -> PageState {
+    with_seed(state, seed, Start::Paused(CursorTarget::EpisodeStart))
+}
+
+/// The state with a run under another seed, which continues from the same time.
+fn continued(state: &PageState, seed: u64) -> PageState {
+    with_seed(state, seed, Start::Continue(SimTime(3)))
+}
+
+fn with_seed(state: &PageState, seed: u64, start: Start) -> PageState {
+    let run = NewRun::new(
+        format!("seed {seed}"),
+        shipped::one("double-transfer"),
+        seed,
+    );
+    let mut edit = Edit::new(NextRun::Child(run), start);
+    edit.notice.details = "New.".to_owned();
+    edit.apply(state).state
 }
 
 #[test]
-fn whatever_the_visitor_does_gives_the_store_another_revision() {
-    let store = open();
-    assert_eq!(store.after(Intent::Accept).revision, store.revision + 1);
-    let played = store.after(Intent::Play(None));
+fn every_intent_of_the_user_increments_the_revision() {
+    let state = open();
+    assert_eq!(
+        state.after(Intent::DismissError).revision,
+        state.revision + 1
+    );
+    let played = state.after(Intent::Play(None));
     assert_eq!(
         played.playback,
         Playback::Playing {
-            since: played.revision,
+            revision: played.revision,
             until: None
         }
     );
 }
 
 #[test]
-fn only_the_visitor_asks_to_see_the_stage() {
-    let store = open();
-    for asked in [Intent::Play(None), Intent::Focus(Some(0))] {
-        assert_eq!(store.after(asked).asked_to_see, 1);
+fn only_a_request_of_the_user_scrolls_to_the_stage() {
+    let state = open();
+    for asked in [Intent::Play(None), Intent::Highlight(Some(0))] {
+        assert_eq!(state.after(asked).scroll_revision, 1);
     }
-    let store = store.after(Intent::PlayOn);
-    assert!(store.playback.is_playing());
-    assert_eq!(store.after(Intent::Light(0)).asked_to_see, 0);
+    let state = state.after(Intent::Autoplay);
+    assert!(state.playback.is_playing());
+    assert_eq!(state.after(Intent::HighlightHeld(0)).scroll_revision, 0);
 }
 
 #[test]
-fn a_run_that_takes_the_place_of_another_can_be_gone_back_from() {
+fn an_edit_can_be_undone() {
     let before = open();
-    let store = before.after(replace(8, false));
-    assert_eq!((store.seed, store.branches.count()), (8, 2));
-    assert_eq!(store.notice.as_deref(), Some("New."));
-    let parent = store.branches.parent().unwrap();
+    before.run.seek(SimTime(5));
+    let state = reseeded(&before, 8);
+    assert_eq!((state.seed, state.branches.count()), (8, 2));
+    assert_eq!(state.notice.text().as_deref(), Some("New."));
+    let parent = state.branches.parent().unwrap();
     assert_eq!((parent.seed, parent.cursor), (before.seed, SimTime(5)));
-    let back = store.after(Intent::GoTo(parent.id, SimTime(9)));
+    let back = story::go_to_branch(&state, parent.id)
+        .unwrap()
+        .apply(&state)
+        .state;
     assert_eq!(back.seed, before.seed);
     assert!(Arc::ptr_eq(&back.scenario, &before.scenario));
     assert_eq!(
-        back.notice.as_deref(),
+        back.notice.text().as_deref(),
         Some("Back in “the story as it was”.")
     );
 }
 
 #[test]
-fn time_goes_on_running_only_in_a_run_that_goes_on_from_the_same_moment() {
+fn only_a_continued_run_keeps_playing() {
     let playing = open().after(Intent::Play(None));
-    assert!(playing.after(replace(8, true)).playback.is_playing());
-    assert!(!playing.after(replace(8, false)).playback.is_playing());
-    assert!(!open().after(replace(8, true)).playback.is_playing());
+    assert!(continued(&playing, 8).playback.is_playing());
+    assert!(!reseeded(&playing, 8).playback.is_playing());
+    assert!(!continued(&open(), 8).playback.is_playing());
 }
 
 #[test]
-fn whoever_pauses_at_a_sentence_stays_there() {
-    let told = open().after(Intent::Stop(Stopped::Told));
-    assert_eq!(told.after(Intent::Pause).playback.stopped(), None);
-    let broken = open().after(Intent::Stop(Stopped::Violation));
+fn a_pause_at_a_sentence_does_not_resume_by_itself() {
+    let narrated = open().after(Intent::Stop(StopReason::Narration));
+    assert_eq!(narrated.after(Intent::Pause).playback.stop_reason(), None);
+    let violated = open().after(Intent::Stop(StopReason::Violation));
     assert_eq!(
-        broken.after(Intent::Pause).playback.stopped(),
-        broken.playback.stopped()
+        violated.after(Intent::Pause).playback.stop_reason(),
+        violated.playback.stop_reason()
     );
 }
 
 #[test]
-fn a_refusal_and_a_lit_violation_end_with_the_run_that_they_are_about() {
-    let store = open().after(Intent::Refuse("No.".to_owned()));
-    let store = store.after(Intent::Focus(Some(1))).after(replace(8, true));
-    assert_eq!((store.refused.clone(), store.focus), (None, None));
+fn another_run_clears_the_error_and_the_highlight() {
+    let state = open().after(Intent::ShowError("No.".to_owned()));
+    let state = continued(&state.after(Intent::Highlight(Some(1))), 8);
+    assert_eq!((state.error.clone(), state.highlighted), (None, None));
 }
 
 #[test]
-fn time_waits_while_something_is_open_and_playing_closes_it() {
-    let store = open().after(Intent::Play(None));
+fn an_overlay_pauses_and_playing_closes_it() {
+    let state = open().after(Intent::Play(None));
     assert!(
-        store
-            .after(Intent::Show(Open::Nothing))
+        state
+            .after(Intent::ShowOverlay(Overlay::None))
             .playback
             .is_playing()
     );
-    let store = store.after(Intent::Show(Open::Keys));
-    assert!(!store.playback.is_playing());
-    assert_eq!(store.after(Intent::Play(None)).open, Open::Nothing);
+    let state = state.after(Intent::ShowOverlay(Overlay::Keys));
+    assert!(!state.playback.is_playing());
+    assert_eq!(state.after(Intent::Play(None)).overlay, Overlay::None);
 }
 
 #[test]
-fn when_no_more_runs_can_be_kept_the_visitor_is_told_which_one_was_forgotten() {
+fn the_notice_names_an_evicted_branch() {
     let runs = 1..=Branches::MAX as u64;
-    let store = runs.fold(open(), |store, seed| store.after(replace(seed, false)));
-    let notice = store.notice.as_deref();
-    let words = "50 runs are kept: to make room, “seed 1” was forgotten.";
-    assert_eq!(notice, Some(words));
+    let state = runs.fold(open(), |state, seed| reseeded(&state, seed));
+    let notice = state.notice.text();
+    let expected = "50 runs are kept: to make room, “seed 1” was forgotten.";
+    assert_eq!(notice.as_deref(), Some(expected));
 }
 
 #[test]
-fn the_diagram_does_not_stop_time_and_stays_until_another_story_opens() {
-    let store = open().after(Intent::Play(None));
-    let store = store.after(Intent::Picture(RunPicture::Diagram));
-    assert!(store.playback.is_playing());
-    let store = store.after(replace(8, false));
-    assert_eq!(store.picture, RunPicture::Diagram);
-    let store = store.after(Intent::Load(shipped::one("split-brain"), "".into()));
-    assert_eq!(store.picture, RunPicture::Stage);
+fn the_diagram_does_not_pause_and_stays_until_another_story_opens() {
+    let state = open().after(Intent::Play(None));
+    let state = state.after(Intent::ShowPicture(RunPicture::Diagram));
+    assert!(state.playback.is_playing());
+    let state = reseeded(&state, 8);
+    assert_eq!(state.picture, RunPicture::Diagram);
+    let state = load(&state, shipped::one("split-brain"), "");
+    assert_eq!(state.picture, RunPicture::Stage);
 }
 
 #[test]
 fn another_story_has_no_branches_to_go_back_to() {
-    let store = open()
-        .after(replace(8, false))
-        .after(Intent::Compare(Some(Beside::Nothing)));
+    let state = reseeded(&open(), 8).after(Intent::Compare(Some(Comparison::Choosing)));
     let other = shipped::one("split-brain");
-    let store = store.after(Intent::Load(other.clone(), "".into()));
-    assert_eq!((store.seed, store.branches.count()), (other.seed, 1));
-    assert!(store.beside.is_none());
+    let state = load(&state, other.clone(), "");
+    assert_eq!((state.seed, state.branches.count()), (other.seed, 1));
+    assert!(state.comparison.is_none());
 }
 
 #[test]
 fn a_story_keeps_its_own_text_until_somebody_changes_it() {
     let scenario = shipped::one("double-transfer");
-    // With a line more than a program would write.
-    let written = scenario.to_text() + "\n\n";
-    let store = PageState::open(scenario.clone(), 1, written.as_str().into());
-    assert_eq!(store.text(), written);
-    // An address has it on one line.
-    let address = scenario.document.to_string();
-    let linked = PageState::open(scenario.clone(), 1, address.as_str().into());
-    assert_eq!(linked.text(), scenario.to_text());
-    let open = |scenario| PageState::open(Arc::new(scenario), 1, written.as_str().into());
+    // The extra blank line tells the source from generated JSON.
+    let source = scenario.to_text() + "\n\n";
+    let state = PageState::open(scenario.clone(), 1, source.as_str().into());
+    assert_eq!(state.scenario_text(), source);
+    // A URL has the source on one line.
+    let one_line = scenario.document.to_string();
+    let linked = PageState::open(scenario.clone(), 1, one_line.as_str().into());
+    assert_eq!(linked.scenario_text(), scenario.to_text());
+    let open = |scenario| PageState::open(Arc::new(scenario), 1, source.as_str().into());
     let own = open(scenario.with("/title", json!("Another")).unwrap());
-    assert_eq!(own.text(), own.scenario.to_text());
-    // Whoever turns a knob and copies the text has the whole story.
-    let changed = untold(&scenario)
+    assert_eq!(own.scenario_text(), own.scenario.to_text());
+    // After an edit, the text still has the narration.
+    let changed = without_narration(&scenario)
         .unwrap()
         .with("/reads/policy", json!("leader"));
-    let copy: Json = serde_json::from_str(&open(changed.unwrap()).text()).unwrap();
+    let copy: Json = serde_json::from_str(&open(changed.unwrap()).scenario_text()).unwrap();
     assert_eq!(copy["narration"], scenario.document["narration"]);
     assert_eq!(
         (&copy["story"], &copy["expect"]),

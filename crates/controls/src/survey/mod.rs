@@ -26,7 +26,7 @@ use replication::survey::{Asked, SeedSet, Survey, Surveyor};
 use replication::warning::beyond_the_model;
 use text::{msg, tr, trn};
 
-use crate::next_run::untold;
+use crate::edit::story::without_narration;
 
 pub use conditions::WorldDial;
 pub use control_names::control_name;
@@ -346,7 +346,7 @@ pub fn has_same_runs(one: &Scenario, other: &Scenario) -> bool {
 
 /// A changed story no longer goes as it is told.
 fn without_words(changed: Arc<Scenario>) -> Arc<Scenario> {
-    untold(&changed).map_or(changed, Arc::new)
+    without_narration(&changed).map_or(changed, Arc::new)
 }
 
 fn has_lag(scenario: &Scenario) -> bool {

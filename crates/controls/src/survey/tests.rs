@@ -426,8 +426,7 @@ fn an_own_file_has_its_title_until_a_setting_changes() {
     let store = PageState::open(own, 1, "".into());
     assert_eq!(name_of(&store), "A: two standbys");
     let change = crate::knobs::KnobChange::set("/network/replication_lag_ms", 77);
-    let edited = crate::next_run::change(&store, SimTime::ZERO, &change);
-    let store = store.after(edited.unwrap().action);
+    let store = crate::tests::visitor::changed(&store, SimTime::ZERO, &change).unwrap();
     assert!(
         name_of(&store).ends_with("replication lag"),
         "{}",

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use playback::cached_run::CachedRun;
 use playback::lamps::lamps;
-use playback::violations::{current_violation, moment_of};
+use playback::violations::{current_violation, violation_time};
 use replication::fixes::{Finding, FixSearch};
 use replication::primitives::time::SimTime;
 use replication::promise::{Promise, PromiseId, State};
@@ -14,7 +14,7 @@ use scene::{first_of, own_promises};
 use serde_json::json;
 use trials::shipped;
 
-use crate::next_run;
+use crate::edit::story;
 use crate::store::PageState;
 
 /// What happens in the story that a standard promise declares.
@@ -165,7 +165,7 @@ fn each_declared_promise_gets_its_lamp_its_row_and_its_words() {
         assert_eq!(own_promises(&scenario).next(), Some(promise));
         let mut cached = at_its_end(&scenario, scenario.seed);
         let number = first_of(cached.run.as_ref(), promise).expect("it is broken");
-        cached.seek(moment_of(cached.run.as_ref(), number));
+        cached.seek(violation_time(cached.run.as_ref(), number));
         let (run, index) = (cached.run.as_ref(), &cached.index);
         assert!(scene::is_about(run, promise), "{promise:?}");
 
@@ -173,7 +173,7 @@ fn each_declared_promise_gets_its_lamp_its_row_and_its_words() {
         assert!(
             lamps
                 .iter()
-                .any(|lamp| lamp.promise == promise && lamp.count > 0),
+                .any(|lamp| lamp.promise == promise && lamp.violation_count > 0),
             "{promise:?}"
         );
         let rows = scene::promise_rows(run, index);
@@ -205,7 +205,7 @@ fn the_page_says_what_happened_and_shows_whom_it_is_about() {
         let scenario = shipped::one(PromiseId::from(case.promise).story());
         let mut cached = at_its_end(&scenario, scenario.seed);
         let number = first_violation(cached.run.as_ref(), case.promise);
-        cached.seek(moment_of(cached.run.as_ref(), number));
+        cached.seek(violation_time(cached.run.as_ref(), number));
         let run = cached.run.as_ref();
         assert_eq!(current_violation(run, Some(number)), Some(number));
         let violation = &run.all_violations()[number];
@@ -254,8 +254,8 @@ fn one_change_keeps_the_promise_and_another_does_not() {
 
         // With the change, the run keeps the promise, as the page claims.
         let store = PageState::open(scenario.clone(), scenario.seed, "".into());
-        let edit = next_run::run_with(&store, SimTime::ZERO, search.fix(kept.number));
-        let store = store.after(edit.unwrap_or_else(|why| panic!("{why}")).action);
+        let edit = story::apply_fix(&store.scenario, store.seed, search.fix(kept.number));
+        let store = edit.unwrap().apply(&store).state;
         let cached = at_its_end(&store.scenario, store.seed);
         let state = cached.run.verdict(promise).state;
         assert_eq!(state, State::Kept, "{:?}", case.promise);

@@ -5,10 +5,12 @@ use std::sync::Arc;
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use replication::{fixes, run, trace};
-use text::language::{Translations, in_english, speak};
+use text::language::{Translations, in_english, name, speak};
 use trials::shipped;
 
+use super::visitor::load;
 use crate::knobs::{self, Board, Knob};
+use crate::store::{Frontend, PageState};
 
 /// Has another text for each text, also for each name of a story.
 struct Marking;
@@ -62,4 +64,25 @@ fn each_story_has_the_same_run_verdicts_and_changes_in_another_language() {
         assert_eq!(english.0, marked.0, "{name}");
         assert!(marked.1.iter().all(|title| title.contains('«')), "{name}");
     }
+}
+
+#[test]
+fn the_reducer_neither_selects_the_names_of_a_run_nor_simulates_it() {
+    speak(&Marking);
+    let (displayed, next) = (
+        shipped::one("double-transfer"),
+        shipped::one("vanishing-comment"),
+    );
+    let (displayed_key, next_key) = (displayed.names.keys[0].clone(), next.names.keys[0].clone());
+    scene::language::open(&displayed);
+    let state = load(
+        &PageState::open_in(Frontend::Page, displayed, 1, "".into()),
+        next,
+        "",
+    );
+    assert_eq!(name(&displayed_key), format!("«{displayed_key}»"));
+    assert_eq!(name(&next_key), next_key);
+    assert!(state.run.with(|run, _| run.all_violations().is_empty()));
+    state.run.simulate_to_end();
+    assert!(state.run.with(|run, _| !run.all_violations().is_empty()));
 }

@@ -1,6 +1,6 @@
 //! Event handlers, timers and workers act late and out of order, while the visitor goes on clicking.
 
-use playback::violations::moment_of;
+use playback::violations::violation_time;
 use playground::payment::PaymentResult;
 use playground::{Mode, Parameter};
 use replication::promise::AnyViolation;
@@ -11,8 +11,8 @@ use trials::{exceeds, try_all};
 
 use super::sequences::{do_anything, pick};
 use super::visitor::Visitor;
-use crate::clicks::Click;
-use crate::store::{Intent, OpenRun, Stopped};
+use crate::edit::playground::Click;
+use crate::store::{Intent, OpenRun, StopReason};
 
 /// What a view has made for one run.
 enum Pending {
@@ -67,8 +67,8 @@ fn nothing_of_an_older_run_reaches_the_open_one() {
                 delivered += 1;
                 match pending {
                     Pending::Why(index, seen) => {
-                        run.seek(run.with(|run, _| moment_of(run, *index)));
-                        visitor.store = visitor.store.after(Intent::Focus(Some(*index)));
+                        run.seek(run.with(|run, _| violation_time(run, *index)));
+                        visitor.store = visitor.store.after(Intent::Highlight(Some(*index)));
                         run.with(|run, _| assert_eq!(run.all_violations()[*index], *seen));
                     }
                     Pending::Button(press) => _ = visitor.press(*press),
@@ -106,9 +106,9 @@ fn under_a_slider_a_film_plays_on_to_its_result_and_a_picture_stays_at_rest() {
         }
         assert_eq!(visitor.store.branches.count(), branches + 1);
         assert!(matches!(
-            visitor.finish().store.playback.stopped(),
-            Some(Stopped::Result | Stopped::Violation)
+            visitor.finish().store.playback.stop_reason(),
+            Some(StopReason::Result | StopReason::Violation)
         ));
-        assert!(!visitor.click(Click::Slide(parameter, 3)).store.is_going());
+        assert!(!visitor.click(Click::Slide(parameter, 3)).store.can_pause());
     }
 }

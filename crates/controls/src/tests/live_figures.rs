@@ -16,16 +16,14 @@ use trials::{Random, try_all};
 
 use super::sequences::pick;
 use super::visitor::Visitor;
-use crate::clicks::{self, Click};
+use crate::edit::playground::{Click, is_at_result};
 use crate::links::address;
 use crate::links::visit::open_playground;
 
 impl Visitor {
     fn next_round(&mut self) {
         self.store.run.seek(SimTime(u64::MAX));
-        let next = clicks::next_round(&self.store).expect("it is live traffic");
-        next.state.run.seek(next.cursor);
-        self.store = next.state;
+        assert!(self.follow_round(), "it is live traffic");
     }
 
     fn link(&self) -> String {
@@ -189,7 +187,7 @@ fn the_modes_of_a_figure_are_about_its_crash_from_the_start_and_admit_a_loss_by_
             "mode=majority&knobs=mode&choices=majority&lanes=&v=4&{faults}"
         )));
         let (value, store) = (visitor.value(), &visitor.store);
-        store.run.run_to_end();
+        store.run.simulate_to_end();
         store.run.seek(SimTime(1000 * at_ms));
         let (status, mut rates) = (store.status().unwrap(), RateCache::default());
         rates.complete(&value);
@@ -228,7 +226,7 @@ fn paper_shows_what_a_fault_has_done() {
     let printed = |parameters: &str| {
         let visitor = Visitor::at(&url_of(&format!("lanes=&v=4&{parameters}")));
         let (value, store) = (visitor.value(), &visitor.store);
-        store.run.run_to_end();
+        store.run.simulate_to_end();
         store.run.seek(
             store
                 .run
@@ -330,9 +328,9 @@ fn url_of(parameters: &str) -> String {
 #[test]
 fn a_payment_with_only_some_controls_plays_again_and_does_not_lead_into_live_traffic() {
     let mut visitor = Visitor::at("#playground?knobs=w");
-    visitor.click(Click::GoOn).finish().click(Click::GoOn);
+    visitor.click(Click::Resume).finish().click(Click::Resume);
     assert_ne!(visitor.value().activity(), Activity::Live);
-    assert!(visitor.store.playback.is_playing() && !clicks::is_at_result(&visitor.store.run));
+    assert!(visitor.store.playback.is_playing() && !is_at_result(&visitor.store.run));
 }
 
 #[test]
@@ -360,7 +358,10 @@ fn each_link_that_a_captioned_figure_writes_opens_again() {
         let start = pick(random, &["lanes=read-your-writes", "whatif=two-pay"]);
         let mut visitor = Visitor::at(&url_of(&format!("{start}&knobs=lag&captions=5100 | Mine")));
         for _ in 0..6 {
-            let (mode, is_live) = (pick(random, &Mode::ALL), visitor.store.live().is_some());
+            let (mode, is_live) = (
+                pick(random, &Mode::ALL),
+                visitor.store.live_traffic().is_some(),
+            );
             let scene = pick(
                 random,
                 &[PlaygroundScene::Live, PlaygroundScene::NothingFails],
@@ -369,7 +370,7 @@ fn each_link_that_a_captioned_figure_writes_opens_again() {
             let slide = Click::Slide(pick(random, &Parameter::ALL), random.between(1, 5));
             match random.below(5) {
                 0 if is_live => visitor.next_round(),
-                1 => _ = visitor.click(Click::Scene(scene, mode)),
+                1 => _ = visitor.click(Click::Activity(scene, mode)),
                 2 => _ = visitor.click(Click::Situation(situation, mode)),
                 3 => _ = visitor.click(slide),
                 _ => _ = visitor.click(Click::Mode(mode)),

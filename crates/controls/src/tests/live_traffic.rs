@@ -1,6 +1,6 @@
 //! Clicks in live traffic.
 
-use playback::violations::moment_of;
+use playback::violations::violation_time;
 use playground::live::{Requests, WARM_UP};
 use playground::{Activity, Mode, Parameter, Playground, PlaygroundScene, Situation};
 use replication::primitives::ids::NodeId;
@@ -12,14 +12,14 @@ use scene::stage::Press;
 use scene::stage::traffic::lit_harms;
 
 use super::visitor::Visitor;
-use crate::clicks::{self, Click};
+use crate::edit::playground::Click;
 use crate::links::address::{self, Address};
-use crate::store::{Intent, Stopped};
+use crate::store::{Intent, StopReason};
 use crate::texts::announcements::ViolationAnnouncer;
 
 fn visitor() -> Visitor {
     let mut visitor = Visitor::new();
-    visitor.click(Click::GoOn);
+    visitor.click(Click::Resume);
     visitor
 }
 
@@ -32,7 +32,7 @@ fn untouched_all_three_violations_happen_within_twenty_seconds_of_the_payment() 
         let breaks = run.with(|run, _| {
             let mut all = run.all_violations().iter().enumerate();
             all.any(|(index, violation)| {
-                violation.promise == promise && (now..until).contains(&moment_of(run, index))
+                violation.promise == promise && (now..until).contains(&violation_time(run, index))
             })
         });
         assert!(breaks, "{promise:?}");
@@ -85,10 +85,9 @@ fn a_fault_lasts_from_round_to_round_until_it_is_repaired() {
                 visitor.value()
             );
             visitor.store.run.seek(SimTime(u64::MAX));
-            let next = clicks::next_round(&visitor.store).unwrap();
-            next.state.run.seek(next.cursor);
-            assert!(next.state.playback.is_playing() && next.state.seed == visitor.store.seed + 1);
-            visitor.store = next.state;
+            let seed = visitor.store.seed;
+            assert!(visitor.follow_round());
+            assert!(visitor.store.playback.is_playing() && visitor.store.seed == seed + 1);
         }
         assert_eq!(visitor.store.branches.count(), branches);
     }
@@ -103,25 +102,29 @@ fn a_lamp_replays_its_violation_offers_the_textbook_fix_and_the_traffic_goes_on(
     {
         let mut visitor = visitor();
         let until = visitor
-            .click(Click::Lamp(promise, Mode::Async))
+            .click(Click::ShowViolation(promise, Mode::Async))
             .store
             .playback
             .until()
             .unwrap();
         assert!(visitor.store.run.now() < until);
         visitor.store.run.seek(until);
-        visitor.store = visitor.store.after(Intent::Stop(Stopped::There));
+        visitor.store = visitor.store.after(Intent::Stop(StopReason::Target));
         visitor.store.run.with(|run, _| {
             assert_eq!(
-                run.all_violations()[visitor.store.focus.unwrap()].promise,
+                run.all_violations()[visitor.store.highlighted.unwrap()].promise,
                 promise
             );
             assert_eq!(visitor.offered_fix(promise).id, fix);
         });
-        assert!(visitor.store.is_going());
-        let store = &visitor.click(Click::GoOn).store;
+        assert!(visitor.store.can_pause());
+        let store = &visitor.click(Click::Resume).store;
         assert_eq!(
-            (store.run.now(), store.focus, store.playback.is_playing()),
+            (
+                store.run.now(),
+                store.highlighted,
+                store.playback.is_playing()
+            ),
             (WARM_UP, None, true)
         );
     }
@@ -133,13 +136,13 @@ fn a_replay_from_a_pause_stays_paused_and_so_does_its_fix() {
     visitor.store = visitor.store.after(Intent::Pause);
     // The second replay begins while the first one plays.
     for promise in [PICTURED[1], PICTURED[0]] {
-        visitor.click(Click::Lamp(promise, Mode::Async));
+        visitor.click(Click::ShowViolation(promise, Mode::Async));
         assert!(visitor.store.playback.is_playing());
     }
-    visitor.store = visitor.store.after(Intent::Stop(Stopped::There));
-    assert!(visitor.store.focus.is_some() && !visitor.store.is_going());
+    visitor.store = visitor.store.after(Intent::Stop(StopReason::Target));
+    assert!(visitor.store.highlighted.is_some() && !visitor.store.can_pause());
     visitor.click(Click::Mode(Mode::Sync));
-    assert!(!visitor.store.is_going() && visitor.store.run.now() == WARM_UP);
+    assert!(!visitor.store.can_pause() && visitor.store.run.now() == WARM_UP);
 }
 
 #[test]
@@ -162,8 +165,8 @@ fn a_screen_reader_hears_each_wrong_read_once_even_if_the_cursor_goes_back() {
     let happened = store.run.with(|run, _| {
         let is_due = |index: &usize| {
             PICTURED.contains(&run.all_violations()[*index].promise)
-                && moment_of(run, *index) > WARM_UP
-                && moment_of(run, *index) <= run.now()
+                && violation_time(run, *index) > WARM_UP
+                && violation_time(run, *index) <= run.now()
         };
         Vec::from_iter((0..run.all_violations().len()).filter(is_due))
     });
@@ -267,9 +270,7 @@ fn a_situation_stays_until_its_repair_or_the_next_one() {
     wait(visitor.click(meet(Situation::NetworkSplits)));
     assert!(down(&visitor).is_empty() && is_cut(&visitor));
     visitor.store.run.seek(SimTime(u64::MAX));
-    let next = clicks::next_round(&visitor.store).unwrap();
-    next.state.run.seek(next.cursor);
-    visitor.store = next.state;
+    assert!(visitor.follow_round());
     assert!(is_cut(wait(visitor.click(Click::Mode(Mode::Leaderless)))));
     // A repair on the stage ends the situation too.
     wait(visitor.press(Press::Heal(NodeId(0), Some(NodeId(1)))));
@@ -288,12 +289,12 @@ fn both_activities_meet_the_same_situation_and_a_pause_stays() {
     let mut visitor = visitor();
     visitor.store = visitor.store.after(Intent::Pause);
     visitor.click(Click::Situation(Situation::FollowerDown, Mode::Async));
-    assert!(!visitor.store.is_going() && down(&visitor) == [NodeId(2)]);
-    visitor.click(Click::Scene(
+    assert!(!visitor.store.can_pause() && down(&visitor) == [NodeId(2)]);
+    visitor.click(Click::Activity(
         visitor.value().situation().scene(),
         Mode::Async,
     ));
-    visitor.click(Click::Scene(PlaygroundScene::Live, Mode::Async));
+    visitor.click(Click::Activity(PlaygroundScene::Live, Mode::Async));
     let link = address::of_whole_run(&visitor.store, None).to_string();
     assert!(link.contains("whatif=live&fault=follower-down"), "{link}");
 }
@@ -312,14 +313,17 @@ fn a_lamp_without_a_violation_finds_another_seed_or_else_arranges_one() {
         {
             let batch = visitor.store.rates.next_batch(&visitor.value()).unwrap();
             let rates = batch.measure();
-            visitor.store = visitor.store.after(Intent::Measured(batch, rates.into()));
+            visitor.store = visitor.store.after(Intent::AddRates(batch, rates.into()));
         }
         visitor
     };
     let mut visitor = open("mode=leaderless");
     let before = visitor.value();
     let replay = visitor
-        .click(Click::Lamp(PromiseId::ConsistentPrefix, Mode::Async))
+        .click(Click::ShowViolation(
+            PromiseId::ConsistentPrefix,
+            Mode::Async,
+        ))
         .store
         .replay
         .unwrap();
@@ -328,7 +332,7 @@ fn a_lamp_without_a_violation_finds_another_seed_or_else_arranges_one() {
     let mut visitor = open("mode=leaderless&n=10&w=5&r=5");
     let setup = visitor.value().setup;
     visitor
-        .click(Click::Lamp(PromiseId::ReadYourWrites, Mode::Async))
+        .click(Click::ShowViolation(PromiseId::ReadYourWrites, Mode::Async))
         .finish();
     let case: Playground = visitor.value();
     assert!(case.setup == setup && case.activity() != Activity::Live);

@@ -10,20 +10,20 @@ use replication::run;
 use replication::scenario::{NarrationEvent, Scenario};
 use trials::shipped;
 
-use crate::store::Stopped;
+use crate::store::StopReason;
 
 const FRAME_MS: f64 = 16.0;
 
 /// What the page says, and for how long, in milliseconds, if the story continues by itself after each sentence.
 fn said(scenario: &Arc<Scenario>) -> Vec<(String, f64)> {
     let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
-    simulation.look_ahead(&|| 0.0);
+    simulation.simulate_ahead(&|| 0.0);
     let caption = || {
         let caption = simulation.with(|run, index| scene::caption(run, index, None));
         format!("{} {}", caption.headline, caption.text)
     };
     let mut said = vec![(caption(), 0.0)];
-    let mut stopped = Some(Stopped::Told);
+    let mut stopped = Some(StopReason::Narration);
     loop {
         let now = caption();
         if said.last().is_none_or(|(last, _)| *last != now) {
@@ -31,12 +31,12 @@ fn said(scenario: &Arc<Scenario>) -> Vec<(String, f64)> {
         }
         // The last sentence stays.
         let waits_ms = match stopped {
-            Some(Stopped::Told | Stopped::Violation) => scene::reading_ms(&now),
-            _ if simulation.over().is_some() => f64::INFINITY,
+            Some(StopReason::Narration | StopReason::Violation) => scene::reading_ms(&now),
+            _ if simulation.end_reason().is_some() => f64::INFINITY,
             _ => FRAME_MS,
         };
         said.iter_mut().last().unwrap().1 += waits_ms;
-        if simulation.over().is_some() {
+        if simulation.end_reason().is_some() {
             return said;
         }
         let now = simulation.now();
@@ -81,7 +81,7 @@ fn none_is_skipped_and_each_stays_as_long_as_it_takes_to_read() {
 fn the_opening_story_plays_by_itself_and_its_first_sentence_can_be_read_meanwhile() {
     let scenario = shipped::one("double-transfer");
     let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
-    simulation.look_ahead(&|| 0.0);
+    simulation.simulate_ahead(&|| 0.0);
     let (at, _) = simulation
         .next_stop(SimTime::ZERO)
         .expect("something to tell");
@@ -99,10 +99,12 @@ fn nobody_waits_long_for_the_next_sentence() {
             continue;
         }
         let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
-        simulation.look_ahead(&|| 0.0);
-        while simulation.over().is_none() {
-            let rest_ms = simulation.rest_ms().unwrap_or_else(|| panic!("{file}"));
-            let real_ms = rest_ms / Speed::USUAL.hurried(rest_ms).factor();
+        simulation.simulate_ahead(&|| 0.0);
+        while simulation.end_reason().is_none() {
+            let rest_ms = simulation
+                .screen_ms_to_next_stop()
+                .unwrap_or_else(|| panic!("{file}"));
+            let real_ms = rest_ms / Speed::NORMAL.raised_to_fit(rest_ms).factor();
             assert!(real_ms <= 20_000.0, "{file}: {real_ms} ms");
             let next = simulation.next_stop(simulation.now());
             simulation.seek(next.map_or(SimTime(u64::MAX), |(at, _)| at));

@@ -13,9 +13,9 @@ use serde_json::json;
 use trials::shipped;
 
 use super::visitor::{FRAME_MS, Visitor};
-use crate::clicks::Click;
+use crate::edit::playground::Click;
+use crate::edit::rebuild::rebuild;
 use crate::links::address::{self, Address};
-use crate::next_run;
 
 fn distinct<T: PartialEq>(mut frames: Vec<T>) -> Vec<T> {
     frames.dedup();
@@ -30,7 +30,7 @@ fn each_cell_sets_off_at_once_has_one_sentence_and_rests_at_its_result_within_tw
         .into_iter()
         .flat_map(|scene| Mode::ALL.map(|mode| (scene, mode)))
     {
-        visitor.click(Click::Scene(scene, mode));
+        visitor.click(Click::Activity(scene, mode));
         assert_eq!(visitor.texts(&["waited"])[0], "0 ms", "{scene:?} {mode:?}");
         let frames = visitor.play(Visitor::headline);
         let (length_ms, said) = (frames.len() as f64 * FRAME_MS, distinct(frames));
@@ -42,7 +42,7 @@ fn each_cell_sets_off_at_once_has_one_sentence_and_rests_at_its_result_within_tw
             said.len() == 1 && (reading_ms(&said[0])..12_000.0).contains(&length_ms),
             "{scene:?} {mode:?}: {said:?} in {length_ms} ms"
         );
-        assert!(visitor.headline() != said[0] && !visitor.store.is_going());
+        assert!(visitor.headline() != said[0] && !visitor.store.can_pause());
     }
 }
 
@@ -71,7 +71,7 @@ fn the_slots_of_sync_fill_while_the_leader_holds_the_write() {
 #[test]
 fn what_a_crashed_leader_has_not_delivered_dies_visibly_and_semi_sync_is_the_cure() {
     for click in [
-        Click::Scene(PlaygroundScene::LeaderCrashes, Mode::Async),
+        Click::Activity(PlaygroundScene::LeaderCrashes, Mode::Async),
         Click::of_entries(&playground::opening(), &[json!({ "crash": "L" })]),
     ] {
         let mut visitor = Visitor::new();
@@ -144,7 +144,7 @@ fn a_lamp_plays_its_violation_and_the_offered_fix_cures_it() {
     ]) {
         let mut visitor = Visitor::new();
         let Caption { headline, text } = visitor
-            .click(Click::Lamp(promise, Mode::Async))
+            .click(Click::ShowViolation(promise, Mode::Async))
             .finish()
             .caption();
         assert_eq!([headline, text], said);
@@ -188,8 +188,10 @@ fn the_strip_has_the_same_write_and_read_before_and_after() {
                 };
                 Strip::before_and_after(
                     &source,
-                    [replay.write, replay.read?],
-                    baseline.labels?,
+                    [replay.write, replay.last_read?],
+                    baseline
+                        .labels
+                        .map(|labels| [labels.current, labels.baseline])?,
                     at,
                     (900.0, 100.0),
                 )
@@ -216,10 +218,9 @@ fn the_strip_has_the_same_write_and_read_before_and_after() {
 fn a_figure_that_is_cured_lights_no_stronger_promise() {
     let mut visitor = Visitor::of(Scenario::clone(&shipped::one("vanishing-comment")));
     let sticky = |story: &Scenario| story.with("/reads/policy", json!("sticky"));
-    visitor
-        .enter(next_run::remake(&visitor.store, SimTime::ZERO, &sticky).expect("a valid policy"));
+    visitor.enter(rebuild(&visitor.store, &sticky).expect("a valid policy"));
     let mut headlines = Vec::new();
-    while let Some(at) = visitor.store.run.violation_ahead() {
+    while let Some(at) = visitor.store.run.next_violation_time() {
         visitor.store.run.seek(at);
         visitor.store.run.with(|run, index| {
             assert!(violation_at_cursor(run).is_none() && scene::fresh_harm(run, index).is_none());
@@ -233,7 +234,10 @@ fn a_figure_that_is_cured_lights_no_stronger_promise() {
 #[test]
 fn a_split_shows_the_fallback_and_ends_on_the_cut_and_the_discarded_write() {
     let mut visitor = Visitor::new();
-    visitor.click(Click::Scene(PlaygroundScene::NetworkSplits, Mode::SemiSync));
+    visitor.click(Click::Activity(
+        PlaygroundScene::NetworkSplits,
+        Mode::SemiSync,
+    ));
     let frames = visitor.play(|visitor| visitor.caption().text);
     let shown = frames
         .iter()

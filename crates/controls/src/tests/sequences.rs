@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use playback::episode::action_times;
+use playback::episode::user_action_times;
 use playground::{Mode, ModeRows, OPENING, Parameter, Setup, Situation};
 use replication::fixes::{Fix, candidates_for};
 use replication::primitives::ids::{ClientId, NodeId};
@@ -13,9 +13,9 @@ use scene::stage::Press;
 use trials::Random;
 
 use super::visitor::Visitor;
-use crate::clicks::Click;
+use crate::edit::playground::Click;
+use crate::edit::story;
 use crate::links::address::{self, Address};
-use crate::next_run;
 
 /// Does one step of a line of `sequences.txt`.
 fn follow(visitor: &mut Visitor, step: &str) {
@@ -38,11 +38,11 @@ fn follow(visitor: &mut Visitor, step: &str) {
                 .unwrap(),
             None,
         )),
-        "lamp" => visitor.click(Click::Lamp(
+        "lamp" => visitor.click(Click::ShowViolation(
             PICTURED[usize::from(number(1))],
             value.setup.mode,
         )),
-        "whatif" => visitor.click(Click::Scene(
+        "whatif" => visitor.click(Click::Activity(
             Situation::ALL.map(Situation::scene)[usize::from(number(1))],
             value.setup.mode,
         )),
@@ -108,7 +108,7 @@ fn known_sequences_give_their_screens() {
             .labels(crate::knobs::setting_name)
             .into_iter()
             .map(|label| format!("{} {}", label.name, label.remark));
-        for more in labels.chain(visitor.store.notice.clone()) {
+        for more in labels.chain(visitor.store.notice.text()) {
             writeln!(screens, "  {}", more.trim()).unwrap();
         }
     }
@@ -124,7 +124,7 @@ pub(super) fn do_anything(visitor: &mut Visitor, random: &mut Random, presets: &
     let (value, promise) = (visitor.value(), pick(random, &PICTURED));
     let click = match random.below(14) {
         0 | 1 => Click::Mode(pick(random, &Mode::ALL)),
-        2 => Click::Scene(
+        2 => Click::Activity(
             pick(random, &Situation::ALL.map(Situation::scene)),
             value.setup.mode,
         ),
@@ -138,18 +138,16 @@ pub(super) fn do_anything(visitor: &mut Visitor, random: &mut Random, presets: &
             fixes => Click::Try(value.with_fix(&pick(random, fixes)).unwrap()),
         },
         6 => Click::Adjust(value.with_preset(&pick(random, presets)).unwrap(), None),
-        7 => Click::Lamp(promise, value.setup.mode),
+        7 => Click::ShowViolation(promise, value.setup.mode),
         8 => Click::Again,
         9 if let Some(parent) = visitor.store.branches.parent() => {
-            visitor.enter(
-                next_run::go_to(&visitor.store, visitor.store.run.now(), parent.id).unwrap(),
-            );
+            visitor.enter(story::go_to_branch(&visitor.store, parent.id).unwrap());
             return true;
         }
         _ => {
             let press = pick(random, &visitor.stage().buttons()).press;
             visitor.press(press);
-            assert_eq!(visitor.store.refused, None);
+            assert_eq!(visitor.store.error, None);
             if let Press::Crash(node) | Press::Restart(node) = press {
                 assert_eq!(
                     faults(visitor).0.contains(&node.0),
@@ -184,7 +182,7 @@ fn after_any_clicks_buttons_equal_their_runs_nothing_goes_silently_and_the_addre
                 "{seed}: {link}"
             );
 
-            let notice = visitor.store.notice.clone().unwrap_or_default();
+            let notice = visitor.store.notice.text().unwrap_or_default();
             for extra in before.extras.iter().filter(|_| !is_back) {
                 assert!(
                     value.extras.iter().any(|kept| kept.source == extra.source)
@@ -216,10 +214,11 @@ fn after_any_clicks_buttons_equal_their_runs_nothing_goes_silently_and_the_addre
                 scenario.entry_has(entry.entry, "by_hand")
                     && scenario.trigger(entry.entry).is_some()
             });
-            let happened = visitor
-                .store
-                .run
-                .with(|run, _| action_times(run).filter(|at| *at <= episode.end).count());
+            let happened = visitor.store.run.with(|run, _| {
+                user_action_times(run)
+                    .filter(|at| *at <= episode.end)
+                    .count()
+            });
             assert_eq!(waiting.count(), happened, "{seed}: {link}");
 
             for mode in Mode::ALL {

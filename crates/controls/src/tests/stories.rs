@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use playback::cached_run::CachedRun;
-use playback::lamps::{lamps, standing};
+use playback::lamps::{lamps, pinned_promises};
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
 use replication::run;
@@ -12,8 +12,8 @@ use replication::scenario::NarrationEvent;
 use serde_json::Value as Json;
 use trials::shipped;
 
+use crate::edit::story::without_narration;
 use crate::knobs::{self, Board};
-use crate::next_run;
 use crate::store::PageState;
 use crate::writing;
 
@@ -76,10 +76,10 @@ fn every_story_of_the_menu_opens_and_can_be_played() {
         let text = fs::read_to_string(format!("{folder}/{file}.json")).expect("a file");
         let story = crate::writing::read(&text).unwrap_or_else(|why| panic!("{file}: {why}"));
         let start = playground::start_of(&story);
-        store = store.after(crate::store::Intent::Load(story.into(), text.into()));
+        store = super::visitor::load(&store, story.into(), &text);
         assert_eq!((&store.scenario.title, start), (&title, SimTime::ZERO));
         let mut cached = CachedRun::of(run::open(store.scenario.clone(), store.seed));
-        cached.look_ahead(f64::INFINITY, &|| 0.0);
+        cached.simulate_ahead(f64::INFINITY, &|| 0.0);
         let end = scene::length_us(cached.run.as_ref());
         cached.seek(SimTime(end * 6 / 10));
         assert!(
@@ -158,14 +158,14 @@ fn every_story_is_told_in_few_and_short_sentences() {
 fn a_story_has_its_own_lamps_and_tests_each_of_them() {
     let titles = |file: &str| {
         Vec::from_iter(
-            standing(&shipped::one(file))
+            pinned_promises(&shipped::one(file))
                 .into_iter()
                 .map(PromiseId::title),
         )
     };
     assert_eq!(titles("double-transfer"), ["Read your writes"]);
-    let changed = next_run::untold(&shipped::one("double-transfer")).unwrap();
-    assert_eq!(standing(&changed), [PromiseId::ReadYourWrites]);
+    let changed = without_narration(&shipped::one("double-transfer")).unwrap();
+    assert_eq!(pinned_promises(&changed), [PromiseId::ReadYourWrites]);
     for (file, story) in shipped::all()
         .into_iter()
         .filter(|(_, it)| !it.about.is_empty())

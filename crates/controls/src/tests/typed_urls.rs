@@ -8,10 +8,10 @@ use trials::{Random, try_all};
 
 use super::sequences::pick;
 use super::visitor::Visitor;
-use crate::clicks::Click;
+use crate::edit::playground::Click;
+use crate::edit::story;
 use crate::links::address::{self, Address, Opened, StorySource, normalize};
 use crate::links::visit::run_of;
-use crate::next_run;
 
 /// The query and the fragment, after the browser has encoded the spaces.
 fn normalized(url: &str) -> (String, Fragment) {
@@ -248,7 +248,7 @@ fn captions_are_shown_and_stay_with_their_run_when_another_one_is_shared() {
         ));
         let mut visitor = Visitor::of((*opened.scenario).clone());
         visitor.store.captions = opened.captions.clone().into();
-        visitor.store.written = opened.scenario.to_text().into();
+        visitor.store.story_text = opened.scenario.to_text().into();
         let shared = |visitor: &Visitor| {
             address::of_whole_run(&visitor.store, Some(StorySource::Named(name.to_owned())))
         };
@@ -268,7 +268,9 @@ fn captions_are_shown_and_stay_with_their_run_when_another_one_is_shared() {
             visitor.click(Click::Mode(Mode::Leaderless));
         } else {
             let fix = replication::fixes::Fix::named("leader_reads").unwrap();
-            visitor.enter(next_run::run_with(&visitor.store, Default::default(), &fix).unwrap());
+            visitor.enter(
+                story::apply_fix(&visitor.store.scenario, visitor.store.seed, &fix).unwrap(),
+            );
         }
         let again = open(&format!("#{}", shared(&visitor)));
         assert_eq!(again.problems, [""; 0]);

@@ -7,18 +7,51 @@ use playback::violations::violation_at_cursor;
 use playground::payment::PaymentResult;
 use playground::{Harm, Playground, Remedy};
 use replication::fixes::Fix;
+use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
 use replication::scenario::Scenario;
 use scene::stage::Press;
 use scene::{Caption, Form};
 
-use crate::clicks::{self, Click};
+use crate::edit::common::Scope;
+use crate::edit::playground::{Click, apply_click, next_round};
+use crate::edit::{CursorTarget, Edit, EditError, Start, Transition, story};
 use crate::editing::one_click;
+use crate::knobs::KnobChange;
 use crate::links::visit::open_playground;
-use crate::next_run::Edit;
 use crate::store::{Intent, PageState};
 
 pub const FRAME_MS: f64 = 50.0;
+
+/// The state after the page's player has applied a transition.
+pub fn play_transition(transition: Transition) -> PageState {
+    transition.simulate(&|| 0.0);
+    let (state, target) = (transition.state, transition.cursor);
+    let cursor = target.find(&state.run).expect("the run is simulated");
+    state.run.seek(cursor);
+    match target.on_arrival(&state) {
+        Some(intent) => state.after(intent),
+        None => state,
+    }
+}
+
+/// The state with another story, which is not simulated yet.
+pub fn load(state: &PageState, scenario: Arc<Scenario>, text: &str) -> PageState {
+    let edit = story::load(scenario, text.into(), CursorTarget::EpisodeStart);
+    edit.apply(state).state
+}
+
+/// The state after a knob's change at `cursor`. The new run is not simulated yet.
+pub fn changed(
+    state: &PageState,
+    cursor: SimTime,
+    change: &KnobChange,
+) -> Result<PageState, EditError> {
+    state.run.seek(cursor);
+    Ok(story::change_setting(state, change, Scope::FromCursor)?
+        .apply(state)
+        .state)
+}
 
 /// The store and the run of a page.
 pub struct Visitor {
@@ -36,8 +69,8 @@ impl Visitor {
     pub fn of(scenario: Scenario) -> Visitor {
         let (seed, scenario) = (scenario.seed, Arc::new(scenario));
         let store =
-            PageState::open(scenario, seed, playground::OPENING.into()).after(Intent::PlayOn);
-        store.run.run_to_end();
+            PageState::open(scenario, seed, playground::OPENING.into()).after(Intent::Autoplay);
+        store.run.simulate_to_end();
         store.run.seek(playground::start_of(&store.scenario));
         Visitor { store }
     }
@@ -47,8 +80,8 @@ impl Visitor {
         let (_, opened) = open_playground(url).expect(url);
         let mut visitor = Visitor::of(playground::opening());
         visitor.enter(Edit {
-            action: opened.intent(playground::OPENING.into()),
-            at: playground::start_of(&opened.scenario),
+            start: Start::Paused(CursorTarget::At(playground::start_of(&opened.scenario))),
+            ..opened.edit(playground::OPENING.into())
         });
         visitor
     }
@@ -58,10 +91,14 @@ impl Visitor {
     }
 
     pub fn click(&mut self, click: Click) -> &mut Self {
-        let next = clicks::apply(&self.store, click).expect("it is the playground");
-        next.state.run.seek(next.cursor);
-        self.store = next.state;
+        self.store = play_transition(apply_click(&self.store, &self.value(), click));
         self
+    }
+
+    /// Opens the next round of live traffic, if the cursor is at the end of this one. Returns whether it has.
+    pub fn follow_round(&mut self) -> bool {
+        let next = next_round(&self.store).map(play_transition);
+        next.map(|next| self.store = next).is_some()
     }
 
     pub fn press(&mut self, press: Press) -> &mut Self {
@@ -70,10 +107,8 @@ impl Visitor {
     }
 
     /// Opens another branch or a changed story, as the page's player does.
-    pub fn enter(&mut self, Edit { action, at }: Edit) {
-        self.store = self.store.after(action);
-        self.store.run.run_to_end();
-        self.store.run.seek(at);
+    pub fn enter(&mut self, edit: Edit) {
+        self.store = play_transition(edit.apply(&self.store));
     }
 
     /// If time runs, goes straight to its next stop.
@@ -91,7 +126,7 @@ impl Visitor {
     pub fn measure(&mut self) -> &mut Self {
         while let Some(batch) = self.store.rates.next_batch(&self.value()) {
             let rates = batch.measure();
-            self.store = self.store.after(Intent::Measured(batch, rates.into()));
+            self.store = self.store.after(Intent::AddRates(batch, rates.into()));
         }
         self
     }
@@ -125,12 +160,12 @@ impl Visitor {
             let to = self
                 .store
                 .run
-                .with_pacing(|pacing| clock.go_on(pacing, cursor, now_ms))
+                .with_pacing(|pacing| clock.advance(pacing, cursor, now_ms))
                 .expect("time runs");
-            if let Some(why) = clock.stops(
+            if let Some(why) = clock.stop_reason(
                 to,
                 self.store.run.advance(to),
-                self.store.run.over().is_some(),
+                self.store.run.end_reason().is_some(),
             ) {
                 self.store = self.store.after(Intent::Stop(why));
                 return frames;

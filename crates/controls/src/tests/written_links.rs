@@ -15,13 +15,13 @@ use trials::Random;
 use super::corpus::{fingerprint_of, of_element, of_frame, of_link};
 use super::sequences::pick;
 use super::visitor::Visitor;
-use crate::clicks::{self, Click};
+use crate::edit::playground::Click;
+use crate::edit::story::with_change;
 use crate::editing::reshape::Reshape;
 use crate::editing::{commands, one_click};
 use crate::knobs::{self, Board, KnobChange};
 use crate::links::address::{self, Address, LinkedMoment, Opened, StorySource};
 use crate::links::visit::open_playground;
-use crate::next_run::renewed;
 
 /// A change by one of the panel's knobs. Those that give the scenario another shape are more likely.
 fn any_change(visitor: &Visitor, random: &mut Random) -> KnobChange {
@@ -80,7 +80,7 @@ fn any_click(visitor: &Visitor, random: &mut Random, presets: &[Preset]) -> Opti
     let mode = value.setup.mode;
     Some(match random.below(16) {
         0 => Click::Mode(pick(random, &Mode::ALL)),
-        1 => Click::Scene(pick(random, &PlaygroundScene::NAMED).1, mode),
+        1 => Click::Activity(pick(random, &PlaygroundScene::NAMED).1, mode),
         2 => Click::Situation(pick(random, value.activity().situations()), mode),
         3 | 4 => {
             let parameter = pick(random, &Parameter::ALL);
@@ -100,7 +100,11 @@ fn any_click(visitor: &Visitor, random: &mut Random, presets: &[Preset]) -> Opti
         }
         8 => pick(
             random,
-            &[Click::Lamp(promise, mode), Click::Again, Click::GoOn],
+            &[
+                Click::ShowViolation(promise, mode),
+                Click::Again,
+                Click::Resume,
+            ],
         ),
         9..=11 => any_action(visitor, random)?,
         _ => Click::Adjust(edited(&value, &any_change(visitor, random))?, None),
@@ -108,7 +112,7 @@ fn any_click(visitor: &Visitor, random: &mut Random, presets: &[Preset]) -> Opti
 }
 
 fn edited(value: &Playground, change: &KnobChange) -> Option<Playground> {
-    value.changed(&|round| renewed(round, change)).ok()
+    value.changed(&|round| with_change(round, change)).ok()
 }
 
 /// Opens an address, and checks that the page has nothing to say about it.
@@ -175,10 +179,7 @@ fn after_any_settings_and_actions_each_link_opens_the_same_run_without_a_notice(
             }
             let run = &visitor.store.run;
             run.seek(run.now().after_us(1000 * u64::from(random.below(8000))));
-            if let Some(next) = clicks::next_round(&visitor.store) {
-                next.state.run.seek(next.cursor);
-                visitor.store = next.state;
-            }
+            visitor.follow_round();
             assert_links_reopen(&visitor);
         }
     }
@@ -197,7 +198,7 @@ fn the_slider_of_regions_leaves_one_setting_in_force_and_then_none() {
     let mut value = Playground::default().in_scene(PlaygroundScene::Live);
     for (regions, extras) in [(2, 1), (3, 1), (2, 1), (1, 0)] {
         let change = KnobChange::Reshape(Reshape::Regions(regions, 3));
-        let expected = renewed(&value.scenario(), &change).unwrap();
+        let expected = with_change(&value.scenario(), &change).unwrap();
         value = edited(&value, &change).unwrap();
         assert_eq!(value.scenario().structure, expected.structure);
         assert_eq!(value.extras.len(), extras, "{regions}");

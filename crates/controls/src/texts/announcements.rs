@@ -4,7 +4,7 @@
 //! second, it becomes the most important event since the last one. In between it stays the same, which keeps the
 //! screen reader silent. A violation and the end of the run are announced at once.
 
-use playback::violations::{most_telling, violations_until};
+use playback::violations::{most_relevant_violation, violation_count_until};
 use replication::promise::AnyViolation;
 use replication::run::{End, Run};
 use replication::trace::Seq;
@@ -13,7 +13,7 @@ use scene::{PICTURED, SceneIndex};
 use text::language::{sentences, story_text, title};
 use text::tr;
 
-use crate::store::{Generation, PageState, Stopped};
+use crate::store::{Generation, PageState, Playback, StopReason};
 use crate::texts::words::over;
 
 /// The shortest time between two announcements while time runs, in milliseconds.
@@ -42,7 +42,7 @@ impl ViolationAnnouncer {
             self.news.clear();
         }
         // What a new run has in its past is no news.
-        let next = known.map_or_else(|| violations_until(run, run.now()), |(_, next)| next);
+        let next = known.map_or_else(|| violation_count_until(run, run.now()), |(_, next)| next);
         let is_news = |harm: &&Harm| harm.violation >= next && PICTURED.contains(&harm.promise);
         let words = |harm: &Harm| {
             let words = tr!(
@@ -110,11 +110,10 @@ impl Announcer {
         self.reset_if_run_changed(situation);
         self.announce_new_events(situation);
         let Situation { store, lit, .. } = situation;
-        let has_paused =
-            store.playback.stopped() == Some(Stopped::Violation) && !store.playback.is_resting();
+        let has_paused = store.playback == Playback::Paused(Some(StopReason::Violation));
         let paused = if has_paused { tr!("Paused.") } else { "" };
         let run_change = if self.is_run_change { &*self.words } else { "" };
-        let words = match (lit, situation.over.filter(|_| !store.is_going())) {
+        let words = match (lit, situation.over.filter(|_| !store.can_pause())) {
             (Some(lit), _) => sentences(&[run_change, paused, &describe_violation(lit)]),
             (None, Some(end)) => {
                 sentences(&[run_change, over(end), &scene::verdict_words(situation.run)])
@@ -134,9 +133,9 @@ impl Announcer {
             return;
         }
         let is_first = self.run_id.is_none();
-        let words = match &store.notice {
+        let words = match store.notice.text() {
             _ if is_first => String::new(),
-            Some(notice) => notice.clone(),
+            Some(notice) => notice,
             // Nobody has asked for the next round, and it looks like the one before.
             None if store.is_playground() && store.branches.count() == 1 => String::new(),
             None => tr!(
@@ -177,7 +176,7 @@ impl Announcer {
         });
         let new_event = scene::foremost_event(*run, situation.index, since);
         // Visitors who move the cursor by hand hear what happens there, without the story.
-        let is_played = store.playback.is_playing() || store.playback.stopped().is_some();
+        let is_played = store.playback.is_playing() || store.playback.stop_reason().is_some();
         let narration = is_played.then(|| narration_at_cursor(situation)).flatten();
         let is_new_narration = narration.is_some() && narration != self.narration;
         if is_new_narration {
@@ -219,7 +218,9 @@ fn narration_at_cursor(situation: &Situation<'_>) -> Option<String> {
 
 /// The promise that was just broken in the second of two runs.
 pub fn second_run_violation(run: &dyn Run) -> Option<String> {
-    let violation = run.all_violations().get(most_telling(run, run.now())?)?;
+    let violation = run
+        .all_violations()
+        .get(most_relevant_violation(run, run.now())?)?;
     Some(tr!(
         "In the second run: {sentences}",
         sentences = describe_violation(violation)
@@ -256,7 +257,7 @@ mod tests {
             run: cached.run.as_ref(),
             index: &cached.index,
             lit: None,
-            over: cached.over(),
+            over: cached.end_reason(),
             now_ms,
         }
     }
@@ -282,7 +283,7 @@ mod tests {
     fn a_broken_promise_is_told_at_once() {
         let (store, cached) = story(u64::MAX);
         let store = store.after(Intent::Play(None));
-        let store = store.after(Intent::Stop(Stopped::Violation));
+        let store = store.after(Intent::Stop(StopReason::Violation));
         let lit = cached.run.all_violations().first();
         let situation = Situation {
             lit,
@@ -301,11 +302,8 @@ mod tests {
         let (store, cached) = story(0);
         let mut announcer = Announcer::default();
         announcer.words(&situation(&store, &cached, 0.0), || None);
-        let mut other = store.after(crate::store::Intent::Load(
-            store.scenario.clone(),
-            "".into(),
-        ));
-        other.notice = Some("Another seed.".to_owned());
+        let mut other = crate::tests::visitor::load(&store, store.scenario.clone(), "");
+        other.notice.details = "Another seed.".to_owned();
         let words = announcer.words(&situation(&other, &cached, 0.0), || None);
         assert!(words.starts_with("Another seed."), "{words}");
     }

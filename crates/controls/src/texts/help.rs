@@ -127,7 +127,7 @@ pub const CROWNS: [(&str, &str, &str); 2] = [
 /// A mark of the time line, what it looks like, how far up it has to be moved to be centred, and what it means.
 pub const MARKS: [(MarkShape, &str, f64, &str); 5] = [
     (
-        MarkShape::Broken,
+        MarkShape::Violation,
         msg!("Triangle"),
         4.0,
         msg!("A promise is broken."),
@@ -151,7 +151,7 @@ pub const MARKS: [(MarkShape, &str, f64, &str); 5] = [
         msg!("Another run was copied from this one here, and then changed."),
     ),
     (
-        MarkShape::Parting,
+        MarkShape::Divergence,
         msg!("Large fork"),
         9.0,
         msg!("From here on, the two compared runs differ."),

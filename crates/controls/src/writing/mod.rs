@@ -21,7 +21,7 @@ use text_form::{Compiled, Diagnostic, Truth};
 pub use text_form::{EXAMPLE, EXTENSION, Suggestion, SuggestionSearch, is_text_form, true_part};
 
 use playback::simulation::Simulation;
-use playback::violations::moment_of;
+use playback::violations::violation_time;
 
 use crate::editing::lints;
 use crate::store::PageState;
@@ -125,7 +125,7 @@ pub fn problems(text: &str, read: &Result<Written, Problem>) -> Vec<Problem> {
 
 /// The open story as its author wrote it, without the changes of an address or of the visitor.
 pub fn story_of(store: &PageState) -> Arc<Scenario> {
-    read(&store.written).map_or_else(|_| Arc::clone(&store.scenario), Arc::new)
+    read(&store.story_text).map_or_else(|_| Arc::clone(&store.scenario), Arc::new)
 }
 
 /// Whether a text is laid out for people. The page packs JSON into an address on one line, which nobody can read.
@@ -248,10 +248,10 @@ impl NamedMoment {
     /// Its time, as soon as the run is known that far. What never happens is at the end.
     pub fn find(self, simulation: &Simulation) -> Option<SimTime> {
         let found = match self {
-            NamedMoment::At(at) => simulation.is_known_at(at).then_some(at),
+            NamedMoment::At(at) => simulation.is_simulated_until(at).then_some(at),
             NamedMoment::After(step) => simulation.with(|run, _| end_of(run, step)),
             NamedMoment::Outcome => simulation
-                .with(|run, _| (!run.all_violations().is_empty()).then(|| moment_of(run, 0))),
+                .with(|run, _| (!run.all_violations().is_empty()).then(|| violation_time(run, 0))),
         };
         found.or_else(|| simulation.with(|run, _| Some(run.ended()?.1)))
     }

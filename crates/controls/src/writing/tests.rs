@@ -22,8 +22,8 @@ const JSON: &str = r#"{
 fn simulation(text: &str) -> Simulation {
     let scenario = Written::read(text).unwrap().scenario;
     let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
-    while !simulation.is_known() {
-        simulation.look_ahead(&|| 0.0);
+    while !simulation.is_fully_simulated() {
+        simulation.simulate_ahead(&|| 0.0);
     }
     simulation
 }

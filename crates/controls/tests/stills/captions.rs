@@ -153,14 +153,14 @@ fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
     let changed = narrated.map(|(name, it)| {
         (
             format!("{name}, untold"),
-            controls::next_run::untold(it).unwrap(),
+            controls::edit::story::without_narration(it).unwrap(),
         )
     });
     all.extend(Vec::from_iter(changed));
     for (name, scenario) in trials::sweep(all) {
         let (seed, start) = (scenario.seed, playground::start_of(&scenario));
         let simulation = Simulation::of(run::open(Arc::new(scenario), seed));
-        simulation.look_ahead(&|| 0.0);
+        simulation.simulate_ahead(&|| 0.0);
         simulation.seek(start);
         let (mut values, mut stopped) = (Vec::new(), None);
         for step in 0.. {
@@ -223,7 +223,7 @@ fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
                     claimed += 1;
                 }
             });
-            if simulation.over().is_some() {
+            if simulation.end_reason().is_some() {
                 break;
             }
             let next = simulation

@@ -6,7 +6,7 @@
 //!
 //! A client's planned operations are numbered from 0, and those that a script adds from [`OpId::SCRIPTED`].
 
-use playback::episode::{ALICE, BOB, CAROL, START, is_legacy_round, time_of};
+use playback::episode::{ALICE, BOB, CAROL, ROUND_START, is_legacy_round, trigger_time};
 use replication::primitives::ids::{ClientId, OpId};
 use replication::primitives::time::SimTime;
 use replication::run::Run;
@@ -57,7 +57,7 @@ impl Playground {
     /// The same with one more action, just after the cursor of its run. Also returns that moment.
     pub fn with_action(&self, run: &dyn Run, action: Action) -> (Self, Trigger) {
         let when = self.trigger_at(run, run.now().after_us(1));
-        let time = |trigger| time_of(run, trigger).unwrap_or(SimTime::ZERO);
+        let time = |trigger| trigger_time(run, trigger).unwrap_or(SimTime::ZERO);
         let is_past =
             |other: &&TimedAction| other.when.is_none_or(|trigger| time(trigger) <= time(when));
         let index = self.actions.iter().take_while(is_past).count();
@@ -134,7 +134,7 @@ impl Playground {
         let earlier = run
             .records()
             .iter()
-            .filter(|record| (START..at).contains(&record.at));
+            .filter(|record| (ROUND_START..at).contains(&record.at));
         earlier.rev().find_map(|record| {
             let (op, begun) = match record.kind {
                 Kind::Invoked { op, .. } => (op, true),

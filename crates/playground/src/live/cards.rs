@@ -1,6 +1,6 @@
 //! The three cards below live traffic, one for each promise. The page and saved pictures both show them.
 
-use playback::violations::moment_of;
+use playback::violations::violation_time;
 use replication::promise::PromiseId;
 use replication::run::Run;
 use replication::scenario::{ReadPolicy, Scenario};
@@ -110,7 +110,7 @@ pub(super) fn last_break_beyond_rate(
     };
     let mut violations = run.all_violations().iter().enumerate().rev();
     violations.find_map(|(number, violation)| {
-        let at_us = moment_of(run, number).0;
+        let at_us = violation_time(run, number).0;
         let is_shown = violation.promise == PICTURED[lane]
             && (from_us..=run.now().0).contains(&at_us)
             && is_drawn(run, index, violation);

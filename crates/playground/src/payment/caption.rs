@@ -1,6 +1,6 @@
 //! The caption of a film: what is about to happen, and in the end its result.
 
-use playback::episode::{Episode, action_times, is_legacy_round};
+use playback::episode::{Episode, is_legacy_round, user_action_times};
 use playback::simulation::Simulation;
 use playback::violations::violation_at_cursor;
 use replication::primitives::ids::OpId;
@@ -130,7 +130,7 @@ impl Narrator<'_> {
     /// The last thing that the visitor has done, up to the cursor.
     pub(super) fn last_action(&self) -> Option<String> {
         let run = self.run;
-        let at = action_times(run).filter(|at| *at <= run.now()).max()?;
+        let at = user_action_times(run).filter(|at| *at <= run.now()).max()?;
         news::fault_at(run, self.index, at).or_else(|| {
             run.records().iter().find_map(|record| match record.kind {
                 Kind::Invoked { op, action } if record.at >= at && op.number >= OpId::SCRIPTED => {

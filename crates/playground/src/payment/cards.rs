@@ -1,6 +1,6 @@
 //! The three cards below a film. They are about this run, and a click on one plays a film that breaks its promise.
 
-use playback::lamps::{lamp, readers};
+use playback::lamps::{lamp, reading_clients};
 use replication::guarantees::is_guaranteed;
 use replication::promise::PromiseId;
 use replication::run::Run;
@@ -38,11 +38,11 @@ pub fn cards(run: Option<&dyn Run>) -> [Card; 3] {
 fn standing(run: &dyn Run, promise: PromiseId) -> Standing {
     let lamp = lamp(run, promise);
     let is_kept_for = |reader| is_guaranteed(run.scenario(), promise, reader);
-    if lamp.count > 0 {
+    if lamp.violation_count > 0 {
         Standing::Broken
     } else if !lamp.is_tested {
         Standing::Untested
-    } else if readers(run).into_iter().all(is_kept_for) {
+    } else if reading_clients(run).into_iter().all(is_kept_for) {
         Standing::Guaranteed
     } else {
         Standing::Lucky

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use playback::episode::{Episode, Finished};
+use playback::episode::{Episode, FinishedOperation};
 use replication::run::Run;
 use replication::trace::Outcome;
 use serde::{Deserialize, Serialize};
@@ -55,9 +55,10 @@ impl PaymentRates {
         if let Some(result) = result {
             self.write_waits.add(result.wait_us);
         }
-        let read = Episode::of(run).and_then(|episode| Finished::of(run, episode.read?));
+        let read =
+            Episode::of(run).and_then(|episode| FinishedOperation::of(run, episode.last_read?));
         if let Some(read) = read.filter(|read| read.outcome == Outcome::Answered) {
-            self.read_waits.add(read.took_us());
+            self.read_waits.add(read.latency_us());
         }
         self.outages.add_outage(run);
     }

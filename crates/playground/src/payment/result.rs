@@ -1,6 +1,6 @@
 //! The result of one payment: how it has ended, and how long the writer has waited.
 
-use playback::episode::{Episode, Finished, SECOND_PAYMENT};
+use playback::episode::{Episode, FinishedOperation, SECOND_PAYMENT};
 use playback::violations::violation_at;
 use replication::guarantees::is_guaranteed;
 use replication::primitives::ids::{Change, OpId};
@@ -105,7 +105,7 @@ impl PaymentResult {
             ending,
             is_guaranteed: promise
                 .is_some_and(|promise| is_guaranteed(run.scenario(), promise, client)),
-            wait_us: Finished::of(run, episode.write)?.took_us(),
+            wait_us: FinishedOperation::of(run, episode.write)?.latency_us(),
         })
     }
 
@@ -138,36 +138,37 @@ pub(super) fn tested_promise(episode: Episode) -> PromiseId {
 
 /// The first write of an episode that was not acknowledged.
 pub(super) fn failed_write(run: &dyn Run, episode: Episode) -> Option<OpId> {
-    let second = (episode.scene == PlaygroundScene::TwoPay && !episode.is_visitors_write())
+    let second = (episode.scene == PlaygroundScene::TwoPay && !episode.is_user_write())
         .then_some(SECOND_PAYMENT);
     [episode.write]
         .into_iter()
         .chain(second)
-        .find(|op| Finished::of(run, *op).is_none_or(|op| !op.is_written()))
+        .find(|op| FinishedOperation::of(run, *op).is_none_or(|op| !op.is_acknowledged_write()))
 }
 
 fn ending(run: &dyn Run, episode: Episode) -> Ending {
-    let outcome = |op| Finished::of(run, op).map(|op| op.outcome);
+    let outcome = |op| FinishedOperation::of(run, op).map(|op| op.outcome);
     if let Some(write) = failed_write(run, episode) {
         return match outcome(write) {
             Some(Outcome::Refused) => Ending::Refused,
             _ => Ending::NoAnswer,
         };
     }
-    if let Some(loss) = episode.loss(run) {
+    if let Some(loss) = episode.lost_write_violation(run) {
         return match run.all_violations()[loss].promise {
             PromiseId::NoAckedWriteLost => Ending::Lost,
             _ => Ending::Conflict,
         };
     }
     let holders = Holders::of(run, episode);
-    let is_scene = |scene| episode.scene == scene && !episode.is_visitors_write();
+    let is_scene = |scene| episode.scene == scene && !episode.is_user_write();
     let is_about_paying =
         is_scene(PlaygroundScene::NetworkSplits) || is_scene(PlaygroundScene::FollowerDown);
     let is_visitors = |read: OpId| read.number >= OpId::SCRIPTED;
     let has_failed = |read| outcome(read) != Some(Outcome::Answered);
-    let is_wrong =
-        |read| Finished::of(run, read).is_some_and(|read| violation_at(run, read.end).is_some());
+    let is_wrong = |read| {
+        FinishedOperation::of(run, read).is_some_and(|read| violation_at(run, read.end).is_some())
+    };
     match episode.deciding_read {
         _ if holders.is_out_of_reach() => Ending::Stuck,
         _ if violation_at(run, episode.end).is_some() => Ending::Stale,

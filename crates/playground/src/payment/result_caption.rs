@@ -1,6 +1,6 @@
 //! The caption at the end of a film: the result, and its cause.
 
-use playback::episode::{Episode, Finished, action_times};
+use playback::episode::{Episode, FinishedOperation, user_action_times};
 use replication::primitives::ids::OpId;
 use replication::promise::PromiseId;
 use replication::run::Run;
@@ -24,18 +24,18 @@ impl Narrator<'_> {
     /// last fault, and then any other ending.
     pub(super) fn result_caption(&self, episode: Episode, result: PaymentResult) -> Caption {
         let Narrator { run, index } = *self;
-        let last_operation = Finished::of(run, episode.read.unwrap_or(episode.write));
+        let last_operation = FinishedOperation::of(run, episode.last_read.unwrap_or(episode.write));
         let ends_with_fault =
-            action_times(run).any(|at| last_operation.is_none_or(|op| at > op.end));
+            user_action_times(run).any(|at| last_operation.is_none_or(|op| at > op.end));
         let ends_with_visitors_read = !ends_with_fault
             && episode
-                .read
+                .last_read
                 .is_some_and(|read| read.number >= OpId::SCRIPTED);
         // The last read may be by a bystander, who tests no promise.
         let read_is_the_result =
-            result.ending == Ending::Fresh && episode.deciding_read == episode.read;
+            result.ending == Ending::Fresh && episode.deciding_read == episode.last_read;
         let who = self.client_name(episode.write);
-        let read_sentence = self.operation_sentence(episode.read);
+        let read_sentence = self.operation_sentence(episode.last_read);
         let (headline, text) = match result.ending {
             Ending::Lost => self.lost(episode, result),
             Ending::Conflict => self.conflict(episode),
@@ -130,9 +130,10 @@ impl Narrator<'_> {
         };
         let mut cause = held_by(Holders::of(self.run, episode).when_done.count_ones());
         let is_unanswered = |read: &OpId| {
-            Finished::of(self.run, *read).is_none_or(|read| read.outcome != Outcome::Answered)
+            FinishedOperation::of(self.run, *read)
+                .is_none_or(|read| read.outcome != Outcome::Answered)
         };
-        let mut reads = episode.deciding_read.into_iter().chain(episode.read);
+        let mut reads = episode.deciding_read.into_iter().chain(episode.last_read);
         if let Some(read) = reads.find(is_unanswered) {
             headline = tr!("{who} can’t read.", who = self.client_name(read));
             cause = sentences(&[tr!("The write is not lost."), &cause]);
@@ -153,7 +154,7 @@ impl Narrator<'_> {
         let has_independent_leaders =
             Setup::of(round).mode == Mode::MultiLeader && !round.structure.has_one_log();
         let is_plain_split =
-            episode.scene == Scene::NetworkSplits && action_times(self.run).next().is_none();
+            episode.scene == Scene::NetworkSplits && user_action_times(self.run).next().is_none();
         let cause = if is_plain_split && has_independent_leaders {
             tr!("Each side had a leader. The other side got the payment later.").to_owned()
         } else {
@@ -168,7 +169,7 @@ impl Narrator<'_> {
             .or(episode.deciding_read)
             .unwrap_or(episode.write);
         let who = self.client_name(op);
-        let headline = match Finished::of(run, op).map(|op| op.outcome) {
+        let headline = match FinishedOperation::of(run, op).map(|op| op.outcome) {
             Some(Outcome::Refused | Outcome::PositionLost) => tr!("{who}’s request is refused."),
             _ if ending == Ending::NoRead => tr!("{who} can’t read."),
             _ => tr!("{who} gets no answer."),
@@ -224,7 +225,9 @@ pub(super) fn why_guaranteed(
         PromiseId::ReadYourWrites if quorums_overlap(round) == Some(true) => {
             Some(tr!("Every read meets the write."))
         }
-        promise @ PromiseId::ConsistentPrefix => why_kept(round, promise, episode.read?.client),
+        promise @ PromiseId::ConsistentPrefix => {
+            why_kept(round, promise, episode.last_read?.client)
+        }
         _ => None,
     }
     .map(str::to_owned)
@@ -232,7 +235,7 @@ pub(super) fn why_guaranteed(
 
 /// Whether the episode's write is Alice's payment, and not her question or a write that the visitor has added.
 fn is_payment(episode: Episode) -> bool {
-    !episode.is_visitors_write() && episode.scene != Scene::Chat
+    !episode.is_user_write() && episode.scene != Scene::Chat
 }
 
 fn held_by(copies: u32) -> String {

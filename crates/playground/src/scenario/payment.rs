@@ -4,7 +4,7 @@
 
 use std::sync::LazyLock;
 
-use playback::episode::START;
+use playback::episode::ROUND_START;
 use replication::scenario::{Scenario, limits, pointer};
 use serde_json::{Value as Json, json};
 
@@ -115,7 +115,7 @@ fn timed_entry(
     let leader = || situations::acknowledging_copy(playground, fault_free);
     let write_ms = match film {
         // It has no opening balance to wait for, so Alice asks as soon as playback begins.
-        Film::Chat => START.0 / 1000,
+        Film::Chat => ROUND_START.0 / 1000,
         Film::OwnRead | Film::TwoReads => payment_delay_ms(playground),
     };
     let when = match (when, &action.kind) {

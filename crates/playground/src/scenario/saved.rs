@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use playback::episode::{START, is_legacy_round};
+use playback::episode::{ROUND_START, is_legacy_round};
 use replication::primitives::ordered::sort_by_key;
 use replication::run;
 use replication::scenario::{Intervention, PlaygroundScene, Scenario};
@@ -49,7 +49,7 @@ impl Playground {
                 Some(trigger) if round.entry_has(scripted.entry, "by_hand") => Some(trigger),
                 // The situation will add its own fault again.
                 Some(_) => continue,
-                None if scripted.at >= START => {
+                None if scripted.at >= ROUND_START => {
                     let run =
                         run.get_or_insert_with(|| run::open(Arc::new(round.clone()), self.seed));
                     run.seek(scripted.at);

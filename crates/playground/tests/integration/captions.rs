@@ -8,7 +8,7 @@ use super::*;
 
 pub(super) fn watch(round: &Scenario, at: SimTime) -> Simulation {
     let simulation = Simulation::of(run::open(Arc::new(round.clone()), round.seed));
-    simulation.look_ahead(&|| 0.0);
+    simulation.simulate_ahead(&|| 0.0);
     simulation.seek(at);
     simulation
 }
@@ -47,12 +47,12 @@ fn no_copy_is_said_to_lack_a_write_that_it_has() {
             Setup::of(&round),
             round.with("/seed", json!(seed)).expect("a seed"),
         );
-        let (run, simulation) = (whole(&round), watch(&round, START));
+        let (run, simulation) = (whole(&round), watch(&round, ROUND_START));
         for (number, violation) in run.all_violations().iter().enumerate() {
             if violation.promise != PromiseId::ReadYourWrites {
                 continue;
             }
-            simulation.seek(moment_of(run.as_ref(), number));
+            simulation.seek(violation_time(run.as_ref(), number));
             let text = said(&simulation).text;
             let (_, copy) = scene::stale_answers(run.as_ref(), violation)
                 .next()

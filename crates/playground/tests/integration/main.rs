@@ -26,9 +26,9 @@ mod status;
 mod traffic_picture;
 
 use controls::links::address::{self, Address};
-use playback::episode::START;
-use playback::lamps::{ALWAYS, lamps};
-use playback::violations::moment_of;
+use playback::episode::ROUND_START;
+use playback::lamps::{DEFAULT_PROMISES, lamps};
+use playback::violations::violation_time;
 use playground::payment::*;
 use playground::*;
 use replication::primitives::time::SimTime;
@@ -107,9 +107,9 @@ fn the_lag_is_the_median_way_of_a_write_to_another_copy_in_every_mode() {
 #[test]
 fn one_old_answer_lights_one_lamp() {
     let mut run = whole(&opening());
-    run.seek(moment_of(run.as_ref(), 0));
+    run.seek(violation_time(run.as_ref(), 0));
     let lamps = lamps(run.as_ref(), &opening());
-    let counts: Vec<u32> = lamps.iter().map(|lamp| lamp.count).collect();
+    let counts: Vec<u32> = lamps.iter().map(|lamp| lamp.violation_count).collect();
     assert_eq!(counts, [1, 0, 0]);
 }
 
@@ -144,7 +144,7 @@ fn each_position_of_each_slider_reaches_the_run() {
 fn each_lamp_has_a_case_in_the_same_mode_unless_there_is_a_reason() {
     let all = setups().flat_map(|setup| [setup, setup.with_slider(Parameter::Lag, 0)]);
     for setup in trials::sweep(all).chain(Mode::ALL.map(|mode| Setup::USUAL.in_mode(mode))) {
-        for promise in ALWAYS {
+        for promise in DEFAULT_PROMISES {
             let mode = value(setup).breaking(promise).map(|case| case.setup.mode);
             assert_eq!(
                 mode,
@@ -255,7 +255,7 @@ fn what_is_possible_can_be_arranged_without_moving_a_slider() {
             ..led
         };
         for setup in [led, leaderless, leaderless.with_slider(Parameter::Lag, 0)] {
-            for promise in ALWAYS {
+            for promise in DEFAULT_PROMISES {
                 let case = value(setup).arranged_case(promise).map(|case| case.setup);
                 let is_possible = promise != PromiseId::ReadYourWrites || w < n;
                 assert_eq!(case, is_possible.then_some(setup), "{setup:?} {promise:?}");

@@ -224,7 +224,7 @@ fn check_headline(headline: &Headline, status: &Status, trace: &Trace, run: &dyn
     assert!(status.losses.iter().all(is_past_loss));
     let lately = SimTime(run.now().0.saturating_sub(10_000_000)).max(trace.changed_at);
     for number in (0..run.all_violations().len()).filter(is_past_loss) {
-        let is_recent = moment_of(run, number) > lately;
+        let is_recent = violation_time(run, number) > lately;
         assert!(!is_recent || status.losses.contains(&number));
     }
     let has_stale_read = trace.last_stale >= Some(lately);
@@ -263,7 +263,7 @@ fn check_cards(cards: &[Card], rates: &LiveRates, run: &dyn Run) {
             let mut violations = run.all_violations().iter().enumerate();
             violations.any(|(number, violation)| {
                 violation.promise == card.promise
-                    && (from..=run.now()).contains(&moment_of(run, number))
+                    && (from..=run.now()).contains(&violation_time(run, number))
             })
         };
         let is_true = match card.standing {
@@ -323,7 +323,7 @@ fn arranged_is_said_exactly_when_a_message_is_held_up() {
             let free = round.with("/deliveries", json!([])).unwrap();
             let is_held_up = whole(&round).records() != whole(&free).records();
             counts[usize::from(is_held_up)] += 1;
-            for at in [START, SimTime(u64::MAX)] {
+            for at in [ROUND_START, SimTime(u64::MAX)] {
                 let text = said(&watch(&round, at)).text;
                 assert_eq!(text.contains("arranged"), is_held_up, "{link}: {text}");
             }

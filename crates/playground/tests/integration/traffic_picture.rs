@@ -658,7 +658,7 @@ fn a_tag_only_gets_shorter_and_never_returns() {
                 .map(str::len)
                 .sum();
             // The second value of a read may break another promise.
-            let is_whole = moment_of(drawn.run, index).after_us(100_000) < drawn.run.now();
+            let is_whole = violation_time(drawn.run, index).after_us(100_000) < drawn.run.now();
             if is_whole && length > 0 || lengths.contains_key(&index) {
                 let before = lengths.insert(index, length);
                 assert!(

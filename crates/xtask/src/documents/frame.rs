@@ -10,7 +10,7 @@ use text::{escape, msg};
 use super::language::Language;
 use super::page::ManualPage;
 use places::Link;
-use shipped_languages::{ORIGINAL, TRANSLATED, TRANSLATED_BY};
+use shipped_languages::{SOURCE_LANGUAGE, TRANSLATIONS, TRANSLATIONS_HEADING};
 
 /// The context of the labels in `places`.
 pub const OF_PLACES: &str = "page of the site";
@@ -94,10 +94,10 @@ pub fn around(page: &ManualPage, sheets: &Sheets, place: &Navigation, wording: &
     );
     let mut class = "";
     let [mut before, mut after] = [String::new(), String::new()];
-    if TRANSLATED.iter().any(|(tag, _)| *tag == language.tag) {
+    if TRANSLATIONS.iter().any(|(tag, _)| *tag == language.tag) {
         before = format!(
             "<p class=\"translated-by\">{}</p>\n",
-            language.markup("", TRANSLATED_BY, &[])
+            language.markup("", TRANSLATIONS_HEADING, &[])
         );
     }
     let own = match place {
@@ -186,13 +186,13 @@ fn top_bar(language: &Language, here: Option<Link>) -> String {
     let (pinned, tabs) = (tab(places::LEARN), places::PLACES.map(tab).concat());
     let others = places::OTHERS.map(|it| link("", it)).concat();
     let option = |(tag, name)| format!(r#"<option value="{tag}" lang="{tag}">{name}</option>"#);
-    let (original, translated) = (option(ORIGINAL), TRANSLATED.map(option).concat());
+    let (original, translated) = (option(SOURCE_LANGUAGE), TRANSLATIONS.map(option).concat());
     let words = |context, english| language.markup(context, english, &[]);
     let site = words("this web site", msg!(context: "this web site", "Site"));
     let share = words("button", msg!(context: "button", "Share"));
     let dark = words("colour theme", msg!(context: "colour theme", "Dark"));
     let [menu, list, translated_by] =
-        [msg!("Menu"), msg!("Language"), TRANSLATED_BY].map(|it| words("", it));
+        [msg!("Menu"), msg!("Language"), TRANSLATIONS_HEADING].map(|it| words("", it));
     format!(
         r#"<header class="topbar"><a class="brand" href="./"><img src="favicon.svg" width="22" height="22" alt=""><span class="name">Replicascope</span></a>
 <nav class="ways" aria-label="{site}">{pinned}<button type="button" class="more-ways" aria-label="{menu}" aria-expanded="false">⋯</button>

@@ -61,7 +61,7 @@ fn of_frame() -> Vec<(&'static str, &'static str)> {
     });
     let links = places::PLACES.iter().chain(&places::OTHERS);
     let bar = links.map(|link| (OF_PLACES, link.label));
-    let note = ("", shipped_languages::TRANSLATED_BY);
+    let note = ("", shipped_languages::TRANSLATIONS_HEADING);
     marked.chain(bar).chain([note]).collect()
 }
 

@@ -61,12 +61,13 @@ const ORDERS: &[Order] = &[
     Order {
         name: "controls",
         rows: &[
-            &["editing", "judged", "worker_api", "notice"],
+            &["editing", "judged", "worker_api", "texts::bidi"],
             &["knobs"],
             &["store"],
             &["texts", "searches", "settings_tab"],
-            &["next_run", "writing"],
-            &["links", "fix_list", "clicks"],
+            &["writing"],
+            &["edit"],
+            &["links", "fix_list"],
             &["survey", "storage", "puzzles"],
             &["slider_map"],
         ],

@@ -1,159 +1,164 @@
-//! The context's verbs for broken promises, branches, and two runs side by side.
+//! The context's methods that go to a moment of the run: a violation, a key moment, or one that the editor names.
+//!
+//! The moment may not have been simulated yet. Then the player searches for it, and the cursor moves a little later.
+//! Violations are identified by their index in the run. A story's *own* violation is the one that it was written to show.
 
-use controls::next_run;
+use controls::edit::playground::Click;
+use controls::store::{Intent, PanelTab, StopReason};
+use controls::writing::NamedMoment;
+use playback::lamps::violation_for_lamp;
 use playback::simulation::Simulation;
-use playback::violations::{moment_of, most_telling};
-use replication::fixes::Fix;
+use playback::violations::{most_relevant_violation, violation_at_cursor, violation_time};
 use replication::primitives::time::SimTime;
 use replication::promise::PromiseId;
-use replication::run::Run;
 use scene::export::still::Still;
 use scene::{first_of, own_promises, own_violation};
 use yew::Callback;
 
 use super::AppContext;
-use controls::store::{Beside, Intent, Rival};
 
 impl AppContext {
-    // Broken promises.
+    /// Pauses at a violation, and highlights it.
+    pub fn show_violation(&self, index: usize) {
+        self.pause();
+        self.player
+            .seek(self.with(|run, _| violation_time(run, index)));
+        self.dispatch(Intent::Highlight(Some(index)));
+    }
 
-    /// Goes to the next moment at which a promise is broken, and pauses there.
-    ///
-    /// If none is known yet, this looks further ahead in the run.
+    /// Goes back to a violation that playback has just passed, as if playback had stopped there.
+    pub fn return_to_violation(&self, index: usize) {
+        if self.highlighted_violation() != Some(index) {
+            self.player
+                .seek(self.with(|run, _| violation_time(run, index)));
+            self.dispatch(Intent::Stop(StopReason::Violation));
+        }
+    }
+
+    /// Highlights a violation at the cursor once the cursor has arrived, so that a link to a time shows what its author saw.
+    pub fn highlight_at_cursor(&self) {
+        self.player.after_search(self.callback(|app| {
+            if let Some(index) = app.with(|run, _| violation_at_cursor(run)) {
+                app.dispatch(Intent::Highlight(Some(index)));
+            }
+        }));
+    }
+
+    /// Shows a violation of a promise, after a click on its card. If a story has none, the panel explains the promise.
+    pub fn show_promise(&self, promise: PromiseId) {
+        self.pause();
+        if let Some(playground) = self.store().playground() {
+            return self.click(Click::ShowViolation(promise, playground.setup.mode));
+        }
+        match self.with(|run, _| violation_for_lamp(run, promise)) {
+            Some(index) => self.show_violation(index),
+            None => self.show_panel(Some(PanelTab::Why)),
+        }
+    }
+
+    /// Pauses at the next violation.
     pub fn next_violation(&self) {
-        let app = self.clone();
-        let found = Callback::from(move |at| app.show_moment(at));
-        (self.player).wait_for(|simulation| simulation.violation_ahead(), found);
+        self.search(Simulation::next_violation_time, Self::show_violation_at);
     }
 
-    /// Goes to the first moment at which this promise is broken. If it is kept, another promise of the story will do, or
-    /// else any.
-    pub fn first_violation_of(&self, promise: PromiseId) {
-        let app = self.clone();
-        let first = move |run: &dyn Run| first_of(run, promise).or_else(|| own_violation(run));
-        let found = Callback::from(move |_| match app.with(|run, _| first(run)) {
-            Some(number) => app.show_violation(number),
-            None => app.next_violation(),
-        });
-        let find = move |simulation: &Simulation| {
-            simulation.with(|run, _| first_of(run, promise).map(|number| moment_of(run, number)))
-        };
-        self.player.wait_for(find, found);
-    }
-
-    /// Goes to the violation that the story is told for, or to the first one if it has none.
-    pub fn own_violation(&self) {
-        let Some(promise) = own_promises(&self.store().scenario).next() else {
-            return self.next_violation();
-        };
-        self.first_violation_of(promise);
-    }
-
-    /// Goes to the moment that one picture of the run would show.
-    pub fn key_moment(&self) {
-        let app = self.clone();
-        let found = Callback::from(move |_| match app.with(|run, _| own_violation(run)) {
-            _ if app.run().episode().is_some() || app.store().live().is_some() => {
-                let selection = &app.store().selection;
-                app.wait_at(app.with(|run, _| playground::picture::key_moment(run, selection)));
-                app.light_here();
-            }
-            Some(number) => app.show_violation(number),
-            None => {
-                // A long run is copied only in part, and has its end as its key moment.
-                let mut still = app.with(Still::again);
-                let key = still.run().ended().map(|_| still.key_moment());
-                app.wait_at(key.unwrap_or(SimTime(app.run().length_us())));
-            }
-        });
-        // Only the whole run shows which violation that is.
-        self.player.wait_for(|_| None, found);
-    }
-
-    /// Goes to the last moment before the cursor at which a promise was broken, and pauses there.
+    /// Pauses at the last violation before the cursor.
     pub fn previous_violation(&self) {
-        self.show_moment(self.run().violation_behind());
+        self.show_violation_at(self.run().previous_violation_time());
     }
 
-    /// Goes to a moment at which a promise is broken. If it is broken in this run, the violation is highlighted.
-    fn show_moment(&self, at: Option<SimTime>) {
+    /// Pauses at the time of a violation. It is highlighted unless it belongs to the second run of a comparison.
+    fn show_violation_at(&self, at: Option<SimTime>) {
         let Some(at) = at else { return };
-        match self.with(|run, _| most_telling(run, at)) {
-            Some(number) => self.show_violation(number),
-            None => self.wait_at(at),
+        match self.with(|run, _| most_relevant_violation(run, at)) {
+            Some(index) => self.show_violation(index),
+            None => self.pause_at(at),
         }
     }
 
-    // Branches.
+    /// Pauses at the first violation of a promise. Failing that, at the story's own violation, or else at any.
+    pub fn show_first_violation_of(&self, promise: PromiseId) {
+        let find = move |simulation: &Simulation| {
+            simulation.with(|run, _| {
+                let first_violation = first_of(run, promise)?;
+                Some(violation_time(run, first_violation))
+            })
+        };
+        self.search(find, move |app, _| {
+            match app.with(|run, _| first_of(run, promise).or_else(|| own_violation(run))) {
+                Some(index) => app.show_violation(index),
+                None => app.next_violation(),
+            }
+        });
+    }
 
-    /// Goes back to the run that this one was made from.
-    pub fn undo(&self) {
-        if let Some(parent) = self.store().branches.parent() {
-            self.go_to(parent.id);
+    /// Pauses at the story's own violation, or at the next one if the story names no promise.
+    pub fn show_own_violation(&self) {
+        match own_promises(&self.store().scenario).next() {
+            Some(promise) => self.show_first_violation_of(promise),
+            None => self.next_violation(),
         }
     }
 
-    /// Goes to a branch, with the cursor where it was.
-    pub fn go_to(&self, id: u32) {
-        if let Some(edit) = next_run::go_to(&self.store(), self.run().now(), id) {
-            self.enter(edit);
-            self.light_here();
+    /// Pauses at the run's key moment: the one that an exported picture of it shows.
+    pub fn show_key_moment(&self) {
+        // The choice depends on the whole run, so this search finds nothing and ends with the run.
+        self.search(|_| None, |app, _| app.show_key_moment_of_whole_run());
+    }
+
+    fn show_key_moment_of_whole_run(&self) {
+        let state = self.store();
+        if state.run.episode().is_some() || state.live_traffic().is_some() {
+            let key_moment = playground::picture::key_moment;
+            self.pause_at(self.with(|run, _| key_moment(run, &state.selection)));
+            self.highlight_at_cursor();
+        } else if let Some(index) = self.with(|run, _| own_violation(run)) {
+            self.show_violation(index);
+        } else {
+            // The exporter finds the key moment in its own copy of the run. It cuts a long run short, and then the end must do.
+            let mut run_copy = self.with(Still::again);
+            let is_complete = run_copy.run().ended().is_some();
+            let key_moment = is_complete.then(|| run_copy.key_moment());
+            self.pause_at(key_moment.unwrap_or(SimTime(state.run.length_us())));
         }
     }
 
-    // Comparing.
-
-    /// Whether the visitor wants to compare this run, but has not chosen with what.
-    pub fn is_choosing(&self) -> bool {
-        matches!(self.store().beside, Some(Beside::Nothing))
+    /// In the lecture view: plays up to the next moment worth discussing, or jumps there if the run is playing already.
+    pub fn next_lecture_stop(&self) {
+        let overlay = self.store().overlay;
+        let find = |simulation: &Simulation| simulation.adjacent_lecture_stops().next;
+        self.search(find, move |app, at| match at {
+            // The user has opened a menu meanwhile, which playing would close.
+            _ if app.store().overlay != overlay => {}
+            Some(at) if app.store().playback.is_playing() => app.pause_at(at),
+            Some(at) => app.dispatch(Intent::Play(Some(at))),
+            None => app.pause(),
+        });
     }
 
-    /// Asks what to compare this run with, or ends the comparison.
-    pub fn toggle_comparing(&self) {
-        let beside = self.store().beside.is_none().then_some(Beside::Nothing);
-        self.dispatch(Intent::Compare(beside));
+    /// In the lecture view: pauses at the previous moment worth discussing.
+    pub fn previous_lecture_stop(&self) {
+        self.pause();
+        let previous = self.run().adjacent_lecture_stops().previous;
+        self.seek(previous.unwrap_or_default());
     }
 
-    /// Compares this run with a branch.
-    pub fn compare_with(&self, id: u32) {
-        if let Some(branch) = self.store().branches.get(id) {
-            self.put_beside(Rival {
-                name: branch.name.clone(),
-                scenario: branch.scenario.clone(),
-                seed: branch.seed,
-                branch: Some(id),
-            });
-        }
+    /// Pauses at the moment that a line in the editor refers to.
+    pub fn show_named_moment(&self, moment: NamedMoment) {
+        self.pause();
+        self.search(
+            move |simulation| moment.find(simulation),
+            |app, at| app.seek(at.unwrap_or_default()),
+        );
     }
 
-    /// Compares this run with the one that it was made from.
-    pub fn compare_with_parent(&self) {
-        if let Some(parent) = self.store().branches.parent() {
-            self.compare_with(parent.id);
-        }
-    }
-
-    /// Compares this run with the same run after one change.
-    pub fn compare_changed(&self, fix: &Fix) {
-        match next_run::rival(&self.store(), fix) {
-            Ok(rival) => self.put_beside(rival),
-            Err(why) => self.show_error(why),
-        }
-    }
-
-    fn put_beside(&self, rival: Rival) {
-        self.dispatch(Intent::Compare(Some(Beside::Run(rival))));
-    }
-
-    /// Continues in the run beside this one, from the same moment.
-    pub fn go_on_with_rival(&self) {
-        if let Some(mut edit) = next_run::go_on_with_rival(&self.store(), self.run().now()) {
-            edit.at = self
-                .run()
-                .with_beside(|run, _| run.now())
-                .unwrap_or(edit.at);
-            self.dispatch(Intent::Compare(None));
-            self.enter(edit);
-        }
+    /// Simulates until `find` returns a time or the run ends, and then calls `on_result`.
+    fn search(
+        &self,
+        find: impl Fn(&Simulation) -> Option<SimTime> + 'static,
+        on_result: impl Fn(&AppContext, Option<SimTime>) + 'static,
+    ) {
+        let app = self.clone();
+        let on_result = Callback::from(move |at| on_result(&app, at));
+        self.player.search(find, on_result);
     }
 }

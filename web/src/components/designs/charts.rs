@@ -6,7 +6,7 @@ use scene::survey::{CurvePaths, DesignChart, IntervalBar, Reading, Tick, charts}
 use text::tr;
 use yew::prelude::*;
 
-use crate::paint::number;
+use crate::paint::svg_number;
 
 /// All charts, each with a plot for each line.
 pub fn all(lines: &[Line], surveys: &[&Survey]) -> Html {
@@ -69,7 +69,7 @@ fn curve(curve: &CurvePaths, ticks: &[Tick]) -> Html {
     html! {
         <div class="by-time" role="img" aria-label={curve.words.clone()}>
             <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
-                <path class="grid" d={ticks.iter().fold("M0 0H100M0 100H100".to_owned(), |d, tick| d + "M" + &number(tick.at) + " 0V100")}/>
+                <path class="grid" d={ticks.iter().fold("M0 0H100M0 100H100".to_owned(), |d, tick| d + "M" + &svg_number(tick.at) + " 0V100")}/>
                 <path class="band" d={curve.band.clone()}/>
                 <path class="curve" d={curve.line.clone()}/>
             </svg>
@@ -88,5 +88,5 @@ fn tick(tick: &Tick) -> Html {
 }
 
 fn percent(at: f64) -> String {
-    number(at) + "%"
+    svg_number(at) + "%"
 }

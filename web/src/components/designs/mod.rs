@@ -9,11 +9,9 @@ mod world;
 use controls::store::Intent;
 use std::sync::Arc;
 
+use controls::edit::story;
 use controls::links::visit::REAL_SYSTEMS;
-use controls::next_run;
-use controls::store::HeldEvent;
 use controls::survey::{Lab, Unfolded, name_of};
-use playback::anchor::Anchor;
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::scenario::presets::presets;
@@ -23,8 +21,8 @@ use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
-use crate::app::links;
-use crate::app::stories::write_address;
+use crate::app::routing::write_url;
+use crate::app::url_writer;
 use crate::components::results::caveat;
 use crate::platform;
 use crate::platform::files;
@@ -85,8 +83,11 @@ pub fn Designs(props: &AppProps) -> Html {
         row.iter().for_each(platform::bring_into_sight);
     });
     // What a change in the panel has done besides. That a new run begins goes without saying here.
-    let notice = app.store().notice.clone();
-    let notice = notice.filter(|_| !app.store().is_notice_routine && app.store().panel.is_some());
+    let notice = &app.store().notice;
+    // That a run has restarted is no news on this page.
+    let notice = notice
+        .text()
+        .filter(|_| !notice.details.is_empty() && app.store().panel.is_some());
     let add = {
         let handle = handle.clone();
         Callback::from(move |_: MouseEvent| {
@@ -148,7 +149,7 @@ pub fn Designs(props: &AppProps) -> Html {
 fn use_lines(app: &AppContext) {
     let is_new = use_mut_ref(|| true).replace(false);
     let (run, name) = (Arc::clone(&app.store().scenario), name_of(&app.store()));
-    let opened = with_lab(|lab| match links::take_survey_link().as_deref() {
+    let opened = with_lab(|lab| match url_writer::take_requested_survey().as_deref() {
         None if !is_new => {
             lab.follow(&run);
             None
@@ -162,7 +163,7 @@ fn use_lines(app: &AppContext) {
     });
     match opened {
         None => {}
-        Some(Ok(())) => app.dispatch(Intent::Compared(with_lab(|lab| {
+        Some(Ok(())) => app.dispatch(Intent::SetComparedDesigns(with_lab(|lab| {
             let lines = lab.lines().iter();
             lines.map(|line| Arc::clone(&line.scenario)).collect()
         }))),
@@ -183,14 +184,10 @@ fn open_current(app: &AppContext) {
     let Some(settings) = with_lab(Lab::for_store) else {
         return;
     };
-    let held = HeldEvent {
-        anchor: app.with(|run, _| Anchor::of(run)),
-        slider: Some("designs".into()),
-    };
-    let settings = Ok(Scenario::clone(&settings));
-    if let Ok(edit) = next_run::rewrite(&app.store(), app.run().now(), settings) {
-        app.enter(next_run::holding(&app.store(), edit, held));
-    }
+    app.open(story::select_design(
+        &app.store(),
+        Scenario::clone(&settings),
+    ));
 }
 
 /// Has the page's address follow the lab. Returns the whole address: on paper nobody sees the browser's address bar.
@@ -200,13 +197,16 @@ fn use_address(app: &AppContext, is_going: bool) -> String {
         files::set_surveyed(lab.with_fault());
         (lab.to_link(is_going), lab.lines()[lab.current()].id)
     });
-    links::set_survey_link(&link);
+    url_writer::set_survey_parameter(&link);
     // In a PDF, a link to the very page that was printed would lead nowhere. So this one differs in its query.
     let site = platform::site();
     let query = if site.contains('?') { '&' } else { '?' };
-    let address = format!("{site}{query}print#{}", links::address(app, true));
+    let address = format!(
+        "{site}{query}print#{}",
+        url_writer::current_address(app, true)
+    );
     let app = app.clone();
-    use_effect_with((link, current), move |_| write_address(&app));
+    use_effect_with((link, current), move |_| write_url(&app));
     address
 }
 
@@ -220,9 +220,9 @@ pub fn show(
     let scenario = Arc::clone(scenario);
     app.callback(move |app| {
         // The address may not name the newest runs yet.
-        write_address(app);
-        app.show_seed(&scenario, seed, promise);
+        write_url(app);
+        app.show_example(&scenario, seed, promise);
         let shown = app.clone();
-        (app.player()).once_there(Callback::from(move |()| write_address(&shown)));
+        (app.player()).after_search(Callback::from(move |()| write_url(&shown)));
     })
 }

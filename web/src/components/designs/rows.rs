@@ -7,7 +7,7 @@ use text::tr;
 use yew::prelude::*;
 
 use super::{LabHandle, show};
-use crate::paint::number;
+use crate::paint::svg_number;
 use crate::platform;
 use crate::workers::pool::with_lab;
 use controls::store::PanelTab;
@@ -151,7 +151,7 @@ fn score(name: &'static str, score: &Score, line: &Line) -> Html {
             <span aria-hidden="true">{ name }</span>
             <b>{ value }</b>
             <svg aria-hidden="true">
-                if score.bar > 0.0 { <rect width={number(score.bar.max(3.0)) + "%"} height="8" rx="4"/> }
+                if score.bar > 0.0 { <rect width={svg_number(score.bar.max(3.0)) + "%"} height="8" rx="4"/> }
             </svg>
             <small>{ &score.note }</small>
         </div>

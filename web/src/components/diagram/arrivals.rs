@@ -15,7 +15,7 @@ use yew::prelude::*;
 
 use super::Sight;
 use super::hands::{STILL, point_of};
-use crate::paint::number;
+use crate::paint::svg_number;
 
 /// The keys, for screen readers.
 pub const KEYS: &str = msg!("Left and Right move the arrival of a message. Delete drops it.");
@@ -88,9 +88,9 @@ impl Arrivals {
                 onpointerup={self.hears(Self::let_go)}
                 onpointercancel={self.hears(Self::let_go)}
             >
-                <svg width={number(width)} height={number(height)}>
+                <svg width={svg_number(width)} height={svg_number(height)}>
                     for (sent, at) in shown {
-                        <circle class={classes!((Some(*sent) == chosen).then_some("chosen"))} cx={number(at.x)} cy={number(at.y)} r={if Some(*sent) == chosen { "12" } else { "7" }}/>
+                        <circle class={classes!((Some(*sent) == chosen).then_some("chosen"))} cx={svg_number(at.x)} cy={svg_number(at.y)} r={if Some(*sent) == chosen { "12" } else { "7" }}/>
                     }
                 </svg>
             </div>

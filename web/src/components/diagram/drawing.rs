@@ -7,7 +7,7 @@ use scene::diagram::{DiagramItem, Slant, joined};
 use yew::prelude::*;
 
 use super::Seen;
-use crate::paint::shapes;
+use crate::paint::render_shapes;
 
 /// A diagram, and what is highlighted in it.
 #[derive(Properties)]
@@ -34,13 +34,13 @@ pub fn DiagramShapes(props: &DrawingProps) -> Html {
     let is_chosen = |line: &Slant| what == Some(DiagramItem::Message(line.seq));
     html! {
         <>
-            { shapes(&picture.ground) }
-            <g class={classes!("things", (!lit.is_empty()).then_some("dimmed"))}>{ shapes(&joined(others.into_iter())) }</g>
+            { render_shapes(&picture.ground) }
+            <g class={classes!("things", (!lit.is_empty()).then_some("dimmed"))}>{ render_shapes(&joined(others.into_iter())) }</g>
             <g class="things lit">
-                for line in lit { <g class={is_chosen(line).then_some("chosen")}>{ shapes(&line.shapes()) }</g> }
+                for line in lit { <g class={is_chosen(line).then_some("chosen")}>{ render_shapes(&line.shapes()) }</g> }
             </g>
-            { shapes(&picture.bars) }
-            <g class="lane-words">{ shapes(&picture.words(u64::MAX)) }</g>
+            { render_shapes(&picture.bars) }
+            <g class="lane-words">{ render_shapes(&picture.words(u64::MAX)) }</g>
         </>
     }
 }

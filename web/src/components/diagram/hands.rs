@@ -153,7 +153,10 @@ fn wheeled(event: &WheelEvent, share: f64, sight: &Sight) -> Option<RangeChange>
     let (x, y) = (event.delta_x(), event.delta_y());
     if event.ctrl_key() || event.meta_key() {
         let by = 1.0 + ZOOM_PER_PIXEL * y.clamp(-200.0, 200.0);
-        return Some(RangeChange::Zoom(by, share.clamp(0.0, 1.0)));
+        return Some(RangeChange::Zoom {
+            factor: by,
+            pivot: share.clamp(0.0, 1.0),
+        });
     }
     let sideways = match event.shift_key() && x == 0.0 {
         true => y,
@@ -200,11 +203,11 @@ pub fn keys(
                 None => return,
             },
             "Escape" if active.is_some() => active.set(None),
-            "+" | "=" => sight.go(RangeChange::CLOSER),
-            "-" => sight.go(RangeChange::FURTHER),
-            "0" => sight.go(RangeChange::Whole),
-            "ArrowRight" if event.shift_key() => sight.go(RangeChange::LATER),
-            "ArrowLeft" if event.shift_key() => sight.go(RangeChange::EARLIER),
+            "+" | "=" => sight.go(RangeChange::ZOOM_IN),
+            "-" => sight.go(RangeChange::ZOOM_OUT),
+            "0" => sight.go(RangeChange::ShowWholeRun),
+            "ArrowRight" if event.shift_key() => sight.go(RangeChange::PAN_RIGHT),
+            "ArrowLeft" if event.shift_key() => sight.go(RangeChange::PAN_LEFT),
             _ => return,
         }
         event.prevent_default();

@@ -12,7 +12,7 @@ mod tools;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use playback::diagram_range::{RangeChange, Stretch};
+use playback::diagram_range::{DiagramRange, RangeChange};
 use replication::primitives::time::SimTime;
 use scene::diagram::{
     DiagramItem, DiagramView, PointerTarget, Window, describe_item, describe_items, light, run_us,
@@ -23,8 +23,8 @@ use text::tr;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Turning, use_turns};
-use crate::paint::{number, picture::SHOWN_DIAGRAM, shapes};
+use crate::app::context::{AppContext, TickProps, use_ticks};
+use crate::paint::{picture::LAST_DIAGRAM_VIEW, render_shapes, svg_number};
 use crate::platform;
 use crate::platform::observers::use_size;
 use arrivals::{Arrivals, DraggedArrival, OnMove};
@@ -42,10 +42,10 @@ const REACH_FINGER: f64 = 14.0;
 
 /// The diagram, with its tools.
 #[component]
-pub fn Diagram(props: &Turning) -> Html {
+pub fn Diagram(props: &TickProps) -> Html {
     html! {
         <div class="diagram">
-            <Opened app={props.app.clone()} part={props.part}/>
+            <Opened app={props.app.clone()} group={props.group}/>
         </div>
     }
 }
@@ -62,7 +62,7 @@ pub struct Sight {
     /// The run that the picture shows.
     pub run: Rc<OpenRun>,
     app: AppContext,
-    stretch: UseStateHandle<Stretch>,
+    stretch: UseStateHandle<DiagramRange>,
     seen: Rc<Seen>,
 }
 
@@ -77,7 +77,7 @@ impl Sight {
         let (stretch, seen) = (*self.stretch, self.seen.view);
         let next = self
             .app
-            .with(|run, index| stretch.after(step, (run, index), seen));
+            .with(|run, index| stretch.apply(step, (run, index), seen));
         self.stretch.set(next);
     }
 }
@@ -86,11 +86,11 @@ impl Sight {
 type Pointed = Option<Tagged<(DiagramItem, Point)>>;
 
 #[component]
-fn Opened(props: &Turning) -> Html {
-    let app = &use_turns(&props.app, props.part);
+fn Opened(props: &TickProps) -> Html {
+    let app = &use_ticks(&props.app, props.group);
     let area = use_node_ref();
     let size = use_size(&area, |_| ());
-    let stretch = use_state_eq(Stretch::default);
+    let stretch = use_state_eq(DiagramRange::default);
     let as_text = use_state_eq(|| false);
     // The thing under the pointer, and the thing that the keys have reached. The pointer has priority.
     let pointed = use_state_eq(|| Pointed::None);
@@ -180,9 +180,9 @@ fn Opened(props: &Turning) -> Html {
                 onpointercancel={drawn.then_some(touch.cancel)}
             >
                 if drawn {
-                    <svg class="scene" viewBox={format!("0 0 {} {}", number(size.0), number(size.1))} width={number(size.0)} height={number(size.1)} aria-hidden="true">
+                    <svg class="scene" viewBox={format!("0 0 {} {}", svg_number(size.0), svg_number(size.1))} width={svg_number(size.0)} height={svg_number(size.1)} aria-hidden="true">
                         <DiagramShapes seen={seen.clone()} {lit}/>
-                        { shapes(&picture.cursor(now_us)) }
+                        { render_shapes(&picture.cursor(now_us)) }
                     </svg>
                     if let Some(arrivals) = &arrivals { { arrivals.handles(size) } }
                     if let Some((words, at)) = words.filter(|_| held.borrow().is_none()) { <Tip {words} {at} size={size}/> }
@@ -206,12 +206,12 @@ type LastView = Option<(Generation, DiagramView)>;
 fn use_picture(
     app: &AppContext,
     size: (f64, f64),
-    stretch: Stretch,
+    stretch: DiagramRange,
     is_editable: bool,
     held: &Rc<RefCell<Option<DraggedArrival>>>,
     before: &Rc<RefCell<LastView>>,
 ) -> (Rc<Seen>, u64) {
-    let focus = app.focus();
+    let focus = app.highlighted_violation();
     let store = app.store();
     let of_run = store.generation;
     let (view, known, now_us) = app.with(|run, index| {
@@ -235,7 +235,7 @@ fn use_picture(
         before.replace(Some((of_run, view)));
         (view, run.records().last().copied(), run.now().0)
     });
-    SHOWN_DIAGRAM.set(view);
+    LAST_DIAGRAM_VIEW.set(view);
     // The picture does not depend on the cursor.
     let key = (of_run, known, view, size, held.borrow().is_some());
     let memo = use_memo(key, |_| {

@@ -9,7 +9,7 @@ use yew::prelude::*;
 use crate::app::context::{AppContext, AppProps};
 use crate::platform;
 use controls::editing::commands::{self, Command};
-use controls::store::Open;
+use controls::store::Overlay;
 
 /// A row for each replica, region and client, and one for actions on everything.
 pub fn verbs(app: &AppContext) -> Html {
@@ -47,8 +47,8 @@ pub fn verbs(app: &AppContext) -> Html {
 pub fn button(app: &AppContext, command: &Command, about: Option<(&str, &str)>) -> Html {
     let does = command.does.clone();
     let onclick: Callback<MouseEvent> = app.run_callback(move |app, _| {
-        app.act_all(&does);
-        app.close();
+        app.intervene(&does);
+        app.close_overlay();
     });
     let name = about.map_or(&*command.name, |(verb, _)| verb);
     let aria = about.map(|(verb, whom)| tr!(context: "a verb and its object", "{verb} {whom}"));
@@ -57,7 +57,8 @@ pub fn button(app: &AppContext, command: &Command, about: Option<(&str, &str)>) 
 
 /// A button that opens the menu of a place.
 fn more(app: &AppContext, place: Place, label: String, words: &str) -> Html {
-    let onclick: Callback<MouseEvent> = app.run_callback(move |app, _| app.show(Open::Menu(place)));
+    let onclick: Callback<MouseEvent> =
+        app.run_callback(move |app, _| app.show_overlay(Overlay::Menu(place)));
     html! { <button type="button" aria-label={label} aria-haspopup="dialog" {onclick}>{ words }</button> }
 }
 
@@ -137,7 +138,7 @@ fn BackTo(props: &AppProps) -> Html {
             // If the number is not a moment of this run so far, the nearest moment counts.
             let seconds = js_sys::parse_float(&platform::value_of(&field)).max(0.0);
             let as_of = SimTime((seconds * 1e6) as u64).min(app.run().now());
-            app.act(commands::back_to(as_of));
+            app.intervene(&[commands::back_to(as_of)]);
         })
     };
     html! {

@@ -107,7 +107,7 @@ pub fn Menu(props: &Props) -> Html {
             tabs.replace(event.key() == "Tab");
             if event.key() == "Escape" {
                 event.stop_propagation();
-                app.close();
+                app.close_overlay();
             }
         })
     };
@@ -120,7 +120,7 @@ pub fn Menu(props: &Props) -> Html {
             let menu = menu.cast::<Element>();
             let inside = menu.is_some_and(|menu| menu.contains(to.as_ref()));
             if tabs.take() && !inside {
-                app.close();
+                app.close_overlay();
             }
         })
     };
@@ -160,7 +160,7 @@ pub fn Menu(props: &Props) -> Html {
         <div class="menu" ref={menu} role="dialog" aria-label={name.clone()} {onkeydown} {onfocusout}>
             <h3>
                 { name }
-                <button type="button" class="icon quiet" aria-label={tr!(context: "button", "Close")} onclick={app.callback(AppContext::close)}>{ "✕" }</button>
+                <button type="button" class="icon quiet" aria-label={tr!(context: "button", "Close")} onclick={app.callback(AppContext::close_overlay)}>{ "✕" }</button>
             </h3>
             <div class="body">{ body }</div>
         </div>

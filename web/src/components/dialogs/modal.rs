@@ -6,7 +6,7 @@ use web_sys::{History, HtmlDialogElement};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::stories;
+use crate::app::routing;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
@@ -46,14 +46,14 @@ pub fn Modal(props: &Props) -> Html {
     let app = props.app.clone();
     use_listener(web_sys::window, "popstate", move |_| {
         keep_the_run();
-        app.close();
+        app.close_overlay();
     });
     // Going back removes the entry, and the listener above then closes the dialog.
     let leave = props
         .app
         .callback(move |app| match (has_entry.take(), history()) {
             (Some(true), Some(history)) => _ = history.back(),
-            (Some(_), _) => app.close(),
+            (Some(_), _) => app.close_overlay(),
             (None, _) => {}
         });
     let oncancel = leave.reform(|event: Event| event.prevent_default());
@@ -85,7 +85,7 @@ fn keep_the_run() {
     if state.is_some_and(|state| state == BELOW) {
         platform::replace_fragment(&match platform::fragment().page() {
             Some(_) => platform::fragment(),
-            None => stories::shown(),
+            None => routing::synced_url(),
         });
     }
 }

@@ -28,7 +28,9 @@ pub fn requests(app: &AppContext, client: ClientId) -> Html {
         return forms;
     }
     let act = |press| {
-        app.run_callback(move |app, _| app.act(app.with(|run, _| one_click::entry(run, press))))
+        app.run_callback(move |app, _| {
+            app.intervene(&[app.with(|run, _| one_click::entry(run, press))])
+        })
     };
     html! {
         <>
@@ -74,8 +76,8 @@ pub fn Wishes(props: &Props) -> Html {
             let (value, w) = (value_of(&value), value_of(&w));
             let is_proposed = value == language::name(&proposal);
             let value = if is_proposed { &proposal } else { &value };
-            app.act(requests::write(&name, &key, does, value, &w));
-            app.close();
+            app.intervene(&[requests::write(&name, &key, does, value, &w)]);
+            app.close_overlay();
         })
     };
     let look = {
@@ -88,13 +90,13 @@ pub fn Wishes(props: &Props) -> Html {
                 key if key.is_empty() => all.clone(),
                 key => vec![key],
             };
-            app.act(requests::read(
+            app.intervene(&[requests::read(
                 &name,
                 &keys,
                 &value_of(&r),
                 &value_of(&path),
-            ));
-            app.close();
+            )]);
+            app.close_overlay();
         })
     };
     // The first option of each list has `selected`. Otherwise the browser selects the option that is inserted first,

@@ -11,7 +11,7 @@ use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 use crate::app::context::AppProps;
-use crate::app::links;
+use crate::app::url_writer;
 use crate::components::dialogs::figure_choice::FigureChoice;
 use crate::components::dialogs::modal::Modal;
 use crate::components::dialogs::saving::Saving;
@@ -30,10 +30,10 @@ pub fn Share(props: &AppProps) -> Html {
     let app = &props.app;
     let store = app.store();
     // A friend should see what the visitor sees. A figure for a course should not begin with its answer.
-    let is_within = app.run().now().0 > 0 && app.run().over().is_none();
+    let is_within = app.run().now().0 > 0 && app.run().end_reason().is_none();
     let (link_here, figure_here) = (use_state(|| is_within), use_state(|| false));
     let copied = use_state(|| None::<&'static str>);
-    let theme = use_state(|| links::address(app, false).theme);
+    let theme = use_state(|| url_writer::current_address(app, false).theme);
     let selection = use_state(|| Selection::clone(&store.selection));
     let activity = store.playground().map(|playground| playground.activity());
     // A page that was opened from a disk, or from the npm package.
@@ -44,7 +44,7 @@ pub fn Share(props: &AppProps) -> Html {
     let is_exercise = scenario.goal.is_some();
     let address = |is_here: bool| Address {
         theme: *theme,
-        ..links::address(app, is_here)
+        ..url_writer::current_address(app, is_here)
     };
     let texts = |address: Address| {
         in_english(|| shared(&address, &platform::site(), &scenario.title, is_exercise))

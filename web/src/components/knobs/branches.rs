@@ -82,11 +82,11 @@ fn row(
             } else if is_current {
                 <b aria-current="true">{ &branch.name }</b>
             } else {
-                <button type="button" class="link" onclick={does(AppContext::go_to)}>{ &branch.name }</button>
+                <button type="button" class="link" onclick={does(AppContext::go_to_branch)}>{ &branch.name }</button>
             }
-            if !is_current { { button(tr!("Compare this run with"), "⇄", does(AppContext::compare_with)) } }
+            if !is_current { { button(tr!("Compare this run with"), "⇄", does(AppContext::compare_with_branch)) } }
             { button(tr!(context: "button", "Rename"), "✎", rename) }
-            if !is_current { { button(tr!(context: "button", "Remove"), "✕", does(|app, id| app.dispatch(Intent::Remove(id)))) } }
+            if !is_current { { button(tr!(context: "button", "Remove"), "✕", does(|app, id| app.dispatch(Intent::RemoveBranch(id)))) } }
         </li>
     }
 }
@@ -115,7 +115,7 @@ fn Naming(props: &NamingProps) -> Html {
     let leave = {
         let (app, id, renamed) = (props.app.clone(), props.id, props.renamed.clone());
         move |name: String| {
-            app.dispatch(Intent::Rename(id, name));
+            app.dispatch(Intent::RenameBranch(id, name));
             renamed.set(None);
         }
     };

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use controls::knobs::{Knob, KnobChange, List, Slider, Switch};
+use controls::store::SliderId;
 use text::tr;
 use yew::prelude::*;
 
@@ -31,7 +32,8 @@ pub fn control(app: &AppContext, knob: Knob, described_by: Option<AttrValue>) ->
         Knob::Switch(Switch {
             id, is_on, change, ..
         }) => {
-            let onchange: Callback<Event> = app.callback(move |app| app.change(&change));
+            let onchange: Callback<Event> =
+                app.callback(move |app| app.change_setting(&change, None));
             html! { <input type="checkbox" {id} checked={is_on} aria-describedby={described_by} {onchange}/> }
         }
         Knob::List(list) => html! { <Select app={app.clone()} {list} {described_by}/> },
@@ -64,7 +66,7 @@ fn fits_in_a_row(list: &List) -> bool {
 
 fn side_by_side(app: &AppContext, list: &List) -> Html {
     let onchange = |change: Option<KnobChange>| {
-        app.callback(move |app| change.iter().for_each(|it| app.change(it)))
+        app.callback(move |app| change.iter().for_each(|it| app.change_setting(it, None)))
     };
     html! {
         <div key={list.id.clone()} class="knob">
@@ -97,10 +99,12 @@ fn draw_slider(app: &AppContext, slider: Slider, described_by: Option<AttrValue>
         Callback::from(move |number| places[at(number)].words.clone())
     };
     let on_turn = {
-        let (app, id) = (app.clone(), id.clone());
-        Callback::from(move |number| app.slide(&places[at(number)].change, Some(&id)))
+        let (app, drag) = (app.clone(), SliderId::Knob(id.as_str().into()));
+        Callback::from(move |number| {
+            app.change_setting(&places[at(number)].change, Some(drag.clone()))
+        })
     };
-    html! { <SliderOf {id} value={slider.value} {first} {last} {written} {on_turn} is_continuous={app.follows_sliders()} {described_by}/> }
+    html! { <SliderOf {id} value={slider.value} {first} {last} {written} {on_turn} is_continuous={app.scope().allows_live_preview(&app.store())} {described_by}/> }
 }
 
 #[derive(PartialEq, Properties)]
@@ -116,7 +120,7 @@ fn Select(props: &SelectProps) -> Html {
     {
         // Once the visitor has chosen, the browser no longer follows the options' attributes, as after Undo or a refusal.
         let field = field.clone();
-        let chosen = (list.chosen.clone(), props.app.store().refused.is_some());
+        let chosen = (list.chosen.clone(), props.app.store().error.is_some());
         use_effect_with(chosen, move |(chosen, _)| {
             platform::set_value(&field, chosen)
         });
@@ -126,7 +130,7 @@ fn Select(props: &SelectProps) -> Html {
         let value = platform::changed::<String>(&event);
         let chosen = entries.iter().find(|it| value.as_ref() == Some(&it.value));
         if let Some(change) = chosen.and_then(|entry| entry.change.as_ref()) {
-            app.change(change);
+            app.change_setting(change, None);
         }
     });
     html! {

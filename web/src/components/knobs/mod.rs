@@ -10,6 +10,7 @@ mod seed;
 use std::borrow::Cow;
 use std::rc::Rc;
 
+use controls::edit::common::Scope;
 use controls::knobs::{Board, KnobGroup, KnobLine, TOLD_IN_SIGHT, narrow, story_knobs, with_locks};
 use controls::settings_tab::{groups, in_toolbar, is_found};
 use controls::writing::story_of;
@@ -21,7 +22,7 @@ use text::{msg, tr};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::stories;
+use crate::app::routing;
 use crate::components::dialogs::actions::verbs;
 use crate::platform;
 use branches::Branches;
@@ -51,12 +52,12 @@ struct Standing {
 
 /// The tab.
 pub fn knobs(app: &AppContext) -> Html {
-    let from_start = app.run().now() == SimTime::ZERO || app.changes_whole_run();
+    let from_start = app.run().now() == SimTime::ZERO || app.scope() == Scope::WholeRun;
     let standing = Standing {
         revision: app.store().revision,
         turns: app.with(scene::turns_so_far),
         from_start,
-        is_over: app.is_over(),
+        is_over: app.store().is_past_time_limit(),
     };
     html! { <SettingsTab app={app.clone()} {standing}/> }
 }
@@ -64,8 +65,8 @@ pub fn knobs(app: &AppContext) -> Html {
 /// The knobs that the story is about. A figure has no panel, so if they are many, it folds the others away.
 pub fn told_knobs(app: &AppContext) -> Html {
     // The tab “Settings” says from when on a change holds. Without it, a visitor expects the whole run to change.
-    let renewing = (app.store().panel != Some(PanelTab::Settings)).then(|| app.to_renew());
-    let (app, is_small) = (renewing.as_ref().unwrap_or(app), stories::is_small());
+    let renewing = (app.store().panel != Some(PanelTab::Settings)).then(|| app.always_restarting());
+    let (app, is_small) = (renewing.as_ref().unwrap_or(app), routing::is_embedded());
     let mut knobs = app.with(|run, _| {
         let store = app.store();
         let mut scenario = Cow::Borrowed(&*store.scenario);
@@ -82,7 +83,7 @@ pub fn told_knobs(app: &AppContext) -> Html {
     let choices = if store.is_playground() {
         Some(store.selection.menu_choices.join(",")).filter(|choices| !choices.is_empty())
     } else {
-        stories::chosen_choices()
+        routing::choices_parameter()
     };
     let refusal = match choices.filter(|_| is_small) {
         Some(choices) => narrow(&mut knobs, &choices).err(),
@@ -152,7 +153,7 @@ fn SettingsTab(props: &Props) -> Html {
         })
     };
     let presets = use_memo((), |()| presets());
-    let story = use_memo(Rc::clone(&store.written), |_| story_of(&store));
+    let story = use_memo(Rc::clone(&store.story_text), |_| story_of(&store));
     // In the playground, the mode and the sliders are no changes.
     let plain = store.playground().map(|own| {
         Playground::default()

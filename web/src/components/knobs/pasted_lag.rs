@@ -79,7 +79,8 @@ fn places(app: &AppContext, name: &str, lag: StandbyLag) -> Html {
     let take = match lag.changes() {
         Ok(changes) => {
             let change = KnobChange::Set(changes);
-            let onclick: Callback<MouseEvent> = app.callback(move |app| app.change(&change));
+            let onclick: Callback<MouseEvent> =
+                app.callback(move |app| app.change_setting(&change, None));
             let words = tr!("Use the lag of {standby}", standby = GAP);
             html! { <button type="button" {onclick}>{ around(&words, html! { <bdi>{ name }</bdi> }) }</button> }
         }

@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use controls::clicks::Click;
-use controls::editing::presets::{fits_in_run, holds, kind_named, on_its_kind};
-use controls::knobs::{Board, KnobChange, open_presets};
+use controls::edit::common::apply_preset;
+use controls::editing::presets::{holds, kind_named};
+use controls::knobs::{Board, open_presets};
 use replication::scenario::Scenario;
 use replication::scenario::presets::Preset;
 use text::language::sentences;
@@ -75,7 +75,7 @@ pub fn Presets(props: &PresetsProps) -> Html {
                 .position(|preset| id.as_ref() == Some(&preset.id))
             {
                 app.dispatch(Intent::ChoosePreset(place));
-                apply(&app, &presets[place]);
+                app.edit(&|state| apply_preset(state, &presets[place], app.scope()));
             }
         })
     };
@@ -139,22 +139,5 @@ fn evidence(preset: &Preset) -> Html {
                 { tr!("Only read from its documentation, and not measured against a real server.") }
             }
         </p>
-    }
-}
-
-/// Applies a preset: within the run if possible, or else in a new run.
-fn apply(app: &AppContext, preset: &Preset) {
-    if let Some(playground) = app.store().playground() {
-        app.try_click(
-            playground
-                .with_preset(preset)
-                .map(|next| Click::Adjust(next, None)),
-        );
-    } else if fits_in_run(preset, &app.store().scenario) {
-        let store = app.store();
-        let changes = preset.changes_in(&store.scenario.document);
-        app.change(&KnobChange::Set(changes.cloned().collect()));
-    } else {
-        app.remake(&|scenario| on_its_kind(preset, scenario));
     }
 }

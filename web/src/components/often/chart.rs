@@ -1,6 +1,6 @@
 //! “How often” in live traffic: the chart of the cards' rates. Its points are radio buttons that move the sliders.
 
-use controls::clicks::Click;
+use controls::edit::playground::Click;
 use playground::live::{Measure, RateChart};
 use scene::picture::geometry::Rect;
 use text::tr;
@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::grid::field_for;
 use crate::app::context::{AppContext, AppProps, use_status};
 use crate::components::results::caveat::use_caveat;
-use crate::paint::{number, shapes};
+use crate::paint::{render_shapes, svg_number};
 use crate::platform::{self, files};
 
 /// The chart, with the choice of what it counts and the buttons that save it.
@@ -24,7 +24,7 @@ pub fn TrafficChart(props: &AppProps) -> Html {
     let saved = use_state(String::new);
     let caveat = use_caveat(store.scenario.clone());
     let in_force = store
-        .live()
+        .live_traffic()
         .and(store.status())
         .map(|status| status.settings);
     let drawn = use_memo(
@@ -61,7 +61,7 @@ pub fn TrafficChart(props: &AppProps) -> Html {
         html! {
             <rect
                 class="hit" role="radio" data-point={index.to_string()} aria-label={words.clone()}
-                x={number(*x)} y={number(*y)} width={number(*w)} height={number(*h)}
+                x={svg_number(*x)} y={svg_number(*y)} width={svg_number(*w)} height={svg_number(*h)}
                 aria-checked={(index == here).to_string()} tabindex={if index == here { "0" } else { "-1" }}
                 onclick={app.callback(move |app| go_to(app, index))}
             />
@@ -78,7 +78,7 @@ pub fn TrafficChart(props: &AppProps) -> Html {
         });
         html! { <button type="button" {onclick}>{ words }</button> }
     };
-    let [width, height] = [drawing.width, drawing.height].map(number);
+    let [width, height] = [drawing.width, drawing.height].map(svg_number);
     html! {
         <div class="how-often">
             <h2>{ tr!("How many reads go wrong?") }</h2>
@@ -90,7 +90,7 @@ pub fn TrafficChart(props: &AppProps) -> Html {
             </select>
             <div class="rate-chart" aria-busy={(made < of).to_string()}>
                 <svg class="scene" viewBox={format!("0 0 {width} {height}")} {width} {height} role="radiogroup" aria-label={measure.name()} {onkeydown}>
-                    <g aria-hidden="true">{ shapes(&drawing.shapes) }</g>
+                    <g aria-hidden="true">{ render_shapes(&drawing.shapes) }</g>
                     { for drawing.points.iter().enumerate().map(point) }
                 </svg>
             </div>
@@ -106,7 +106,7 @@ pub fn TrafficChart(props: &AppProps) -> Html {
 
 /// Moves the sliders to a point. The traffic flows on.
 fn go_to(app: &AppContext, point: usize) {
-    let chart = app.store().live().map(RateChart::of);
+    let chart = app.store().live_traffic().map(RateChart::of);
     if let Some(there) = chart
         .filter(|it| it.here != point)
         .and_then(|it| it.points.into_iter().nth(point))

@@ -102,7 +102,7 @@ pub(super) fn Ever(props: &Props) -> Html {
                     redraw.force_update();
                 }
             });
-            if !player.is_sliding() {
+            if !player.state().is_dragging() {
                 work.borrow_mut().go_on(heard);
             }
         });
@@ -158,7 +158,7 @@ fn chip(
         let (subject, promise) = (props.subject.clone(), case.promise);
         Callback::from(move |_| {
             subject.show(&run, seed);
-            subject.app.first_violation_of(promise);
+            subject.app.show_first_violation_of(promise);
         })
     };
     let (class, sign, means, onclick) = match (&case.finding, seen(case, props)) {

@@ -1,5 +1,6 @@
 //! The map as a table of buttons. It is one stop for the Tab key, and the arrow keys move within it.
 
+use controls::edit::common::move_sliders;
 use controls::slider_map::{FieldFinding, SliderMap};
 use controls::survey::has_same_runs;
 use playground::Parameter;
@@ -115,7 +116,7 @@ fn go_to(app: &AppContext, field: usize) {
     let now = &app.store().scenario;
     match with_map(|map| map.axes.scenario(field)) {
         Some(there) if has_same_runs(&there, now) => {}
-        Some(there) => app.move_sliders(&there),
+        Some(there) => app.edit(&|state| move_sliders(state, &there)),
         None => app.show_error(tr!("This field does not fit the other settings.").to_owned()),
     }
 }

@@ -57,7 +57,7 @@ impl MapWork {
         let drawing = Rc::downgrade(&self.drawing);
         let draw = move || {
             drop(drawing.upgrade().map(|drawing| drawing.take()));
-            if !player.is_sliding() {
+            if !player.state().is_dragging() {
                 redraw.force_update();
             }
         };
@@ -69,7 +69,7 @@ impl MapWork {
 
 impl BatchSource for MapWork {
     fn next_batch(&self) -> Option<SeedBatch> {
-        let waits = self.has_failed() || self.player.is_sliding();
+        let waits = self.has_failed() || self.player.state().is_dragging();
         (!waits).then(|| with_map(SliderMap::next_batch))?
     }
 

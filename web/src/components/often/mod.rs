@@ -18,7 +18,7 @@ use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
-use crate::app::stories;
+use crate::app::routing;
 use crate::components::results::caveat::use_caveat;
 use crate::platform;
 use chart::TrafficChart;
@@ -59,11 +59,11 @@ impl Subject {
     /// Opens a run that serves as an example. The browser's button “Back” leads to the visitor's own run.
     fn show(&self, scenario: &Arc<Scenario>, seed: u64) {
         if !self.shows_example() && !platform::is_framed() {
-            stories::write_address(&self.app);
-            stories::push_place();
+            routing::write_url(&self.app);
+            routing::push_history_entry();
         }
         EXAMPLE.set(Some([scenario, &self.scenario].map(Arc::clone)));
-        self.app.show_seed(scenario, seed, None);
+        self.app.show_example(scenario, seed, None);
     }
 
     /// Whether the run on the stage has other settings or people than those that the tab is about.
@@ -82,7 +82,7 @@ pub struct SubjectProps {
 #[component]
 pub fn Often(props: &AppProps) -> Html {
     let app = props.app.clone();
-    html! { if app.store().live().is_some() { <TrafficChart {app}/> } else { <OfRuns {app}/> } }
+    html! { if app.store().live_traffic().is_some() { <TrafficChart {app}/> } else { <OfRuns {app}/> } }
 }
 
 #[component]
@@ -169,9 +169,12 @@ fn use_promise(app: &AppContext) -> UseStateHandle<Promise> {
         told.or(own).unwrap_or(Promise::ReadYourWrites)
     });
     let (app, chosen) = (app.clone(), promise.setter());
-    use_effect_with(app.store().asked_to_see, move |_| {
+    use_effect_with(app.store().scroll_revision, move |_| {
         // After a move of a slider, a violation lights up by itself.
-        let lit = app.store().focus.filter(|_| app.store().held.is_none());
+        let lit = app
+            .store()
+            .highlighted
+            .filter(|_| !app.store().is_adjusting());
         if let Some(promise) = lit.and_then(|number| promise_of(&app, number)) {
             chosen.set(promise);
         }

@@ -115,7 +115,7 @@ fn table(
         let onclick = Callback::from(move |_| {
             if let Some((scenario, at)) = of(&listed).rows[place].run() {
                 subject.show(&scenario, scenario.seed);
-                subject.app.wait_at(at);
+                subject.app.pause_at(at);
             }
         });
         let cells = row

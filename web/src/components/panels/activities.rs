@@ -1,6 +1,6 @@
 //! The switch between the playground's two activities.
 
-use controls::clicks::Click;
+use controls::edit::playground::Click;
 use playground::{Activity, PlaygroundScene, Setup, scene_name};
 use text::tr;
 use yew::prelude::*;
@@ -27,7 +27,7 @@ fn switch(app: AppContext) -> Html {
             let store = app.store();
             let payment = store.status().map(|status| status.situation().scene());
             if let Some(scene) = scene.or(payment) {
-                app.click(Click::Scene(scene, Setup::of(&store.scenario).mode));
+                app.click(Click::Activity(scene, Setup::of(&store.scenario).mode));
             }
         });
         html! { <button type="button" aria-pressed={is_pressed.to_string()} {onclick}>{ name }</button> }

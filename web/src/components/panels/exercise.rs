@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use controls::edit::{CursorTarget, story};
 use controls::knobs::Board;
 use controls::links::host::HostEvent;
-use controls::next_run::Edit;
 use controls::searches::exercise::{LOCKED, breaks_a_lock, remarks, said, task};
 use controls::searches::fixes::{Job, WorkProgress};
 use controls::writing::story_of;
@@ -15,12 +15,11 @@ use text::language::in_english;
 use text::tr;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Turning, use_turns};
-use crate::app::stories;
+use crate::app::context::{AppContext, TickProps, use_ticks};
+use crate::app::routing;
 use crate::components::host::say;
 use crate::platform;
 use crate::workers::fixes::{FixWorker, use_runner};
-use controls::store::Intent;
 
 /// The check of the current settings.
 struct Check {
@@ -37,8 +36,8 @@ struct Check {
 
 /// The exercise, if the scenario is one.
 #[component]
-pub fn Exercise(props: &Turning) -> Html {
-    let app = &use_turns(&props.app, props.part);
+pub fn Exercise(props: &TickProps) -> Html {
+    let app = &use_ticks(&props.app, props.group);
     let attempt = use_attempt();
     let scenario = &app.store().scenario;
     // The page around a figure would take a result of other settings for one of these.
@@ -52,7 +51,7 @@ pub fn Exercise(props: &Turning) -> Html {
             }
         }
     });
-    let exercise = use_memo(app.store().written.clone(), |_| story_of(&app.store()));
+    let exercise = use_memo(app.store().story_text.clone(), |_| story_of(&app.store()));
     let board = app.with(|run, _| Board::of(scenario, run));
     // Another seed or moment does not count as another attempt. Other settings do.
     let check = attempt.look(|job| {
@@ -88,7 +87,7 @@ pub fn Exercise(props: &Turning) -> Html {
         app.callback(move |app| {
             app.pause();
             // The URL follows only while time stands still, and the result will start it.
-            stories::write_address(app);
+            routing::write_url(app);
             let work = Attempt::at(&exercise, &scenario, None);
             attempt.start(Job::new(&scenario, 0, work));
             is_play_due.replace(true);
@@ -131,9 +130,12 @@ pub fn Exercise(props: &Turning) -> Html {
 
 /// Opens the exercise as its author wrote it. A locked knob can't be turned back.
 fn start_again(app: &AppContext) {
-    let action = Intent::Load(story_of(&app.store()), app.store().written.clone());
-    let at = SimTime::ZERO;
-    app.enter(Edit { action, at });
+    let (store, start) = (app.store(), CursorTarget::At(SimTime::ZERO));
+    app.open(story::load(
+        story_of(&store),
+        store.story_text.clone(),
+        start,
+    ));
     // The button that had the focus is gone.
     platform::focus_on(".exercise button");
 }
@@ -152,7 +154,7 @@ fn play(app: &AppContext, outcome: Option<&AttemptOutcome>, failing_seed: Option
     } else if failing_seed.is_some() {
         app.next_violation();
     } else {
-        app.wait_at(SimTime(app.run().length_us()));
+        app.pause_at(SimTime(app.run().length_us()));
     }
 }
 

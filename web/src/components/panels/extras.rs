@@ -1,6 +1,6 @@
 //! What the visitor has added to the playground: fixes with their prices, a preset, settings and actions.
 
-use controls::clicks::Click;
+use controls::edit::playground::Click;
 use playground::{ExtraLabel, Playground};
 use text::tr;
 use yew::prelude::*;

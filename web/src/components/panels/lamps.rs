@@ -1,6 +1,6 @@
 //! A lamp for each of a story's promises, and for others once they break.
 
-use playback::lamps::{self, ALWAYS, Lamp, violation_of};
+use playback::lamps::{self, DEFAULT_PROMISES, Lamp, violation_for_lamp};
 use replication::warning::beyond_the_model;
 use text::{tr, trn};
 use yew::prelude::*;
@@ -16,16 +16,16 @@ pub fn lamps(app: &AppContext) -> Html {
         return unlit();
     }
     let mut lamps = app.with(|run, _| lamps::lamps(run, story));
-    let lit = app.with_lit(|_, _, lit| lit.map(|violation| violation.promise));
+    let lit = app.with_highlighted(|_, _, lit| lit.map(|violation| violation.promise));
     let unsure = beyond_the_model(&store.scenario);
     for promise in &unsure {
         let lamp = app.with(|run, _| lamps::lamp(run, *promise));
-        if lamp.count == 0 && !lamps.contains(&lamp) {
+        if lamp.violation_count == 0 && !lamps.contains(&lamp) {
             lamps.push(lamp);
         }
     }
     let view = |lamp: Lamp| {
-        let (promise, count) = (lamp.promise, lamp.count);
+        let (promise, count) = (lamp.promise, lamp.violation_count);
         let (class, sign, state) = match (count, lamp.is_tested) {
             (0, false) => (
                 "unknown",
@@ -47,7 +47,10 @@ pub fn lamps(app: &AppContext) -> Html {
             ),
         };
         let does = match count {
-            0 if app.with(|run, _| violation_of(run, promise)).is_none() => {
+            0 if app
+                .with(|run, _| violation_for_lamp(run, promise))
+                .is_none() =>
+            {
                 tr!("Show all promises")
             }
             _ => tr!("Go to that moment"),
@@ -80,7 +83,7 @@ pub fn lamps(app: &AppContext) -> Html {
 fn unlit() -> Html {
     html! {
         <div class="lamps">
-            for promise in ALWAYS {
+            for promise in DEFAULT_PROMISES {
                 <span class="lamp unknown"><i aria-hidden="true">{ "–" }</i><span>{ tr(promise.title()) }</span></span>
             }
         </div>

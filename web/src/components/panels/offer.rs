@@ -1,6 +1,7 @@
 //! What a broken promise offers: its best fix as one button, and the panel that explains it.
 
-use controls::clicks::Click;
+use controls::edit::common::apply_fix;
+use controls::edit::playground::Click;
 use playground::payment::PaymentResult;
 use playground::{Harm, Remedy};
 use replication::run::Run;
@@ -8,9 +9,9 @@ use scene::SceneIndex;
 use text::tr;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, AppProps, Part, use_turns};
-use crate::app::late::use_common;
-use crate::app::stories;
+use crate::app::chunks::use_common;
+use crate::app::context::{AppContext, AppProps, RenderGroup, use_ticks};
+use crate::app::routing;
 use crate::components::widgets::derived::use_deferred;
 use crate::platform;
 use controls::store::PanelTab;
@@ -21,21 +22,22 @@ const REST_MS: u32 = 250;
 /// The buttons, while a violation is lit. In the playground, they stay as long as somebody's screen is red.
 #[component]
 pub fn Offer(props: &AppProps) -> Html {
-    let app = &use_turns(&props.app, Part::Said);
+    let app = &use_ticks(&props.app, RenderGroup::Caption);
     let store = app.store();
     let harm = app.with(|run, index| current_harm(app, run, index));
     // In an exercise, the fix is the answer. And once all fixes are listed, one list is enough.
     let harm =
         harm.filter(|_| store.scenario.goal.is_none() && store.panel != Some(PanelTab::Fixes));
     // The text around such a figure says what to try.
-    let harm = harm.filter(|_| !stories::has_chosen_knobs() && store.selection.controls.is_none());
+    let harm =
+        harm.filter(|_| !routing::has_knobs_parameter() && store.selection.controls.is_none());
     let common = use_common(harm.is_some());
     // A longer run may show that another fix is better.
     let input = common
         .and(harm)
-        .map(|(_, harm)| (harm, app.run().is_known()));
+        .map(|(_, harm)| (harm, app.run().is_fully_simulated()));
     let remedy = use_deferred(app, input, REST_MS, move |open, (harm, _)| {
-        open.with(|run, index| (common?.offer)(open.playground.as_deref(), run, index, harm))
+        open.with(|run, index| (common?.suggest_fix)(open.playground.as_deref(), run, index, harm))
     });
     let Some(((number, _), fix)) = harm.zip(remedy.as_deref()) else {
         return html! { <div class="offer"></div> };
@@ -51,7 +53,7 @@ pub fn Offer(props: &AppProps) -> Html {
         <div class="offer">
             if let Some(fix) = &fix { { try_it(app, fix, number) } }
             // An open panel has tabs for these.
-            if let Some(number) = number.filter(|_| !stories::is_small() && store.panel.is_none()) {
+            if let Some(number) = number.filter(|_| !routing::is_embedded() && store.panel.is_none()) {
                 if fix.is_none() { <button type="button" onclick={open(PanelTab::Fixes, number)}>{ tr!("Look for a fix") }</button> }
                 <button type="button" onclick={open(PanelTab::Why, number)}>{ tr!("Why?") }</button>
             }
@@ -65,13 +67,13 @@ fn current_harm(
     run: &dyn Run,
     index: &SceneIndex,
 ) -> Option<(Option<usize>, Harm)> {
-    let mut violation = app.focus();
+    let mut violation = app.highlighted_violation();
     if app.store().is_playground() && !app.is_exam {
         if let Some(episode) = app.run().episode()
             && episode.end == run.now()
             && PaymentResult::of(run).is_some_and(PaymentResult::is_loss)
         {
-            return Some((episode.loss(run), Harm::LostPayment));
+            return Some((episode.lost_write_violation(run), Harm::LostPayment));
         }
         violation = violation
             .or_else(|| scene::fresh_harm(run, index).and(scene::harm_on_screen(run, index)));
@@ -95,7 +97,7 @@ fn try_it(app: &AppContext, remedy: &Remedy, number: Option<usize>) -> Html {
             app.return_to_violation(number);
         }
         match &remedy {
-            Remedy::Fix(fix) => app.run_with(fix),
+            Remedy::Fix(fix) => app.edit(&|state| apply_fix(state, fix)),
             Remedy::Mode(mode) => app.click(Click::Mode(*mode)),
         }
     });

@@ -4,9 +4,9 @@ use controls::store::PanelTab;
 use text::tr;
 use yew::prelude::*;
 
+use crate::app::chunks::{Late, LateView};
 use crate::app::context::AppContext;
-use crate::app::late::{Late, LateView};
-use crate::app::stories;
+use crate::app::routing;
 
 /// The properties of the toolbar.
 #[derive(Properties)]
@@ -28,9 +28,9 @@ impl PartialEq for Props {
 pub fn Toolbar(props: &Props) -> Html {
     let app = &props.app;
     html! {
-        <section class="toolbar" role={stories::section_role()} aria-label={tr!("Main settings")}>
+        <section class="toolbar" role={routing::section_role()} aria-label={tr!("Main settings")}>
             if !app.store().scenario.knobs.is_empty() || !props.has_more {
-                <div class="story-knobs"><Late app={app.clone()} view={LateView::ToldKnobs}/></div>
+                <div class="story-knobs"><Late app={app.clone()} view={LateView::StoryKnobs}/></div>
             }
             if props.has_more { { more_settings(app) } }
         </section>

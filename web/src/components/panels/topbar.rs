@@ -6,17 +6,17 @@ use text::tr;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
-use crate::app::catalogue;
 use crate::app::context::{AppContext, AppProps};
-use crate::app::language::LanguageChoice;
-use crate::app::stories;
+use crate::app::language::LanguageMenu;
+use crate::app::routing;
+use crate::app::story_list;
 use crate::components::panels::activities::activities;
 use crate::components::panels::places::{self, Link};
 use crate::components::stage::caption::language_of;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
 use crate::platform::listeners::use_listener;
-use controls::store::Open;
+use controls::store::Overlay;
 
 /// The properties of the top of the page.
 #[derive(Properties)]
@@ -61,7 +61,7 @@ fn Ways(props: &AppProps) -> Html {
     let is_open = use_menu();
     // When the list of stories is read, `web/js/page/offline.js` keeps the stories that the host has added to it.
     use_effect_with((), |()| {
-        platform::read_file(&catalogue::address_of("index"), Callback::noop());
+        platform::read_file(&story_list::story_url("index"), Callback::noop());
     });
     // This is read again for each drawing, because a link can change the theme too.
     let dark = platform::is_dark();
@@ -74,7 +74,7 @@ fn Ways(props: &AppProps) -> Html {
         let is_open = is_open.clone();
         Callback::from(move |_: MouseEvent| is_open.set(!*is_open))
     };
-    let shows = |open: Open| app.callback(move |app| app.show(open));
+    let shows = |open: Overlay| app.callback(move |app| app.show_overlay(open));
     let pressed = |is_on: bool| if is_on { "true" } else { "false" };
     let here = place_of(app);
     let is_puzzle = here == Some(places::PUZZLES);
@@ -90,7 +90,7 @@ fn Ways(props: &AppProps) -> Html {
         let current = (here == Some(place)).then_some("page");
         let starts_afresh = place == places::PLAYGROUND && here == Some(place);
         let href = if place == places::PLAYGROUND && !starts_afresh {
-            format!("#{}", stories::playground_address())
+            format!("#{}", routing::playground_url())
         } else {
             place.address.to_owned()
         };
@@ -114,17 +114,17 @@ fn Ways(props: &AppProps) -> Html {
             <button type="button" class="more-ways" aria-label={tr!("Menu")} aria-expanded={pressed(*is_open)} onclick={ontoggle}>{ "⋯" }</button>
             <div class="listed">
                 <>{ for places::PLACES.into_iter().filter(|it| is_there(it) || *it == places::STORIES).map(tab) }</>
-                <LanguageChoice app={app.clone()}/>
-                <button type="button" class="share-it" aria-haspopup="dialog" onclick={shows(Open::Share)}>{ tr!(context: "button", "Share") }</button>
+                <LanguageMenu app={app.clone()}/>
+                <button type="button" class="share-it" aria-haspopup="dialog" onclick={shows(Overlay::Share)}>{ tr!(context: "button", "Share") }</button>
                 <div class="other-ways">
                     if !is_puzzle {
-                        <button type="button" aria-pressed={pressed(app.store().beside.is_some())} onclick={app.callback(AppContext::toggle_comparing)}>{ tr!("Side by side") }</button>
+                        <button type="button" aria-pressed={pressed(app.store().comparison.is_some())} onclick={app.callback(AppContext::toggle_comparing)}>{ tr!("Side by side") }</button>
                     }
-                    if !app.is_choosing() && !is_puzzle {
+                    if !app.is_choosing_second_run() && !is_puzzle {
                         <button type="button" class="to-lecture" onclick={app.callback(AppContext::toggle_lecture)}>{ tr!(context: "view for a projector", "Lecture") }</button>
                     }
                     <>{ for places::OTHERS.into_iter().filter(is_there).map(other) }</>
-                    <button type="button" class="keys" aria-haspopup="dialog" onclick={shows(Open::Keys)}>{ tr!(context: "the help of the page", "Help") }</button>
+                    <button type="button" class="keys" aria-haspopup="dialog" onclick={shows(Overlay::Keys)}>{ tr!(context: "the help of the page", "Help") }</button>
                     <button type="button" class="theme" aria-pressed={pressed(dark)} onclick={ontheme}>{ tr!(context: "colour theme", "Dark") }</button>
                 </div>
             </div>
@@ -138,7 +138,7 @@ fn start_afresh(app: &AppContext) -> Callback<MouseEvent> {
     Callback::from(move |event: MouseEvent| {
         if !platform::opens_elsewhere(&event) {
             event.prevent_default();
-            stories::start_afresh(&app);
+            routing::reset_playground(&app);
         }
     })
 }

@@ -1,7 +1,7 @@
 //! The playground's cards, one for each promise. A card says how its promise stands, lights up during a violation, and shows one.
 
-use controls::clicks::Click;
-use controls::store::{Open, PageState};
+use controls::edit::playground::Click;
+use controls::store::{Overlay, PageState};
 use controls::texts::announcements::ViolationAnnouncer;
 use playground::live::{self, SEEDS};
 use playground::{Card, Standing, payment};
@@ -10,12 +10,12 @@ use text::tr;
 use yew::prelude::*;
 
 use super::mode_question::ModeQuestion;
-use crate::app::context::{AppContext, Turning, use_turns};
-use crate::app::stories;
+use crate::app::context::{AppContext, TickProps, use_ticks};
+use crate::app::routing;
 
 /// The cards at the cursor of a film.
 pub fn film_cards(app: &AppContext) -> Html {
-    let (cards, lit) = app.with_lit(|run, _, lit| {
+    let (cards, lit) = app.with_highlighted(|run, _, lit| {
         let cards = payment::cards((!app.is_exam).then_some(run));
         (cards, lit.map(|violation| violation.promise))
     });
@@ -30,24 +30,24 @@ pub fn film_cards(app: &AppContext) -> Html {
     html! {
         <>
             <div class="cards" role="group" aria-label={tr!("Promises")}>{ for cards.map(view) }</div>
-            if let Open::Lamp(promise) = app.store().open { <ModeQuestion key={promise.name()} app={app.clone()} {promise}/> }
+            if let Overlay::ModeQuestion(promise) = app.store().overlay { <ModeQuestion key={promise.name()} app={app.clone()} {promise}/> }
         </>
     }
 }
 
 /// The cards at the cursor of live traffic, and a live region that speaks each violation.
 #[component]
-pub fn TrafficCards(props: &Turning) -> Html {
-    let app = &use_turns(&props.app, props.part);
+pub fn TrafficCards(props: &TickProps) -> Html {
+    let app = &use_ticks(&props.app, props.group);
     let announcer = use_mut_ref(ViolationAnnouncer::default);
     let store = app.store();
-    if !app.player().is_sliding() {
-        store.run.run_to_end();
+    if !app.store().is_dragging() {
+        store.run.simulate_to_end();
     }
-    let Some(status) = store.live().and(store.status()) else {
+    let Some(status) = store.live_traffic().and(store.status()) else {
         return Html::default();
     };
-    let (selected, is_exam) = (app.focus(), app.is_exam);
+    let (selected, is_exam) = (app.highlighted_violation(), app.is_exam);
     let (cards, news) = app.with(|run, index| {
         let lit = if is_exam {
             Vec::new()
@@ -66,7 +66,8 @@ pub fn TrafficCards(props: &Turning) -> Html {
         .is_none_or(|rates| rates.runs < SEEDS);
     let view = |card: Card| {
         let (promise, is_lit) = (card.promise, card.evidence.is_some());
-        let onclick = app.callback(move |app| app.click(Click::Lamp(promise, payment::WEAKEST)));
+        let onclick =
+            app.callback(move |app| app.click(Click::ShowViolation(promise, payment::WEAKEST)));
         view(card, is_lit, onclick)
     };
     html! {
@@ -88,8 +89,8 @@ pub fn TrafficCards(props: &Turning) -> Html {
 /// it has none, and its player shares the row of the controls.
 pub fn is_compact(store: &PageState) -> bool {
     let selection = &store.selection;
-    stories::is_small()
-        && store.live().is_some()
+    routing::is_embedded()
+        && store.live_traffic().is_some()
         && selection.controls.is_some()
         && selection.shown_lanes().len() <= 1
 }

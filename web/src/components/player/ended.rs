@@ -9,9 +9,9 @@ use crate::app::context::AppContext;
 /// Why the run is over, and the verdict on its promises. For two runs, the verdict on each so far.
 pub fn ended(app: &AppContext) -> Html {
     let simulation = app.run();
-    let end = simulation.over().map(over);
+    let end = simulation.end_reason().map(over);
     let first = app.with(|run, _| scene::verdict_words(run));
-    match simulation.with_beside(|run, _| scene::verdict_words(run)) {
+    match simulation.with_second_run(|run, _| scene::verdict_words(run)) {
         None => html! { <span>{ end }{ " " }{ first }</span> },
         Some(second) => {
             html! { <span>{ end }<b>{ " " }{ tr!("First run:") }{ " " }</b>{ first }<b>{ " " }{ tr!("Second run:") }{ " " }</b>{ second }</span> }

@@ -15,7 +15,7 @@ pub fn Luck(props: &AppProps) -> Html {
         let (store, run) = (app.store(), app.run());
         let scenario = &store.scenario;
         runner.keep_to(scenario, store.seed);
-        if !run.cached().may_be_luck() {
+        if !run.cached().needs_luck_check() {
             return;
         }
         let found = runner.look(|job: &Job<Attempt>| {
@@ -25,12 +25,12 @@ pub fn Luck(props: &AppProps) -> Html {
         });
         match found.flatten() {
             Some(Some(others)) => {
-                run.cached_mut().tell_luck(others);
-                app.player().changed();
+                run.cached_mut().set_luck_check_results(others);
+                app.player().refresh();
             }
             // A visitor who drags a slider makes many runs that nobody watches.
-            None if store.playback.is_playing() || run.over().is_some() => {
-                let attempt = run.cached().luck_attempt(scenario);
+            None if store.playback.is_playing() || run.end_reason().is_some() => {
+                let attempt = run.cached().luck_check_job(scenario);
                 runner.start(Job::new(scenario, store.seed, attempt));
             }
             _ => {}

@@ -14,12 +14,12 @@ const LOOK_MS: u32 = 500;
 pub fn Making(props: &AppProps) -> Html {
     let app = &props.app;
     let made = use_state_eq(|| None::<u64>);
-    let is_making = app.player().making().is_some();
+    let is_making = app.player().simulation_progress().is_some();
     {
         let (player, made) = (app.player().clone(), made.setter());
         use_effect_with(is_making, move |is_making| {
             made.set(None);
-            let look = move || made.set(player.making());
+            let look = move || made.set(player.simulation_progress());
             let looks = is_making.then(|| Interval::new(LOOK_MS, look));
             move || drop(looks)
         });
@@ -27,7 +27,7 @@ pub fn Making(props: &AppProps) -> Html {
     let stop = {
         let made = made.setter();
         app.callback(move |app: &AppContext| {
-            app.player().stop_making();
+            app.player().cancel_look_ahead();
             made.set(None);
         })
     };

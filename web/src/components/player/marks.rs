@@ -9,7 +9,7 @@ use scene::timeline::Strip;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::paint::number;
+use crate::paint::svg_number;
 use controls::store::PanelTab;
 
 /// The least distance between two marks of violations, in pixels.
@@ -18,18 +18,20 @@ const APART: f64 = 13.0;
 /// The marks of a context's run, and of the one beside it. The strip's margins only have room for the important ones.
 pub fn marks(app: &AppContext, strip: &Strip) -> Html {
     let mut marks = marks::marks(&app.run(), app.store().branches.forks(), shows_all(app));
-    marks.retain(|mark| !app.is_exam || mark.shape != MarkShape::Broken);
+    marks.retain(|mark| !app.is_exam || mark.shape != MarkShape::Violation);
     let mut last = (f64::MIN, false);
     let drawn = app.run().with_pacing(|pacing| {
         let drawn = marks.iter().filter_map(|each| {
             let x = strip.scale.x(pacing, SimTime(each.at_us));
             let is_in_window = (strip.left..=strip.right).contains(&x);
             match each.shape {
-                MarkShape::Broken if (x - last.0).abs() < APART && last.1 == each.below => {
+                MarkShape::Violation
+                    if (x - last.0).abs() < APART && last.1 == each.is_second_run =>
+                {
                     return None;
                 }
-                MarkShape::Broken => last = (x, each.below),
-                MarkShape::Parting => {}
+                MarkShape::Violation => last = (x, each.is_second_run),
+                MarkShape::Divergence => {}
                 _ if !is_in_window => return None,
                 _ => {}
             }
@@ -46,13 +48,13 @@ pub fn shows_all(app: &AppContext) -> bool {
 }
 
 fn mark(mark: &Mark, x: f64, app: &AppContext) -> Html {
-    let (class, d) = mark.shape.drawn();
+    let (class, d) = mark.shape.class_and_path();
     let at = SimTime(mark.at_us);
     html! {
-        <svg x={number(x)} y={mark.below.then_some("100%")} overflow="visible">
-            <g class={mark.below.then_some("below")} onclick={app.run_callback(move |app, _| app.wait_at(at))}>
-                <title>{ &mark.words }</title>
-                <path class="hit" d={mark.shape.hit()}/>
+        <svg x={svg_number(x)} y={mark.is_second_run.then_some("100%")} overflow="visible">
+            <g class={mark.is_second_run.then_some("below")} onclick={app.run_callback(move |app, _| app.pause_at(at))}>
+                <title>{ &mark.label }</title>
+                <path class="hit" d={mark.shape.hit_area_path()}/>
                 <path {class} {d}/>
             </g>
         </svg>

@@ -11,20 +11,20 @@ pub mod notices;
 pub mod timeline;
 pub mod tools;
 
-use controls::clicks::{Click, is_at_result};
+use controls::edit::playground::{Click, is_at_result};
 use playground::{PlaygroundScene, scene_name};
 use replication::primitives::time::SimTime;
 use scene::quantity::{clock, moment};
 use text::tr;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Part};
-use crate::app::late::{Late, LateView};
-use crate::app::stories;
+use crate::app::chunks::{Late, LateView};
+use crate::app::context::{AppContext, RenderGroup};
+use crate::app::routing;
 use crate::components::widgets::after_sliding::after_sliding;
-use crate::components::widgets::in_turn::in_turn;
+use crate::components::widgets::per_tick::per_tick;
 use crate::platform;
-use controls::store::{PanelTab, RunPicture, Stopped};
+use controls::store::{PanelTab, RunPicture, StopReason};
 use timeline::Timeline;
 use tools::PlayerTools;
 
@@ -50,24 +50,26 @@ pub fn transport(app: &AppContext) -> Html {
             }
         })
     };
-    let is_at_result = store.is_playground() && !store.is_going() && is_at_result(simulation);
+    let is_at_result = store.is_playground() && !store.can_pause() && is_at_result(simulation);
     let leads_on = is_at_result && store.leads_to_traffic();
     let (play, picture) = match (
-        store.is_going(),
-        store.playback.stopped(),
-        simulation.over().is_some(),
+        store.can_pause(),
+        store.playback.stop_reason(),
+        simulation.end_reason().is_some(),
     ) {
         (true, _, _) => (tr!(context: "button of the player", "Pause"), PAUSE),
         _ if leads_on => (scene_name(PlaygroundScene::Live), PLAY),
         _ if is_at_result => (tr!("Play again"), AGAIN),
         (false, _, true) => (tr!("Play again"), AGAIN),
-        (false, Some(Stopped::Violation | Stopped::Result), _) => {
+        (false, Some(StopReason::Violation | StopReason::Result), _) => {
             (tr!(context: "button of the player", "Go on"), PLAY)
         }
-        (false, Some(Stopped::Told), _) => (tr!(context: "button of the player", "Next"), PLAY),
+        (false, Some(StopReason::Narration), _) => {
+            (tr!(context: "button of the player", "Next"), PLAY)
+        }
         _ => (tr!(context: "button of the player", "Play"), PLAY),
     };
-    let is_traffic = has_cards(app) && store.live().is_some();
+    let is_traffic = has_cards(app) && store.live_traffic().is_some();
     let class = classes!(
         "transport",
         shows_tools(app).then_some("with-tools"),
@@ -76,7 +78,7 @@ pub fn transport(app: &AppContext) -> Html {
     );
     html! {
         <div {class} role="group" aria-label={tr!(context: "the controls that play a run", "Player")}>
-            <button type="button" class={classes!("primary", "play", leads_on.then_some("leads-on"))} onclick={app.callback(AppContext::toggle)}>
+            <button type="button" class={classes!("primary", "play", leads_on.then_some("leads-on"))} onclick={app.callback(AppContext::toggle_playback)}>
                 <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={picture} fill="currentColor"/></svg>
                 <span>{ play }</span>
             </button>
@@ -104,7 +106,7 @@ pub fn transport(app: &AppContext) -> Html {
             if is_traffic {
                 <Late app={app.clone()} view={LateView::Cards}/>
             } else if has_cards(app) {
-                { in_turn(app, Part::Said, cards::film_cards) }
+                { per_tick(app, RenderGroup::Caption, cards::film_cards) }
             }
         </div>
     }
@@ -116,12 +118,12 @@ pub fn has_cards(app: &AppContext) -> bool {
     let store = app.store();
     store.is_playground()
         && store.picture != RunPicture::AllModes
-        && (store.live().is_some() || store.selection.controls.is_none())
+        && (store.live_traffic().is_some() || store.selection.controls.is_none())
 }
 
 /// Whether the tools are always in sight. Visitors who compare two runs need them all the time.
 fn shows_tools(app: &AppContext) -> bool {
-    app.store().beside.is_some() && !stories::is_small()
+    app.store().comparison.is_some() && !routing::is_embedded()
 }
 
 /// The value of `aria-disabled` for a button that does nothing now. The button is not really disabled: if the visitor

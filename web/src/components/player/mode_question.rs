@@ -1,6 +1,6 @@
 //! The question that a card asks if its promise can't break in the chosen mode.
 
-use controls::clicks::Click;
+use controls::edit::playground::Click;
 use playground::Setup;
 use playground::payment::WEAKEST;
 use replication::promise::PromiseId;
@@ -29,11 +29,11 @@ pub fn ModeQuestion(props: &Props) -> Html {
         move || platform::focus_on(&format!(".promise-card[data-promise={}]", promise.name()));
     let switch = app.callback(move |app| {
         to_card();
-        app.click(Click::Lamp(promise, WEAKEST));
+        app.click(Click::ShowViolation(promise, WEAKEST));
     });
     let stay = app.callback(move |app| {
         to_card();
-        app.close();
+        app.close_overlay();
     });
     // The page closes it then.
     let onkeydown = Callback::from(move |event: KeyboardEvent| {

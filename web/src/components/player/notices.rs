@@ -4,12 +4,12 @@ use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::progress::{self, Onward};
-use crate::app::stories;
+use crate::app::progress::{self, NextStoryLink};
+use crate::app::routing;
 use crate::components::player::ended::ended;
 use crate::components::player::making::Making;
 use crate::platform;
-use controls::store::{PanelTab, Stopped};
+use controls::store::{PanelTab, StopReason};
 
 /// The notices that hold at the cursor. Usually there are none.
 pub fn notices(app: &AppContext) -> Html {
@@ -27,12 +27,12 @@ pub fn notices(app: &AppContext) -> Html {
         <div class="notice-row">
             <Making app={app.clone()}/>
             { status(app) }
-            if let Some(notice) = &store.notice { <span class="notice-words">{ notice }</span> }
-            if store.branches.parent().is_some() && store.beside.is_none() && store.panel != Some(PanelTab::Settings) {
+            if let Some(notice) = store.notice.text() { <span class="notice-words">{ notice }</span> }
+            if store.branches.parent().is_some() && store.comparison.is_none() && store.panel != Some(PanelTab::Settings) {
                 <button type="button" class="link" onclick={undo}>{ tr!("Undo your last change") }</button>
                 <button type="button" class="link" onclick={app.callback(AppContext::compare_with_parent)}>{ tr!("Compare with the previous run") }</button>
             }
-            if progress::is_at_end(app) && !stories::is_small() { <Onward app={app.clone()}/> }
+            if progress::is_at_end(app) && !routing::is_embedded() { <NextStoryLink app={app.clone()}/> }
         </div>
     }
 }
@@ -40,12 +40,12 @@ pub fn notices(app: &AppContext) -> Html {
 /// Why the run has stopped, if the caption does not say it.
 fn status(app: &AppContext) -> Html {
     let (store, simulation) = (app.store(), &app.run());
-    if store.playback.stopped() == Some(Stopped::Violation) && simulation.is_pair() {
+    if store.playback.stop_reason() == Some(StopReason::Violation) && simulation.has_second_run() {
         return html! { <strong class="paused-note">{ tr!("Paused: a promise was broken.") }</strong> };
     }
     // The narration already says how the story ended.
     let is_said = app.with(|run, index| !index.captions.is_empty() || scene::is_told(run, index));
-    match simulation.over().is_some() && !is_said {
+    match simulation.end_reason().is_some() && !is_said {
         true => ended(app),
         false => Html::default(),
     }

@@ -14,7 +14,7 @@ use yew::prelude::*;
 
 use super::marks::{marks, shows_all};
 use crate::app::context::{AppContext, AppProps};
-use crate::paint::number;
+use crate::paint::svg_number;
 use crate::platform;
 use crate::platform::observers::use_size;
 
@@ -51,7 +51,7 @@ pub fn Timeline(props: &AppProps) -> Html {
         Callback::from(move |_: PointerEvent| is_dragged.set(false))
     };
     let place = app.run().with_pacing(|it| strip.scale.x(it, now));
-    let (x, future) = (number(place), place.max(strip.left));
+    let (x, future) = (svg_number(place), place.max(strip.left));
     html! {
         <div {class}
             aria-hidden="true"
@@ -65,7 +65,7 @@ pub fn Timeline(props: &AppProps) -> Html {
             <svg class="playhead"><line x1={x.clone()} x2={x.clone()} y1="8" y2="100%"/></svg>
             <Tracks app={app.clone()} {strip}/>
             <svg class="playhead">
-                <rect x={number(future)} width={number((size.0 - future).max(0.0))} height="100%"/>
+                <rect x={svg_number(future)} width={svg_number((size.0 - future).max(0.0))} height="100%"/>
                 <circle cx={x} cy="100%" r="5"/>
             </svg>
         </div>
@@ -109,7 +109,7 @@ impl StripBasis {
             size,
             markers: app.run().markers(),
             compares: episode
-                .is_some_and(|episode| episode.holds(app.run().now()) && episode.is_brief()),
+                .is_some_and(|episode| episode.contains(app.run().now()) && episode.is_brief()),
         }
     }
 
@@ -143,17 +143,19 @@ impl StripBasis {
                 );
                 let earlier = baseline.cached.borrow();
                 let runs = &[own, (earlier.run.as_ref(), &earlier.index)];
-                let ops = [episode.write, episode.read?];
+                let ops = [episode.write, episode.last_read?];
                 Strip::before_and_after(
                     &StripSource { runs, ..source },
                     ops,
-                    baseline.labels?,
+                    baseline
+                        .labels
+                        .map(|labels| [labels.current, labels.baseline])?,
                     cursor,
                     self.size,
                 )
             };
             let side_by_side = || {
-                simulation.with_beside(|other, index| {
+                simulation.with_second_run(|other, index| {
                     Strip::around(
                         &StripSource {
                             runs: &[own, (other, index)],
@@ -226,15 +228,15 @@ fn Tracks(props: &TracksProps) -> Html {
 }
 
 fn lane(lane: &StripLane, strip: &Strip) -> Html {
-    let (left, right) = (number(strip.left), number(strip.right));
+    let (left, right) = (svg_number(strip.left), svg_number(strip.right));
     html! {
         <svg class="track">
             <text class="who" y="50%" dy=".36em">{ &lane.name }</text>
             <line x1={left.clone()} x2={right.clone()} y1="50%" y2="50%"/>
             <line class="later" x1={right} x2="100%" y1="50%" y2="50%"/>
             // This cuts off what would reach into the name.
-            <svg x={number(strip.left - 1.0)}>
-                <g transform={format!("translate({})", number(1.0 - strip.left))}>{ for lane.bars.iter().map(bar) }</g>
+            <svg x={svg_number(strip.left - 1.0)}>
+                <g transform={format!("translate({})", svg_number(1.0 - strip.left))}>{ for lane.bars.iter().map(bar) }</g>
             </svg>
         </svg>
     }
@@ -243,8 +245,8 @@ fn lane(lane: &StripLane, strip: &Strip) -> Html {
 fn bar(bar: &StripBar) -> Html {
     html! {
         <g class={classes!(bar.kind.class(), bar.hue.map(Hue::class))}>
-            <rect x={number(bar.from)} width={number((bar.until - bar.from).max(0.0))} y="6%" height="88%" rx="5"/>
-            <text x={number(bar.middle)} y="50%" dy=".36em">{ &bar.label }</text>
+            <rect x={svg_number(bar.from)} width={svg_number((bar.until - bar.from).max(0.0))} y="6%" height="88%" rx="5"/>
+            <text x={svg_number(bar.middle)} y="50%" dy=".36em">{ &bar.label }</text>
         </g>
     }
 }

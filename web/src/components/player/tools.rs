@@ -9,9 +9,9 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::{idle, shows_tools};
+use crate::app::auto_resume::auto_resume_checkbox;
 use crate::app::context::{AppContext, AppProps};
-use crate::app::flow::waits;
-use crate::app::stories;
+use crate::app::routing;
 use crate::platform;
 use controls::store::RunPicture;
 
@@ -22,7 +22,7 @@ pub fn PlayerTools(props: &AppProps) -> Html {
     let store = app.store();
     let is_open = use_state_eq(|| false);
     let opener = use_node_ref();
-    let is_single = store.beside.is_none();
+    let is_single = store.comparison.is_none();
     let close = {
         let (is_open, opener) = (is_open.clone(), opener.clone());
         Callback::from(move |()| {
@@ -43,7 +43,7 @@ pub fn PlayerTools(props: &AppProps) -> Html {
             }
         })
     };
-    let speed = store.speed.written();
+    let speed = store.speed.label();
     html! {
         <>
             if !shows_tools(app) {
@@ -64,7 +64,7 @@ pub fn PlayerTools(props: &AppProps) -> Html {
                     if is_single { { switch(app, close) } }
                     { steps(app) }
                     { speed_slider(app) }
-                    if is_single && !stories::is_small() && app.with(scene::is_told) { { waits(app) } }
+                    if is_single && !routing::is_embedded() && app.with(scene::is_told) { { auto_resume_checkbox(app) } }
                 </div>
             }
             if is_single { { switch(app, Callback::noop()) } }
@@ -77,7 +77,7 @@ pub fn switch(app: &AppContext, then: Callback<()>) -> Html {
     let side = |subject: RunPicture, name: &'static str| {
         let then = then.clone();
         let onclick = app.callback(move |app| {
-            app.dispatch(Intent::Picture(subject));
+            app.dispatch(Intent::ShowPicture(subject));
             then.emit(());
         });
         let is_chosen = app.store().picture == subject;
@@ -101,15 +101,15 @@ pub fn switch(app: &AppContext, then: Callback<()>) -> Html {
 fn steps(app: &AppContext) -> Html {
     let simulation = app.run();
     let at_start = simulation.now() == SimTime::ZERO;
-    let mut broken = simulation.each(|run, _| !run.all_violations().is_empty());
+    let mut broken = simulation.map_runs(|run, _| !run.all_violations().is_empty());
     html! {
         <>
-            <button type="button" class="icon to-start" aria-label={tr!("To the start")} title={tr!("To the start")} aria-disabled={idle(simulation.now() == app.start())} onclick={app.callback(AppContext::restart)}>{ "|◂" }</button>
+            <button type="button" class="icon to-start" aria-label={tr!("To the start")} title={tr!("To the start")} aria-disabled={idle(simulation.now() == app.start_time())} onclick={app.callback(AppContext::restart)}>{ "|◂" }</button>
             <button type="button" aria-disabled={idle(at_start)} onclick={app.callback(AppContext::step_back)}>{ tr!(context: "button of the player", "◂ step") }</button>
-            <button type="button" aria-disabled={idle(simulation.over().is_some())} onclick={app.callback(AppContext::step)}>{ tr!(context: "button of the player", "step ▸") }</button>
+            <button type="button" aria-disabled={idle(simulation.end_reason().is_some())} onclick={app.callback(AppContext::step)}>{ tr!(context: "button of the player", "step ▸") }</button>
             if broken.any(|is_broken| is_broken) {
-                <button type="button" class="icon" aria-label={tr!("Previous broken promise")} title={tr!("Previous broken promise (Shift+N)")} aria-disabled={idle(simulation.violation_behind().is_none())} onclick={app.callback(AppContext::previous_violation)}>{ "◂ ✗" }</button>
-                <button type="button" class="icon" aria-label={tr!("Next broken promise")} title={tr!("Next broken promise (N)")} aria-disabled={idle(simulation.is_known() && simulation.violation_ahead().is_none())} onclick={app.callback(AppContext::next_violation)}>{ "✗ ▸" }</button>
+                <button type="button" class="icon" aria-label={tr!("Previous broken promise")} title={tr!("Previous broken promise (Shift+N)")} aria-disabled={idle(simulation.previous_violation_time().is_none())} onclick={app.callback(AppContext::previous_violation)}>{ "◂ ✗" }</button>
+                <button type="button" class="icon" aria-label={tr!("Next broken promise")} title={tr!("Next broken promise (N)")} aria-disabled={idle(simulation.is_fully_simulated() && simulation.next_violation_time().is_none())} onclick={app.callback(AppContext::next_violation)}>{ "✗ ▸" }</button>
             }
         </>
     }
@@ -120,16 +120,16 @@ fn speed_slider(app: &AppContext) -> Html {
     let app = app.clone();
     let oninput = Callback::from(move |event: InputEvent| {
         if let Some(step) = platform::changed(&event) {
-            app.pace(Speed::at(step));
+            app.set_speed(Speed::from_index(step));
         }
     });
     html! {
         <span class="speed">
             <label>
                 { tr!("Speed") }
-                <input type="range" min="0" max={Speed::LAST.to_string()} step="1" value={speed.step().to_string()} aria-valuetext={speed.written()} {oninput}/>
+                <input type="range" min="0" max={Speed::MAX_INDEX.to_string()} step="1" value={speed.index().to_string()} aria-valuetext={speed.label()} {oninput}/>
             </label>
-            <output>{ speed.written() }</output>
+            <output>{ speed.label() }</output>
         </span>
     }
 }

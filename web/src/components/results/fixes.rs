@@ -2,31 +2,31 @@
 
 use controls::fix_list::{FixGroup, InForce};
 use controls::searches::fixes::{Job, WorkProgress};
-use playback::violations::told_or_coming;
+use playback::violations::current_or_upcoming_violation;
 use replication::fixes::Finding;
 use replication::promise::PromiseId;
 use scene::FixRow;
 use text::{tr, trn};
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Turning, use_turns};
+use crate::app::context::{AppContext, TickProps, use_ticks};
 use crate::components::results::why::folded;
 use crate::platform;
 
 /// The tab. It searches while it is open.
 #[component]
-pub fn FixesTab(props: &Turning) -> Html {
-    let app = &use_turns(&props.app, props.part);
+pub fn FixesTab(props: &TickProps) -> Html {
+    let app = &use_ticks(&props.app, props.group);
     let store = app.store();
     let run = store.generation;
-    let search = app.found(|job| {
+    let search = app.with_fix_search(|job| {
         (
             job.is_about(&store.scenario, store.seed),
             job.work().promise_id(),
         )
     });
     let in_force = use_memo((run, search), |_| {
-        app.found(|job| job.in_force(&store)).flatten()
+        app.with_fix_search(|job| job.in_force(&store)).flatten()
     });
     let listed = in_force.zip(search.map(|(_, promise)| promise));
     let is_new = use_mut_ref(|| true).replace(false);
@@ -35,22 +35,22 @@ pub fn FixesTab(props: &Turning) -> Html {
     let is_exercise = store.scenario.goal.is_some();
     {
         let app = app.clone();
-        let wanted = wanted.filter(|_| !is_exercise && !app.player().is_sliding());
+        let wanted = wanted.filter(|_| !is_exercise && !app.store().is_dragging());
         use_effect_with(
             (run, wanted, listed.is_some()),
             move |(_, wanted, is_listed)| {
                 if !is_listed {
-                    app.give_up_search();
+                    app.cancel_fix_search();
                 }
                 if let Some(promise) = wanted {
-                    app.search(*promise);
+                    app.search_fixes(*promise);
                 }
             },
         );
     }
     {
         let app = app.clone();
-        use_effect_with((), move |()| move || app.give_up_search());
+        use_effect_with((), move |()| move || app.cancel_fix_search());
     }
     let content = match (wanted, listed) {
         (Some(promise), _) => html! {
@@ -58,15 +58,15 @@ pub fn FixesTab(props: &Turning) -> Html {
                 { question(promise) }
                 if is_exercise {
                     <p>{ tr!("This gives the answer to the exercise away.") }</p>
-                    <button type="button" onclick={app.run_callback(move |app, _| { platform::focus_on(".inspector-body"); app.search(promise); })}>{ tr!("Look for a fix") }</button>
+                    <button type="button" onclick={app.run_callback(move |app, _| { platform::focus_on(".inspector-body"); app.search_fixes(promise); })}>{ tr!("Look for a fix") }</button>
                 }
             </>
         },
         (None, Some((in_force, promise))) => {
-            let list = app.found(|job| list(app, job, in_force));
+            let list = app.with_fix_search(|job| list(app, job, in_force));
             html! { <>{ question(promise) }{ list.unwrap_or_default() }</> }
         }
-        (None, None) if app.run().is_known() => {
+        (None, None) if app.run().is_fully_simulated() => {
             html! { <h2>{ tr!("No promise breaks in this run.") }</h2> }
         }
         (None, None) => html! { <h2>{ tr!("No promise is broken so far.") }</h2> },
@@ -80,15 +80,19 @@ fn wanted(
     listed: Option<(InForce, PromiseId)>,
     is_new: bool,
 ) -> Option<PromiseId> {
-    let (store, lit) = (app.store(), app.focus());
-    let promise = app.with(|run, _| Some(run.all_violations()[told_or_coming(run, lit)?].promise));
+    let (store, lit) = (app.store(), app.highlighted_violation());
+    let promise = app.with(|run, _| {
+        Some(run.all_violations()[current_or_upcoming_violation(run, lit)?].promise)
+    });
     let Some((in_force, listed)) = listed else {
         return promise;
     };
     // Only the visitor replaces a list. What time or a fix has lit does not.
     let is_chosen = match in_force {
-        InForce::NoFix => !store.is_going() && store.held.is_none() && (lit.is_some() || is_new),
-        InForce::Fix(_) => !store.is_going() && store.held.is_none() && store.focus.is_some(),
+        InForce::NoFix => !store.can_pause() && !store.is_adjusting() && (lit.is_some() || is_new),
+        InForce::Fix(_) => {
+            !store.can_pause() && !store.is_adjusting() && store.highlighted.is_some()
+        }
     };
     promise.filter(|promise| is_chosen && *promise != listed)
 }

@@ -8,13 +8,13 @@ use text::language::sentences;
 use text::tr;
 use yew::prelude::*;
 
-use crate::app::context::{Turning, use_turns};
-use crate::paint::number;
+use crate::app::context::{TickProps, use_ticks};
+use crate::paint::svg_number;
 
 /// A few bars, and the charts.
 #[component]
-pub fn Measured(props: &Turning) -> Html {
-    let app = &use_turns(&props.app, props.part);
+pub fn Measured(props: &TickProps) -> Html {
+    let app = &use_ticks(&props.app, props.group);
     let tally = use_mut_ref(ChartData::default);
     let (stopped, measures, charts) = app.with(|run, index| {
         let mut tally = tally.borrow_mut();
@@ -45,7 +45,7 @@ fn measure(measure: &Measure) -> Html {
                 <b>{ &measure.value }</b>
                 <svg viewBox="0 0 100 6" preserveAspectRatio="none" aria-hidden="true">
                     <rect width="100" height="6" class="ground"/>
-                    <rect width={number(share * 100.0)} height="6" class="bar"/>
+                    <rect width={svg_number(share * 100.0)} height="6" class="bar"/>
                 </svg>
             </summary>
             <p>{ &measure.how }</p>
@@ -81,8 +81,8 @@ fn row(row: &ChartRow, cursor: Option<f64>) -> Html {
                 <svg viewBox={format!("0 0 {w} {h}")} preserveAspectRatio="none" aria-hidden="true">
                     { for row.shapes.iter().map(shape) }
                     if let Some(x) = cursor.map(|share| share * f64::from(PLOT_W)) {
-                        <rect x={number(x)} width={number(f64::from(PLOT_W) - x)} height={h.clone()} class="future"/>
-                        <path d={format!("M{} 0V{h}", number(x))} class="cursor-line"/>
+                        <rect x={svg_number(x)} width={svg_number(f64::from(PLOT_W) - x)} height={h.clone()} class="future"/>
+                        <path d={format!("M{} 0V{h}", svg_number(x))} class="cursor-line"/>
                     }
                 </svg>
             </td>
@@ -101,10 +101,10 @@ fn shape(shape: &ChartShape) -> Html {
             html! { <path d={path.clone()} class={classes!("marks", tone(of))}/> }
         }
         ChartShape::Bar { w, tone: of } => {
-            html! { <rect y="4" width={number(*w)} height="12" class={classes!("load", tone(of))}/> }
+            html! { <rect y="4" width={svg_number(*w)} height="12" class={classes!("load", tone(of))}/> }
         }
         ChartShape::Line { x } => {
-            html! { <path d={format!("M{} 0V{PLOT_H}", number(*x))} class="percentile"/> }
+            html! { <path d={format!("M{} 0V{PLOT_H}", svg_number(*x))} class="percentile"/> }
         }
     }
 }

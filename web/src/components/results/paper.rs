@@ -15,7 +15,7 @@ pub fn on_paper(app: &AppContext) -> Html {
     let is_short = rows.iter().any(|row| row.state == State::Broken);
     let (tested, others): (Vec<&PromiseRow>, Vec<&PromiseRow>) = rows
         .iter()
-        .partition(|row| app.run().cached().tests(row.promise));
+        .partition(|row| app.run().cached().tests_promise(row.promise));
     let others: Vec<&str> = others.iter().map(|row| row.title).collect();
     let view = |row: &PromiseRow| {
         let note = match is_short && row.state == State::Kept && !row.is_unsure {
@@ -37,7 +37,7 @@ pub fn on_paper(app: &AppContext) -> Html {
             <h2>{ tr!("Promises") }</h2>
             <ul class={classes!("promises", is_short.then_some("short"))}>{ for tested.into_iter().map(view) }</ul>
             if !others.is_empty() {
-                <p class="untested">{ untested(&others, app.run().is_known()) }</p>
+                <p class="untested">{ untested(&others, app.run().is_fully_simulated()) }</p>
             }
         </div>
     }

@@ -15,7 +15,7 @@ use text::tr;
 use yew::prelude::*;
 
 use super::printed_still::{WHOLE, caption, frames, picture};
-use crate::app::context::{AppContext, Turning, use_turns};
+use crate::app::context::{AppContext, TickProps, use_ticks};
 use crate::app::language;
 use crate::components::player::cards::is_compact;
 
@@ -33,12 +33,13 @@ struct Drawn {
 
 /// It is drawn ahead of time, because a browser does not wait for a frame when it prints.
 #[component]
-pub fn PrintedRound(props: &Turning) -> Html {
-    let app = &use_turns(&props.app, props.part);
+pub fn PrintedRound(props: &TickProps) -> Html {
+    let app = &use_ticks(&props.app, props.group);
     let store = app.store();
-    let paused_at = Some(app.run().now()).filter(|now| *now != app.start() && !store.is_going());
+    let paused_at =
+        Some(app.run().now()).filter(|now| *now != app.start_time() && !store.can_pause());
     // One round of live traffic stands for all that follow it, which saves a run while the picture moves.
-    let traffic = store.live().filter(|_| paused_at.is_none());
+    let traffic = store.live_traffic().filter(|_| paused_at.is_none());
     let settings = traffic.map(|playground| playground.with_lasting_faults().with_seed(0));
     let run = settings.is_none().then_some((store.generation, paused_at));
     let shown = (
@@ -46,7 +47,7 @@ pub fn PrintedRound(props: &Turning) -> Html {
         run,
         store.picture,
         app.is_exam,
-        language::wanted(app).to_string(),
+        language::requested_tag(app).to_string(),
     );
     let drawn = use_memo(shown.clone(), |_| draw(app, paused_at));
     let printed = use_memo((shown, store.rates.batches), |_| {
@@ -68,14 +69,14 @@ fn draw(app: &AppContext, paused_at: Option<SimTime>) -> Option<Drawn> {
     let at =
         paused_at.unwrap_or_else(|| outcome_moment(&playground, still.run(), &store.selection));
     still.seek(at);
-    let film_caption = store.live().is_none().then(|| {
-        let film = Simulation::of(store.simulate(&store.scenario, store.seed));
-        film.run_to_end();
+    let film_caption = store.live_traffic().is_none().then(|| {
+        let film = Simulation::of(store.open_unattached(&store.scenario, store.seed));
+        film.simulate_to_end();
         film.seek(at);
         playground::caption(&film, None, None)
     });
     let size = store
-        .live()
+        .live_traffic()
         .map(|_| (WHOLE.0, HEIGHT.0 + HEIGHT.1 * playground.setup.n));
     let mut frames = frames(app, still, false, size);
     let picture = picture(&mut frames, at);
@@ -95,7 +96,7 @@ fn view(app: &AppContext, drawn: &Drawn) -> Html {
     let words = (drawn.film_caption.clone())
         .or_else(|| scene::figure_caption(run, index))
         .unwrap_or_else(|| live::caption(&status, selection, run, index, rates));
-    let has_cards = store.live().is_some() && !is_compact(&store);
+    let has_cards = store.live_traffic().is_some() && !is_compact(&store);
     let cards = has_cards.then(|| live::cards(&status, selection, (run, index), rates, &[]));
     let has_modes = selection.offers(&Control::Mode) && status.settings.has_mode_results();
     html! {

@@ -14,8 +14,8 @@ use scene::export::still::Still;
 use text::tr;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Turning, use_turns};
-use crate::app::{language, links, stories};
+use crate::app::context::{AppContext, TickProps, use_ticks};
+use crate::app::{language, routing, url_writer};
 use controls::store::RunPicture;
 
 /// The size of a figure on paper. At this size, the type of a stage is not scaled down.
@@ -25,23 +25,26 @@ const HALF: (u32, u32) = (420, 420);
 
 /// It is drawn ahead of time, because a browser does not wait for a frame when it prints.
 #[component]
-pub fn PrintedStill(props: &Turning) -> Html {
-    let app = &use_turns(&props.app, props.part);
+pub fn PrintedStill(props: &TickProps) -> Html {
+    let app = &use_ticks(&props.app, props.group);
     let store = app.store();
-    let is_unplayed = app.run().now() == app.start() && !store.is_going();
-    let print = stories::chosen_print();
+    let is_unplayed = app.run().now() == app.start_time() && !store.can_pause();
+    let print = routing::print_parameter();
     let shown = (is_unplayed || print.is_some()).then(|| {
         // A changed story gets its words only when it is known to its end.
         let run = match print {
             Some(_) => (Some(Arc::as_ptr(&store.branches.first().scenario)), None),
-            None => (None, Some((store.generation, app.run().is_known()))),
+            None => (
+                None,
+                Some((store.generation, app.run().is_fully_simulated())),
+            ),
         };
         (
             run,
             print,
             store.picture,
             app.is_exam,
-            language::wanted(app).to_string(),
+            language::requested_tag(app).to_string(),
         )
     });
     let drawn = use_memo(shown, |shown| shown.as_ref().map(|_| draw(app)));
@@ -50,7 +53,7 @@ pub fn PrintedStill(props: &Turning) -> Html {
 
 fn draw(app: &AppContext) -> Html {
     let store = app.store();
-    let chosen = stories::chosen_print().and_then(|state| printed(&store, &state));
+    let chosen = routing::print_parameter().and_then(|state| printed(&store, &state));
     let chosen_at = chosen.as_ref().map(|still| still.run().now());
     let mut still = chosen.unwrap_or_else(|| app.with(Still::again));
     let at = chosen_at
@@ -66,12 +69,12 @@ fn draw(app: &AppContext) -> Html {
     // A diagram's own words sum up the whole run, and not the chosen state.
     let is_chosen_diagram = chosen_at.is_some() && store.picture == RunPicture::Diagram;
     let words = (is_chosen_diagram && !app.is_exam).then(|| still.caption());
-    let size = if app.is_only_watched() {
+    let size = if app.is_read_only() {
         Some(HALF)
     } else {
         (store.picture == RunPicture::Stage).then_some(WHOLE)
     };
-    let size = size.filter(|_| stories::is_small());
+    let size = size.filter(|_| routing::is_embedded());
     let mut frames = frames(app, still, words.is_none(), size);
     html! {
         <div class="printed-still">
@@ -122,15 +125,15 @@ pub(super) fn caption(caption: Caption) -> Html {
 /// The key moment that the author of a text or the library has chosen, if the story is unchanged.
 fn chosen_moment(app: &AppContext) -> Option<SimTime> {
     // The second of two runs has no text.
-    if app.store().written.is_empty() {
+    if app.store().story_text.is_empty() {
         return None;
     }
-    let address = links::address(app, true);
+    let address = url_writer::current_address(app, true);
     let listed = match &address.story {
         StorySource::Named(name) if address.changes.is_empty() && address.seed.is_none() => {
             listed_key_moment(name)
         }
         _ => None,
     };
-    listed.or_else(|| still_of(&app.store().written, &app.store().scenario))
+    listed.or_else(|| still_of(&app.store().story_text, &app.store().scenario))
 }

@@ -42,7 +42,7 @@ pub(super) fn promises(
         <section class="promises" aria-labelledby="promises-title">
             <h3 id="promises-title">{ tr!("All promises, in this run only") }</h3>
             { caveat }
-            <div>{ for verdicts.broken.iter().map(|row| broken(app, row)) }</div>
+            <div>{ for verdicts.violated.iter().map(|row| broken(app, row)) }</div>
             <div class="all-unsure">{ for verdicts.unsure.iter().map(unbroken) }</div>
             { group("all-kept", kept_name, kept) }
             { group("all-untested", untested_name, untested) }

@@ -1,7 +1,7 @@
 //! One violation: its promise, its diagram, its steps and its root cause.
 
-use playback::cached_run::Known;
-use playback::violations::{cases_beside, moment_of};
+use playback::cached_run::SimulationProgress;
+use playback::violations::{Adjacent, adjacent_violations, violation_time};
 use replication::promise::{AnyViolation, DETAILS_MAX};
 use replication::root_cause::Reruns;
 use scene::quantity::moment;
@@ -12,7 +12,7 @@ use yew::prelude::*;
 use crate::app::context::AppContext;
 use crate::components::dialogs::terms::Prose;
 use crate::components::results::why::folded;
-use crate::paint::{number, shapes};
+use crate::paint::{render_shapes, svg_number};
 use crate::platform;
 use controls::store::Generation;
 
@@ -25,7 +25,7 @@ pub(super) struct ToldCase {
     /// Its number in its run.
     number: usize,
     /// How much of the run was known. A late message may be in the rest.
-    known: Known,
+    known: SimulationProgress,
     since_ms: f64,
     violation: AnyViolation,
     walkthrough: Walkthrough,
@@ -38,14 +38,16 @@ impl ToldCase {
     /// The violation to tell now, after `last`.
     pub fn after(last: Option<ToldCase>, app: &AppContext) -> Option<ToldCase> {
         let (store, told) = (app.store(), app.current_violation());
-        let known = app.run().cached().known();
+        let known = app.run().cached().progress();
         let stays = |last: &ToldCase| {
-            let is_read = store.is_going()
-                && app.focus().is_none()
+            let is_read = store.can_pause()
+                && app.highlighted_violation().is_none()
                 && platform::now_ms() < last.since_ms + READ_MS;
             last.generation == store.generation
                 && if told == Some(last.number) {
-                    last.known == known || store.playback.is_playing() && last.known.1 == known.1
+                    last.known == known
+                        || store.playback.is_playing()
+                            && last.known.is_complete == known.is_complete
                 } else {
                     is_read && told > Some(last.number)
                 }
@@ -80,15 +82,15 @@ impl ToldCase {
 pub(super) fn violation(app: &AppContext, case: &ToldCase) -> Html {
     let promise = case.violation.promise;
     let Walkthrough { steps, sketch } = &case.walkthrough;
-    let (width, height) = (number(sketch.width), number(sketch.height));
+    let (width, height) = (svg_number(sketch.width), svg_number(sketch.height));
     html! {
         <section class="violation" aria-labelledby="violation-title">
             <h2 id="violation-title"><Prose text={tr(promise.title())}/></h2>
             <p>{ tr(promise.meaning()) }</p>
             // The steps say the same.
             <svg class="scene sketch" viewBox={format!("0 0 {width} {height}")} {width} {height} aria-hidden="true">
-                { shapes(&sketch.shapes()) }
-                <g class="lane-words">{ shapes(&sketch.words(u64::MAX)) }</g>
+                { render_shapes(&sketch.shapes()) }
+                <g class="lane-words">{ render_shapes(&sketch.words(u64::MAX)) }</g>
             </svg>
             <ol>
                 for step in steps { <li class={step.is_harm.then_some("harm")}>{ &step.words }</li> }
@@ -102,16 +104,26 @@ pub(super) fn violation(app: &AppContext, case: &ToldCase) -> Html {
 
 /// The ways to this violation, and to the ones before and after it that break the same promise.
 fn cases(app: &AppContext, number: usize) -> Html {
-    let (at, (earlier, later)) =
-        app.with(|run, _| (moment_of(run, number), cases_beside(run, number)));
+    let (
+        at,
+        Adjacent {
+            previous: earlier,
+            next: later,
+        },
+    ) = app.with(|run, _| {
+        (
+            violation_time(run, number),
+            adjacent_violations(run, number),
+        )
+    });
     let way = |to: Option<usize>, class: &'static str, name: &'static str, sign: &'static str| {
         let Some(to) = to else {
             return Html::default();
         };
         let onclick = app.run_callback(move |app, _| {
             // At the first or the last case, this button disappears.
-            let (earlier, later) = app.with(|run, _| cases_beside(run, to));
-            if (if to < number { earlier } else { later }).is_none() {
+            let Adjacent { previous, next } = app.with(|run, _| adjacent_violations(run, to));
+            if (if to < number { previous } else { next }).is_none() {
                 platform::focus_on(".cases .at");
             }
             app.show_violation(to);

@@ -5,7 +5,7 @@ use text::language::story_text;
 use text::tr;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Part, Turning, use_turns};
+use crate::app::context::{AppContext, RenderGroup, TickProps, use_ticks};
 use crate::components::results::caveat::use_caveat;
 use crate::components::results::measured::Measured;
 use crate::components::results::promises::promises;
@@ -19,8 +19,8 @@ const POINTED_AT: &str = ".results .lists:hover";
 
 /// The tab.
 #[component]
-pub fn Why(props: &Turning) -> Html {
-    let app = &use_turns(&props.app, props.part);
+pub fn Why(props: &TickProps) -> Html {
+    let app = &use_ticks(&props.app, props.group);
     let shown = use_mut_ref(|| (None::<ToldCase>, Verdicts::default()));
     let scenario = app.store().scenario.clone();
     let caveat = use_caveat(scenario);
@@ -34,7 +34,7 @@ pub fn Why(props: &Turning) -> Html {
         })
     };
     let mut shown = shown.borrow_mut();
-    if !(app.store().is_going() && is_in_use()) {
+    if !(app.store().can_pause() && is_in_use()) {
         let verdicts = app.with(Verdicts::of);
         *shown = (ToldCase::after(shown.0.take(), app), verdicts);
     }
@@ -55,7 +55,7 @@ pub fn Why(props: &Turning) -> Html {
                 { summary(app) }
                 <details class="line" {ontoggle}>
                     <summary>{ tr!("In this run so far") }</summary>
-                    if *measures { <Measured app={props.app.clone()} part={Part::Measured}/> }
+                    if *measures { <Measured app={props.app.clone()} group={RenderGroup::Measurements}/> }
                 </details>
             </div>
         </div>

@@ -9,9 +9,9 @@ use playground::Control;
 use text::tr;
 use yew::prelude::*;
 
+use crate::app::chunks::{Late, LateView};
 use crate::app::context::{AppContext, use_status};
-use crate::app::late::{Late, LateView};
-use crate::app::stories;
+use crate::app::routing;
 use crate::components::panels::toolbar::more_settings;
 use crate::components::player::has_cards;
 use crate::components::player::tools::switch;
@@ -39,17 +39,17 @@ pub fn Sidebar(props: &Props) -> Html {
     let is_tabular = store.panel.is_none() && store.selection.controls.is_none();
     let class = classes!("sidebar", is_tabular.then_some("tabular"));
     html! {
-        <section {class} role={stories::section_role()} aria-label={tr!("Main settings")}>
+        <section {class} role={routing::section_role()} aria-label={tr!("Main settings")}>
             if store.selection.offers(&Control::Mode) { <Modes app={app.clone()}/> }
             { sliders::sliders(app, &status) }
             if !store.selection.settings().is_empty() {
-                <div class="story-knobs"><Late app={app.clone()} view={LateView::ToldKnobs}/></div>
+                <div class="story-knobs"><Late app={app.clone()} view={LateView::StoryKnobs}/></div>
             }
             if store.selection.offers(&Control::WhatIf) { { after_sliding(app, what_if::what_if) } }
             if props.has_more {
                 { more_settings(app) }
                 // Beside the picture of live traffic, the cards have taken the player's room for it.
-                if store.live().is_some() && has_cards(app) { { after_sliding(app, |app| switch(&app, Callback::noop())) } }
+                if store.live_traffic().is_some() && has_cards(app) { { after_sliding(app, |app| switch(&app, Callback::noop())) } }
             }
         </section>
     }

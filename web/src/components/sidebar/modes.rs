@@ -1,6 +1,6 @@
 //! The modes as a small table, whose rows are radio buttons.
 
-use controls::clicks::Click;
+use controls::edit::playground::Click;
 use controls::store::RunPicture;
 use playground::{Cell, ModeRow, ModeRows, RateCache, Setup};
 use text::tr;

@@ -1,12 +1,12 @@
 //! The sliders for N, W, R and the lag, each with its fact.
 
-use controls::clicks::Click;
+use controls::edit::playground::Click;
 use playground::{Control, Parameter, Setup, Status, slider_fact};
 use yew::prelude::*;
 
+use crate::app::chunks::{Late, LateView};
 use crate::app::context::AppContext;
-use crate::app::late::{Late, LateView};
-use crate::app::stories;
+use crate::app::routing;
 use crate::platform;
 
 /// The sliders that are on offer.
@@ -38,7 +38,7 @@ pub(super) fn sliders(app: &AppContext, status: &Status) -> Html {
                 <input type="range" min={first} max={last} value={now} aria-label={parameter.name()} aria-valuetext={written.clone()} title={parameter.meaning()} {oninput} {onpointerup}/>
                 if let Some(fact) = slider_fact(parameter, status, setup, &store.rates) {
                     <small class="fact">{ fact }</small>
-                } else if store.revision > 0 || stories::is_opening() {
+                } else if store.revision > 0 || routing::is_default_playground() {
                     <Late app={app.clone()} view={LateView::CopiesFact}/>
                 }
             </div>

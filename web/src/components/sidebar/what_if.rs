@@ -1,6 +1,6 @@
 //! What if: a button for each situation. The pressed one ends its situation.
 
-use controls::clicks::Click;
+use controls::edit::playground::Click;
 use controls::store::RunPicture;
 use playground::{Activity, Setup, Situation};
 use text::tr;

@@ -6,17 +6,17 @@ use scene::Caption;
 use text::language::sentences;
 use yew::prelude::*;
 
-use crate::app::context::{Turning, use_turns};
+use crate::app::context::{TickProps, use_ticks};
 use crate::platform;
 
 /// A live region.
 #[component]
-pub fn Announce(props: &Turning) -> Html {
-    let app = &use_turns(&props.app, props.part);
+pub fn Announce(props: &TickProps) -> Html {
+    let app = &use_ticks(&props.app, props.group);
     let announcer = use_mut_ref(Announcer::default);
-    let over = app.run().over();
-    let words = app.with_lit(|run, index, lit| {
-        if app.store().live().is_some() {
+    let over = app.run().end_reason();
+    let words = app.with_highlighted(|run, index, lit| {
+        if app.store().live_traffic().is_some() {
             // Nobody could listen to each event of live traffic.
             let Caption { headline, text } = super::caption::at_cursor(app);
             return sentences(&[headline, text]);
@@ -29,7 +29,10 @@ pub fn Announce(props: &Turning) -> Html {
             over,
             now_ms: platform::now_ms(),
         };
-        let beside = || app.run().with_beside(|run, _| second_run_violation(run))?;
+        let beside = || {
+            app.run()
+                .with_second_run(|run, _| second_run_violation(run))?
+        };
         let words = announcer.borrow_mut().words(&situation, beside);
         if app
             .run()

@@ -8,9 +8,9 @@ use scene::stage::Button;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
-use super::hit;
+use super::hit_target;
 use crate::app::context::AppContext;
-use crate::paint::shapes;
+use crate::paint::render_shapes;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 use scene::stage::Press;
@@ -26,8 +26,8 @@ pub struct Props {
 
 /// Does what a button says.
 pub fn press(app: &AppContext, press: Press) {
-    app.act(app.with(|run, _| one_click::entry(run, press)));
-    app.close();
+    app.intervene(&[app.with(|run, _| one_click::entry(run, press))]);
+    app.close_overlay();
     if !app.store().is_playground() {
         app.play();
     }
@@ -60,8 +60,8 @@ pub fn Buttons(props: &Props) -> Html {
         // Without keys, a button keeps its element, and so the focus, when "Crash" turns into "Restart".
         html! {
             <g class={button.class}>
-                <g aria-hidden="true">{ shapes(&button.shapes) }</g>
-                { hit(button.rect, &button.aria, None, false, pressed) }
+                <g aria-hidden="true">{ render_shapes(&button.shapes) }</g>
+                { hit_target(button.rect, &button.aria, None, false, pressed) }
             </g>
         }
     };

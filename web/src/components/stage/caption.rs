@@ -1,6 +1,6 @@
 //! The sentence above the stage, which says what it shows.
 
-use controls::clicks::is_at_result;
+use controls::edit::playground::is_at_result;
 use playground::Status;
 use scene::Caption;
 use scene::language::{ENGLISH, of_story};
@@ -8,9 +8,9 @@ use text::language::sentences;
 use text::tr;
 use yew::prelude::*;
 
+use crate::app::chunks::loaded_common;
 use crate::app::context::AppContext;
 use crate::app::language;
-use crate::app::late::loaded_common;
 use crate::components::dialogs::terms::Prose;
 use crate::platform;
 use controls::store::RunPicture;
@@ -19,7 +19,7 @@ use controls::store::RunPicture;
 pub fn caption(app: &AppContext) -> Html {
     let store = app.store();
     if !store.is_playground() {
-        let is_introduction = app.with_lit(scene::is_introduction);
+        let is_introduction = app.with_highlighted(scene::is_introduction);
         let caption = at_cursor(app);
         let languages = [&caption.headline, &caption.text].map(|it| language_of(app, it));
         return view(app, caption, is_introduction, languages);
@@ -39,7 +39,7 @@ pub fn caption(app: &AppContext) -> Html {
     }
     let mut caption = at_cursor(app);
     // The playground has no row for notices, such as what a card has changed. They take the place of the rule, but not of a cause.
-    if let Some(notice) = store.notice.as_deref().filter(|notice| !notice.is_empty()) {
+    if let Some(notice) = &store.notice.text() {
         let kept = if is_at_result(&app.run()) {
             &caption.text
         } else {
@@ -53,9 +53,12 @@ pub fn caption(app: &AppContext) -> Html {
 /// What the picture shows. The first part of the program knows only the words of a payment and of a violation.
 pub fn at_cursor(app: &AppContext) -> Caption {
     let store = app.store();
-    let is_flowing = store.live().is_some() && app.with_lit(|_, _, lit| lit.is_none());
+    let is_flowing =
+        store.live_traffic().is_some() && app.with_highlighted(|_, _, lit| lit.is_none());
     if store.is_playground() && !is_flowing {
-        return app.with_lit(|_, _, lit| playground::caption(&store.run, lit, store.cited_rates()));
+        return app.with_highlighted(|_, _, lit| {
+            playground::caption(&store.run, lit, store.cited_rates())
+        });
     }
     loaded_common().map_or_else(Caption::default, |common| (common.caption)(app))
 }
@@ -63,7 +66,7 @@ pub fn at_cursor(app: &AppContext) -> Caption {
 /// The caption of a story, or that of the rates of flowing traffic.
 pub fn of_story_or_traffic(app: &AppContext) -> Caption {
     let store = app.store();
-    app.with_lit(|run, index, lit| match store.live() {
+    app.with_highlighted(|run, index, lit| match store.live_traffic() {
         Some(_) if let Some(replay) = store.replay => Caption {
             headline: tr!("Once more, slowly…").to_owned(),
             text: if replay.is_of_other_seed {
@@ -88,7 +91,7 @@ pub fn language_of(app: &AppContext, shown: &str) -> Option<String> {
     let tag = of_story(scenario).unwrap_or(ENGLISH);
     // A headline gets a full stop.
     let shown = shown.trim_end_matches('.');
-    if shown.is_empty() || tag == language::wanted(app) {
+    if shown.is_empty() || tag == language::requested_tag(app) {
         return None;
     }
     let steps = scenario.step_lines();
@@ -109,7 +112,7 @@ fn view(
     let is_long = caption.is_long();
     let headline = AttrValue::from(caption.headline);
     // Looking for the glossary's terms would slow a slider down.
-    let prose = |text: AttrValue, after: AttrValue| html! { if app.player().is_sliding() { { text } } else { <Prose {text} {after}/> } };
+    let prose = |text: AttrValue, after: AttrValue| html! { if app.store().is_dragging() { { text } } else { <Prose {text} {after}/> } };
     html! {
         <div class={classes!("caption", is_long.then_some("long"))} onclick={pauses_for_words(app)}>
             <div class="words">
@@ -126,7 +129,8 @@ pub fn pauses_for_words(app: &AppContext) -> Callback<MouseEvent> {
     let app = app.clone();
     Callback::from(move |event: MouseEvent| {
         let store = app.store();
-        if (store.is_going() || store.flows) && platform::around(&event, ".term").is_some() {
+        if (store.can_pause() || store.auto_resumes) && platform::around(&event, ".term").is_some()
+        {
             app.pause();
         }
     })

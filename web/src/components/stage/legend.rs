@@ -10,7 +10,7 @@ use scene::stage::CellState;
 use text::tr;
 use yew::prelude::*;
 
-use crate::paint::{number, shapes};
+use crate::paint::{render_shapes, svg_number};
 
 /// The height of a picture, in pixels.
 const HEIGHT: f64 = 2.6 * CHIP_RADIUS;
@@ -130,8 +130,8 @@ fn signs() -> [(&'static str, &'static str, Html); 8] {
 }
 
 fn mark(shape: MarkShape, looks: &'static str, up: f64, words: &'static str) -> Html {
-    let (class, d) = shape.drawn();
-    let transform = format!("translate(0 {})", number(-up));
+    let (class, d) = shape.class_and_path();
+    let transform = format!("translate(0 {})", svg_number(-up));
     drawn(
         html! { <g class="marks" {transform}><path {class} {d}/></g> },
         looks,
@@ -141,7 +141,7 @@ fn mark(shape: MarkShape, looks: &'static str, up: f64, words: &'static str) -> 
 
 fn message(row: &LegendRow) -> Html {
     let class = format!("chip {}", row.flight.class());
-    let all = shapes(&row.flight.shapes(CHIP_RADIUS));
+    let all = render_shapes(&row.flight.shapes(CHIP_RADIUS));
     drawn(html! { <g {class}>{ all }</g> }, row.looks, row.words)
 }
 
@@ -151,7 +151,7 @@ fn cell(state: CellState, looks: &'static str, words: &'static str) -> Html {
     let class = format!("cell {} v2", state.class());
     let picture = html! {
         <>
-            <rect {class} x={number(x)} y={number(y)} width={number(w)} height={number(h)} rx={number(0.24 * w)}/>
+            <rect {class} x={svg_number(x)} y={svg_number(y)} width={svg_number(w)} height={svg_number(h)} rx={svg_number(0.24 * w)}/>
             if state == CellState::Discarded { <path class="hatch" d={glyphs::hatch(place)}/> }
         </>
     };
@@ -163,7 +163,7 @@ fn drawn(picture: Html, looks: &'static str, words: &'static str) -> Html {
     let view = format!("{} {} {WIDTH} {HEIGHT}", -WIDTH / 2.0, -HEIGHT / 2.0);
     html! {
         <div>
-            <dt><svg class="scene" viewBox={view} width={number(WIDTH)} height={number(HEIGHT)} role="img" aria-label={looks}>{ picture }</svg></dt>
+            <dt><svg class="scene" viewBox={view} width={svg_number(WIDTH)} height={svg_number(HEIGHT)} role="img" aria-label={looks}>{ picture }</svg></dt>
             <dd>{ words }</dd>
         </div>
     }

@@ -24,17 +24,17 @@ use text::tr;
 use web_sys::{Element, HtmlCanvasElement, SvggElement};
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Part, Turning, use_turns};
-use crate::app::late::{Late, LateView, use_common};
-use crate::app::player::Again;
+use crate::app::chunks::{Late, LateView, use_common};
+use crate::app::context::{AppContext, RenderGroup, TickProps, use_ticks};
+use crate::app::player::NextPaint;
 use crate::components::dialogs::menu::Whose;
 use crate::components::widgets::after_sliding::after_sliding;
-use crate::components::widgets::in_turn::in_turn;
+use crate::components::widgets::per_tick::per_tick;
 use crate::paint::chips::{ChipPainter, Viewport};
-use crate::paint::{number, shapes};
+use crate::paint::{render_shapes, svg_number};
 use crate::platform;
 use buttons::Buttons;
-use controls::store::Open;
+use controls::store::Overlay;
 use sight::use_sight;
 
 /// The stage's painter, which is `None` until the stage is mounted.
@@ -42,12 +42,12 @@ type SharedPainter = Rc<RefCell<Option<ChipPainter>>>;
 
 /// The stage at the context's cursor. For live traffic, it stays empty until the lazily loaded chunk has arrived.
 #[component]
-pub fn Stage(props: &Turning) -> Html {
+pub fn Stage(props: &TickProps) -> Html {
     let app = props.app.clone();
     let is_traffic = SceneOptions::of(&app.store().scenario).subject == Subject::Traffic;
     let is_chunk_loaded = use_common(is_traffic).is_some();
     if !is_traffic {
-        html! { <StoryStage {app} part={props.part}/> }
+        html! { <StoryStage {app} group={props.group}/> }
     } else if is_chunk_loaded {
         html! { <Late {app} view={LateView::Traffic}/> }
     } else {
@@ -57,8 +57,8 @@ pub fn Stage(props: &Turning) -> Html {
 
 /// The stage of a story, or of the playground's payment.
 #[component]
-fn StoryStage(props: &Turning) -> Html {
-    let app = &use_turns(&props.app, props.part);
+fn StoryStage(props: &TickProps) -> Html {
+    let app = &use_ticks(&props.app, props.group);
     let container = use_node_ref();
     let chip_layer = use_node_ref();
     let canvas = use_node_ref();
@@ -69,17 +69,17 @@ fn StoryStage(props: &Turning) -> Html {
     use_repaint(app, &painter, &scene);
     let menu = current_menu(app, &scene);
     let onclick = on_click(app, &container, &painter);
-    let on_open = use_stable_callback(app.run_callback(AppContext::show));
-    let on_open = (!app.is_only_watched()).then_some(on_open);
+    let on_open = use_stable_callback(app.run_callback(AppContext::show_overlay));
+    let on_open = (!app.is_read_only()).then_some(on_open);
     let on_press = use_stable_callback(app.run_callback(buttons::press));
     let store = app.store();
     let title = title(&store.scenario.title);
-    let [width, height] = <[f64; 2]>::from(size).map(number);
+    let [width, height] = <[f64; 2]>::from(size).map(svg_number);
     // The view box lets the stage scale when it is printed.
     let view_box = format!("0 0 {width} {height}");
     let actor_item = |index: usize, actor: &Actor| StaticItem::Actor {
         actor: actor.clone(),
-        is_menu_open: store.open == Open::Menu(actor.place),
+        is_menu_open: store.overlay == Overlay::Menu(actor.place),
         is_tab_stop: index == 0,
     };
     html! {
@@ -96,15 +96,15 @@ fn StoryStage(props: &Turning) -> Html {
                 {onclick}
                 onkeydown={|event: KeyboardEvent| _ = keys::move_focus(&event)}
             >
-                <g class="grounds" aria-hidden="true">{ shapes(&scene.grounds) }</g>
+                <g class="grounds" aria-hidden="true">{ render_shapes(&scene.grounds) }</g>
                 <StaticView on_open={on_open.clone()} item={StaticItem::Wires(scene.wires.clone())}/>
                 for (index, actor) in scene.actors().enumerate() {
                     <StaticView key={Scene::key(actor.place)} on_open={on_open.clone()} item={actor_item(index, actor)}/>
                 }
-                <g class="signs" aria-hidden="true">{ shapes(&scene.signs) }</g>
-                if !app.is_only_watched() {
+                <g class="signs" aria-hidden="true">{ render_shapes(&scene.signs) }</g>
+                if !app.is_read_only() {
                     <g class="buttons">
-                        <g aria-hidden="true">{ shapes(&scene.invitation()) }</g>
+                        <g aria-hidden="true">{ render_shapes(&scene.invitation()) }</g>
                         <Buttons {on_press} buttons={scene.buttons()}/>
                     </g>
                 }
@@ -150,7 +150,7 @@ fn use_painter(app: &AppContext, painter: &SharedPainter, layer: &NodeRef, canva
         player.set_paint(Some(Box::new(move |run, index, pace| {
             match painter.borrow_mut().as_mut() {
                 Some(painter) => painter.paint(run, index, pace),
-                None => Again::Turn,
+                None => NextPaint::Tick,
             }
         })));
         move || player.set_paint(None)
@@ -186,7 +186,7 @@ fn use_repaint(app: &AppContext, painter: &SharedPainter, scene: &Rc<Scene>) {
         app: app.clone(),
         stage: scene.clone(),
         viewport: Viewport::current(scene.width, scene.height),
-        highlighted: app.focus(),
+        highlighted: app.highlighted_violation(),
         reduced_motion: platform::prefers_still(),
     };
     // A memo runs during the render. On a slow machine, Yew would defer an effect to the next frame.
@@ -200,7 +200,7 @@ fn use_repaint(app: &AppContext, painter: &SharedPainter, scene: &Rc<Scene>) {
                 painter.stage = inputs.stage.clone();
                 painter.viewport = inputs.viewport;
                 painter.reduced_motion = inputs.reduced_motion;
-                painter.repaint(run, index);
+                painter.rebuild_chips(run, index);
             }
         });
     });
@@ -213,8 +213,8 @@ fn scene_at_cursor(app: &AppContext, size: (f64, f64)) -> Scene {
     if width <= 0.0 {
         return Scene::default();
     }
-    let selected = app.chosen();
-    app.with_lit(|run, index, highlighted| {
+    let selected = app.selected_violation();
+    app.with_highlighted(|run, index, highlighted| {
         if app.is_exam {
             let violation = selected.and_then(|violation| run.all_violations().get(violation));
             scene::stage::without_verdicts(run, index, size, violation)
@@ -234,16 +234,16 @@ struct Menu {
 
 /// The menu that is open on the stage, if any.
 fn current_menu(app: &AppContext, scene: &Scene) -> Option<Menu> {
-    match app.store().open {
-        Open::Menu(place) => Some(Menu {
+    match app.store().overlay {
+        Overlay::Menu(place) => Some(Menu {
             owner: Whose::Place(place),
             anchor: actor_anchor(scene, place),
         }),
-        Open::Link(from, to) => Some(Menu {
+        Overlay::Link(from, to) => Some(Menu {
             owner: Whose::Link(from, to),
             anchor: wire_anchor(scene, from, to)?,
         }),
-        Open::Message(seq) => app.with(|run, index| {
+        Overlay::Message(seq) => app.with(|run, index| {
             let flights = scene::flights_of(run, index, &[seq], scene, None);
             let flight = flights.first()?;
             let centre = scene::position(flight, run.now().0 as f64);
@@ -279,11 +279,11 @@ fn menu_key(owner: Whose) -> String {
 }
 
 /// What is open after a click on a node or client, whose menu the click toggles.
-fn toggled_menu(place: Place, is_open: bool) -> Open {
+fn toggled_menu(place: Place, is_open: bool) -> Overlay {
     if is_open {
-        Open::Nothing
+        Overlay::None
     } else {
-        Open::Menu(place)
+        Overlay::Menu(place)
     }
 }
 
@@ -304,12 +304,12 @@ fn on_click(
             .borrow()
             .as_ref()
             .and_then(|painter| painter.message_at(point));
-        match message.filter(|_| !app.is_only_watched()) {
-            Some(seq) => app.show(Open::Message(seq)),
+        match message.filter(|_| !app.is_read_only()) {
+            Some(seq) => app.show_overlay(Overlay::Message(seq)),
             // The click has bubbled up from a wire, which has opened its own menu.
             None if platform::around(&event, ".wires").is_some() => {}
-            None if app.store().open == Open::Nothing => {}
-            None => app.show(Open::Nothing),
+            None if app.store().overlay == Overlay::None => {}
+            None => app.show_overlay(Overlay::None),
         }
     })
 }
@@ -327,7 +327,9 @@ fn pointer_position(container: &NodeRef, event: &MouseEvent) -> Option<Point> {
 
 /// A visually hidden description of the stage, for screen readers. It is not updated while a slider moves.
 pub fn text_alternative(app: &AppContext) -> Html {
-    after_sliding(app, |app| in_turn(&app, Part::Told, description))
+    after_sliding(app, |app| {
+        per_tick(&app, RenderGroup::ScreenReader, description)
+    })
 }
 
 fn description(app: &AppContext) -> Html {
@@ -359,7 +361,7 @@ enum StaticItem {
 struct StaticViewProps {
     item: StaticItem,
     /// Opens a menu. `None` on a read-only stage.
-    on_open: Option<Callback<Open>>,
+    on_open: Option<Callback<Overlay>>,
 }
 
 /// Renders a [`StaticItem`]. It is a component so that Yew skips the items that have not changed since the last tick.
@@ -381,12 +383,12 @@ fn StaticView(props: &StaticViewProps) -> Html {
 }
 
 /// A wire, with a wider invisible path as its click target. Keyboard users reach a link through the menu at either end.
-fn wire_view(wire: &Wire, on_open: Option<&Callback<Open>>) -> Html {
+fn wire_view(wire: &Wire, on_open: Option<&Callback<Overlay>>) -> Html {
     let (from, to) = wire.link;
-    let onclick = on_open.map(|open| open.reform(move |_: MouseEvent| Open::Link(from, to)));
+    let onclick = on_open.map(|open| open.reform(move |_: MouseEvent| Overlay::Link(from, to)));
     html! {
         <g key={wire.key()} data-wire={wire.key()}>
-            { shapes(std::slice::from_ref(&wire.line)) }
+            { render_shapes(std::slice::from_ref(&wire.line)) }
             if onclick.is_some() { <path class="wire-hit" d={wire.curve.path()} {onclick}/> }
         </g>
     }
@@ -397,21 +399,21 @@ fn actor_view(
     actor: &Actor,
     is_menu_open: bool,
     is_tab_stop: bool,
-    on_open: Option<&Callback<Open>>,
+    on_open: Option<&Callback<Overlay>>,
 ) -> Html {
     let toggled = toggled_menu(actor.place, is_menu_open);
     let on_press = on_open.map(|on_open| on_open.reform(move |()| toggled));
     html! {
         <g class={classes!(on_open.is_some().then_some("actor"), actor.class.clone())} data-place={Scene::key(actor.place)}>
-            <g aria-hidden="true">{ shapes(&actor.shapes) }</g>
-            if let Some(on_press) = on_press { { hit(actor.rect, &actor.aria, Some(is_menu_open), is_tab_stop, on_press) } }
+            <g aria-hidden="true">{ render_shapes(&actor.shapes) }</g>
+            if let Some(on_press) = on_press { { hit_target(actor.rect, &actor.aria, Some(is_menu_open), is_tab_stop, on_press) } }
         </g>
     }
 }
 
 /// A transparent SVG button over a drawing, which reacts to a click, Enter and Space. Screen readers ignore the
 /// drawing, so `label` must describe it. `is_menu_open` is `None` if the button has no menu.
-pub fn hit(
+pub fn hit_target(
     area: Rect,
     label: &str,
     is_menu_open: Option<bool>,
@@ -434,10 +436,10 @@ pub fn hit(
     html! {
         <rect
             class="hit"
-            x={number(x)}
-            y={number(y)}
-            width={number(w)}
-            height={number(h)}
+            x={svg_number(x)}
+            y={svg_number(y)}
+            width={svg_number(w)}
+            height={svg_number(h)}
             rx="10"
             role="button"
             tabindex={if is_tab_stop { "0" } else { "-1" }}

@@ -12,15 +12,15 @@ use crate::platform::observers::use_size;
 #[hook]
 pub fn use_sight(app: &AppContext, area: &NodeRef) -> (f64, f64) {
     let player = app.player().clone();
-    let size = use_size(area, move |seen| player.set_on_screen(seen));
+    let size = use_size(area, move |seen| player.set_in_viewport(seen));
     let player = app.player().clone();
     use_listener(platform::document, "visibilitychange", move |_| {
-        player.visibility_changed()
+        player.on_visibility_changed()
     });
     // On a phone, the visitor may play, try a change or go to a moment from further down the page. Then the picture
     // scrolls into view.
     let area = area.clone();
-    use_effect_with(app.store().asked_to_see, move |asked| {
+    use_effect_with(app.store().scroll_revision, move |asked| {
         let Some(area) = area.cast::<Element>().filter(|_| *asked > 0) else {
             return;
         };

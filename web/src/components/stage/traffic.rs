@@ -5,8 +5,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use controls::clicks::Click;
-use controls::store::Open;
+use controls::edit::playground::Click;
+use controls::store::Overlay;
 use replication::primitives::time::SimTime;
 use scene::picture::geometry::{Point, Rect};
 use scene::stage::traffic::{Controls, Picture, View, controls};
@@ -17,12 +17,12 @@ use yew::prelude::*;
 
 use super::buttons::{self, Buttons};
 use super::sight::use_sight;
-use super::{Menu, hit, keys, menu_key, pointer_position, text_alternative, toggled_menu};
-use crate::app::context::{AppContext, AppProps, Part, use_turns};
-use crate::app::late::{Late, LateView};
-use crate::app::player::Again;
+use super::{Menu, hit_target, keys, menu_key, pointer_position, text_alternative, toggled_menu};
+use crate::app::chunks::{Late, LateView};
+use crate::app::context::{AppContext, AppProps, RenderGroup, use_ticks};
+use crate::app::player::NextPaint;
 use crate::components::dialogs::menu::Whose;
-use crate::paint::number;
+use crate::paint::svg_number;
 use crate::paint::traffic::{Layers, TrafficPainter};
 use crate::platform;
 use crate::platform::listeners::use_listener;
@@ -65,12 +65,12 @@ pub fn TrafficStage(props: &AppProps) -> Html {
     let is_measured = width > 0.0;
     let view = View {
         size,
-        selected: app.chosen(),
+        selected: app.selected_violation(),
         hides_verdicts: app.is_exam,
     };
     let painter = use_painter(app, &layers, view);
     let drag = use_mut_ref(|| None::<Drag>);
-    let can_drag = !store.is_going() && store.beside.is_none();
+    let can_drag = !store.can_pause() && store.comparison.is_none();
     let onpointerdown = on_pressed_pointer(app, &container, {
         let drag = drag.clone();
         move |app, _, point| {
@@ -88,7 +88,7 @@ pub fn TrafficStage(props: &AppProps) -> Html {
     });
     let onclick = on_click(app, &container, &painter, &drag);
     let menu = with_picture(&painter, |picture| current_menu(app, picture));
-    let [width, height] = [width, height].map(|length| AttrValue::from(number(length)));
+    let [width, height] = [width, height].map(|length| AttrValue::from(svg_number(length)));
     // The view box lets the picture scale when it is printed.
     let view_box = AttrValue::from(format!("0 0 {width} {height}"));
     let svg_layer = |class: &'static str, groups: &[&NodeRef]| {
@@ -115,7 +115,7 @@ pub fn TrafficStage(props: &AppProps) -> Html {
                 {onpointermove}
                 onkeydown={|event: KeyboardEvent| _ = keys::move_focus(&event)}
             >
-                if !app.is_only_watched() && is_measured {
+                if !app.is_read_only() && is_measured {
                     <ClickTargets app={app.clone()} {size} painter={painter.clone()}/>
                 }
             </svg>
@@ -159,7 +159,7 @@ fn use_painter(app: &AppContext, layers: &Rc<LayerRefs>, view: View) -> SharedPa
             if let Some(painter) = shared.borrow_mut().as_mut() {
                 painter.paint(run, index, pace);
             }
-            Again::Frame
+            NextPaint::Frame
         })));
         move || player.set_paint(None)
     });
@@ -240,7 +240,7 @@ fn on_click(
     app.run_callback(move |app, event: MouseEvent| {
         // The browser also fires a click at the end of a drag.
         let was_dragged = drag.take().is_some_and(|drag| drag.has_moved);
-        if was_dragged || app.is_only_watched() {
+        if was_dragged || app.is_read_only() {
             return;
         }
         let Some(point) = pointer_position(&container, &event) else {
@@ -249,19 +249,19 @@ fn on_click(
         let now = app.run().now();
         let violation_at_pointer = |picture: &Picture| picture.violation_at(point, now);
         let message_at_pointer = |picture: &Picture| picture.message_at(point, now);
-        if app.store().open != Open::Nothing {
-            app.close();
+        if app.store().overlay != Overlay::None {
+            app.close_overlay();
         } else if let Some(violation) = with_picture(&painter, violation_at_pointer) {
             replay(app, violation);
         } else if let Some(message) = with_picture(&painter, message_at_pointer) {
-            app.show(Open::Message(message));
+            app.show_overlay(Overlay::Message(message));
         }
     })
 }
 
 /// Replays the violation with this index. Saved traffic that was opened as a story has no replay, and jumps to it instead.
 fn replay(app: &AppContext, violation: usize) {
-    match app.store().live() {
+    match app.store().live_traffic() {
         Some(_) => app.click(Click::Replay(violation)),
         None => app.show_violation(violation),
     }
@@ -269,10 +269,10 @@ fn replay(app: &AppContext, violation: usize) {
 
 /// The menu that is open, if any. It points at its owner's icon, or else at the right edge of the history, which is "now".
 fn current_menu(app: &AppContext, picture: &Picture) -> Option<Menu> {
-    let (owner, icon) = match app.store().open {
-        Open::Menu(place) => (Whose::Place(place), picture.icon(place)),
-        Open::Link(from, to) => (Whose::Link(from, to), picture.icon(to)),
-        Open::Message(message) => (Whose::Message(message), None),
+    let (owner, icon) = match app.store().overlay {
+        Overlay::Menu(place) => (Whose::Place(place), picture.icon(place)),
+        Overlay::Link(from, to) => (Whose::Link(from, to), picture.icon(to)),
+        Overlay::Message(message) => (Whose::Message(message), None),
         _ => return None,
     };
     let history = picture.layout.past;
@@ -291,7 +291,7 @@ struct ClickTargetsProps {
 /// The painter is not compared, because it never changes.
 impl PartialEq for ClickTargetsProps {
     fn eq(&self, other: &Self) -> bool {
-        let is_dragging = self.app.player().is_sliding() || self.app.player().is_scrubbing();
+        let is_dragging = self.app.store().is_dragging() || self.app.player().is_scrubbing();
         self.size == other.size && (is_dragging || self.app == other.app)
     }
 }
@@ -300,14 +300,15 @@ impl PartialEq for ClickTargetsProps {
 /// click target on each violation.
 #[component]
 fn ClickTargets(props: &ClickTargetsProps) -> Html {
-    let app = &use_turns(&props.app, Part::Said);
+    let app = &use_ticks(&props.app, RenderGroup::Caption);
     let Controls { icons, buttons } = app.with(|run, index| controls(run, index, props.size));
     let icon_target = |(index, (place, area, label)): (usize, (_, Rect, String))| {
-        let is_open = app.store().open == Open::Menu(place);
+        let is_open = app.store().overlay == Overlay::Menu(place);
         let is_tab_stop = index == 0;
-        let on_press = app.run_callback(move |app, ()| app.show(toggled_menu(place, is_open)));
+        let on_press =
+            app.run_callback(move |app, ()| app.show_overlay(toggled_menu(place, is_open)));
         html! {
-            <g class="actor" data-place={scene::Stage::key(place)}>{ hit(area, &label, Some(is_open), is_tab_stop, on_press) }</g>
+            <g class="actor" data-place={scene::Stage::key(place)}>{ hit_target(area, &label, Some(is_open), is_tab_stop, on_press) }</g>
         }
     };
     let is_paused = !app.store().playback.is_playing();
@@ -320,7 +321,13 @@ fn ClickTargets(props: &ClickTargetsProps) -> Html {
         let label = tr!("Watch again: {promise}", promise = tr(title));
         let is_tab_stop = false;
         let on_press = app.run_callback(move |app, ()| replay(app, violation));
-        Some(hit(area.grown(5.0), &label, None, is_tab_stop, on_press))
+        Some(hit_target(
+            area.grown(5.0),
+            &label,
+            None,
+            is_tab_stop,
+            on_press,
+        ))
     };
     html! {
         <>

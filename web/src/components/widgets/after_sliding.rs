@@ -13,7 +13,7 @@ struct Props {
 /// `draw` is always the same function, so only the context counts.
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
-        self.app.player().is_sliding() || self.app == other.app
+        self.app.store().is_dragging() || self.app == other.app
     }
 }
 

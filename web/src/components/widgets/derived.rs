@@ -8,9 +8,7 @@ use playground::Playground;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-
-/// How long a slider has to rest, in milliseconds.
-pub const SLIDER_MS: u32 = 250;
+use crate::app::player::SLIDER_REST_MS;
 
 /// The result of `derive` for the open run and `input`, once both have stayed for `wait_ms`. Without an input, there is none.
 #[hook]
@@ -52,8 +50,8 @@ where
     T: 'static,
     F: Fn(&Playground) -> T + 'static,
 {
-    let wait_ms = if app.player().is_sliding() {
-        SLIDER_MS
+    let wait_ms = if app.store().is_dragging() {
+        SLIDER_REST_MS
     } else {
         0
     };

@@ -2,6 +2,6 @@
 
 pub mod after_sliding;
 pub mod derived;
-pub mod in_turn;
+pub mod per_tick;
 pub mod slider;
 pub mod text_file;

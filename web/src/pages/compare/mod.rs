@@ -18,9 +18,9 @@ use text::{msg, tr};
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, AppProps, Part, use_app};
-use crate::app::player::first_state;
-use crate::app::stories;
+use crate::app::context::{AppContext, AppProps, RenderGroup, use_app};
+use crate::app::player::initial_state;
+use crate::app::routing;
 use crate::components::dialogs::terms::Prose;
 use crate::components::player::lecture::lecture as lecture_bar;
 use crate::components::player::notices::notices;
@@ -29,10 +29,10 @@ use crate::components::results::printed_still::PrintedStill;
 use crate::components::stage::Stage;
 use crate::components::stage::announce::Announce;
 use crate::components::stage::caption::{language_of, pauses_for_words};
-use crate::components::widgets::in_turn::in_turn;
+use crate::components::widgets::per_tick::per_tick;
 use crate::platform;
 use choose::Choose;
-use controls::store::{Beside, Rival};
+use controls::store::{Comparison, SecondRun};
 use results::{Results, use_outcomes};
 use standing::Standing;
 
@@ -55,7 +55,7 @@ pub fn Compare(props: &AppProps) -> Html {
         <div class="compare-head">
             <h2>{ tr(TITLE) }</h2>
             // In a figure that begins with two runs, nothing would lead here again.
-            if !stories::is_small() || app.store().branches.parent().is_some() {
+            if !routing::is_embedded() || app.store().branches.parent().is_some() {
                 <button type="button" onclick={app.callback(|app| app.dispatch(Intent::Compare(None)))}>{ tr!("Back to the run") }</button>
             }
         </div>
@@ -65,12 +65,12 @@ pub fn Compare(props: &AppProps) -> Html {
     html! {
         <main class={classes!("compare", lecture.then_some("lecture"))} id="compare" tabindex="-1" data-figure="" data-run-title={title} aria-label={tr!(context: "page of the site", "Compare")}>
             if lecture {
-                { in_turn(app, Part::Player, lecture_bar) }
+                { per_tick(app, RenderGroup::Player, lecture_bar) }
                 <h2 class="unseen">{ tr(TITLE) }</h2>
             } else {
                 { head }
             }
-            if let Some(Beside::Run(rival)) = app.store().beside.clone() {
+            if let Some(Comparison::With(rival)) = app.store().comparison.clone() {
                 <Pair key={rival.key()} app={app.clone()} {offers} rival={rival.clone()}/>
             } else {
                 <Choose app={app.clone()} {offers}/>
@@ -81,41 +81,41 @@ pub fn Compare(props: &AppProps) -> Html {
 
 /// Whether the runs are shown in the lecture view. A figure has none, because it has no window to fill.
 fn is_lecture(app: &AppContext) -> bool {
-    app.store().lecture && !app.is_choosing() && !stories::is_small()
+    app.store().is_lecture && !app.is_choosing_second_run() && !routing::is_embedded()
 }
 
 #[derive(PartialEq, Properties)]
 struct PairProps {
     app: AppContext,
-    rival: Rival,
+    rival: SecondRun,
     offers: Rc<Vec<Offer>>,
 }
 
 /// Both runs, their shared player, and their results.
 #[component]
 fn Pair(props: &PairProps) -> Html {
-    let (app, rival) = (props.app.to_watch(), &props.rival);
+    let (app, rival) = (props.app.read_only(), &props.rival);
     let other = {
         let rival = rival.clone();
-        use_app(move || first_state(rival.scenario, rival.seed, "")).following(&app)
+        use_app(move || initial_state(rival.scenario, rival.seed, "")).as_second_of(&app)
     };
     {
         let (player, other) = (app.player().clone(), other.player().clone());
         let captions = app.store().captions.clone();
         use_effect_with((), move |()| {
             other.run().cached_mut().set_captions(&captions);
-            player.set_beside(Some(other));
-            move || player.set_beside(None)
+            player.set_second(Some(other));
+            move || player.set_second(None)
         });
     }
     let outcomes = use_outcomes(&app, &other);
     {
         // Long runs become known later. The outcomes then draw this again.
         let player = app.player().clone();
-        use_effect(move || player.align());
+        use_effect(move || player.align_runs());
     }
     let lecture = is_lecture(&app);
-    let over = app.run().over().is_some();
+    let over = app.run().end_reason().is_some();
     let results = use_node_ref();
     {
         let results = results.clone();
@@ -127,7 +127,8 @@ fn Pair(props: &PairProps) -> Html {
     }
     let as_it_is = {
         let (left, right) = (app.store().scenario.clone(), rival.scenario.clone());
-        let is_story = [Branches::STORY, tr(Branches::STORY)].contains(&&*rival.name);
+        let is_story =
+            [Branches::ORIGINAL_NAME, tr(Branches::ORIGINAL_NAME)].contains(&&*rival.name);
         let changed = rival.branch.is_none() && !is_story;
         use_memo(app.run().generation, move |_| {
             let back = changed.then(|| fixes::variant_to(&right, &left)).flatten();
@@ -145,22 +146,22 @@ fn Pair(props: &PairProps) -> Html {
                 <section class="side" aria-label={tr!("First run")}>
                     { pick_left(&app, as_it_is.as_deref()) }
                     <Standing app={app.clone()} other={other.clone()} side=0/>
-                    { in_turn(&app, Part::Said, says) }
-                    <Stage app={app.clone()} part={Part::Stage}/>
-                    if stories::is_small() { <PrintedStill app={app.clone()} part={Part::Player}/> }
+                    { per_tick(&app, RenderGroup::Caption, says) }
+                    <Stage app={app.clone()} group={RenderGroup::Stage}/>
+                    if routing::is_embedded() { <PrintedStill app={app.clone()} group={RenderGroup::Player}/> }
                 </section>
                 <section class="side" aria-label={tr!("Second run")}>
                     { pick_right(&app, rival, &props.offers) }
                     <Standing app={app.clone()} other={other.clone()} side=1/>
-                    { in_turn(&other, Part::Said, says) }
-                    <Stage app={other.clone()} part={Part::Stage}/>
-                    if stories::is_small() { <PrintedStill app={other.clone()} part={Part::Player}/> }
+                    { per_tick(&other, RenderGroup::Caption, says) }
+                    <Stage app={other.clone()} group={RenderGroup::Stage}/>
+                    if routing::is_embedded() { <PrintedStill app={other.clone()} group={RenderGroup::Player}/> }
                 </section>
             </div>
             <div class="player">
-                { in_turn(&app, Part::Player, transport) }
-                { in_turn(&app, Part::Player, notices) }
-                <Announce app={app.clone()} part={Part::Told}/>
+                { per_tick(&app, RenderGroup::Player, transport) }
+                { per_tick(&app, RenderGroup::Player, notices) }
+                <Announce app={app.clone()} group={RenderGroup::ScreenReader}/>
             </div>
             // In a lecture, the results only appear at the end.
             if !lecture || over {
@@ -170,7 +171,7 @@ fn Pair(props: &PairProps) -> Html {
             }
             if !lecture {
                 <div class="compare-foot">
-                    <button type="button" onclick={app.callback(AppContext::go_on_with_rival)}>{ tr!("Go on with “{run}”", run = rival.name) }</button>
+                    <button type="button" onclick={app.callback(AppContext::continue_in_second_run)}>{ tr!("Go on with “{run}”", run = rival.name) }</button>
                 </div>
             }
         </>
@@ -179,7 +180,7 @@ fn Pair(props: &PairProps) -> Html {
 
 /// The caption of one run.
 fn says(app: &AppContext) -> Html {
-    let caption = app.with_lit(scene::state_caption);
+    let caption = app.with_highlighted(scene::state_caption);
     let of_text = language_of(app, &caption.text);
     let headline = AttrValue::from(caption.headline);
     html! {
@@ -198,7 +199,7 @@ fn pick_left(app: &AppContext, setting: Option<&str>) -> Html {
         let app = app.clone();
         Callback::from(move |event: Event| {
             if let Some(id) = platform::changed(&event) {
-                app.go_to(id);
+                app.go_to_branch(id);
             }
         })
     };
@@ -220,7 +221,7 @@ fn pick_left(app: &AppContext, setting: Option<&str>) -> Html {
     }
 }
 
-fn pick_right(app: &AppContext, rival: &Rival, groups: &Rc<Vec<Offer>>) -> Html {
+fn pick_right(app: &AppContext, rival: &SecondRun, groups: &Rc<Vec<Offer>>) -> Html {
     let onchange = {
         let (app, groups) = (app.clone(), groups.clone());
         Callback::from(move |event: Event| {
@@ -259,7 +260,7 @@ fn pick_right(app: &AppContext, rival: &Rival, groups: &Rc<Vec<Offer>>) -> Html 
 /// Puts another run beside the one on the context.
 fn take(app: &AppContext, offered: &CompareOffer) {
     match offered {
-        CompareOffer::Branch(id, _) => app.compare_with(*id),
-        CompareOffer::Change(fix) => app.compare_changed(fix),
+        CompareOffer::Branch(id, _) => app.compare_with_branch(*id),
+        CompareOffer::Change(fix) => app.compare_with_change(fix),
     }
 }

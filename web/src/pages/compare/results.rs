@@ -7,7 +7,7 @@ use scene::{OutcomeRow, RunSummary, outcome_rows};
 use text::tr;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Part, use_turns};
+use crate::app::context::{AppContext, RenderGroup, use_ticks};
 use crate::components::widgets::derived::use_deferred;
 use crate::platform;
 
@@ -31,16 +31,18 @@ impl PartialEq for Summaries {
 /// Runs both to their ends, in pieces that leave the page time to draw.
 #[hook]
 pub fn use_outcomes(app: &AppContext, other: &AppContext) -> Summaries {
-    let outcome = |app: &AppContext| app.run().cached_mut().outcome();
+    let outcome = |app: &AppContext| app.run().cached_mut().summary();
     let found = outcome(app).zip(outcome(other));
     // Each piece renders this again. It simulates both runs, because the second is beside the first.
     let known = found.is_none().then(|| {
         (
-            app.run().is_pair(),
-            [app, other].map(|app| app.run().cached().known()),
+            app.run().has_second_run(),
+            [app, other].map(|app| app.run().cached().progress()),
         )
     });
-    use_deferred(app, known, 0, |run, _| run.look_ahead(&platform::now_ms));
+    use_deferred(app, known, 0, |run, _| {
+        run.simulate_ahead(&platform::now_ms)
+    });
     Summaries(found)
 }
 
@@ -58,7 +60,7 @@ pub struct Props {
 
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
-        self.app.is_drawn_same(&other.app, Part::Read)
+        self.app.renders_same(&other.app, RenderGroup::Text)
             && (&self.outcomes, &self.left, &self.right)
                 == (&other.outcomes, &other.left, &other.right)
     }
@@ -67,10 +69,10 @@ impl PartialEq for Props {
 /// A sentence about where the runs diverge, and a table of how they ended.
 #[component]
 pub fn Results(props: &Props) -> Html {
-    let app = &use_turns(&props.app, Part::Read);
-    let course = app.run().course();
-    let there = app.run().parting().map(|at| {
-        let onclick: Callback<MouseEvent> = app.run_callback(move |app, _| app.wait_at(at));
+    let app = &use_ticks(&props.app, RenderGroup::Text);
+    let course = app.run().comparison();
+    let there = app.run().divergence_time().map(|at| {
+        let onclick: Callback<MouseEvent> = app.run_callback(move |app, _| app.pause_at(at));
         html! { <button type="button" class="link" {onclick}>{ tr!("Go there") }</button> }
     });
     let rows = props

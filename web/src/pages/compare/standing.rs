@@ -7,7 +7,7 @@ use scene::quantity::clock;
 use text::tr;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Part, use_turns};
+use crate::app::context::{AppContext, RenderGroup, use_ticks};
 
 #[derive(PartialEq, Properties)]
 pub struct Props {
@@ -22,7 +22,7 @@ pub struct Props {
 /// The lamp and the clock of one run.
 #[component]
 pub fn Standing(props: &Props) -> Html {
-    let app = use_turns(&props.app, Part::Player);
+    let app = use_ticks(&props.app, RenderGroup::Player);
     let (promise, state, unsure, now) = app.with(|first, _| {
         props.other.with(|second, _| {
             let run = [first, second][props.side];

@@ -12,7 +12,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::drafts::HISTORY;
+use crate::app::saved_work::HISTORY_DRAFT;
 use crate::components::widgets::text_file::FileError;
 use crate::platform;
 use crate::platform::listeners::use_listener;
@@ -72,8 +72,8 @@ pub fn use_judging(app: &AppContext) -> Judging {
     use_effect_with((), {
         let judging = judging.clone();
         move |()| {
-            if HISTORY.kept().is_none() {
-                HISTORY.turn();
+            if HISTORY_DRAFT.current_text().is_none() {
+                HISTORY_DRAFT.restore_previous_text();
             }
             judging.show_own();
             judging.judge_example();
@@ -101,27 +101,30 @@ impl Judging {
 
     /// Shows the visitor's own text.
     fn show_own(&self) {
-        platform::set_value(&self.area, &HISTORY.kept().unwrap_or_default());
+        platform::set_value(
+            &self.area,
+            &HISTORY_DRAFT.current_text().unwrap_or_default(),
+        );
         self.follow_draft();
     }
 
     /// Brings back the text that another one has replaced.
     pub fn turn(&self) {
         self.forget();
-        HISTORY.turn();
+        HISTORY_DRAFT.restore_previous_text();
         self.show_own();
     }
 
     /// Keeps what the visitor types.
     pub fn keep_typed(&self) {
         self.forget();
-        HISTORY.keep(&platform::value_of(&self.area));
+        HISTORY_DRAFT.save(&platform::value_of(&self.area));
         self.follow_draft();
     }
 
     fn follow_draft(&self) {
-        self.is_replaced.set(HISTORY.has_replaced());
-        self.is_unsaved.set(HISTORY.is_unsaved());
+        self.is_replaced.set(HISTORY_DRAFT.has_previous_text());
+        self.is_unsaved.set(HISTORY_DRAFT.is_unsaved());
     }
 
     /// When the visitor changes the text, the verdict on the old text is no longer needed.
@@ -184,7 +187,7 @@ impl Judging {
             platform::set_value(&self.area, shown.as_deref().unwrap_or_default());
             let long = given.filter(|_| shown.is_none());
             self.long.set(long.map(|(_, file)| file.clone().into()));
-            HISTORY.set_aside();
+            HISTORY_DRAFT.set_aside();
             self.follow_draft();
         }
         self.is_new.replace(judged.is_ok());

@@ -11,11 +11,11 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::app::context::AppProps;
-use crate::app::drafts::TEXT_NOT_SAVED;
+use crate::app::saved_work::TEXT_NOT_SAVED;
 use crate::components::widgets::text_file::{FileError, read_chosen};
 use crate::pages::back::way_back;
 use crate::pages::heading;
-use crate::paint::number;
+use crate::paint::svg_number;
 use crate::platform;
 use judging::{Judging, bytes_of, use_judging};
 
@@ -228,7 +228,7 @@ fn bar(bar: &JudgedOperation) -> Html {
         bar.is_open.then_some("open"),
         bar.writes.then_some("writes")
     );
-    let percent = |at: f64| number(at) + "%";
+    let percent = |at: f64| svg_number(at) + "%";
     let (at, anchor, inset) = match bar.has_words_at_end {
         true => (percent(bar.to), "end", "-6"),
         false => (percent(bar.from), "start", "6"),

@@ -14,7 +14,7 @@ use text::language::sentences;
 use text::tr;
 use yew::prelude::*;
 
-use crate::app::drafts::progress_not_saved;
+use crate::app::saved_work::progress_not_saved_message;
 use crate::components::panels::places;
 use crate::components::panels::topbar::is_one_file;
 use crate::pages::back::way_back;
@@ -172,7 +172,7 @@ pub fn Practice() -> Html {
             if let Some(why) = damage {
                 <p class="refused" role="alert">{ sentences(&[tr!("This link is damaged, so you see another question."), &format!("{why}.")]) }</p>
             }
-            if is_unsaved { <p class="refused" role="alert">{ progress_not_saved() }</p> }
+            if is_unsaved { <p class="refused" role="alert">{ progress_not_saved_message() }</p> }
             <div class={classes!("question", result.map(|_| "round-result"))}>
                 <div class="asking">
                     <h3 tabindex="-1">{ title }</h3>

@@ -7,8 +7,8 @@ use scene::picture::geometry::length;
 use text::tr;
 use yew::prelude::*;
 
-use crate::components::stage::hit;
-use crate::paint::{number, shapes};
+use crate::components::stage::hit_target;
+use crate::paint::{render_shapes, svg_number};
 
 /// The board after `played` moves. Without `on_move`, it is only a picture.
 pub fn view(
@@ -27,7 +27,7 @@ pub fn view(
         );
         let on_move = on_move.filter(|_| piece.is_free);
         let hit = on_move.map(|it| {
-            hit(
+            hit_target(
                 piece.rect,
                 &piece.aria,
                 None,
@@ -42,14 +42,14 @@ pub fn view(
         })
     };
     let passing = board.passing.iter().enumerate();
-    let [width, height] = [stage.width, stage.height].map(number);
+    let [width, height] = [stage.width, stage.height].map(svg_number);
     let view_box = format!("0 0 {width} {height}");
     html! {
         <svg class="scene" role="group" aria-label={tr!(context: "of a game", "Moves")} {width} {height} viewBox={view_box}>
-            <g aria-hidden="true">{ shapes(&board.guides) }</g>
+            <g aria-hidden="true">{ render_shapes(&board.guides) }</g>
             for group in stage.groups() {
                 <g class={group.class.to_owned()} role={(!group.aria.is_empty()).then_some("img")} aria-label={(!group.aria.is_empty()).then(|| group.aria.to_owned())}>
-                    <g aria-hidden="true">{ shapes(&group.shapes) }</g>
+                    <g aria-hidden="true">{ render_shapes(&group.shapes) }</g>
                 </g>
             }
             <g>{ for board.pieces.iter().filter_map(piece) }</g>
@@ -75,7 +75,7 @@ fn drawn(piece: &Piece, after: usize) -> Html {
     html! {
         <g transform={there} aria-hidden="true">
             <g class={glides.then(|| format!("glides after-{after}"))}>
-                <g class={piece.class.clone()} transform={back}>{ shapes(&piece.shapes) }</g>
+                <g class={piece.class.clone()} transform={back}>{ render_shapes(&piece.shapes) }</g>
             </g>
         </g>
     }

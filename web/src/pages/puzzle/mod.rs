@@ -16,8 +16,8 @@ use text::{msg, tr};
 use yew::prelude::*;
 
 use crate::app::context::AppProps;
-use crate::app::drafts::progress_not_saved;
-use crate::app::stories;
+use crate::app::routing;
+use crate::app::saved_work::progress_not_saved_message;
 use crate::components::dialogs::terms::Prose;
 use crate::components::host::say;
 use crate::components::panels::places::LEARN;
@@ -88,14 +88,14 @@ fn actions(
     let mut actions = Vec::new();
     if session.mark().is_some() {
         let next = level.and_then(|level| LEVELS.get(level + 1));
-        actions.extend(next.filter(|_| !stories::is_small()).map(|next| {
+        actions.extend(next.filter(|_| !routing::is_embedded()).map(|next| {
             html! { <a key="next" class="next" href={format!("#{next}")}>{ tr!("Next level") }</a> }
         }));
         actions.extend(is_last.then(|| {
             html! { <a key="learn" class="next" href={LEARN.address}>{ tr!("To the lessons") }</a> }
         }));
         actions.extend(session.solution().map(|run| {
-            let target = stories::is_small().then_some("_blank");
+            let target = routing::is_embedded().then_some("_blank");
             html! { <a key="run" href={format!("#{run}")} {target}>{ tr!("Watch this run") }</a> }
         }));
         actions.push(button(
@@ -184,9 +184,9 @@ fn Playing(props: &Props) -> Html {
     let mut session = props.session.borrow_mut();
     let (mark, pointed) = (session.mark(), session.pointed());
     let played = session.game().played().len();
-    let address = stories::shown();
+    let address = routing::synced_url();
     let level = LEVELS.iter().position(|level| is_plain(&address, level));
-    let before = note::use_level_before(level.filter(|_| !stories::is_small()));
+    let before = note::use_level_before(level.filter(|_| !routing::is_embedded()));
     let kept = use_memo(session.earned(), |mark| keep(level, *mark));
     let (kept, is_saved) = (*kept).clone();
     use_effect_with(session.earned().is_some(), move |is_solved| {
@@ -205,7 +205,7 @@ fn Playing(props: &Props) -> Html {
         let on_move = (mark.is_none() && !has_reasons).then_some(&on_move);
         board::view(board, played, pointed, on_move)
     });
-    let is_last = level == Some(LEVELS.len() - 1) && !stories::is_small();
+    let is_last = level == Some(LEVELS.len() - 1) && !routing::is_embedded();
     let actions = actions(&session, &change, level, is_last);
     let (headline, line) = session.caption();
     let (lamp, sign, state) = lamp(&session);
@@ -215,7 +215,7 @@ fn Playing(props: &Props) -> Html {
                 <div class="caption" role="status">
                     <h2>{ headline }if mark == Some(Grade::Star) { <span class="star" role="img" aria-label={tr!(context: "reward", "A star")}>{ " ★" }</span> }</h2>
                     <p><Prose text={line}/></p>
-                    if !is_saved && !stories::is_small() { <p class="refused">{ progress_not_saved() }</p> }
+                    if !is_saved && !routing::is_embedded() { <p class="refused">{ progress_not_saved_message() }</p> }
                     if mark.is_none() && !has_reasons { { note::standing_rule(session.game(), before.as_deref()) } }
                 </div>
                 <span class={lamp}><i aria-hidden="true">{ sign }</i><small class="unseen">{ state }{ " " }</small><Prose text={tr(session.game().puzzle().promise.title())}/></span>
@@ -224,7 +224,7 @@ fn Playing(props: &Props) -> Html {
             if has_reasons { { note::reasons(&session, &on_reason) } }
             { note::view(&session, board.as_ref(), before.as_deref(), is_last) }
             <div class="actions">{ for actions }</div>
-            if !stories::is_small() { { strip(level, &kept) } }
+            if !routing::is_embedded() { { strip(level, &kept) } }
         </main>
     }
 }
@@ -248,11 +248,11 @@ fn use_focus(was_pressed: Rc<RefCell<bool>>) {
 
 /// Writes the moves into the address, unless that already leads elsewhere. The page around a figure hears of it.
 fn save(session: &PuzzleSession) {
-    if stories::is_shown() {
-        platform::replace_fragment(&session.saved_in(&stories::shown()));
-        stories::note_address();
+    if routing::is_url_in_sync() {
+        platform::replace_fragment(&session.saved_in(&routing::synced_url()));
+        routing::mark_url_in_sync();
         let (address, seed) = (
-            stories::shown().to_string(),
+            routing::synced_url().to_string(),
             session.game().position().run.seed(),
         );
         say(&HostEvent::Changed { address, seed });

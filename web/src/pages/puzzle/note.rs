@@ -12,7 +12,7 @@ use text::language::{sentences, story_text};
 use text::tr;
 use yew::prelude::*;
 
-use crate::app::catalogue;
+use crate::app::story_list;
 use crate::components::dialogs::terms::Prose;
 use crate::platform;
 
@@ -96,7 +96,7 @@ pub fn use_level_before(level: Option<usize>) -> Option<Rc<Game>> {
                 let level = file.and_then(|it| Scenario::from_bytes(&it).ok());
                 loaded.set(level.and_then(|it| Game::new(&it).ok()).map(Rc::new));
             });
-            platform::read_file_bytes(&catalogue::address_of(LEVELS[place]), heard);
+            platform::read_file_bytes(&story_list::story_url(LEVELS[place]), heard);
         }
     });
     (*before).clone()

@@ -3,6 +3,7 @@
 use std::cell::{Ref, RefCell};
 use std::rc::{Rc, Weak};
 
+use controls::edit::{CursorTarget, story};
 use controls::storage::drafts;
 use controls::writing::{
     self, NamedMoment, Problem, Suggestion, SuggestionSearch, Written, arrivals,
@@ -128,7 +129,7 @@ impl Editing {
         if std::mem::replace(&mut self.state.borrow_mut().cursor, cursor) != cursor
             && let Some(moment) = self.moment()
         {
-            self.picture.go_to_written(moment);
+            self.picture.show_named_moment(moment);
         }
         false
     }
@@ -230,7 +231,8 @@ impl Editing {
             if self.state().problems.iter().any(|problem| problem.is_error) {
                 self.set_problems(Vec::new());
             }
-            self.picture.show_written(scenario, text, moment);
+            self.picture
+                .open(story::load(scenario, text, CursorTarget::Named(moment)));
         }
         self.after(REST_MS, Self::show_problems);
     }
@@ -272,8 +274,11 @@ impl Editing {
             return DrawnPart::Nothing;
         };
         let end = NamedMoment::At(scenario.limits.time);
-        self.picture
-            .show_written(scenario.into(), text.clone(), end);
+        self.picture.open(story::load(
+            scenario.into(),
+            text.clone(),
+            CursorTarget::Named(end),
+        ));
         let (number, words) = error.line(text);
         DrawnPart::UpTo(number, words.to_owned())
     }

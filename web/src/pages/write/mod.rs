@@ -18,20 +18,20 @@ use text::tr;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, AppProps, Part, use_app};
-use crate::app::drafts::{SCENARIO, TEXT_NOT_SAVED};
-use crate::app::late::{Late, LateView};
-use crate::app::player::first_state;
+use crate::app::chunks::{Late, LateView};
+use crate::app::context::{AppContext, AppProps, RenderGroup, use_app};
+use crate::app::player::initial_state;
+use crate::app::saved_work::{SCENARIO_DRAFT, TEXT_NOT_SAVED};
 use crate::components::diagram::arrivals::OnMove;
 use crate::components::dialogs::share::Share;
 use crate::components::stage::Stage;
 use crate::components::stage::caption::caption;
-use crate::components::widgets::in_turn::in_turn;
+use crate::components::widgets::per_tick::per_tick;
 use crate::components::widgets::text_file::read_chosen;
 use crate::pages::heading;
 use crate::platform;
 use crate::platform::listeners::use_listener;
-use controls::store::{Open, PageState};
+use controls::store::{Overlay, PageState};
 use editing::{DrawnPart, Editing};
 use field::use_field_kind;
 
@@ -39,7 +39,7 @@ use field::use_field_kind;
 #[component]
 pub fn Write(props: &AppProps) -> Html {
     let app = &props.app;
-    let picture = use_app(|| first_picture(app)).to_watch();
+    let picture = use_app(|| first_picture(app)).read_only();
     let redraw = use_force_update();
     let editing = use_memo((), |()| {
         Editing::new(
@@ -70,12 +70,12 @@ pub fn Write(props: &AppProps) -> Html {
     use_field_events(&around_field, &follow);
     // The button is in the top bar, which knows only the visitor's context.
     let share = does(|editing, app| {
-        app.close();
+        app.close_overlay();
         if editing.is_valid() {
-            editing.picture.show(Open::Share);
+            editing.picture.show_overlay(Overlay::Share);
         }
     });
-    use_effect_with(app.store().open == Open::Share, move |is_asked| {
+    use_effect_with(app.store().overlay == Overlay::Share, move |is_asked| {
         if *is_asked {
             share.emit(());
         }
@@ -115,7 +115,7 @@ pub fn Write(props: &AppProps) -> Html {
                 </div>
                 <p class="understood">{ state.summary().unwrap_or_default() }</p>
                 <div class="problems" role="status">
-                    if SCENARIO.is_unsaved() { <p class="doubted">{ TEXT_NOT_SAVED }</p> }
+                    if SCENARIO_DRAFT.is_unsaved() { <p class="doubted">{ TEXT_NOT_SAVED }</p> }
                     if let Some(why) = &state.refusal { <p class="refused">{ why }</p> }
                     for problem in state.problems.iter() {
                         <p class={if problem.is_error { "refused" } else { "doubted" }}>{ &problem.message }</p>
@@ -141,7 +141,7 @@ pub fn Write(props: &AppProps) -> Html {
                     { button("", "Save as a file", |editing, _| texts::save(editing)) }
                 </div>
                 <div class="row">
-                    if SCENARIO.has_replaced() { { button("link", "Show my text again", texts::show_own) } }
+                    if SCENARIO_DRAFT.has_previous_text() { { button("link", "Show my text again", texts::show_own) } }
                     { button("link", "Example", |editing, _| texts::show_other(editing, EXAMPLE)) }
                     { button("link", "Text of the last run", |editing, app| texts::show_other(editing, &texts::text_of_run(app))) }
                     <a class="quiet" href="scenarios.html" target="_blank">{ "How to write a story" }</a>
@@ -149,13 +149,13 @@ pub fn Write(props: &AppProps) -> Html {
             </section>
             <section class="figure" aria-label={tr!("The run")}>
                 <div class="heading">{ heading_of(&state.drawn, &picture) }</div>
-                <Stage app={picture.clone()} part={Part::Stage}/>
+                <Stage app={picture.clone()} group={RenderGroup::Stage}/>
                 { verdicts(&picture) }
             </section>
             <ContextProvider<OnMove> context={(*on_move).clone()}>
                 <Late app={picture.clone()} view={LateView::Diagram}/>
             </ContextProvider<OnMove>>
-            if picture.store().open == Open::Share { <Share app={picture.clone()}/> }
+            if picture.store().overlay == Overlay::Share { <Share app={picture.clone()}/> }
         </main>
     }
 }
@@ -170,7 +170,9 @@ fn edit(editing: &Editing, app: &AppContext, make: fn(&Editing)) {
 /// The caption, or the line at which the picture stops.
 fn heading_of(drawn: &DrawnPart, picture: &AppContext) -> Html {
     let (headline, line) = match drawn {
-        DrawnPart::Whole | DrawnPart::Older => return in_turn(picture, Part::Said, caption),
+        DrawnPart::Whole | DrawnPart::Older => {
+            return per_tick(picture, RenderGroup::Caption, caption);
+        }
         DrawnPart::UpTo(number, line) => {
             (format!("✗ The run stops at line {number}"), line.as_str())
         }
@@ -185,7 +187,7 @@ fn first_picture(app: &AppContext) -> PageState {
     let example = is_round(&store.scenario).then(|| writing::read(EXAMPLE).ok());
     let scenario = (example.flatten()).map_or_else(|| store.scenario.clone(), Arc::new);
     let seed = scenario.seed;
-    first_state(scenario, seed, "")
+    initial_state(scenario, seed, "")
 }
 
 /// Calls `follow` when the text or the cursor of the field may have changed.
@@ -227,10 +229,10 @@ fn verdicts(picture: &AppContext) -> Html {
             .retain(|promise| is_unsure(run.scenario(), *promise, run.foreseen_of(*promise).state));
         unsure
     });
-    let is_clean = broken.is_empty() && unsure.is_empty() && picture.run().is_known();
+    let is_clean = broken.is_empty() && unsure.is_empty() && picture.run().is_fully_simulated();
     html! {
         <div class="outcome" lang="en">
-            <button type="button" class="play" onclick={picture.callback(AppContext::toggle)}>
+            <button type="button" class="play" onclick={picture.callback(AppContext::toggle_playback)}>
                 { if picture.store().playback.is_playing() { "Pause" } else { "Play" } }
             </button>
             <div class="broken-promises" role="status">

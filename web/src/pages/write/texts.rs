@@ -1,8 +1,8 @@
 //! Where the text comes from, and where it goes: drafts, links, files and the player.
 
+use controls::edit::{CursorTarget, story};
 use controls::judged::text_in;
 use controls::links::address::{Address, LinkedMoment, StorySource, open_saved};
-use controls::next_run::Edit;
 use controls::storage::drafts::{self, Own};
 use controls::storage::files::file_name;
 use controls::writing::{self, EXAMPLE, NamedMoment};
@@ -13,13 +13,13 @@ use text::language::in_english;
 
 use super::editing::Editing;
 use crate::app::context::AppContext;
-use crate::app::drafts::{
-    SCENARIO, STORY_NOT_SAVED, change_stories, keep_title_beside, own_stories, title_beside,
+use crate::app::routing;
+use crate::app::saved_work::{
+    SCENARIO_DRAFT, STORY_NOT_SAVED, save_source_story_title, source_story_title,
+    update_user_stories, user_stories,
 };
-use crate::app::stories;
 use crate::components::widgets::text_file::FileError;
 use crate::platform::{self, files};
-use controls::store::Intent;
 
 /// Shows the first text: that of a link, the visitor's draft, that of their run, or the example.
 pub fn open_first(editing: &Editing, app: &AppContext) {
@@ -28,8 +28,8 @@ pub fn open_first(editing: &Editing, app: &AppContext) {
     }
     let scenario = &app.store().scenario;
     let is_story = !is_round(scenario);
-    let came_from_another = title_beside().is_some_and(|it| it != scenario.title);
-    match SCENARIO.kept() {
+    let came_from_another = source_story_title().is_some_and(|it| it != scenario.title);
+    match SCENARIO_DRAFT.current_text() {
         Some(draft) if !(is_story && came_from_another) => editing.show(&draft),
         _ if is_story => show_other(editing, &text_of_run(app)),
         _ => editing.show(EXAMPLE),
@@ -61,7 +61,7 @@ pub fn open_link(editing: &Editing, app: &AppContext) -> bool {
         editing.refuse(notice);
     }
     if let Some(LinkedMoment::Time(at)) = address.at {
-        editing.picture.go_to_written(NamedMoment::At(at));
+        editing.picture.show_named_moment(NamedMoment::At(at));
     }
     true
 }
@@ -84,8 +84,8 @@ pub fn open_file(
 
 /// Makes a text the visitor's draft. The last draft can be brought back.
 fn adopt(editing: &Editing, app: &AppContext, text: &str) {
-    if SCENARIO.kept().as_deref() != Some(text) {
-        SCENARIO.set_aside();
+    if SCENARIO_DRAFT.current_text().as_deref() != Some(text) {
+        SCENARIO_DRAFT.set_aside();
     }
     editing.show(text);
     keep(editing, app);
@@ -93,26 +93,26 @@ fn adopt(editing: &Editing, app: &AppContext, text: &str) {
 
 /// Shows a text that is not the visitor's. Their draft can be brought back.
 pub fn show_other(editing: &Editing, text: &str) {
-    SCENARIO.set_aside();
+    SCENARIO_DRAFT.set_aside();
     editing.show(text);
 }
 
 /// Brings back the draft that was set aside last.
 pub fn show_own(editing: &Editing, app: &AppContext) {
-    SCENARIO.turn();
-    editing.show(&SCENARIO.kept().unwrap_or_default());
+    SCENARIO_DRAFT.restore_previous_text();
+    editing.show(&SCENARIO_DRAFT.current_text().unwrap_or_default());
     keep(editing, app);
 }
 
 /// Keeps the text as the visitor's draft.
 pub fn keep(editing: &Editing, app: &AppContext) {
-    SCENARIO.keep(&editing.state().text);
-    keep_title_beside(&app.store().scenario.title);
+    SCENARIO_DRAFT.save(&editing.state().text);
+    save_source_story_title(&app.store().scenario.title);
 }
 
 /// The text of the run that the visitor came from.
 pub fn text_of_run(app: &AppContext) -> String {
-    in_english(|| drafts::text_of_run(&own_stories(), &app.store()))
+    in_english(|| drafts::text_of_run(&user_stories(), &app.store()))
 }
 
 /// Has the browser save the text as it is, even with a mistake.
@@ -151,25 +151,23 @@ pub fn open_in_player(editing: &Editing, app: &AppContext) {
         address: packed.as_str(),
         text: &text,
     };
-    let is_saved = change_stories(|kept| drafts::with_story(kept, own));
+    let is_saved = update_user_stories(|kept| drafts::with_story(kept, own));
     // A story needs more room than its draft, so the browser may still have that.
     if is_saved {
-        SCENARIO.keep("");
+        SCENARIO_DRAFT.save("");
     }
     if scenario.title == app.store().scenario.title && !writing::is_text_form(&text) {
         // It is one more run of the same story, so the visitor can compare the two.
-        app.rewrite(Ok((*scenario).clone()));
-        platform::set_fragment(&stories::shown());
-        stories::note_address();
+        app.open(story::rewrite(&app.store(), (*scenario).clone()));
+        platform::set_fragment(&routing::synced_url());
+        routing::mark_url_in_sync();
     } else {
         // Another story has an address and runs of its own. It is not read again, because that takes a while for a long text.
         let was_surveyed = app.store().shows_survey;
         platform::set_fragment(&packed);
-        app.enter(Edit {
-            at: start_of(&scenario),
-            action: Intent::Load(scenario, text),
-        });
-        stories::arrive(app);
+        let start = CursorTarget::At(start_of(&scenario));
+        app.open(story::load(scenario, text, start));
+        routing::on_story_opened(app);
         if was_surveyed {
             app.toggle_survey();
         }

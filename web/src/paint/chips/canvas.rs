@@ -1,4 +1,4 @@
-//! The main thread's handle to the worker that draws chips on a canvas, `web/js/page/chips.js`.
+//! The main thread's handle to the worker that draws chips (the badges of messages in flight) on a canvas, `web/js/page/chips.js`.
 //!
 //! | Message to the worker | Meaning |
 //! |---|---|

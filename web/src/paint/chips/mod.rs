@@ -22,7 +22,7 @@ use scene::picture::geometry::Point;
 use scene::{Flight, LossMark, SceneIndex, Soon, Stage};
 use web_sys::{HtmlCanvasElement, SvggElement};
 
-use crate::app::player::{Again, Pace};
+use crate::app::player::{NextPaint, Pace};
 pub use canvas::Viewport;
 use canvas::WorkerCanvas;
 use svg::{SvgGroup, SvgLayer};
@@ -48,12 +48,12 @@ pub struct ChipPainter {
     pub reduced_motion: bool,
     svg: SvgLayer,
     canvas: WorkerCanvas,
-    /// The messages in flight at the cursor, keyed by the trace record that sent them.
+    /// The messages in flight at the cursor, keyed by the trace record that sent them. `Ordered` is a sorted map.
     chips: Ordered<Seq, Chip>,
     /// The messages that will be sent before the next tick. The worker gets them in advance.
     upcoming: Ordered<Seq, Chip>,
     crosses: Ordered<Seq, SvgGroup>,
-    /// The value of [`looks_version`] at the last full repaint. It changes when a message is dropped or delayed.
+    /// The value of [`looks_version`] at the last rebuild. It changes when a message is dropped or delayed.
     appearance_version: usize,
     /// How the cursor advances. `None` while playback is paused.
     pace: Option<Pace>,
@@ -93,34 +93,35 @@ impl ChipPainter {
 
     /// Paints the messages at the run's cursor, reusing the chips of the previous call where possible.
     /// `pace` is `None` while playback is paused. Returns when the next call is due while playback runs.
-    pub fn paint(&mut self, run: &dyn Run, index: &SceneIndex, pace: Option<Pace>) -> Again {
+    pub fn paint(&mut self, run: &dyn Run, index: &SceneIndex, pace: Option<Pace>) -> NextPaint {
         self.pace = pace;
         let in_flight = run.in_flight();
         // Above `FLIGHTS_MAX`, the scene has to choose which messages to show.
         if in_flight.len() > FLIGHTS_MAX || self.appearance_version != looks_version(index) {
-            self.repaint(run, index);
+            self.rebuild_chips(run, index);
         } else {
             self.update_chips(run, index, in_flight);
-            self.render(run, index);
+            self.draw_all(run, index);
         }
         if self.shows_svg_chips() {
-            Again::Frame
+            NextPaint::Frame
         } else {
-            Again::Turn
+            NextPaint::Tick
         }
     }
 
     /// Recomputes and paints every chip. Call this after the run or a public field has changed.
-    pub fn repaint(&mut self, run: &dyn Run, index: &SceneIndex) {
+    pub fn rebuild_chips(&mut self, run: &dyn Run, index: &SceneIndex) {
         self.canvas.set_viewport(self.viewport);
         self.appearance_version = looks_version(index);
         let flights = scene::flights(run, index, &self.stage, self.highlighted.as_ref());
         let mut shown: Vec<Seq> = flights.iter().map(|flight| flight.seq).collect();
+        // The core's sort takes a pair as its key. Reusing it keeps another sort out of the WebAssembly.
         sort_by_key(&mut shown, |seq| (0, seq.0.into()));
         self.retain_chips(&shown);
         self.upsert_chips(flights);
         self.upcoming = Ordered::default();
-        self.render(run, index);
+        self.draw_all(run, index);
     }
 
     /// Hit test: the message whose chip is nearest to `point`, among those within [`HIT_MARGIN_PX`] of it.
@@ -179,7 +180,7 @@ impl ChipPainter {
     }
 
     /// Draws the chips and crosses at their positions for the run's cursor.
-    fn render(&mut self, run: &dyn Run, index: &SceneIndex) {
+    fn draw_all(&mut self, run: &dyn Run, index: &SceneIndex) {
         let losses = scene::marks(run, index, &self.stage);
         let now_us = run.now().0 as f64;
         for chip in self.chips.values_mut() {
@@ -202,7 +203,7 @@ impl ChipPainter {
             self.canvas_frames = 0;
             // The canvas keeps showing the stopped chips until the SVG has appeared, so that they don't flicker.
             if !self.canvas.is_blank() {
-                self.render_on_canvas(run, index, Pace::at_rest(run.now()));
+                self.render_on_canvas(run, index, Pace::paused(run.now()));
                 self.canvas.schedule_clear();
             }
         }

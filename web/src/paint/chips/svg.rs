@@ -4,7 +4,7 @@
 
 use std::borrow::Cow;
 
-use playback::paint_plan::number;
+use playback::paint_plan::svg_number;
 use scene::picture::geometry::Point;
 use scene::picture::glyphs;
 use scene::{Flight, Form, LossMark, Shape};
@@ -241,7 +241,7 @@ impl SvgGroup {
 fn trajectory_for_tests(flight: &Flight) -> String {
     let Flight { curve, trip, .. } = flight;
     let [from, bend, to] = [curve.from, curve.bend, curve.to]
-        .map(|point| format!("{} {}", number(point.x), number(point.y)));
+        .map(|point| format!("{} {}", svg_number(point.x), svg_number(point.y)));
     format!(
         "{from} {bend} {to} {} {} {}",
         trip.sent_us, trip.flight_us, trip.ends_us

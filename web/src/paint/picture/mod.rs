@@ -2,6 +2,9 @@
 //!
 //! The stage of a story or a payment is copied from the DOM, by [`snapshot`]. Everything else is rendered afresh by
 //! `scene::export`, as in the CLI. [`standalone`] then makes the result independent of the app's style sheets.
+//!
+//! The exporter works on a [`Still`], which is its own copy of the run. A *shot* is one frame: a simulated time, and how long
+//! it is shown. `rest` makes the shot of a single picture, and `motion` the shots of an animation. [`Frames`] draws them.
 
 mod snapshot;
 mod standalone;
@@ -14,47 +17,42 @@ use playground::picture::{RoundSurround, loop_near};
 use replication::primitives::time::SimTime;
 use scene::diagram::DiagramView;
 use scene::export::frames::{Frames, PictureStyle, SLIDE, Subject, Surround};
-use scene::export::shots::{longest_span, motion, rest};
+use scene::export::shots::{Shot, longest_span, motion, rest};
 use scene::export::still::Still;
 use text::language::title;
 use wasm_bindgen::JsValue;
 
 use crate::app::context::AppContext;
-use crate::app::links;
+use crate::app::url_writer;
 use crate::platform;
 
 /// The CSS selector of the stage. It matches two stages while runs are compared.
-pub const RUN: &str = ".stage:not(.with-diagram)";
+pub const STAGE_SELECTOR: &str = ".stage:not(.with-diagram)";
 /// The CSS selector of the space-time diagram, unless that is shown as text.
-pub const DIAGRAM: &str = ".lanes:not(.as-text)";
-/// The last argument of [`rest`] for a single picture, whose duration doesn't matter.
-const NO_READING_TIME: bool = false;
+pub const DIAGRAM_SELECTOR: &str = ".lanes:not(.as-text)";
 
 thread_local! {
     /// The view of the most recently rendered diagram, so that an export shows the same time window.
-    pub static SHOWN_DIAGRAM: Cell<DiagramView> = Cell::default();
+    pub static LAST_DIAGRAM_VIEW: Cell<DiagramView> = Cell::default();
 }
 
-/// Exports the stage or the diagram as SVG. `selector` is [`RUN`] or [`DIAGRAM`].
+/// Exports the stage or the diagram as SVG. `selector` is [`STAGE_SELECTOR`] or [`DIAGRAM_SELECTOR`].
 /// `has_captions` adds the run's title above the picture, and its verdict and caption below.
 ///
 /// # Errors
 /// If no stage matches the selector, or a DOM call fails.
-pub fn draw(app: &AppContext, selector: &str, has_captions: bool) -> Result<String, JsValue> {
+pub fn export_svg(app: &AppContext, selector: &str, has_captions: bool) -> Result<String, JsValue> {
     let store = app.store();
     let title = title(&store.scenario.title);
-    let is_dark = is_dark(app);
-    if selector == DIAGRAM {
-        return platform::on_paper(is_dark, || diagram_svg(app, has_captions));
+    if selector == DIAGRAM_SELECTOR {
+        return in_export_theme(app, || diagram_svg(app, has_captions));
     }
-    if store.live().is_some() {
-        return platform::on_paper(is_dark, || traffic_svg(app, has_captions));
+    if store.live_traffic().is_some() {
+        return in_export_theme(app, || traffic_svg(app, has_captions));
     }
     // The snapshot can't read chips from the canvas, so the player shows them as SVG meanwhile.
-    app.player().at_rest(|| {
-        platform::on_paper(is_dark, || {
-            snapshot::stages_svg(selector, title, has_captions)
-        })
+    app.player().with_messages_in_svg(|| {
+        in_export_theme(app, || snapshot::stages_svg(selector, title, has_captions))
     })
 }
 
@@ -62,23 +60,25 @@ pub fn draw(app: &AppContext, selector: &str, has_captions: bool) -> Result<Stri
 ///
 /// # Errors
 /// If a DOM call fails.
-pub fn of_chart(app: &AppContext, chart: &ChartDrawing, title: &str) -> Result<String, JsValue> {
+pub fn chart_svg(app: &AppContext, chart: &ChartDrawing, title: &str) -> Result<String, JsValue> {
     let (markup, (width, height)) =
         scene::export::svg::enlarged(&chart.shapes, (chart.width, chart.height));
-    platform::on_paper(is_dark(app), || {
+    in_export_theme(app, || {
         standalone::from_markup(&markup, width, height, title)
     })
 }
 
 /// Renders the frames of the run's GIF for `web/js/page/picture.js`. Each frame has two lines: its duration in
 /// milliseconds, and its SVG, which still depends on the app's style sheets.
-pub fn frames(app: &AppContext, has_captions: bool) -> String {
+pub fn gif_frames(app: &AppContext, has_captions: bool) -> String {
     let mut run_copy = app.with(Still::again);
-    let span = match app.store().live() {
+    // A GIF shows a limited span of the run: a loop of live traffic from the cursor on, or as much of a story as fits.
+    let span = match app.store().live_traffic() {
         Some(_) => loop_near(run_copy.run(), app.run().now()),
         None => longest_span(&run_copy, None, None, app.run().now()),
     };
-    let shots = motion(&mut run_copy, span, has_captions && !app.is_exam);
+    let pauses_for_reading = has_captions && !app.is_exam;
+    let shots = motion(&mut run_copy, span, pauses_for_reading);
     let style = PictureStyle {
         has_words: has_captions,
         hides_verdicts: app.is_exam,
@@ -94,19 +94,24 @@ pub fn frames(app: &AppContext, has_captions: bool) -> String {
 }
 
 /// Whether exports use the dark theme. They are on white unless the app's URL asks for dark.
-pub fn is_dark(app: &AppContext) -> bool {
+pub fn uses_dark_theme(app: &AppContext) -> bool {
     let at_cursor = true;
-    links::address(app, at_cursor).theme == Some(Theme::Dark)
+    url_writer::current_address(app, at_cursor).theme == Some(Theme::Dark)
+}
+
+/// Calls `render` while the document has the colours of exports. They are restored before the browser draws again.
+fn in_export_theme<T>(app: &AppContext, render: impl FnOnce() -> T) -> T {
+    platform::on_paper(uses_dark_theme(app), render)
 }
 
 /// Renders the diagram at the size of a presentation slide, whatever its size on the screen.
 fn diagram_svg(app: &AppContext, has_captions: bool) -> Result<String, JsValue> {
     let mut run_copy = app.with(Still::again);
     let now = app.run().now();
-    let view = SHOWN_DIAGRAM.get();
+    let view = LAST_DIAGRAM_VIEW.get();
     run_copy.seek(SimTime(view.window.to_us));
     let style = slide_style(app, Subject::Diagram(view), has_captions);
-    let shot = rest(&mut run_copy, now, NO_READING_TIME);
+    let shot = single_shot(&mut run_copy, now);
     frame_svg(app, Frames::new(run_copy, &[shot], style), now)
 }
 
@@ -115,10 +120,15 @@ fn traffic_svg(app: &AppContext, has_captions: bool) -> Result<String, JsValue> 
     let mut run_copy = app.with(Still::again);
     let now = app.run().now();
     let style = slide_style(app, Subject::Stage, has_captions);
-    let shot = rest(&mut run_copy, now, NO_READING_TIME);
+    let shot = single_shot(&mut run_copy, now);
     let panels = traffic_panels(app, &run_copy);
     let frames = Frames::surrounded(run_copy, &[shot], style, panels);
     frame_svg(app, frames, now)
+}
+
+fn single_shot(run_copy: &mut Still, at: SimTime) -> Shot {
+    let pauses_for_reading = false;
+    rest(run_copy, at, pauses_for_reading)
 }
 
 fn slide_style(app: &AppContext, subject: Subject, has_captions: bool) -> PictureStyle {
@@ -133,7 +143,7 @@ fn slide_style(app: &AppContext, subject: Subject, has_captions: bool) -> Pictur
 /// The settings and cards that are drawn around live traffic. `None` for any other run.
 fn traffic_panels(app: &AppContext, run_copy: &Still) -> Option<Box<dyn Surround>> {
     let store = app.store();
-    let live = store.live()?;
+    let live = store.live_traffic()?;
     let panels = RoundSurround::of(live, &store.selection, run_copy.run(), &store.rates);
     Some(Box::new(panels))
 }

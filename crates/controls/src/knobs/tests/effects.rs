@@ -9,8 +9,8 @@ use serde_json::{Value as Json, json};
 
 use super::knobs_of;
 use crate::knobs::{Knob, KnobChange};
-use crate::next_run;
 use crate::store::PageState;
+use crate::tests::visitor::changed;
 use crate::worker_api::RunSpec;
 
 const SEED: u64 = 5;
@@ -107,11 +107,7 @@ impl Turn {
         let knobs = knobs_of(&store.scenario);
         let change = knobs.iter().find_map(|knob| self.change(knob));
         let change = change.unwrap_or_else(|| panic!("{} can't be put there", self.id));
-        let edit = next_run::change(store, SimTime::ZERO, &change);
-        store.after(
-            edit.unwrap_or_else(|why| panic!("{}: {why}", self.id))
-                .action,
-        )
+        changed(store, SimTime::ZERO, &change).unwrap_or_else(|why| panic!("{}: {why:?}", self.id))
     }
 }
 
@@ -123,7 +119,7 @@ fn open(document: &Json) -> PageState {
 
 /// The scenario's text, and the fingerprint of its run.
 fn text_and_run(store: &PageState) -> (String, String) {
-    let text = store.text();
+    let text = store.scenario_text();
     let (document, seed) = (text.clone(), SEED);
     let fingerprint = RunSpec { document, seed }.fingerprint();
     (text, fingerprint.expect("its text is a scenario"))
@@ -512,7 +508,7 @@ fn from_each_kind_to_each_other() {
     for (from, _, document) in &kinds {
         for (to, kind, _) in kinds.iter().filter(|(to, ..)| to != from) {
             let store = choose("entrance", to).after(&open(document));
-            let written: Json = serde_json::from_str(&store.text()).expect("JSON");
+            let written: Json = serde_json::from_str(&store.scenario_text()).expect("JSON");
             assert_eq!(written["protocol"]["kind"], *to, "from {from}");
             let structure = &store.scenario.structure;
             assert_eq!(structure.kind, *kind);

@@ -7,8 +7,8 @@ use serde_json::{Value as Json, json};
 
 use super::*;
 use crate::editing::presets::on_its_kind;
-use crate::next_run;
 use crate::store::PageState;
+use crate::tests::visitor::changed;
 
 fn locked(story: &Scenario, locks: Json) -> Arc<Scenario> {
     let goal = json!({ "stale_reads": 0, "locked": locks });
@@ -102,8 +102,7 @@ fn if_all_else_is_locked_the_knobs_of_an_exercise_are_open_and_break_no_lock() {
         assert_eq!(ids.len(), exercise.knobs.len(), "{name}: {ids:?}");
         for change in open.iter().flat_map(|(_, changes, _)| changes) {
             for now in [SimTime::ZERO, SimTime(400_000)] {
-                let edit = next_run::change(&store, now, change).unwrap();
-                let tried = store.after(edit.action).scenario.clone();
+                let tried = changed(&store, now, change).unwrap().scenario.clone();
                 assert_eq!(
                     locks.changed(&exercise, &tried),
                     [""; 0],

@@ -180,17 +180,12 @@ fn a_run_is_named_after_the_knob_that_has_made_it() {
     let store = crate::store::PageState::open(story.clone(), story.seed, "".into());
     let change = KnobChange::set("/protocol/heartbeat_ms", 50);
     let name = |at_us| {
-        let edit = crate::next_run::change(
+        let changed = crate::tests::visitor::changed(
             &store,
             replication::primitives::time::SimTime(at_us),
             &change,
         );
-        store
-            .after(edit.unwrap().action)
-            .branches
-            .current()
-            .name
-            .clone()
+        changed.unwrap().branches.current().name.clone()
     };
     assert_eq!(name(0), "A heartbeat every: 50 ms");
     assert_eq!(name(299_999), "A heartbeat every: 50 ms at 300 ms");

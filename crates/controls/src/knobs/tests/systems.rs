@@ -6,9 +6,8 @@ use replication::primitives::time::SimTime;
 use replication::scenario::presets::presets;
 use trials::shipped;
 
-use crate::editing::presets::{fits_in_run, holds, on_its_kind};
-use crate::knobs::KnobChange;
-use crate::next_run;
+use crate::edit::common::{Scope, apply_preset};
+use crate::editing::presets::holds;
 use crate::store::PageState;
 
 #[test]
@@ -16,18 +15,10 @@ fn from_each_system_to_the_next_the_run_has_its_settings() {
     let scenario = shipped::one("double-transfer");
     let mut store = PageState::open(scenario.clone(), scenario.seed, "".into());
     for preset in presets() {
-        let edited = match fits_in_run(&preset, &store.scenario) {
-            true => {
-                let changes = preset.changes_in(&store.scenario.document);
-                let change = KnobChange::Set(changes.cloned().collect());
-                next_run::change(&store, SimTime::ZERO, &change)
-            }
-            false => next_run::remake(&store, SimTime::ZERO, &|scenario| {
-                on_its_kind(&preset, scenario)
-            }),
-        };
-        let edit = edited.unwrap_or_else(|why| panic!("{}: {why}", preset.id));
-        store = store.after(edit.action);
+        let applied = apply_preset(&store, &preset, Scope::FromCursor);
+        store = applied
+            .unwrap_or_else(|why| panic!("{}: {why:?}", preset.id))
+            .state;
         let document = store.scenario.in_force(SimTime::ZERO);
         assert!(holds(&preset, &document), "{}", preset.id);
     }

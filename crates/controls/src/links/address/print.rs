@@ -9,7 +9,7 @@ use scene::export::still::Still;
 use text::address::refusal;
 
 use super::captions::read_state;
-use crate::next_run::untold;
+use crate::edit::story::without_narration;
 use crate::store::PageState;
 
 const ALLOWED: &str =
@@ -20,9 +20,9 @@ pub fn printed(store: &PageState, print: &str) -> Option<Still> {
     let story = &store.branches.first().scenario;
     let (mut scenario, at) = read_state(story, print)?.ok()?;
     if differs(&scenario, story) {
-        scenario = Arc::new(untold(&scenario).ok()?);
+        scenario = Arc::new(without_narration(&scenario).ok()?);
     }
-    let simulation = Simulation::of(store.simulate(&scenario, scenario.seed));
+    let simulation = Simulation::of(store.open_unattached(&scenario, scenario.seed));
     simulation.cached_mut().set_captions(&store.captions);
     let mut still = simulation.with(Still::again);
     still.seek(at);

@@ -21,8 +21,11 @@ use super::{
     Address, CHANGES_MAX, LinkedMoment, Made, Patch, StorySource, captions, in_ms, open_saved,
     selection, unused, written_change,
 };
-use crate::next_run::untold;
-use crate::store::{Beside, Intent, NewRun, PageState, Rival, traffic_subject};
+use crate::edit::story::without_narration;
+use crate::edit::{CursorTarget, Edit, Start};
+use crate::store::{
+    Comparison, NewRun, NewStory, NextRun, PageState, SecondRun, normalized_traffic,
+};
 use crate::writing;
 
 /// If its changes take more characters than this, an address has the whole scenario, packed.
@@ -46,7 +49,7 @@ pub struct Opened {
     /// What it is called: [`Branches::STORY`], or how it differs from that.
     pub name: String,
     /// The one beside it, if two are compared.
-    pub beside: Option<Beside>,
+    pub beside: Option<Comparison>,
     /// The story, if it has a narration and the run does not, because the address changes it.
     pub told: Option<Arc<Scenario>>,
     /// Where it stands at first. A key moment that the library names is a time here.
@@ -62,19 +65,24 @@ pub struct Opened {
 }
 
 impl Opened {
-    /// What makes it the open run. `written` is the text of its story.
-    pub fn intent(&self, written: Rc<str>) -> Intent {
-        Intent::OpenLink {
-            new: NewRun {
+    /// The edit that opens the run, paused at the link's time or else at its start. `text` is the source of its story.
+    pub fn edit(&self, text: Rc<str>) -> Edit {
+        let at = match self.at {
+            Some(LinkedMoment::Time(at)) => at,
+            _ => playground::start_of(&self.scenario),
+        };
+        let story = NewStory {
+            run: NewRun {
+                name: self.name.clone(),
                 scenario: self.scenario.clone(),
                 seed: self.scenario.seed,
-                name: self.name.clone(),
+                playground: self.playground.clone().map(Rc::new),
             },
-            written,
-            playground: self.playground.clone().map(Rc::new),
+            text,
             captions: self.captions.as_slice().into(),
             selection: self.selection.clone().into(),
-        }
+        };
+        Edit::new(NextRun::Story(story), Start::Paused(CursorTarget::At(at)))
     }
 }
 
@@ -98,7 +106,7 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
     let story = playground.as_ref().map_or(story, Playground::scenario);
     let mut scenario = story.clone();
     if !address.changes.is_empty() && playground.is_none() {
-        let untold = untold(&scenario).map_err(in_words)?;
+        let untold = without_narration(&scenario).map_err(in_words)?;
         scenario = with_valid("set", &address.changes, &mut problems, &|changes| {
             changed(&untold, changes)
         })
@@ -122,9 +130,9 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
     }
     let beside = match address.beside.as_deref() {
         None => None,
-        Some([]) => Some(Beside::Nothing),
+        Some([]) => Some(Comparison::Choosing),
         Some(changes) => {
-            let untold = untold(&scenario).map_err(in_words)?;
+            let untold = without_narration(&scenario).map_err(in_words)?;
             with_valid("beside", changes, &mut problems, &|changes| {
                 changed(&untold, changes)
             })
@@ -134,10 +142,10 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
                     false => {
                         // With its own words.
                         rival = story.clone();
-                        tr(Branches::STORY).to_owned()
+                        tr(Branches::ORIGINAL_NAME).to_owned()
                     }
                 };
-                Beside::Run(Rival {
+                Comparison::With(SecondRun {
                     name,
                     seed: rival.seed,
                     scenario: Arc::new(rival),
@@ -149,7 +157,7 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
     let differs = fixes::differs(&story, &scenario);
     let is_story = !differs && story.seed == scenario.seed;
     let name = match differs {
-        _ if is_story => tr(Branches::STORY).to_owned(),
+        _ if is_story => tr(Branches::ORIGINAL_NAME).to_owned(),
         false => scene::describe_change(&story, &scenario, (story.seed, scenario.seed)),
         // Another setting says more than another seed.
         true => scene::describe_change(&story, &scenario, (0, 0)),
@@ -176,7 +184,7 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
     }
     let captions = address.captions.as_ref().map_or_else(Vec::new, |lines| {
         let value = (playground.clone()).or_else(|| Playground::of_document(&scenario, 0));
-        let subject = value.as_ref().and_then(traffic_subject);
+        let subject = value.as_ref().and_then(normalized_traffic);
         captions::read(subject.as_ref().unwrap_or(&scenario), lines, &mut problems)
     });
     let mut warnings = captions::warnings(&captions, &scenario);
@@ -271,7 +279,7 @@ pub fn of_run(
     let run = seeded(&store.scenario, store.seed);
     // A run that is packed whole becomes a story of its own, with its values as the locked ones.
     let is_locked = store.scenario.goal.is_some() && Locks::of(&writing::story_of(store)).is_some();
-    let base = base.or_else(|| is_locked.then(|| StorySource::Text(store.written.to_string())));
+    let base = base.or_else(|| is_locked.then(|| StorySource::Text(store.story_text.to_string())));
     // A round that has come as a document keeps that until the next click.
     let value = store
         .run
@@ -280,7 +288,7 @@ pub fn of_run(
         .filter(|value| value.scenario().document == run);
     let based = base
         .filter(|_| value.is_none())
-        .and_then(|base| from_story(base, &store.written, &run));
+        .and_then(|base| from_story(base, &store.story_text, &run));
     let based = based.filter(|it| match is_locked {
         true => it.changes.len() <= CHANGES_MAX,
         false => it.changes.is_empty() || it.to_string().len() <= READABLE,
@@ -295,9 +303,9 @@ pub fn of_run(
             ..Address::default()
         }
     };
-    let beside = store.beside.as_ref().map(|beside| match beside {
-        Beside::Nothing => Vec::new(),
-        Beside::Run(rival) => {
+    let beside = store.comparison.as_ref().map(|beside| match beside {
+        Comparison::Choosing => Vec::new(),
+        Comparison::With(rival) => {
             let mut rival = seeded(&rival.scenario, rival.seed);
             for field in TOLD {
                 rival[field] = run[field].clone();
@@ -315,7 +323,7 @@ pub fn of_run(
     };
     let address = Address {
         beside,
-        captions: store.caption_subject().and_then(write),
+        captions: store.captioned_run().and_then(write),
         at: (!is_at_start).then_some(LinkedMoment::Time(now)),
         made: (!is_at_start).then(|| Made::of(records)),
         ..value
@@ -338,10 +346,14 @@ pub fn of_whole_run(store: &PageState, base: Option<StorySource>) -> Address {
     let settled = |scenario: &Arc<Scenario>| {
         from_the_start(scenario).map_or_else(|_| Arc::clone(scenario), Arc::new)
     };
-    let mut whole = PageState::open(settled(&store.scenario), store.seed, store.written.clone());
-    whole.beside.clone_from(&store.beside);
+    let mut whole = PageState::open(
+        settled(&store.scenario),
+        store.seed,
+        store.story_text.clone(),
+    );
+    whole.comparison.clone_from(&store.comparison);
     whole.captions.clone_from(&store.captions);
-    if let Some(Beside::Run(rival)) = &mut whole.beside {
+    if let Some(Comparison::With(rival)) = &mut whole.comparison {
         rival.scenario = settled(&rival.scenario);
         // Two runs may differ only in the moment of a change.
         if rival.seed == store.seed
@@ -366,7 +378,7 @@ fn from_story(story: StorySource, written: &str, run: &Json) -> Option<Address> 
     }
     let changes = match read.document == *run {
         true => Vec::new(),
-        false => between(&untold(&read).ok()?.document, run)?,
+        false => between(&without_narration(&read).ok()?.document, run)?,
     };
     Some(Address {
         story: match story {

@@ -13,7 +13,7 @@ use text_form::{Truth, best_edition, edition_of, preset_of, with_edition};
 
 use super::{Address, LinkedMoment, Opened, Patch, StorySource, open_story};
 use crate::editing::presets::holds;
-use crate::store::Beside;
+use crate::store::Comparison;
 use crate::writing;
 
 /// The edition of an address that records none: that of 1.1.0, the last release that made such addresses.
@@ -93,7 +93,7 @@ pub fn open_saved(address: &Address, text: &str) -> Result<SavedStory, String> {
 /// The fingerprints of the one or two runs that an address shows.
 fn fingerprints(opened: &Opened) -> Option<Vec<String>> {
     let beside = match &opened.beside {
-        Some(Beside::Run(rival)) => Some(&rival.scenario),
+        Some(Comparison::With(rival)) => Some(&rival.scenario),
         _ => None,
     };
     let of = |scenario: &Arc<Scenario>| {

@@ -11,9 +11,10 @@ use replication::trace::{Record, fingerprint};
 use serde_json::json;
 
 use super::*;
+use crate::edit::common::Scope;
+use crate::edit::story;
 use crate::knobs;
-use crate::next_run::{self, Edit};
-use crate::store::{Beside, Intent, PageState, Rival};
+use crate::store::{Comparison, Intent, PageState, SecondRun};
 
 #[test]
 fn every_part_is_read_and_written() {
@@ -150,24 +151,24 @@ fn visited(random: &mut Random) -> PageState {
         let now = SimTime(u64::from(random.below(length_us)) * u64::from(random.below(2)));
         let names = &store.scenario.names.nodes;
         let node = &names[random.below(names.len() as u32) as usize];
+        store.run.seek(now);
         let edited = match random.below(5) {
-            0 => next_run::reseed(&store, now, &random.below(1000).to_string()),
-            1 => next_run::act(&store, now, &[json!({ "crash": node })]),
-            2 => next_run::act(&store, now, &[json!({ "pause": node })]),
-            3 => next_run::act(
+            0 => Ok(story::reseed(&store, random.below(1000).into())),
+            1 => story::intervene(&store, &[json!({ "crash": node })]),
+            2 => story::intervene(&store, &[json!({ "pause": node })]),
+            3 => story::intervene(
                 &store,
-                now,
                 &[json!({ "clock": node, "ahead_ms": random.below(500) })],
             ),
-            _ => next_run::change(
+            _ => story::change_setting(
                 &store,
-                now,
                 &knobs::KnobChange::set("/network/replication_lag_ms", random.below(900)),
+                Scope::FromCursor,
             ),
         };
         // What the scenario refuses is not done on the page, either.
-        if let Ok(Edit { action, .. }) = edited {
-            store = store.after(action);
+        if let Ok(edit) = edited {
+            store = edit.apply(&store).state;
         }
     }
     store
@@ -195,7 +196,7 @@ fn a_link_opens_the_same_run_at_the_same_moment() {
         let read = Address::read(&link).unwrap();
         let text = match &read.story {
             StorySource::Text(text) => text,
-            _ => &*store.written,
+            _ => &*store.story_text,
         };
         let opened = open(&read, text).unwrap();
         // By its document the page finds the run among those that it keeps.
@@ -320,7 +321,7 @@ fn from_its_start_a_run_has_the_settings_that_it_ends_with() {
     let scenario = shipped::one("double-transfer");
     let text = scenario.to_text();
     let set = json!({ "set": { "/reads/policy": "leader" } });
-    let untold = next_run::untold(&scenario).unwrap();
+    let untold = story::without_narration(&scenario).unwrap();
     let forked = untold.with_intervention(SimTime(1_240_175), set).unwrap();
     let store = PageState::open(Arc::new(forked), scenario.seed, text.as_str().into());
     let base = || Some(StorySource::Named("double-transfer".to_owned()));
@@ -329,13 +330,13 @@ fn from_its_start_a_run_has_the_settings_that_it_ends_with() {
     let whole = of_whole_run(&store, base()).to_string();
     assert_eq!(whole, "double-transfer?set=/reads/policy:leader");
     // Beside the story, too. Otherwise the change would come too late to make a difference.
-    let story = Rival {
+    let story = SecondRun {
         name: String::new(),
         seed: scenario.seed,
         scenario: scenario.clone(),
         branch: None,
     };
-    let pair = store.after(Intent::Compare(Some(Beside::Run(story))));
+    let pair = store.after(Intent::Compare(Some(Comparison::With(story))));
     assert_eq!(
         of_whole_run(&pair, base()).to_string(),
         "double-transfer?set=/reads/policy:leader&beside=/reads/policy:any"
@@ -351,23 +352,23 @@ fn two_runs_have_a_short_address_whichever_of_them_is_the_story() {
             continue;
         };
         let before = PageState::open(scenario.clone(), scenario.seed, scenario.to_text().into());
-        let edit = next_run::run_with(&before, SimTime::ZERO, fix).unwrap();
-        let parent = Rival {
+        let edit = story::apply_fix(&before.scenario, before.seed, fix).unwrap();
+        let parent = SecondRun {
             name: String::new(),
             scenario: scenario.clone(),
             seed: scenario.seed,
             branch: Some(0),
         };
-        let compares = Intent::Compare(Some(Beside::Run(parent)));
-        let changed = before.after(edit.action).after(compares);
+        let compares = Intent::Compare(Some(Comparison::With(parent)));
+        let changed = edit.apply(&before).state.after(compares);
         let address = of_whole_run(&changed, Some(StorySource::Named(name))).to_string();
         assert!(address.len() < 600, "{address}");
         let read = Address::read(&address).unwrap();
         let opened = open(&read, &scenario.to_text()).unwrap();
-        let Some(Beside::Run(rival)) = opened.beside else {
+        let Some(Comparison::With(rival)) = opened.beside else {
             panic!("{address} shows one run");
         };
-        let settings = |scenario: &Scenario| next_run::untold(scenario).unwrap().document;
+        let settings = |scenario: &Scenario| story::without_narration(scenario).unwrap().document;
         let mut expected = settings(&scenario);
         expected["title"] = rival.scenario.document["title"].clone();
         assert_eq!(settings(&rival.scenario), expected, "{address}");
@@ -381,13 +382,13 @@ fn only_the_story_as_it_was_is_called_so() {
     let names = |link: &str| {
         let opened = open(&Address::read(link).unwrap(), &text).unwrap();
         let beside = match opened.beside {
-            Some(Beside::Run(rival)) => (rival.name, !rival.scenario.narration.is_empty()),
+            Some(Comparison::With(rival)) => (rival.name, !rival.scenario.narration.is_empty()),
             _ => Default::default(),
         };
         (opened.name, beside)
     };
     let pair = |one: &str, other: &str, is_told| (one.to_owned(), (other.to_owned(), is_told));
-    let (story, leader) = (Branches::STORY, "reads go to the leader");
+    let (story, leader) = (Branches::ORIGINAL_NAME, "reads go to the leader");
     for (link, expected) in [
         ("a", pair(story, "", false)),
         ("a?knobs=/reads/policy", pair(story, "", false)),

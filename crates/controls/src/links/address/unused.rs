@@ -2,7 +2,7 @@
 
 use std::cell::LazyCell;
 
-use playback::episode::time_of;
+use playback::episode::trigger_time;
 use playground::{
     Activity, Control, Extra, ExtraStatus, Playground, Round, Selection, TimedAction, Version,
 };
@@ -149,7 +149,7 @@ fn missed_moment(value: &Playground, action: &TimedAction, run: &dyn Run) -> Opt
                 "its operation is not used, because in live traffic wait_us counts from time 0; allowed is during:write",
             );
         }
-        Activity::Payment(_) => time_of(run, trigger).map(|at| at.0),
+        Activity::Payment(_) => trigger_time(run, trigger).map(|at| at.0),
     };
     let happens = at_us.is_some_and(|at_us| at_us <= run.scenario().limits.time.0);
     (!happens).then_some("not used, because this run ends before that moment")

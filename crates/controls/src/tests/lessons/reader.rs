@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use playback::anchor::Anchor;
-use playback::violations::{moment_of, violation_at_cursor};
+use playback::violations::{violation_at_cursor, violation_time};
 use replication::fixes::differs;
 use replication::primitives::ids::{Held, Value};
 use replication::primitives::time::SimTime;
@@ -18,7 +18,8 @@ use super::terms::texts_of;
 use crate::knobs::KnobChange;
 use crate::links::address::{self, LinkedMoment};
 use crate::store::PageState;
-use crate::{next_run, writing};
+use crate::tests::visitor::changed;
+use crate::writing;
 
 /// The stage of a figure on a phone.
 const PHONE: (f64, f64) = (390.0, 375.0);
@@ -42,13 +43,13 @@ impl<'a> Reader<'a> {
         let opened = address::open_story(&figure.address, Scenario::clone(scenario));
         store.captions = opened.expect(&figure.title).captions.into();
         simulation.cached_mut().set_captions(&store.captions);
-        simulation.look_ahead(&|| 0.0);
+        simulation.simulate_ahead(&|| 0.0);
         let at = match figure.address.at {
             None => Some(SimTime::ZERO),
             Some(LinkedMoment::Time(at)) => Some(at),
             Some(LinkedMoment::Key) => writing::still_of(&figure.written, scenario),
             Some(LinkedMoment::Broken) => {
-                simulation.with(|run, _| Some(moment_of(run, scene::own_violation(run)?)))
+                simulation.with(|run, _| Some(violation_time(run, scene::own_violation(run)?)))
             }
         };
         simulation.seek(at.expect(&figure.title));
@@ -89,14 +90,13 @@ impl<'a> Reader<'a> {
                 ));
             }
         };
-        self.store = self
-            .store
-            .after(next_run::change(&self.store, self.store.run.now(), &change)?.action);
-        self.store.run.look_ahead(&|| 0.0);
+        self.store =
+            changed(&self.store, self.store.run.now(), &change).map_err(|error| error.0)?;
+        self.store.run.simulate_ahead(&|| 0.0);
         self.store.run.seek(
             self.store
                 .run
-                .with(|run, _| self.anchor.find(run))
+                .with(|run, _| self.anchor.position_in(run))
                 .expect("the run is known"),
         );
         Ok(())

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use playback::lamps::ALWAYS;
+use playback::lamps::DEFAULT_PROMISES;
 use playground::{Control, Mode};
 use questions::{LessonChapter, Question, QuestionVersion};
 use replication::run;
@@ -93,7 +93,7 @@ fn printed(figure: &Figure) -> BTreeSet<String> {
     texts.insert(scenario.title.clone());
     if playground::is_round(scenario) {
         let selection = &figure.selection;
-        let lamps = ALWAYS
+        let lamps = DEFAULT_PROMISES
             .into_iter()
             .filter(|it| !selection.left_out().contains(it));
         texts.extend(lamps.map(|promise| promise.title().to_owned()));

@@ -2,7 +2,10 @@
 //! that they have tried.
 //!
 //! All tabs share `localStorage`, so every write re-reads it and replaces only this tab's data. A tab also has its own copy
-//! in `sessionStorage` and in memory, in case storage is full or blocked. [`controls::storage`] defines the string formats.
+//! in `sessionStorage` and in memory, in case storage is full or blocked.
+//!
+//! Storage holds strings, so a list of texts is encoded as one string, with the current text first. The pure functions of
+//! [`controls::storage::drafts`] take such a string and return the changed one.
 
 use std::cell::RefCell;
 use std::thread::LocalKey;
@@ -20,7 +23,7 @@ pub const TEXT_NOT_SAVED: &str = "This text is not saved, because the browser’
 pub const STORY_NOT_SAVED: &str = "Your story is not saved, because the browser’s storage is full or blocked. To keep it, copy the address of this page.";
 
 /// The warning for unsaved progress: a score, a solved puzzle, a finished story, or the runs that the user has tried.
-pub fn progress_not_saved() -> &'static str {
+pub fn progress_not_saved_message() -> &'static str {
     tr!("Your progress is not saved, because the browser’s storage is full or blocked.")
 }
 
@@ -40,11 +43,11 @@ pub struct Draft {
 }
 
 /// The draft of the scenario editor.
-pub const SCENARIO: Draft = Draft {
+pub const SCENARIO_DRAFT: Draft = Draft {
     key: "replicascope.scenario",
 };
 /// The draft of the history checker's input.
-pub const HISTORY: Draft = Draft {
+pub const HISTORY_DRAFT: Draft = Draft {
     key: "replicascope.history",
 };
 
@@ -60,12 +63,12 @@ thread_local! {
 
 impl Draft {
     /// Replaces the current text. A blank text is saved as no text.
-    pub fn keep(self, text: &str) {
+    pub fn save(self, text: &str) {
         self.update(|tab_texts| drafts::written(tab_texts, text));
     }
 
     /// The current text, if there is one.
-    pub fn kept(self) -> Option<String> {
+    pub fn current_text(self) -> Option<String> {
         let tab_texts = self.tab_texts();
         let text = drafts::current(&tab_texts);
         (!text.is_empty()).then(|| text.to_owned())
@@ -74,7 +77,8 @@ impl Draft {
     /// Whether there is a current text that could not be written to `localStorage`.
     pub fn is_unsaved(self) -> bool {
         let failed_write = (self.key, false);
-        self.kept().is_some() && IS_SAVED.with_borrow(|writes| writes.contains(&failed_write))
+        self.current_text().is_some()
+            && IS_SAVED.with_borrow(|writes| writes.contains(&failed_write))
     }
 
     /// Sets the current text aside. Call this before the editor shows another text, such as an example.
@@ -83,38 +87,43 @@ impl Draft {
     }
 
     /// Whether there is a text that can be restored.
-    pub fn has_replaced(self) -> bool {
+    pub fn has_previous_text(self) -> bool {
         drafts::has_replaced(&self.with_other_tabs(&self.tab_texts()))
     }
 
     /// Makes the text that was set aside last the current one. Repeated calls cycle through all texts.
-    pub fn turn(self) {
+    pub fn restore_previous_text(self) {
+        // `turned` rotates the list, so no text is lost.
         self.update(|tab_texts| drafts::turned(&self.with_other_tabs(tab_texts)));
     }
 
     /// This tab's texts, encoded as one string. The first read caches them, so other tabs can't change them later.
     fn tab_texts(self) -> String {
         let texts = read_tab(self.key).unwrap_or_else(|| read_shared(self.key));
-        let is_first_read = insert(&TAB_CACHE, self.key, texts.clone());
+        let is_first_read = insert(&TAB_CACHE, self.key, texts.clone()).is_none();
         // After a reload, `sessionStorage` may hold a text that `localStorage` rejected. Try to save it again.
         if is_first_read && !read_shared(self.key).contains(drafts::current(&texts)) {
-            self.update(str::to_owned);
+            self.write(&texts, &texts);
         }
         texts
     }
 
     fn with_other_tabs(self, tab_texts: &str) -> String {
-        drafts::merged(tab_texts, "", &read_shared(self.key))
+        union(tab_texts, &read_shared(self.key))
     }
 
-    /// Applies `change` to this tab's texts, and merges the result into `localStorage`.
+    /// Applies `change` to this tab's texts, and saves the result.
     fn update(self, change: impl FnOnce(&str) -> String) {
         let old = self.tab_texts();
-        let new = change(&old);
-        write_tab(self.key, &new);
-        let merged = drafts::merged(&new, &old, &read_shared(self.key));
+        self.write(&old, &change(&old));
+    }
+
+    /// Stores this tab's `new` texts. In `localStorage`, they replace its `old` ones, and other tabs' texts stay.
+    fn write(self, old: &str, new: &str) {
+        write_tab(self.key, new);
+        let merged = drafts::merged(new, old, &read_shared(self.key));
         let is_saved = platform::keep(self.key, &merged);
-        let is_first_write = insert(&IS_SAVED, self.key, is_saved);
+        let is_first_write = insert(&IS_SAVED, self.key, is_saved).is_none();
         if is_first_write && let Some(window) = web_sys::window() {
             EventListener::new(&window, "storage", move |_| self.resave_if_overwritten()).forget();
         }
@@ -123,7 +132,7 @@ impl Draft {
     /// Adds the current text to `localStorage` again if it is gone. That happens when another tab starts with it and edits it.
     fn resave_if_overwritten(self) {
         let shared = read_shared(self.key);
-        let merged = drafts::merged(&shared, "", drafts::current(&self.tab_texts()));
+        let merged = union(&shared, drafts::current(&self.tab_texts()));
         if merged != shared {
             let is_saved = platform::keep(self.key, &merged);
             insert(&IS_SAVED, self.key, is_saved);
@@ -132,27 +141,27 @@ impl Draft {
 }
 
 /// The title of the story that was open when the scenario draft was typed, if any.
-pub fn title_beside() -> Option<String> {
+pub fn source_story_title() -> Option<String> {
     let title = read_tab(SOURCE_TITLE_KEY).unwrap_or_else(|| read_shared(SOURCE_TITLE_KEY));
     insert(&TAB_CACHE, SOURCE_TITLE_KEY, title.clone());
     (!title.is_empty()).then_some(title)
 }
 
 /// Saves the title of the story that is open while the scenario draft is typed.
-pub fn keep_title_beside(title: &str) {
+pub fn save_source_story_title(title: &str) {
     write_tab(SOURCE_TITLE_KEY, title);
     platform::keep(SOURCE_TITLE_KEY, title);
 }
 
 /// The user's stories from all tabs, encoded as one string. `web/js/gallery/kept.js` reads them, too.
-pub fn own_stories() -> String {
+pub fn user_stories() -> String {
     let unsaved = read_tab(STORIES_KEY).unwrap_or_default();
-    drafts::merged(&unsaved, "", &read_shared(STORIES_KEY))
+    union(&unsaved, &read_shared(STORIES_KEY))
 }
 
 /// Applies `change` to the user's stories. Returns whether `localStorage` accepted them; if not, only this tab has them.
-pub fn change_stories(change: impl FnOnce(&str) -> String) -> bool {
-    let stories = change(&own_stories());
+pub fn update_user_stories(change: impl FnOnce(&str) -> String) -> bool {
+    let stories = change(&user_stories());
     let is_saved = platform::keep(STORIES_KEY, &stories);
     write_tab(STORIES_KEY, if is_saved { "" } else { &stories });
     is_saved
@@ -170,6 +179,11 @@ pub fn saved_runs() -> String {
 pub fn update_saved_runs(change: impl Fn(&str) -> String) -> bool {
     write_tab(RUNS_KEY, &change(&read_tab(RUNS_KEY).unwrap_or_default()));
     platform::keep(RUNS_KEY, &change(&read_shared(RUNS_KEY)))
+}
+
+/// The texts of `first`, followed by those that only `second` has.
+fn union(first: &str, second: &str) -> String {
+    drafts::merged(first, "", second)
 }
 
 /// Reads from `localStorage`. A missing value is empty.
@@ -194,13 +208,13 @@ fn write_tab(key: &'static str, value: &str) {
     }
 }
 
-/// Sets the value of `key`. Returns whether the key is new.
-fn insert<T>(map: &'static LocalKey<KeyMap<T>>, key: &'static str, value: T) -> bool {
+/// Sets the value of `key`, and returns its previous value.
+fn insert<T>(map: &'static LocalKey<KeyMap<T>>, key: &'static str, value: T) -> Option<T> {
     map.with_borrow_mut(|entries| {
-        let old_len = entries.len();
-        entries.retain(|(other_key, _)| *other_key != key);
+        let index = entries.iter().position(|(other_key, _)| *other_key == key);
         entries.push((key, value));
-        entries.len() > old_len
+        let (_, previous) = entries.swap_remove(index?);
+        Some(previous)
     })
 }
 

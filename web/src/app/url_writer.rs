@@ -1,36 +1,40 @@
-//! Writes the app's state to the URL and the browser history, and saves and restores the runs that the user has tried.
+//! Writes the app's state to the URL and the browser history.
 //!
 //! Writing a URL needs much code, so this module belongs to the lazily loaded chunks. The initial chunk calls it through
-//! [`ToolFunctions`](crate::app::late::ToolFunctions). An [`Address`] is a parsed URL fragment.
+//! [`ToolFunctions`](crate::app::chunks::ToolFunctions).
+//!
+//! An [`Address`] is a parsed URL fragment, and its fields are named after the released parameters:
+//! - `beside` is the second run of a side-by-side comparison;
+//! - `often` is the survey (the page "Compare", with statistics of several designs over many seeds);
+//! - `play` says when playback starts: on a `Click`, or once the figure is `Seen`.
 
 use std::cell::RefCell;
 
 use controls::links::address::{self, Address, Play, StorySource, ViewMode};
-use controls::links::visit::run_of;
-use controls::storage::{drafts, runs};
-use controls::store::{Intent, RunPicture};
+use controls::links::visit;
+use controls::storage::drafts;
+use controls::store::RunPicture;
 use controls::writing;
 use text::address::Page;
 
 use crate::app::context::AppContext;
-use crate::app::drafts::{saved_runs, update_saved_runs};
-use crate::app::stories;
+use crate::app::routing;
 use crate::platform;
 
 thread_local! {
-    /// The value to write for the URL parameter `often`, which encodes a survey (statistics of many runs of several designs).
+    /// The value to write for the URL parameter `often`.
     static SURVEY_PARAMETER: RefCell<String> = const { RefCell::new(String::new()) };
     /// The `often` value of the URL that was just opened, until the survey view takes it.
     static REQUESTED_SURVEY: RefCell<Option<String>> = const { RefCell::new(None) };
 }
 
 /// Sets the value that URLs get for `often` while the survey view is shown.
-pub fn set_survey_link(value: &str) {
+pub fn set_survey_parameter(value: &str) {
     SURVEY_PARAMETER.set(value.to_owned());
 }
 
 /// Takes the `often` value of the URL that was just opened. An empty value means that there are no other designs to load.
-pub fn take_survey_link() -> Option<String> {
+pub fn take_requested_survey() -> Option<String> {
     REQUESTED_SURVEY.take()
 }
 
@@ -42,46 +46,20 @@ pub fn request_survey(value: &str) {
     REQUESTED_SURVEY.set(Some(to_load.to_owned()));
 }
 
-/// Saves the runs that the user has tried in the open story (a hand-written scenario).
-pub fn save_runs(app: &AppContext) {
-    let is_saved = update_saved_runs(|saved| runs::with_runs(saved, &app.store()));
-    if !is_saved {
-        stories::report_unsaved_progress(app);
-    }
-}
-
-/// Restores the saved runs of the open story, unless the user has already made new ones.
-pub fn restore_runs(app: &AppContext) {
-    if app.store().branches.count() != 1 {
-        return;
-    }
-    let load = || runs::recalled(&saved_runs(), &app.store());
-    // The runs may have been saved for a version of the story that differs only in its wording.
-    let migrate_and_load = || {
-        runs::reworded(&saved_runs(), &app.store())?;
-        update_saved_runs(|saved| {
-            runs::reworded(saved, &app.store()).unwrap_or_else(|| saved.to_owned())
-        });
-        load()
-    };
-    if let Some((branches, story_text)) = load().or_else(migrate_and_load) {
-        app.dispatch(Intent::Recall(branches, story_text));
-    }
-}
-
 /// Writes the open run and its cursor to the URL. Only another view, panel tab or playground setup adds a history entry.
 pub fn write_url(app: &AppContext) {
-    if !stories::is_shown() {
+    if !routing::is_url_in_sync() {
         return;
     }
     let store = app.store();
-    let is_default_view = !store.lecture && store.beside.is_none() && !store.shows_survey;
-    let is_main_playground = store.is_playground() && is_default_view && !stories::is_small();
+    let is_default_view = !store.is_lecture && store.comparison.is_none() && !store.shows_survey;
+    let is_main_playground = store.is_playground() && is_default_view && !routing::is_embedded();
     // The URL of a running playground has no cursor, and plays from the start.
-    let autoplays = is_main_playground && store.is_going();
+    let autoplays = is_main_playground && store.can_pause();
 
-    let (old, _errors) = run_of(&stories::shown());
-    let mut new = address(app, !autoplays);
+    let old = last_address();
+    let at_cursor = !autoplays;
+    let mut new = current_address(app, at_cursor);
     if autoplays {
         new.play = Play::Seen;
     }
@@ -98,21 +76,27 @@ pub fn write_url(app: &AppContext) {
         let is_edited_playground = is_main_playground && store.branches.count() > 1;
         if view_differs(&old, &new) {
             update_entry_before_leaving(&old, &new);
-            stories::push_place();
+            routing::push_history_entry();
         } else if old.panel != new.panel {
             update_entry_before_leaving(&old, &new);
-            stories::push_panel_entry(old.panel);
+            routing::push_panel_entry(old.panel);
         } else if is_edited_playground && new.panel.is_none() && playground_differs(&old, &new) {
             // Back undoes a click in the playground. While the panel is open, Back closes the panel instead.
-            stories::push_place();
+            routing::push_history_entry();
         }
     }
     platform::replace_fragment(&new.fragment());
-    stories::note_address();
+    routing::mark_url_in_sync();
     if is_main_playground {
         new.panel = None;
-        stories::save_playground_url(&new.fragment());
+        routing::save_playground_url(&new.fragment());
     }
+}
+
+/// The open run's URL as it was last read or written, parsed. Its errors were reported when it was opened.
+fn last_address() -> Address {
+    let (address, _errors) = visit::run_of(&routing::synced_url());
+    address
 }
 
 /// Whether the view mode differs, or only one of the two shows a side-by-side comparison or a survey.
@@ -128,8 +112,9 @@ fn playground_differs(old: &Address, new: &Address) -> bool {
     old.playground != new.playground || shows_all_modes(old) != shows_all_modes(new)
 }
 
-/// Rewrites the current history entry as the new run in the old view, so that Back changes only the view.
-/// The entry of a comparison, or of a survey that is being closed, stays as it is: `new` can't reproduce it.
+/// Before a change of view adds a history entry, brings the run in the current entry up to date. Back then restores only the
+/// view, and undoes no edit.
+/// If the user leaves a comparison or a survey, its entry stays as it is, because `new` no longer has its parameters.
 fn update_entry_before_leaving(old: &Address, new: &Address) {
     let closes_survey = old.often.is_some() && new.often.is_none();
     if old.beside.is_some() || closes_survey {
@@ -146,10 +131,10 @@ fn update_entry_before_leaving(old: &Address, new: &Address) {
 }
 
 /// The address of the open run: at the cursor, or else from the start with the current settings in force throughout.
-pub fn address(app: &AppContext, at_cursor: bool) -> Address {
+pub fn current_address(app: &AppContext, at_cursor: bool) -> Address {
     let store = app.store();
-    let (old, _errors) = run_of(&stories::shown());
-    let source = story_source(old.story, &store.written);
+    let old = last_address();
+    let source = story_source(old.story, &store.story_text);
     let run_address = app.with(|run, _| {
         if at_cursor {
             let records = &run.records()[..run.happened()];
@@ -161,11 +146,11 @@ pub fn address(app: &AppContext, at_cursor: bool) -> Address {
     Address {
         view: match old.view {
             ViewMode::Figure => ViewMode::Figure,
-            _ if store.lecture => ViewMode::Lecture,
+            _ if store.is_lecture => ViewMode::Lecture,
             _ => ViewMode::Page,
         },
         // An embedded figure keeps its author's autoplay setting. Other links open paused.
-        play: if stories::is_small() {
+        play: if routing::is_embedded() {
             old.play
         } else {
             Play::Click

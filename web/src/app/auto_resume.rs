@@ -3,7 +3,7 @@
 //! Live traffic (the playground's continuous workload) always resumes after it has replayed a violation. A narrated story
 //! pauses at each new sentence, and resumes only if the user has unchecked “Wait at each sentence”.
 
-use controls::store::{Intent, Open, Stopped};
+use controls::store::{Intent, Overlay, Playback, StopReason};
 use gloo_timers::callback::Interval;
 use text::tr;
 use yew::prelude::*;
@@ -20,12 +20,14 @@ const REPLAY_EXTRA_PAUSE_MS: u32 = 3_000;
 
 /// Owns the timer that resumes playback. Every user action restarts the timer. Renders nothing.
 #[component]
-pub fn Flow(props: &AppProps) -> Html {
+pub fn AutoResume(props: &AppProps) -> Html {
     let app = props.app.clone();
     let store = app.store();
-    let resumes_narration = store.flows && store.playback.stopped() == Some(Stopped::Told);
-    let is_dialog_open = store.open != Open::Nothing;
-    let should_resume = (resumes_narration || store.playback.is_resting()) && !is_dialog_open;
+    let resumes_narration =
+        store.auto_resumes && store.playback.stop_reason() == Some(StopReason::Narration);
+    let is_dialog_open = store.overlay != Overlay::None;
+    let should_resume =
+        (resumes_narration || store.playback == Playback::AfterReplay) && !is_dialog_open;
     use_effect_with((should_resume, store.revision), move |_| {
         let timer = should_resume.then(|| start_resume_timer(app));
         move || drop(timer)
@@ -35,19 +37,19 @@ pub fn Flow(props: &AppProps) -> Html {
 
 /// Resumes after the caption's reading time. The timer repeats, because the user may be busy or away when it fires.
 fn start_resume_timer(app: AppContext) -> Interval {
-    let is_resting = app.store().playback.is_resting();
+    let is_after_replay = app.store().playback == Playback::AfterReplay;
     let caption = caption::at_cursor(&app);
     let mut delay_ms = scene::reading_ms(&format!("{} {}", caption.headline, caption.text)) as u32;
     if app.store().replay.is_some() {
         delay_ms += REPLAY_EXTRA_PAUSE_MS;
     }
     let resume = app.run_callback(move |app, ()| {
-        if app.player().is_seen() && !is_control_in_use() && !app.player().is_sliding() {
+        if app.player().is_visible() && !is_control_in_use() && !app.store().is_dragging() {
             // After a replay, live traffic resumes as if the user had pressed Play. A story resumes without scrolling.
-            if is_resting {
+            if is_after_replay {
                 app.play();
             } else {
-                app.play_on();
+                app.autoplay();
             }
         }
     });
@@ -61,11 +63,11 @@ fn is_control_in_use() -> bool {
 }
 
 /// The checkbox that turns auto-resume off for narrated stories. The choice is saved for later visits.
-pub fn waits(app: &AppContext) -> Html {
-    let auto_resumes = app.store().flows;
+pub fn auto_resume_checkbox(app: &AppContext) -> Html {
+    let auto_resumes = app.store().auto_resumes;
     let onchange = app.callback::<Event>(move |app| {
         platform::keep_choice(platform::FLOW, !auto_resumes);
-        app.dispatch(Intent::Flow(!auto_resumes));
+        app.dispatch(Intent::SetAutoResume(!auto_resumes));
     });
     html! {
         <label class="waits"><input type="checkbox" checked={!auto_resumes} {onchange}/>{ tr!("Wait at each sentence") }</label>

@@ -1,29 +1,36 @@
 //! Routing: keeps the URL, the browser history and the open run in sync. “URL” here means the fragment, after the `#`.
 //!
-//! A URL names a story (a hand-written scenario), describes a whole run, or names a page without a run, such as the
-//! glossary. Choosing a story only changes the URL, and the `hashchange` listener then opens it. This module is in the
-//! initial chunk, and leaves the large code to two lazily loaded ones: [`opening`] reads URLs, and `links` writes them.
+//! A URL names either a run, or a *tool page* without one, such as the glossary or the editor. Choosing a story (a hand-written
+//! scenario) only changes the URL, and the `hashchange` listener then opens it. This module is in the initial chunk, and leaves
+//! the large code to lazily loaded ones: [`url_reader`] reads URLs, and `url_writer` writes them.
 //!
-//! A figure is the compact view (`view=figure`) that authors embed in their own page, the host page.
+//! A figure is the compact view (`view=figure`) that authors embed in their own site, the *host*.
+//!
+//! | URL that is remembered | Used to |
+//! |---|---|
+//! | Synced: the open run's, as last read or written | Tell whether the user has navigated away |
+//! | Original: as last opened, before any edit | Reset a figure |
+//! | Return: the last run's, in `sessionStorage` | Link from a tool page back to the run, even after a reload |
+//! | The playground's, in `sessionStorage` | Return to the playground as the user left it |
 
 use std::cell::{Cell, RefCell};
 
 use controls::links::address::Address;
 use controls::links::visit;
-use controls::store::{Intent, PanelTab};
+use controls::store::{Frontend, Intent, PanelTab};
 use text::address::{self, Fragment};
 
 use crate::app::context::AppContext;
-use crate::app::drafts::{progress_not_saved, saved_runs};
-use crate::app::{late, opening, recording};
+use crate::app::saved_work::{progress_not_saved_message, saved_runs};
+use crate::app::{chunks, recording, url_reader};
 use crate::platform;
 
 /// The `sessionStorage` key of the playground's last URL. `web/js/manual/docs.js` reads it, too.
 const PLAYGROUND_URL_KEY: &str = "replicascope.playground";
-/// The `sessionStorage` key of the URL of the run that the user has left for a page. `web/js/manual/docs.js` clears it.
-const LAST_RUN_URL_KEY: &str = "replicascope.left-run";
+/// The `sessionStorage` key of the URL of the run that the user has left for a tool page. `web/js/manual/docs.js` clears it.
+const RETURN_URL_KEY: &str = "replicascope.left-run";
 
-/// A browser history entry that differs from the next one only in the side panel.
+/// The history entry from before the user opened, closed or switched the side panel. Going back to it keeps the run.
 struct PanelEntry {
     url: Fragment,
     /// `None` if the panel was closed.
@@ -31,9 +38,9 @@ struct PanelEntry {
 }
 
 thread_local! {
-    /// The URL that the open run was last read from or written to. If the browser's URL differs, either a page is open
+    /// The URL that the open run was last read from or written to. If the browser's URL differs, either a tool page is open
     /// or another run is loading.
-    static OPEN_RUN_URL: RefCell<Option<Fragment>> = const { RefCell::new(None) };
+    static SYNCED_URL: RefCell<Option<Fragment>> = const { RefCell::new(None) };
     /// The last URL that was opened, without the changes that the user has made since.
     static ORIGINAL_URL: RefCell<Fragment> = RefCell::default();
     /// Whether this is a figure whose story could not be opened.
@@ -44,28 +51,28 @@ thread_local! {
 }
 
 /// Opens the URL at startup. The app starts with the default playground's run, so that needs no loading.
-pub fn start(app: &AppContext) {
-    if !is_opening() {
-        return open(app);
+pub fn open_initial_url(app: &AppContext) {
+    if !is_default_playground() {
+        return open_current_url(app);
     }
-    remember_opened_url();
-    arrive(app);
-    opening::apply_theme_and_language(app);
+    set_original_url();
+    on_story_opened(app);
+    url_reader::apply_theme_and_language(app);
 }
 
 /// Opens the current URL, once the `common` chunk has loaded.
-pub fn open(app: &AppContext) {
-    opening::apply_theme_and_language(app);
+pub fn open_current_url(app: &AppContext) {
+    url_reader::apply_theme_and_language(app);
     let requested = platform::fragment();
     if requested.page().is_some()
-        && let Some(run_url) = left_run()
+        && let Some(run_url) = return_url()
     {
-        // The page's link back to the run must survive a reload.
-        save_url(LAST_RUN_URL_KEY, &run_url);
+        // The tool page's link back to the run must survive a reload.
+        save_url(RETURN_URL_KEY, &run_url);
     }
     let app = app.clone();
-    late::with_common(move |common| {
-        // Skip a URL that the user has left during the load. A page may have changed its own parameters, though.
+    chunks::with_common(move |common| {
+        // Skip a URL that the user has left during the load. A tool page may have changed its own parameters, though.
         let current = platform::fragment();
         if current == requested || current.page().is_some() {
             (common.open_url)(&app);
@@ -74,112 +81,113 @@ pub fn open(app: &AppContext) {
 }
 
 /// Opens the last opened URL again, without the user's changes.
-pub fn open_again(app: &AppContext) {
+pub fn reopen_original_url(app: &AppContext) {
     let app = app.clone();
-    late::with_tools(move |tools| {
+    chunks::with_tools(move |tools| {
         // URL updates are debounced. Flush now, because an update while the story is loading would cancel the load.
         (tools.write_url)(&app);
         platform::replace_fragment(&ORIGINAL_URL.with_borrow(Fragment::clone));
-        open(&app);
+        open_current_url(&app);
     });
 }
 
 /// Opens the playground with its default settings. Back then returns to the user's settings.
-pub fn start_afresh(app: &AppContext) {
+pub fn reset_playground(app: &AppContext) {
     let is_untouched = app
         .store()
         .playground()
         .is_some_and(|playground| playground.is_untouched());
-    // No history entry is added if there is nothing to return to, or if the history belongs to a figure's host page.
-    if is_untouched || is_small() {
+    // No history entry is added if there is nothing to return to, or if the history belongs to a figure's host.
+    if is_untouched || is_embedded() {
         return open_default_playground(app);
     }
     let app = app.clone();
-    late::with_tools(move |tools| {
+    chunks::with_tools(move |tools| {
         // The user may have left the playground while the chunk was loading.
-        if is_shown() && playground::is_round(&app.store().scenario) {
+        if is_url_in_sync() && playground::is_round(&app.store().scenario) {
             (tools.write_url)(&app);
-            push_place();
+            push_history_entry();
             open_default_playground(&app);
         }
     });
 }
 
 fn open_default_playground(app: &AppContext) {
-    let url = shown().moved_to(address::PLAYGROUND);
+    // The new URL keeps only the theme, the language and the view.
+    let url = synced_url().moved_to(address::PLAYGROUND);
     platform::replace_fragment(&url);
     save_playground_url(&url);
-    open(app);
+    open_current_url(app);
 }
 
 /// Call this when a story has opened. It resets the routing state, and restores the runs that the user has tried in it.
-pub fn arrive(app: &AppContext) {
-    note_address();
+pub fn on_story_opened(app: &AppContext) {
+    mark_url_in_sync();
     HAS_FIGURE_FAILED.set(false);
     PANEL_ENTRIES.take();
     if should_save_runs(app) && !saved_runs().is_empty() {
         let app = app.clone();
-        late::with_tools(move |tools| (tools.restore_runs)(&app));
+        chunks::with_tools(move |tools| (tools.restore_runs)(&app));
     }
 }
 
 /// Shows why the URL's story can't be opened. A figure then hides its run, which readers would mistake for the author's.
-/// A figure also sends `message` to its host page, so messages for figures stay in English.
+/// A figure also sends `message` to its host, so messages for figures stay in English.
 pub fn report_open_failure(app: &AppContext, message: String) {
-    if is_small() {
+    if is_embedded() {
         HAS_FIGURE_FAILED.set(true);
-        OPEN_RUN_URL.take();
+        SYNCED_URL.take();
     }
     app.show_error(message);
 }
 
 /// The error message, if this is a figure whose story could not be opened.
-pub fn failure(app: &AppContext) -> Option<String> {
+pub fn figure_error(app: &AppContext) -> Option<String> {
     if !HAS_FIGURE_FAILED.get() {
         return None;
     }
-    app.store().refused.clone()
+    app.store().error.clone()
 }
 
 /// Writes the app's state to the URL, once the `tools` chunk has loaded.
-pub fn write_address(app: &AppContext) {
+pub fn write_url(app: &AppContext) {
     let app = app.clone();
-    late::with_tools(move |tools| (tools.write_url)(&app));
+    chunks::with_tools(move |tools| (tools.write_url)(&app));
 }
 
 /// Whether playback is paused in a state that is worth writing to the URL. A story that has only played by itself is not.
-pub fn has_moved(app: &AppContext) -> bool {
+pub fn should_write_url(app: &AppContext) -> bool {
     let store = app.store();
-    let has_other_runs = store.branches.count() > 1 || store.beside.is_some();
-    let user_moved_cursor = app.run().now() > app.start() && store.playback.stopped().is_none();
-    let is_paused = !store.is_going() && !recording::is_visible();
-    is_shown()
-        && is_paused
-        && (has_other_runs || user_moved_cursor || platform::fragment().has_own_parts())
+    let has_other_runs = store.branches.count() > 1 || store.comparison.is_some();
+    let user_moved_cursor =
+        app.run().now() > app.start_time() && store.playback.stop_reason().is_none();
+    let is_paused = !store.can_pause() && !recording::is_visible();
+    let has_run_parameters = platform::fragment().has_own_parts();
+    is_url_in_sync() && is_paused && (has_other_runs || user_moved_cursor || has_run_parameters)
 }
 
 /// The URL that the open run was last read from or written to. Empty if no run has opened.
-pub fn shown() -> Fragment {
-    OPEN_RUN_URL.with_borrow(Option::clone).unwrap_or_default()
+pub fn synced_url() -> Fragment {
+    SYNCED_URL.with_borrow(Option::clone).unwrap_or_default()
 }
 
-/// Whether the browser's URL is that of the open run. False while a page is open or another run is loading.
-pub fn is_shown() -> bool {
-    OPEN_RUN_URL.with_borrow(|url| *url == Some(platform::fragment()))
+/// Whether the browser's URL is that of the open run. False while a tool page is open or another run is loading.
+pub fn is_url_in_sync() -> bool {
+    SYNCED_URL.with_borrow(|url| *url == Some(platform::fragment()))
 }
 
-/// Records the browser's URL as that of the open run.
-pub fn note_address() {
-    OPEN_RUN_URL.set(Some(platform::fragment()));
+/// Records the browser's URL as the synced one.
+pub fn mark_url_in_sync() {
+    SYNCED_URL.set(Some(platform::fragment()));
 }
 
-/// Records the browser's URL as the one that is being opened.
-pub fn remember_opened_url() {
+/// Records the browser's URL as the original, to which a reset returns.
+pub fn set_original_url() {
     ORIGINAL_URL.set(platform::fragment());
 }
 
 /// The playground's last URL in this tab, or else its default URL.
-pub fn playground_address() -> Fragment {
+pub fn playground_url() -> Fragment {
     load_url(PLAYGROUND_URL_KEY).unwrap_or_else(|| Fragment::read(address::PLAYGROUND))
 }
 
@@ -188,11 +196,11 @@ pub fn save_playground_url(url: &Fragment) {
     save_url(PLAYGROUND_URL_KEY, url);
 }
 
-/// The URL of the run that the user has left for the current page, if they came from one.
-pub fn left_run() -> Option<Fragment> {
-    OPEN_RUN_URL
+/// The URL of the run that the user has left for the current tool page, if they came from one.
+pub fn return_url() -> Option<Fragment> {
+    SYNCED_URL
         .with_borrow(Option::clone)
-        .or_else(|| load_url(LAST_RUN_URL_KEY))
+        .or_else(|| load_url(RETURN_URL_KEY))
 }
 
 fn load_url(key: &str) -> Option<Fragment> {
@@ -206,7 +214,7 @@ fn save_url(key: &str, url: &Fragment) {
 }
 
 /// Adds a browser history entry. Back then reopens the run in the current URL.
-pub fn push_place() {
+pub fn push_history_entry() {
     PANEL_ENTRIES.take();
     platform::push_place();
 }
@@ -222,7 +230,7 @@ pub fn push_panel_entry(previous_tab: Option<PanelTab>) {
 }
 
 /// If the browser has gone back to an entry from [`push_panel_entry`], restores that entry's panel tab and returns true.
-pub fn follow_panel(app: &AppContext) -> bool {
+pub fn restore_panel_from_history(app: &AppContext) -> bool {
     let url = platform::fragment();
     let entry = PANEL_ENTRIES.with_borrow_mut(|entries| {
         let index = entries.iter().rposition(|entry| entry.url == url)?;
@@ -232,7 +240,7 @@ pub fn follow_panel(app: &AppContext) -> bool {
     let Some(entry) = entry else {
         return false;
     };
-    note_address();
+    mark_url_in_sync();
     app.show_panel(entry.tab);
     true
 }
@@ -240,61 +248,70 @@ pub fn follow_panel(app: &AppContext) -> bool {
 /// Enters or leaves the lecture view according to the URL. Opening another story during a lecture does not leave it.
 pub fn apply_lecture_view(app: &AppContext) {
     let url = platform::fragment();
-    let mut previous_url = shown();
+    let mut previous_url = synced_url();
     if previous_url.is_empty() {
         // After a reload, the user may press Back before the story has loaded.
         previous_url = ORIGINAL_URL.with_borrow(Fragment::clone);
     }
-    let continues_lecture = app.store().lecture && previous_url.name() != url.name();
+    let continues_lecture = app.store().is_lecture && previous_url.name() != url.name();
     let is_lecture = url.part("view") == Some("lecture") || continues_lecture;
-    if is_lecture != app.store().lecture {
-        app.dispatch(Intent::Lecture(is_lecture));
+    if is_lecture != app.store().is_lecture {
+        app.dispatch(Intent::ShowLecture(is_lecture));
     }
 }
 
 /// Saves the runs that the user has tried in the open story. Does nothing while another story is loading.
-pub fn keep_runs(app: &AppContext) {
+pub fn save_runs(app: &AppContext) {
     // A single run is saved only to replace runs that were saved before.
     let has_work = || app.store().branches.count() > 1 || !saved_runs().is_empty();
-    if is_shown() && should_save_runs(app) && has_work() {
+    if is_url_in_sync() && should_save_runs(app) && has_work() {
         let app = app.clone();
-        late::with_tools(move |tools| (tools.save_runs)(&app));
+        chunks::with_tools(move |tools| (tools.save_runs)(&app));
     }
 }
 
 /// Runs are saved only for stories in the full app, not for figures or the playground.
 fn should_save_runs(app: &AppContext) -> bool {
-    !is_small() && !playground::is_round(&app.store().scenario)
+    !is_embedded() && !playground::is_round(&app.store().scenario)
 }
 
 /// Warns that the user's progress could not be saved: once per page load, and never in a figure.
 pub fn report_unsaved_progress(app: &AppContext) {
-    if !is_small() && !HAS_REPORTED_UNSAVED.replace(true) {
-        app.show_error(progress_not_saved().to_owned());
+    if !is_embedded() && !HAS_REPORTED_UNSAVED.replace(true) {
+        app.show_error(progress_not_saved_message().to_owned());
     }
 }
 
 /// Whether the URL asks for the playground with its default settings, which is the run that the app starts with.
-pub fn is_opening() -> bool {
+pub fn is_default_playground() -> bool {
     visit::is_opening(&platform::fragment())
 }
 
 /// Whether the user is on the home page, and has finished a story before.
-pub fn is_return() -> bool {
+pub fn is_returning_user() -> bool {
     platform::fragment().is_empty() && platform::kept(platform::SEEN).is_some()
 }
 
 /// Whether the URL asks for an embedded figure rather than the full app.
-pub fn is_small() -> bool {
+pub fn is_embedded() -> bool {
     platform::fragment().part("view") == Some("figure")
 }
 
-fn is_figure_in_iframe() -> bool {
-    is_small() && platform::is_framed()
+/// Where the URL asks runs to be displayed.
+pub fn frontend() -> Frontend {
+    if is_embedded() {
+        Frontend::Figure
+    } else {
+        Frontend::Page
+    }
 }
 
-/// The HTML tag for an ARIA landmark such as `main`. A figure in an iframe uses `div`: its host page has the landmarks.
-pub fn landmark(tag: &'static str) -> &'static str {
+fn is_figure_in_iframe() -> bool {
+    is_embedded() && platform::is_framed()
+}
+
+/// The HTML tag for an ARIA landmark such as `main`. A figure in an iframe uses `div`: its host has the landmarks.
+pub fn landmark_tag(tag: &'static str) -> &'static str {
     if is_figure_in_iframe() { "div" } else { tag }
 }
 
@@ -304,19 +321,19 @@ pub fn section_role() -> Option<&'static str> {
 }
 
 /// Whether this is a figure whose author has chosen its controls with the URL parameter `knobs`.
-pub fn has_chosen_knobs() -> bool {
-    is_small() && ORIGINAL_URL.with_borrow(|url| url.part("knobs").is_some())
+pub fn has_knobs_parameter() -> bool {
+    is_embedded() && ORIGINAL_URL.with_borrow(|url| url.part("knobs").is_some())
 }
 
 /// The decoded parameter `choices` of the opened URL: the values that a figure's menus may offer.
-pub fn chosen_choices() -> Option<String> {
+pub fn choices_parameter() -> Option<String> {
     let query =
         ORIGINAL_URL.with_borrow(|url| Some(format!("?choices={}", url.part("choices")?)))?;
     Address::read(&query).ok()?.choices
 }
 
 /// The decoded parameter `print` of the opened URL: the time and settings that a figure shows on paper.
-pub fn chosen_print() -> Option<String> {
+pub fn print_parameter() -> Option<String> {
     let query = ORIGINAL_URL.with_borrow(|url| Some(format!("?print={}", url.part("print")?)))?;
     Address::read(&query).ok()?.print
 }
@@ -327,9 +344,9 @@ pub fn waits_for_click() -> bool {
 }
 
 /// The `href` that opens a figure's run in the full app. For the playground, it drops the author's limits on the controls.
-pub fn whole_page(app: &AppContext) -> String {
+pub fn full_app_href(app: &AppContext) -> String {
     let mut url = platform::fragment().with("view", "page");
-    if app.store().is_playground() && is_shown() {
+    if app.store().is_playground() && is_url_in_sync() {
         // An empty value removes the parameter.
         url = url.with("knobs", "").with("choices", "").with("lanes", "");
     }

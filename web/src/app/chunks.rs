@@ -1,11 +1,13 @@
 //! Code splitting: declares the lazily loaded WebAssembly chunks, and loads each on first use.
 //!
-//! A chunk is one `#[wasm_split]` function here that returns function pointers, and holds the code that only those reach.
-//! A direct call would pull that code into the initial chunk, so lazy views are rendered only through [`Late`].
+//! Each chunk has an entry function here, marked `#[wasm_split]`, which returns a [`ChunkFunctions`]: a table of function
+//! pointers. The build moves all code that is reachable only through that table into the chunk's file. A direct call from
+//! elsewhere would keep the code in the initial chunk. So a lazy view is named by a [`LateView`], and rendered as
+//! `<Late view={LateView::Diagram}/>`.
 //! `cargo xtask test --only size --verbose` shows the size of each chunk.
 //!
-//! Shared code gets one file per combination of chunks that use it, so a new chunk can double the number of files. To limit
-//! that, every chunk includes all of `common`, and `authoring` includes all of `tools`.
+//! Code that two chunks share goes into an extra file for that pair, and likewise for any other combination. To keep the
+//! files few, every chunk includes all of `common`, and `authoring` includes all of `tools`.
 //!
 //! Without the feature `parts`, as in a plain `trunk serve`, nothing is split.
 
@@ -24,8 +26,8 @@ use wasm_split_helpers::{SplitLoaderError as LoadError, wasm_split};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::app::context::{AppContext, Part};
-use crate::app::{links, opening};
+use crate::app::context::{AppContext, RenderGroup};
+use crate::app::{saved_runs, url_reader, url_writer};
 use crate::components::all_modes::AllModes;
 use crate::components::designs::Designs;
 use crate::components::diagram::Diagram;
@@ -49,7 +51,7 @@ use crate::components::sidebar::copies_fact::CopiesFact;
 use crate::components::stage;
 use crate::components::stage::traffic::TrafficStage;
 use crate::components::translator::Translator;
-use crate::components::widgets::in_turn::in_turn;
+use crate::components::widgets::per_tick::per_tick;
 use crate::pages::compare::Compare;
 use crate::pages::glossary::Glossary;
 use crate::pages::history::HistoryPage;
@@ -69,7 +71,7 @@ type LoadError = std::convert::Infallible;
 
 /// A lazily loaded chunk.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Later {
+pub enum Chunk {
     /// What most users need soon: suggested fixes, live traffic (the continuous workload), opening URLs, and translation.
     Common,
     /// Tools for a single run: menus, the diagram, the glossary, and writing URLs.
@@ -132,7 +134,7 @@ pub enum LateView {
     /// The Share dialog, with links and embed codes.
     Share,
     /// The controls for the settings that the open story (a hand-written scenario) is about.
-    ToldKnobs,
+    StoryKnobs,
     /// The picture of live traffic.
     Traffic,
     /// Loads and applies the translations for a language other than English.
@@ -142,26 +144,26 @@ pub enum LateView {
 }
 
 impl LateView {
-    fn chunk(&self) -> Later {
+    fn chunk(&self) -> Chunk {
         match self {
-            LateView::Page(Page::History | Page::Practice) => Later::Judge,
-            LateView::Designs | LateView::Often => Later::Surveys,
+            LateView::Page(Page::History | Page::Practice) => Chunk::Judge,
+            LateView::Designs | LateView::Often => Chunk::Surveys,
             LateView::AllModes
             | LateView::Extras
             | LateView::Cards
             | LateView::CopiesFact
             | LateView::Measurer
             | LateView::Notices
-            | LateView::ToldKnobs
+            | LateView::StoryKnobs
             | LateView::Traffic
-            | LateView::Translator => Later::Common,
-            LateView::Puzzle => Later::Searches,
+            | LateView::Translator => Chunk::Common,
+            LateView::Puzzle => Chunk::Searches,
             LateView::Fixes
             | LateView::Knobs
             | LateView::Page(Page::Limits | Page::Write)
             | LateView::Share
-            | LateView::Why => Later::Authoring,
-            _ => Later::Tools,
+            | LateView::Why => Chunk::Authoring,
+            _ => Chunk::Tools,
         }
     }
 }
@@ -172,7 +174,7 @@ pub struct ChunkFunctions {
     /// Renders any view that belongs to this chunk.
     render: fn(AppContext, &LateView) -> Html,
     /// Serves a [`WorkerRequest`], given its name and its payload.
-    pub answer: fn(&str, JsValue) -> Result<JsValue, JsValue>,
+    pub serve_request: fn(&str, JsValue) -> Result<JsValue, JsValue>,
     common: CommonFunctions,
     tools: Option<ToolFunctions>,
 }
@@ -186,7 +188,7 @@ pub struct CommonFunctions {
     /// The caption at the cursor, for a story or live traffic.
     pub caption: fn(&AppContext) -> Caption,
     /// Chooses the fix that the **Try** button suggests.
-    pub offer: fn(Option<&Playground>, &dyn Run, &SceneIndex, Harm) -> Option<Remedy>,
+    pub suggest_fix: fn(Option<&Playground>, &dyn Run, &SceneIndex, Harm) -> Option<Remedy>,
 }
 
 /// The additional entry points of the `tools` chunk.
@@ -208,24 +210,24 @@ static COMMON: CommonFunctions = CommonFunctions {
     render: |app, view| match view {
         LateView::Notices => notices(&app),
         LateView::Measurer => html! { <Measurer {app}/> },
-        LateView::Cards => html! { <TrafficCards {app} part={Part::Said}/> },
+        LateView::Cards => html! { <TrafficCards {app} group={RenderGroup::Caption}/> },
         LateView::CopiesFact => html! { <CopiesFact {app}/> },
         LateView::Traffic => html! { <TrafficStage {app}/> },
         LateView::AllModes => html! { <AllModes {app}/> },
         LateView::Extras => html! { <Extras {app}/> },
-        LateView::ToldKnobs => in_turn(&app, Part::Read, told_knobs),
+        LateView::StoryKnobs => per_tick(&app, RenderGroup::Text, told_knobs),
         _ => html! { <Translator {app}/> },
     },
-    open_url: opening::open_url,
+    open_url: url_reader::open_url,
     caption: stage::caption::of_story_or_traffic,
-    offer: playground::offer,
+    suggest_fix: playground::offer,
 };
 
 #[cfg_attr(feature = "parts", wasm_split(common, fallible))]
 fn common() -> Result<ChunkFunctions, LoadError> {
     Ok(ChunkFunctions {
         render: COMMON.render,
-        answer: |_, request| MeasureRates::serve(request),
+        serve_request: |_, request| MeasureRates::serve(request),
         common: COMMON,
         tools: None,
     })
@@ -234,30 +236,30 @@ fn common() -> Result<ChunkFunctions, LoadError> {
 static TOOLS: ChunkFunctions = ChunkFunctions {
     render: |app, view| match view {
         LateView::Compare => html! { <Compare {app}/> },
-        LateView::Diagram => html! { <Diagram {app} part={Part::Diagram}/> },
-        LateView::Exercise => html! { <Exercise {app} part={Part::Read}/> },
-        LateView::Host => html! { <Host {app} part={Part::Player}/> },
+        LateView::Diagram => html! { <Diagram {app} group={RenderGroup::Diagram}/> },
+        LateView::Exercise => html! { <Exercise {app} group={RenderGroup::Text}/> },
+        LateView::Host => html! { <Host {app} group={RenderGroup::Player}/> },
         LateView::Keys => html! { <Keys {app}/> },
-        LateView::Lecture => in_turn(&app, Part::Player, lecture),
+        LateView::Lecture => per_tick(&app, RenderGroup::Player, lecture),
         LateView::Luck => html! { <Luck {app}/> },
         LateView::Menu(owner, bounds, (width, height)) => html! {
             <Menu {app} whose={*owner} beside={*bounds} width={*width} height={*height}/>
         },
         LateView::Page(Page::Glossary) => html! { <Glossary/> },
         LateView::PrintedStill if app.store().is_playground() => {
-            html! { <PrintedRound {app} part={Part::Read}/> }
+            html! { <PrintedRound {app} group={RenderGroup::Text}/> }
         }
-        LateView::PrintedStill => html! { <PrintedStill {app} part={Part::Player}/> },
+        LateView::PrintedStill => html! { <PrintedStill {app} group={RenderGroup::Player}/> },
         _ => Html::default(),
     },
-    answer: requests::serve_tools,
+    serve_request: requests::serve_tools,
     common: COMMON,
     tools: Some(ToolFunctions {
         open_saved,
         editor_url: in_editor,
-        write_url: links::write_url,
-        save_runs: links::save_runs,
-        restore_runs: links::restore_runs,
+        write_url: url_writer::write_url,
+        save_runs: saved_runs::save_runs,
+        restore_runs: saved_runs::restore_runs,
     }),
 };
 
@@ -270,17 +272,17 @@ fn tools() -> Result<ChunkFunctions, LoadError> {
 fn authoring() -> Result<ChunkFunctions, LoadError> {
     Ok(ChunkFunctions {
         render: |app, view| match view {
-            LateView::Fixes => html! { <FixesTab {app} part={Part::Read}/> },
+            LateView::Fixes => html! { <FixesTab {app} group={RenderGroup::Text}/> },
             LateView::Page(Page::Write) => html! { <Write {app}/> },
             LateView::Share => html! { <Share {app}/> },
-            LateView::Knobs => in_turn(&app, Part::Read, knobs),
+            LateView::Knobs => per_tick(&app, RenderGroup::Text, knobs),
             LateView::Page(Page::Limits) => html! { <Limits/> },
-            LateView::Why => html! { <Why {app} part={Part::Read}/> },
+            LateView::Why => html! { <Why {app} group={RenderGroup::Text}/> },
             _ => (TOOLS.render)(app, view),
         },
-        answer: |name, request| match name {
+        serve_request: |name, request| match name {
             ExportRun::NAME => ExportRun::serve(request),
-            _ => (TOOLS.answer)(name, request),
+            _ => (TOOLS.serve_request)(name, request),
         },
         ..TOOLS
     })
@@ -293,7 +295,7 @@ fn judge() -> Result<ChunkFunctions, LoadError> {
             LateView::Page(Page::History) => html! { <HistoryPage {app}/> },
             _ => html! { <Practice/> },
         },
-        answer: |_, request| JudgeHistory::serve(request),
+        serve_request: |_, request| JudgeHistory::serve(request),
         common: COMMON,
         tools: None,
     })
@@ -306,7 +308,7 @@ fn surveys() -> Result<ChunkFunctions, LoadError> {
             LateView::Designs => html! { <Designs {app}/> },
             _ => html! { <Often {app}/> },
         },
-        answer: |_, request| RunSurvey::serve(request),
+        serve_request: |_, request| RunSurvey::serve(request),
         common: COMMON,
         tools: None,
     })
@@ -316,7 +318,7 @@ fn surveys() -> Result<ChunkFunctions, LoadError> {
 fn searches() -> Result<ChunkFunctions, LoadError> {
     Ok(ChunkFunctions {
         render: |app, _| html! { <Puzzle {app}/> },
-        answer: requests::serve_searches,
+        serve_request: requests::serve_searches,
         common: COMMON,
         tools: None,
     })
@@ -359,7 +361,7 @@ thread_local! {
     static SLOTS: [Slot; 6] = const { [const { Slot::new() }; 6] };
 }
 
-impl Later {
+impl Chunk {
     fn state(self) -> LoadState {
         SLOTS.with(|slots| slots[self as usize].state.get())
     }
@@ -376,21 +378,21 @@ impl Later {
     async fn load(self) -> Result<ChunkFunctions, LoadError> {
         #[cfg(feature = "parts")]
         return match self {
-            Later::Common => common().await,
-            Later::Tools => tools().await,
-            Later::Authoring => authoring().await,
-            Later::Judge => judge().await,
-            Later::Surveys => surveys().await,
-            Later::Searches => searches().await,
+            Chunk::Common => common().await,
+            Chunk::Tools => tools().await,
+            Chunk::Authoring => authoring().await,
+            Chunk::Judge => judge().await,
+            Chunk::Surveys => surveys().await,
+            Chunk::Searches => searches().await,
         };
         #[cfg(not(feature = "parts"))]
         match self {
-            Later::Common => common(),
-            Later::Tools => tools(),
-            Later::Authoring => authoring(),
-            Later::Judge => judge(),
-            Later::Surveys => surveys(),
-            Later::Searches => searches(),
+            Chunk::Common => common(),
+            Chunk::Tools => tools(),
+            Chunk::Authoring => authoring(),
+            Chunk::Judge => judge(),
+            Chunk::Surveys => surveys(),
+            Chunk::Searches => searches(),
         }
     }
 
@@ -414,7 +416,7 @@ impl Later {
     ///
     /// # Errors
     /// If the chunk does not load.
-    pub async fn offered(self) -> Result<ChunkFunctions, JsValue> {
+    pub async fn load_functions(self) -> Result<ChunkFunctions, JsValue> {
         let to_js_error = |_| "a part of the program did not load".into();
         self.load().await.map_err(to_js_error)
     }
@@ -422,17 +424,17 @@ impl Later {
 
 /// Loads the `common` chunk if necessary, and calls `then` with its functions. If the load fails, `then` is never called.
 pub fn with_common(then: impl Fn(CommonFunctions) + 'static) {
-    with_chunk(Later::Common, move |functions| then(functions.common));
+    with_chunk(Chunk::Common, move |functions| then(functions.common));
 }
 
 /// Loads the `tools` chunk if necessary, and calls `then` with its functions. If the load fails, `then` is never called.
 pub fn with_tools(then: impl Fn(ToolFunctions) + 'static) {
-    with_chunk(Later::Tools, move |functions| {
+    with_chunk(Chunk::Tools, move |functions| {
         then(functions.tools.expect("`TOOLS` sets this"))
     });
 }
 
-fn with_chunk(chunk: Later, then: impl Fn(ChunkFunctions) + 'static) {
+fn with_chunk(chunk: Chunk, then: impl Fn(ChunkFunctions) + 'static) {
     if let Some(functions) = chunk.state().functions() {
         return then(functions);
     }
@@ -448,9 +450,9 @@ fn with_chunk(chunk: Later, then: impl Fn(ChunkFunctions) + 'static) {
 #[hook]
 pub fn use_common(should_load: bool) -> Option<CommonFunctions> {
     if should_load {
-        Later::Common.request();
+        Chunk::Common.request();
     }
-    use_load_state(Later::Common);
+    use_load_state(Chunk::Common);
     loaded_common()
 }
 
@@ -463,9 +465,9 @@ pub fn loaded_common() -> Option<CommonFunctions> {
 
 /// The load state of a chunk. The component is rendered again when the chunk has loaded or failed.
 #[hook]
-fn use_load_state(chunk: Later) -> LoadState {
+fn use_load_state(chunk: Chunk) -> LoadState {
     let rerender = use_state(|| chunk.state()).setter();
-    let subscribed_to = use_mut_ref(|| None::<Later>);
+    let subscribed_to = use_mut_ref(|| None::<Chunk>);
     let state = chunk.state();
     let is_loaded = matches!(state, LoadState::Loaded(_));
     if !is_loaded && *subscribed_to.borrow() != Some(chunk) {
@@ -494,7 +496,7 @@ impl PartialEq for LateProps {
             self.view,
             LateView::Notices | LateView::Why | LateView::Fixes | LateView::Often
         );
-        let skips_render = is_slow && self.app.player().is_sliding();
+        let skips_render = is_slow && self.app.store().is_dragging();
         self.view == other.view && (skips_render || self.app == other.app)
     }
 }
@@ -541,14 +543,14 @@ pub fn Late(props: &LateProps) -> Html {
 
 /// Shows an alert with a reload button if any chunk has failed to load.
 #[component]
-pub fn Missing() -> Html {
+pub fn ChunkLoadAlert() -> Html {
     let states = [
-        use_load_state(Later::Common),
-        use_load_state(Later::Tools),
-        use_load_state(Later::Authoring),
-        use_load_state(Later::Judge),
-        use_load_state(Later::Surveys),
-        use_load_state(Later::Searches),
+        use_load_state(Chunk::Common),
+        use_load_state(Chunk::Tools),
+        use_load_state(Chunk::Authoring),
+        use_load_state(Chunk::Judge),
+        use_load_state(Chunk::Surveys),
+        use_load_state(Chunk::Searches),
     ];
     if !states
         .iter()

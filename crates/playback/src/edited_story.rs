@@ -5,11 +5,11 @@ use std::sync::Arc;
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 
-/// Adds the other standard promises to the `about` list of an edited story, because an edit may violate any of them.
+/// Adds the standard promises to those that an edited story reports (its `about` list), because an edit may violate any.
 /// Linearizability is not added: a system that never aimed for it violates it with or without the edit.
 ///
 /// Embedded figures don't call this, because the text around a figure explains only the story's own promises.
-pub fn with_other_promises(mut scenario: Arc<Scenario>) -> Arc<Scenario> {
+pub fn widen_promises_if_edited(mut scenario: Arc<Scenario>) -> Arc<Scenario> {
     // An edit removes a story's narration, but keeps its `about` list.
     let is_edited_story = !scenario.about.is_empty() && !scenario.is_narrated();
     if is_edited_story {

@@ -1,7 +1,9 @@
 //! Opens the current URL: fetches and parses its story (a hand-written scenario), opens the run, and reports bad parameters.
 //!
-//! [`controls::links::visit`] does the routing. An [`Address`] is a parsed URL fragment. A figure is the compact view that
-//! authors embed in their own page, the host page.
+//! `controls` does the parsing, in three stages. A [`Visit`] is the routed URL fragment with its syntax errors. An [`Address`]
+//! holds its parameters. [`Opened`] is the run that results from applying them to the story.
+//!
+//! A figure is the compact view that authors embed in their own page, the host page.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -10,7 +12,6 @@ use controls::judged::EXAMPLE_NAMES;
 use controls::links::address::{self, Address, LinkedMoment, Opened, Play, StorySource, ViewMode};
 use controls::links::host::HostEvent;
 use controls::links::visit::Visit;
-use controls::next_run::Edit;
 use controls::store::{Intent, MessageLink, RunPicture};
 use controls::writing;
 use playground::Version;
@@ -20,9 +21,9 @@ use text::language::{in_english, sentences};
 use text::tr;
 use yew::Callback;
 
+use crate::app::chunks::{self, ToolFunctions};
 use crate::app::context::AppContext;
-use crate::app::late::{self, ToolFunctions};
-use crate::app::{catalogue, language, links, stories};
+use crate::app::{language, routing, story_list, url_writer};
 use crate::components::host;
 use crate::components::translator::in_wanted_language;
 use crate::platform;
@@ -33,7 +34,7 @@ thread_local! {
 }
 
 /// Applies the theme that a figure's host page requests.
-pub fn follow_theme(theme: Theme) {
+pub fn apply_host_theme(theme: Theme) {
     HOST_THEME.set(Some(theme));
     platform::show_dark(theme == Theme::Dark);
 }
@@ -46,7 +47,7 @@ pub fn apply_theme_and_language(app: &AppContext) {
     }
     if let Some(tag) = &parameters.language {
         language::set_for_tab(tag);
-        app.player().changed();
+        app.player().refresh();
     }
 }
 
@@ -60,11 +61,12 @@ pub fn open_url(app: &AppContext) {
     let Some(address) = visit.address() else {
         return report_page_url_errors(app, visit);
     };
-    stories::apply_lecture_view(app);
-    stories::remember_opened_url();
-    if visit.has_lost_story() && stories::is_small() {
+    routing::apply_lecture_view(app);
+    routing::set_original_url();
+    let has_unreadable_story = visit.has_lost_story();
+    if has_unreadable_story && routing::is_embedded() {
         let message = with_errors("This link is damaged.", &visit.problems);
-        return stories::report_open_failure(app, message);
+        return routing::report_open_failure(app, message);
     }
     Rc::new(PendingRun {
         app: app.clone(),
@@ -82,7 +84,7 @@ struct PendingRun {
 }
 
 /// A message with a link, shown for a run that has opened successfully.
-struct Notice {
+struct LinkNotice {
     text: String,
     link: MessageLink,
 }
@@ -100,7 +102,7 @@ impl PendingRun {
             StorySource::Named(name) if name == PLAYGROUND => {
                 return self.parse_story(playground::OPENING);
             }
-            StorySource::Named(name) => catalogue::address_of(name),
+            StorySource::Named(name) => story_list::story_url(name),
             StorySource::File(path) => path.clone(),
         };
         let request_path = path.clone();
@@ -113,7 +115,7 @@ impl PendingRun {
                 Some(Err(why)) => format!("{path} can’t be read: {why}."),
                 None => missing_story_message(&self.address.story, &path),
             };
-            stories::report_open_failure(&self.app, error);
+            routing::report_open_failure(&self.app, error);
         });
         platform::read_file_bytes(&request_path, on_response);
     }
@@ -129,11 +131,11 @@ impl PendingRun {
         if !is_missing || !EXAMPLE_NAMES.contains(&name.as_str()) {
             return false;
         }
-        if stories::is_small() {
+        if routing::is_embedded() {
             let message = format!(
                 "“{name}” is a history, and a figure can only show a story. Link to the history instead."
             );
-            stories::report_open_failure(&self.app, message);
+            routing::report_open_failure(&self.app, message);
         } else {
             let route = format!("{HISTORY_EXAMPLE}{name}");
             platform::redirect(&self.visit.fragment.moved_to(&route));
@@ -144,7 +146,8 @@ impl PendingRun {
     /// Step 2: parses the story. Valid plain JSON opens without waiting for the large parsers of the `tools` chunk.
     fn parse_story(self: &Rc<Self>, text: &str) {
         let text = Rc::<str>::from(writing::tidy(text));
-        if address::needs_open_saved(&self.address, &text) {
+        let needs_full_parser = address::needs_open_saved(&self.address, &text);
+        if needs_full_parser {
             return self.parse_story_with_tools(text);
         }
         self.after_translations_load(move |pending| {
@@ -161,7 +164,7 @@ impl PendingRun {
     /// The slow path of step 2. It handles the text syntax and older editions of presets, and explains syntax errors.
     fn parse_story_with_tools(self: &Rc<Self>, text: Rc<str>) {
         let pending = Rc::clone(self);
-        late::with_tools(move |tools| {
+        chunks::with_tools(move |tools| {
             let text = Rc::clone(&text);
             let ToolFunctions {
                 open_saved,
@@ -175,7 +178,7 @@ impl PendingRun {
                         warnings.extend(story.question);
                         let notice = (!warnings.is_empty()).then(|| {
                             let url = pending.visit.fragment.moved_to(&editor_url(&story.text));
-                            Notice {
+                            LinkNotice {
                                 text: sentences(&warnings),
                                 link: MessageLink::Text(url.as_str().into()),
                             }
@@ -183,13 +186,13 @@ impl PendingRun {
                         pending.show_run(&story.opened, story.text.into(), notice);
                     }
                     Err(why) => {
-                        let summary = if stories::is_small() {
+                        let summary = if routing::is_embedded() {
                             "This figure can’t be opened."
                         } else {
                             tr!("This link can’t be opened.")
                         };
-                        stories::report_open_failure(&pending.app, sentences(&[summary, &why]));
-                        pending.app.offer_text(&editor_url(&text));
+                        routing::report_open_failure(&pending.app, sentences(&[summary, &why]));
+                        pending.app.add_editor_link(&editor_url(&text));
                     }
                 }
             });
@@ -223,13 +226,13 @@ impl PendingRun {
     }
 
     /// Offers the newest version of the playground, if the link's older version gives another result.
-    fn upgrade_notice(&self) -> Option<Notice> {
+    fn upgrade_notice(&self) -> Option<LinkNotice> {
         if self.is_published() || !self.address.has_outdated_result() {
             return None;
         }
         let version = Version::NEWEST.number.to_string();
         let newest_url = self.visit.fragment.with("made", "").with("v", &version);
-        Some(Notice {
+        Some(LinkNotice {
             text: tr!(
                 "This link opens an older version of the playground. The newest (v={version}) is corrected, and gives another result."
             ),
@@ -238,44 +241,40 @@ impl PendingRun {
     }
 
     /// Step 3: makes `opened` the open run, and applies the URL's cursor and view. `text` is the story's source text.
-    fn show_run(self: &Rc<Self>, opened: &Opened, text: Rc<str>, notice: Option<Notice>) {
+    fn show_run(self: &Rc<Self>, opened: &Opened, text: Rc<str>, notice: Option<LinkNotice>) {
         let PendingRun { app, address, .. } = &**self;
-        let at = match opened.at {
-            Some(LinkedMoment::Time(at)) => at,
-            _ => playground::start_of(&opened.scenario),
-        };
-        let action = opened.intent(text);
-        app.enter(Edit { action, at });
+        app.dispatch(Intent::SetFrontend(routing::frontend()));
+        app.open(opened.edit(text));
         // If the URL changes a narrated story, the narration describes how this run differs from the original.
         if let Some(original) = &opened.told {
             app.run()
-                .tell_like(app.store().simulate(original, original.seed));
-            app.player().changed();
+                .narrate_changes_from(app.store().open_unattached(original, original.seed));
+            app.player().refresh();
         }
-        stories::arrive(app);
+        routing::on_story_opened(app);
         if let Some(second_run) = &opened.beside {
             app.dispatch(Intent::Compare(Some(second_run.clone())));
         }
-        app.dispatch(Intent::Picture(address.picture));
+        app.dispatch(Intent::ShowPicture(address.picture));
         match opened.at {
-            Some(LinkedMoment::Key) => app.key_moment(),
-            Some(LinkedMoment::Broken) => app.own_violation(),
-            Some(LinkedMoment::Time(_)) => app.light_here(),
+            Some(LinkedMoment::Key) => app.show_key_moment(),
+            Some(LinkedMoment::Broken) => app.show_own_violation(),
+            Some(LinkedMoment::Time(_)) => app.highlight_at_cursor(),
             None => {}
         }
         self.report_problems(opened, notice);
         if let Some(survey) = &address.often {
-            links::request_survey(survey);
+            url_writer::request_survey(survey);
             app.toggle_survey();
         }
-        if !stories::is_small() && !app.store().lecture {
+        if !routing::is_embedded() && !app.store().is_lecture {
             app.show_panel(address.panel);
         }
         self.autoplay(opened);
     }
 
     /// Sends the URL's errors to the host page, and shows them with any notice once the cursor has reached its target.
-    fn report_problems(self: &Rc<Self>, opened: &Opened, notice: Option<Notice>) {
+    fn report_problems(self: &Rc<Self>, opened: &Opened, notice: Option<LinkNotice>) {
         let warnings = self.visible_warnings(opened.warnings.clone());
         let url_error = url_error_message(&self.visit, &[&*opened.problems, &warnings].concat());
         if let Some(text) = in_english(|| url_error_message(&self.visit, &opened.problems)) {
@@ -283,7 +282,7 @@ impl PendingRun {
         }
         let upgrade_notice = self.upgrade_notice();
         let pending = Rc::clone(self);
-        self.app.player().once_there(Callback::from(move |()| {
+        self.app.player().after_search(Callback::from(move |()| {
             let app = &pending.app;
             let error = url_error.clone().or_else(|| pending.fingerprint_warning());
             let mut notice = notice.as_ref();
@@ -291,9 +290,9 @@ impl PendingRun {
             if notice.is_none() && error.is_none() {
                 notice = upgrade_notice.as_ref();
             }
-            if let Some(Notice { text, link }) = notice {
+            if let Some(LinkNotice { text, link }) = notice {
                 app.show_error(sentences(&[&error.unwrap_or_default(), text]));
-                app.dispatch(Intent::OfferLink(link.clone()));
+                app.dispatch(Intent::AddErrorLink(link.clone()));
             } else if let Some(error) = error {
                 app.show_error(error);
             }
@@ -317,19 +316,19 @@ impl PendingRun {
             address,
         } = self;
         let plays_when_visible = address.play == Play::Seen;
-        let is_live_traffic_from_start = app.store().live().is_some()
+        let is_live_traffic_from_start = app.store().live_traffic().is_some()
             && address.at.is_none()
             && address.picture != RunPicture::AllModes;
         // The app writes `play=seen` while the playground is running. It has no narration, so it needs no initial pause.
         let is_running_playground = (is_live_traffic_from_start || plays_when_visible)
             && app.store().is_playground()
-            && !stories::is_small();
+            && !routing::is_embedded();
         let may_play = !platform::prefers_still() && !opened.scenario.is_puzzle();
         if (visit.plays || is_running_playground) && may_play {
-            app.play_on();
+            app.autoplay();
         } else if plays_when_visible && !is_running_playground {
             // This need not wait for visibility: the cursor only advances while the player is on screen.
-            app.play_alone();
+            app.autoplay_with_narration();
         }
     }
 }
@@ -337,13 +336,13 @@ impl PendingRun {
 /// The error message for a story file that did not load.
 fn missing_story_message(story: &StorySource, path: &str) -> String {
     match story {
-        StorySource::Named(name) if !stories::is_small() => tr!(
+        StorySource::Named(name) if !routing::is_embedded() => tr!(
             "There is no story called “{name}” here, or it did not load. Check the link and your connection."
         ),
         _ if platform::site().starts_with("file:") => format!(
             "A page from your disk can’t read {path}. Put both on a web server. Or go to “Write”, and open the file there."
         ),
-        _ if stories::is_small() => format!(
+        _ if routing::is_embedded() => format!(
             "The story {path} did not load. Check its name, its folder and your connection."
         ),
         _ => tr!(

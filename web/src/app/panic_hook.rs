@@ -3,7 +3,7 @@
 use std::panic::PanicHookInfo;
 
 /// Installs a hook that logs a panic to the console, and shows an alert at the top of the page.
-pub fn say_it_in_place() {
+pub fn install_hook() {
     yew::set_custom_panic_hook(Box::new(report_panic));
 }
 

@@ -23,7 +23,7 @@ pub struct Story {
 }
 
 /// The relative URL of the story file with this name.
-pub fn address_of(name: &str) -> String {
+pub fn story_url(name: &str) -> String {
     format!("scenarios/{name}.json")
 }
 
@@ -36,7 +36,7 @@ pub fn use_stories() -> Rc<[Story]> {
         let on_loaded = Callback::from(move |json: Option<String>| {
             setter.set(parse_list(&json.unwrap_or_default()));
         });
-        platform::read_file(&address_of("index"), on_loaded);
+        platform::read_file(&story_url("index"), on_loaded);
     });
     (*stories).clone()
 }

@@ -1,0 +1,59 @@
+//! Keeps the current event on the screen while a setting changes.
+//!
+//! Under another lag, the same read happens at another time. So the event is identified by an [`Anchor`], which is looked
+//! up in the new run.
+
+use playback::anchor::Anchor;
+use playback::simulation::Simulation;
+use replication::primitives::time::SimTime;
+
+use super::CursorTarget;
+use crate::store::{PageState, Playback};
+
+/// The event to keep on the screen. A series of changes keeps its first anchor, so that the event does not drift.
+pub(super) fn event_to_hold(state: &PageState) -> Anchor {
+    state
+        .held_event
+        .unwrap_or_else(|| state.run.with(|run, _| Anchor::of(run)))
+}
+
+/// Where the cursor goes in the run that replaces the open one. Live traffic has no single event to show, so it keeps its time.
+pub(super) fn cursor_target(state: &PageState, anchor: Anchor) -> CursorTarget {
+    if state.live_traffic().is_some() {
+        return CursorTarget::At(state.traffic_time());
+    }
+    CursorTarget::Held {
+        anchor,
+        is_playing: state.playback.is_playing(),
+    }
+}
+
+/// The time of the held event in the new run, or `None` while too little of that run has been simulated.
+pub(super) fn time_of_event(
+    simulation: &Simulation,
+    anchor: Anchor,
+    is_playing: bool,
+) -> Option<SimTime> {
+    let at = simulation.with(|run, _| anchor.position_in(run))?;
+    match simulation.episode() {
+        // Playback stops at a payment's result only if the result is still ahead of the cursor.
+        Some(episode) if is_playing => {
+            let just_before_result = SimTime(episode.end.0 - 1);
+            Some(at.min(just_before_result))
+        }
+        _ => Some(at),
+    }
+}
+
+/// Whether the new run plays. An edit cancels a replay, and live traffic then plays if it did before the replay.
+pub(super) fn continued_playback(state: &PageState) -> Playback {
+    let is_replaying = state.replay.is_some();
+    if is_replaying && state.is_traffic_running() {
+        // The replay had a slow speed and an end of its own, so playback starts anew.
+        state.restarted_playback()
+    } else if !is_replaying && state.playback.is_playing() {
+        state.playback
+    } else {
+        Playback::Paused(None)
+    }
+}

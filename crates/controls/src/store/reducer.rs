@@ -1,0 +1,264 @@
+//! The reducer. It has no side effects: it leaves the previous state and its run unchanged, and sets nothing global.
+//! Besides the state and the intent, it reads only the language in which it words its notices.
+
+use std::rc::Rc;
+
+use playback::speed::Speed;
+use replication::primitives::time::SimTime;
+use text::{tr, trn};
+
+use super::{
+    Branches, Drag, Intent, NewRun, NewStory, NextRun, Notice, OpenRun, Overlay, PageState,
+    PanelTab, Playback, RunPicture, StopReason,
+};
+
+/// The most records that a fork copies. A longer run is simulated again in slices, because copying it would block the page.
+const FORK_RECORDS_MAX: usize = 20_000;
+
+impl PageState {
+    /// The state after an intent.
+    #[must_use]
+    pub fn after(&self, intent: Intent) -> Self {
+        let mut next = self.clone();
+        // Reports of workers and timers must not interrupt what the user is doing.
+        let is_report = matches!(intent, Intent::AddRates(..) | Intent::DragRested);
+        if !is_report {
+            next.revision = self.revision.wrapping_add(1);
+            // An exam view is for one exported picture, and must not stay on unnoticed.
+            next.is_exam = false;
+        }
+        // The held event and the drag last only from one edit to the next, which sets them again.
+        if !is_report && !matches!(intent, Intent::HighlightHeld(_)) {
+            next.held_event = None;
+            next.drag = None;
+        }
+        let asks_for_stage = matches!(intent, Intent::Play(_) | Intent::Highlight(Some(_)));
+        next.reduce(intent, self);
+        // A drag adds a branch too, but its slider must stay under the user's finger.
+        let has_new_branch = next.branches.count() > self.branches.count() && next.drag.is_none();
+        if asks_for_stage || has_new_branch {
+            next.scroll_revision = next.revision;
+        }
+        // The table of all modes exists only in the paused playground.
+        let allows_table = next.run.playground.is_some() && !next.playback.is_playing();
+        if next.picture == RunPicture::AllModes && !allows_table {
+            next.picture = RunPicture::Stage;
+        }
+        next
+    }
+
+    fn reduce(&mut self, intent: Intent, previous: &PageState) {
+        match intent {
+            Intent::Open {
+                run,
+                playback,
+                held_event,
+                drag,
+                notice,
+            } => {
+                self.notice = notice;
+                self.open_run(run, previous.continues_drag(drag.as_ref()));
+                self.playback = playback;
+                self.held_event = held_event;
+                self.drag = drag.map(Drag::after_move);
+            }
+            Intent::DragRested => {
+                if let Some(drag) = &mut self.drag {
+                    drag.is_moving = false;
+                }
+            }
+
+            Intent::Play(until) => self.play(until),
+            Intent::Autoplay => self.play(None),
+            // A story may auto-resume from a stop for narration. Dropping the reason prevents that.
+            Intent::Pause if self.playback.stop_reason() == Some(StopReason::Narration) => {
+                self.playback = Playback::Paused(None);
+            }
+            Intent::Pause => self.pause(),
+            Intent::Stop(reason) => self.stop(reason),
+            Intent::Replay { replay, until } => {
+                self.play(Some(until));
+                self.replay = Some(replay);
+            }
+            Intent::SetSpeed(speed) => self.speed = speed,
+            Intent::SetAutoResume(auto_resumes) => self.auto_resumes = auto_resumes,
+            Intent::Highlight(violation) => {
+                self.highlighted = violation;
+                // The user has gone to another moment, so the reason of the last stop no longer applies.
+                if !self.playback.is_playing() {
+                    self.playback = Playback::Paused(None);
+                    self.replay = None;
+                }
+            }
+            Intent::HighlightHeld(violation) => self.highlighted = Some(violation),
+
+            Intent::ShowPicture(picture) => {
+                self.picture = picture;
+                // A menu points at something in the previous picture.
+                self.overlay = Overlay::None;
+                if picture == RunPicture::AllModes {
+                    self.pause();
+                }
+            }
+            Intent::ShowPanel(tab) => {
+                self.panel = tab;
+                // The lecture view has no room for the panel.
+                self.is_lecture &= tab.is_none();
+                // Live traffic must not resume while the user reads about the replayed violation.
+                if self.playback == Playback::AfterReplay {
+                    self.pause();
+                }
+            }
+            Intent::ShowOverlay(overlay) => {
+                self.overlay = overlay;
+                // A menu or dialog is about the current moment.
+                if overlay != Overlay::None {
+                    self.pause();
+                }
+            }
+            Intent::ShowLecture(is_lecture) => {
+                self.leave_view();
+                self.is_lecture = is_lecture;
+            }
+            Intent::ShowSurvey(shows_survey) => {
+                self.pause();
+                self.overlay = Overlay::None;
+                self.comparison = None;
+                if shows_survey != self.shows_survey {
+                    self.panel = None;
+                }
+                self.shows_survey = shows_survey;
+            }
+            Intent::Compare(comparison) => {
+                self.leave_view();
+                self.comparison = comparison;
+            }
+            Intent::SetExam(is_exam) => self.is_exam = is_exam,
+            Intent::SetFrontend(frontend) => self.frontend = frontend,
+            Intent::SetComparedDesigns(designs) => self.compared_designs = designs,
+            Intent::ChoosePreset(index) => self.last_preset = Some(index),
+            Intent::AddRates(batch, rates) => Rc::make_mut(&mut self.rates).add(&batch, *rates),
+
+            Intent::RestoreBranches(branches, story_text) => {
+                self.branches = branches;
+                self.story_text = story_text;
+            }
+            Intent::RenameBranch(id, name) => self.branches.rename(id, &name),
+            Intent::RemoveBranch(id) => _ = self.branches.remove(id),
+
+            Intent::ShowError(message) => {
+                self.error = Some(message);
+                self.error_link = None;
+            }
+            Intent::AddErrorLink(link) => self.error_link = Some(link),
+            Intent::DismissError => self.error = None,
+        }
+    }
+
+    /// Makes `run` the current branch, opens it, and clears everything that referred to the previous run.
+    fn open_run(&mut self, run: NextRun, continues_drag: bool) {
+        let is_fork = matches!(run, NextRun::Fork(..));
+        if !matches!(run, NextRun::NextRound(_)) {
+            self.error = None;
+        }
+        match run {
+            NextRun::Child(run) if continues_drag => self.branches.amend(run),
+            NextRun::Child(run) => self.add_branch(run, SimTime::ZERO),
+            NextRun::Fork(run, at) => self.add_branch(run, at),
+            NextRun::NextRound(run) => self.branches.amend(run),
+            NextRun::Branch(id) => {
+                self.branches.go_to(id, self.run.now());
+                self.notice.details = tr!("Back in “{run}”.", run = self.branches.current().name);
+            }
+            NextRun::Story(story) => self.start_story(story),
+        }
+        self.run = self.run_of_current_branch(is_fork);
+        if let Some((scenario, seed)) = self.captioned_run() {
+            self.run
+                .cached_mut()
+                .set_captions_for(&self.captions, &scenario, seed);
+        }
+        self.highlighted = None;
+        self.replay = None;
+        self.overlay = Overlay::None;
+    }
+
+    fn add_branch(&mut self, run: NewRun, forked_at: SimTime) {
+        // The playground has no list of runs, so its users don't miss one.
+        let lists_runs = run.playground.is_none();
+        let evicted = self.branches.add(run, self.run.now(), forked_at);
+        if lists_runs && let Some(evicted) = evicted {
+            let (most, name) = (Branches::MAX, evicted.name);
+            self.notice.says_restarted = false;
+            self.notice.details = trn!(
+                most,
+                "{most} run is kept: to make room, “{name}” was forgotten.",
+                "{most} runs are kept: to make room, “{name}” was forgotten."
+            );
+        }
+    }
+
+    fn start_story(&mut self, story: NewStory) {
+        self.branches = Branches::starting_with(story.run);
+        self.story_text = story.text;
+        self.captions = story.captions;
+        self.selection = story.selection;
+        self.speed = Speed::NORMAL;
+        self.picture = RunPicture::Stage;
+        self.panel = None;
+        self.comparison = None;
+        self.shows_survey = false;
+        self.compared_designs.clear();
+    }
+
+    /// Opens the run of the current branch. A fork starts from a copy of the previous run at its cursor.
+    fn run_of_current_branch(&self, is_fork: bool) -> Rc<OpenRun> {
+        let branch = self.branches.current();
+        let run = self.run.with(|previous, _| {
+            if is_fork && previous.happened() <= FORK_RECORDS_MAX {
+                previous.fork(self.frontend.adapt(&branch.scenario))
+            } else {
+                self.open_unattached(&branch.scenario, branch.seed)
+            }
+        });
+        let simulation = self.run.successor(run);
+        simulation.cached_mut().index.left_out = self.selection.left_out();
+        OpenRun::new(self.run.generation.next(), branch, simulation)
+    }
+
+    fn play(&mut self, until: Option<SimTime>) {
+        let revision = self.revision;
+        self.playback = Playback::Playing { revision, until };
+        self.replay = None;
+        self.highlighted = None;
+        self.overlay = Overlay::None;
+        self.notice = Notice::default();
+    }
+
+    /// Pauses, and keeps the reason of an earlier stop. A pause also cancels the resumption after a replay.
+    fn pause(&mut self) {
+        self.playback = Playback::Paused(self.playback.stop_reason());
+    }
+
+    fn stop(&mut self, reason: StopReason) {
+        let Some(replay) = self.replay else {
+            self.playback = Playback::Paused(Some(reason));
+            return;
+        };
+        self.highlighted = Some(replay.violation);
+        let is_reading_explanation = self.panel == Some(PanelTab::Why);
+        self.playback = if replay.resumes && !is_reading_explanation {
+            Playback::AfterReplay
+        } else {
+            Playback::Paused(Some(StopReason::Violation))
+        };
+    }
+
+    /// Pauses and closes what is open, before another view takes over the page.
+    fn leave_view(&mut self) {
+        self.pause();
+        self.overlay = Overlay::None;
+        self.panel = None;
+        self.shows_survey = false;
+    }
+}
