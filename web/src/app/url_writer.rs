@@ -113,8 +113,8 @@ fn playground_differs(old: &Address, new: &Address) -> bool {
 }
 
 /// Before a change of view adds a history entry, brings the run in the current entry up to date. Back then restores only the
-/// view, and undoes no edit.
-/// If the user leaves a comparison or a survey, its entry stays as it is, because `new` no longer has its parameters.
+/// view, and undoes no edit. The entry of a comparison or a survey that is being left stays as it is, because `new` lacks
+/// its parameters.
 fn update_entry_before_leaving(old: &Address, new: &Address) {
     let closes_survey = old.often.is_some() && new.often.is_none();
     if old.beside.is_some() || closes_survey {

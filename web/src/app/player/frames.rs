@@ -18,6 +18,7 @@ use crate::platform;
 
 /// How long each step stays on the screen if the user prefers reduced motion.
 const REDUCED_MOTION_STEP_MS: u32 = 900;
+
 impl Player {
     /// Plays at a speed, up to an optional target. Without a speed, pauses.
     pub fn set_clock(&self, speed: Option<Speed>, target: Option<SimTime>) {

@@ -159,11 +159,16 @@ impl Player {
             }
         }));
         if self.state().is_dragging() {
-            let timer = self.timeout(SLIDER_REST_MS, |player| {
-                player.dispatch(Intent::DragRested);
-                player.render_all();
-            });
+            let timer = self.timeout(SLIDER_REST_MS, Player::on_slider_rested);
             self.slider_timer.replace(Some(timer));
+        }
+    }
+
+    /// Renders the components that have waited for the slider, unless another action has ended the drag meanwhile.
+    fn on_slider_rested(&self) {
+        if self.state().is_dragging() {
+            self.dispatch(Intent::DragRested);
+            self.render_all();
         }
     }
 
