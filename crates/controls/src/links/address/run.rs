@@ -46,7 +46,7 @@ pub struct Opened {
     pub scenario: Arc<Scenario>,
     /// The value that it was made from, if the address has one.
     pub playground: Option<Playground>,
-    /// What it is called: [`Branches::STORY`], or how it differs from that.
+    /// What it is called: [`Branches::ORIGINAL_NAME`], or how it differs from that.
     pub name: String,
     /// The one beside it, if two are compared.
     pub beside: Option<Comparison>,
