@@ -104,6 +104,11 @@ impl Branches {
         self.all.len()
     }
 
+    /// The ID of the branch that was added last. Unlike the count, it also grows when a branch is evicted.
+    pub(super) fn newest_id(&self) -> u32 {
+        self.next_id - 1
+    }
+
     /// The branch with this ID.
     pub fn get(&self, id: u32) -> Option<&Branch> {
         self.all.iter().find(|branch| branch.id == id)

@@ -35,7 +35,8 @@ impl PageState {
         let asks_for_stage = matches!(intent, Intent::Play(_) | Intent::Highlight(Some(_)));
         next.reduce(intent, self);
         // A drag adds a branch too, but its slider must stay under the user's finger.
-        let has_new_branch = next.branches.count() > self.branches.count() && next.drag.is_none();
+        let has_new_branch =
+            next.branches.newest_id() > self.branches.newest_id() && next.drag.is_none();
         if asks_for_stage || has_new_branch {
             next.scroll_revision = next.revision;
         }

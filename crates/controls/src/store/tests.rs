@@ -123,12 +123,13 @@ fn an_overlay_pauses_and_playing_closes_it() {
 }
 
 #[test]
-fn the_notice_names_an_evicted_branch() {
+fn at_the_limit_an_edit_names_the_evicted_branch_and_still_scrolls_to_the_stage() {
     let runs = 1..=Branches::MAX as u64;
     let state = runs.fold(open(), |state, seed| reseeded(&state, seed));
     let notice = state.notice.text();
     let expected = "50 runs are kept: to make room, “seed 1” was forgotten.";
     assert_eq!(notice.as_deref(), Some(expected));
+    assert_eq!(state.scroll_revision, state.revision);
 }
 
 #[test]
