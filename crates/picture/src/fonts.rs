@@ -10,9 +10,8 @@ use resvg::usvg::{Group, Node, Options, Tree};
 
 /// The families of texts. Those after the first are for other programs that open an SVG.
 pub const SANS: &str = "Inter, 'DejaVu Sans', Verdana, Arial, sans-serif";
-pub const MONO: &str = "'DejaVu Sans Mono', Menlo, Consolas, monospace";
 
-/// `fonts/subset.sh` makes them.
+/// `fonts/subset.sh` makes them. DejaVu is the fallback for signs that Inter lacks, such as ✔ and ≡.
 const BROUGHT: [&[u8]; 4] = [
     include_bytes!("../fonts/Inter-Regular.ttf"),
     include_bytes!("../fonts/Inter-Bold.ttf"),

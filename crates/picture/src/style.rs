@@ -9,7 +9,7 @@ use resvg::usvg::roxmltree::{Document, Node};
 use simplecss::{AttributeOperator, Element, PseudoClass, Selector};
 use text::escape;
 
-use crate::fonts::{MONO, SANS};
+use crate::fonts::SANS;
 use crate::sheets::{PropertyValues, Rule, Theme, WITHOUT, computed, rules};
 
 /// The properties that a picture has, besides those of variables. Groups pass all of them on.
@@ -67,7 +67,7 @@ impl Styler {
             rule.declarations.retain(|(name, _)| is_needed(name));
         }
         rules.retain(|rule| !rule.declarations.is_empty());
-        let mut declarations = vec![("--font", SANS), ("--mono", MONO)];
+        let mut declarations = vec![("--font", SANS)];
         declarations.extend((theme == Theme::Light).then_some(("--bg", "#ffffff")));
         let selector = "svg".to_owned();
         rules.push(Rule {

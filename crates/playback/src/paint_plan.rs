@@ -199,7 +199,7 @@ fn shape_to_json(shape: &Shape) -> Value {
             let diameter = 2.0 * radius;
             json!(["rect", [left, top, diameter, diameter, radius]])
         }
-        Form::Path(path) | Form::Line(path, _) => json!(["path", path]),
+        Form::Path(path) => json!(["path", path]),
         Form::Text(baseline, _, size, text) => json!(["text", [text, size, baseline.y]]),
     }
 }

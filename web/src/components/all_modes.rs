@@ -55,7 +55,7 @@ fn by_situation(app: &AppContext, table: &ModeTable) -> Html {
         <>
             <thead><tr><td></td>for column in &table.columns { <th scope="col">{ &column.name }</th> }</tr></thead>
             <tbody>
-                <tr class="writer-waits">
+                <tr>
                     <th scope="row">{ tr!("Alice waits") }<small>{ tr!("until she hears “done”") }</small></th>
                     for column in &table.columns { <td>{ wait(app, table, column, Column::write_wait_us) }</td> }
                 </tr>

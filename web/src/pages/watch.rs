@@ -130,7 +130,6 @@ fn whole(app: &AppContext, is_small: bool) -> Html {
     let class = classes!(
         "watch",
         is_lecture.then_some("lecture"),
-        is_survey.then_some("surveyed"),
         is_own_page.then_some(if store.is_playground() {
             "playground-page"
         } else {

@@ -48,9 +48,6 @@ fn element(shape: &Shape, key: Key) -> Html {
             <circle {key} {class} cx={tenths(at.x)} cy={tenths(at.y)} r={tenths(*radius)}/>
         },
         Form::Path(d) => html! { <path {key} {class} d={d.clone()}/> },
-        Form::Line(d, width) => {
-            html! { <path {key} {class} d={d.clone()} stroke-width={tenths(*width)}/> }
-        }
         Form::Text(at, anchor, size, text) => html! {
             <text {key} {class} x={tenths(at.x)} y={tenths(at.y)} text-anchor={anchor.name()} font-size={tenths(*size)}>{ text.clone() }</text>
         },

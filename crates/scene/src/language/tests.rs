@@ -180,7 +180,7 @@ fn chinese_has_no_spaces_and_its_lines_begin_with_no_comma() {
         lines("她看到，旧值", Face::Plain, 10.0, 30.0),
         ["她看", "到，旧", "值"]
     );
-    assert_eq!(width("旧值", Face::Mono, 10.0), 20.0);
+    assert_eq!(width("旧值", Face::Plain, 10.0), 20.0);
 }
 
 #[test]

@@ -4,7 +4,6 @@
 //! The widths are those of DejaVu Sans, one of the widest fonts that a page may fall back to. Any other font leaves a
 //! little more room.
 
-use crate::language::is_square;
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::tone::Tone;
 
@@ -56,12 +55,6 @@ pub enum Face {
     /// Plain.
     #[default]
     Plain,
-    /// Numbers and states: monospaced.
-    Mono,
-    /// A value: monospaced and bold.
-    Value,
-    /// On a filled cell or chip: monospaced, bold and in the colour that can be read on it.
-    Inverse,
 }
 
 impl Face {
@@ -70,9 +63,6 @@ impl Face {
         match self {
             Face::Title => "f-title",
             Face::Plain => "f-plain",
-            Face::Mono => "f-mono",
-            Face::Value => "f-value",
-            Face::Inverse => "f-inverse",
         }
     }
 }
@@ -80,10 +70,6 @@ impl Face {
 /// The width of `text` in pixels.
 pub fn width(text: &str, face: Face, size: f64) -> f64 {
     let em: f64 = match face {
-        Face::Mono | Face::Value | Face::Inverse => {
-            let squares = text.chars().filter(|it| is_square(*it)).count();
-            (text.chars().count() - squares) as f64 * 0.602 + squares as f64
-        }
         Face::Plain => text.chars().map(em).sum(),
         // This is semi-bold. A font without that weight uses bold.
         Face::Title => text.chars().map(em).sum::<f64>() * 1.13,

@@ -29,8 +29,6 @@ pub enum Form {
     Circle(Point, f64),
     /// The `d` of a path.
     Path(String),
-    /// The `d` of a path whose line has this width.
-    Line(String, f64),
     /// Text of this size. The point is the middle or an end of its baseline.
     Text(Point, TextAnchor, f64, String),
 }
@@ -89,11 +87,6 @@ impl Shape {
                 ("circle", "")
             }
             Form::Path(d) => {
-                attributes.push(("d", d.into()));
-                ("path", "")
-            }
-            Form::Line(d, width) => {
-                number("stroke-width", *width);
                 attributes.push(("d", d.into()));
                 ("path", "")
             }

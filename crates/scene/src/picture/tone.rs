@@ -22,8 +22,6 @@ pub enum Tone {
     Warn,
     /// Broken.
     Bad,
-    /// A wire without a problem.
-    Wire,
 }
 
 impl Tone {
@@ -38,7 +36,6 @@ impl Tone {
             Tone::Ok => "t-ok",
             Tone::Warn => "t-warn",
             Tone::Bad => "t-bad",
-            Tone::Wire => "t-wire",
         }
     }
 }

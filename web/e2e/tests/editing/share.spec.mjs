@@ -198,7 +198,7 @@ test('a picture for an exam does not show what went wrong', async ({ page }) => 
     const choice = page.getByLabel('For an exam');
     const wires = await page.locator('.stage .wire').count();
     await choice.check();
-    await expect(page.locator('.stage > .scene :is(.bad, .hatch, .f-value.t-warn), .op-broken')).toHaveCount(0);
+    await expect(page.locator('.stage > .scene :is(.bad, .hatch), .op-broken')).toHaveCount(0);
     await expect(page.locator('.stage .wire')).toHaveCount(wires);
     const exam = (await save(page, picture)).content.toString();
     expect([marked, exam].map((svg) => answer.test(svg)), address).toEqual([true, false]);

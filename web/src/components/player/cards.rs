@@ -104,10 +104,9 @@ fn view(card: Card, is_lit: bool, onclick: Callback<MouseEvent>) -> Html {
         ..
     } = card;
     let standing = match card.standing {
-        Standing::Broken => "broken",
-        Standing::Guaranteed => "kept",
-        Standing::Lucky => "lucky",
-        Standing::Untested => "unknown",
+        Standing::Broken => Some("broken"),
+        Standing::Guaranteed => Some("kept"),
+        Standing::Lucky | Standing::Untested => None,
     };
     let class = classes!("promise-card", standing, is_lit.then_some("lit"));
     html! {

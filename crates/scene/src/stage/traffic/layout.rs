@@ -57,8 +57,6 @@ pub struct Layout {
     pub(super) icons: Rect,
     /// How far to the right the flights may go.
     pub(super) flights_right: f64,
-    /// The height of a strip of tags.
-    pub(super) tag_h: f64,
     /// The area of the legend. It may have no height.
     pub(super) legend: Rect,
     pub(super) is_narrow: bool,
@@ -127,7 +125,6 @@ impl Layout {
             person_h,
             icons: Rect::new(icons_x, top, icon_w, rows_h),
             flights_right: size.0 - buttons_w,
-            tag_h,
             legend: Rect::new(margin, size.1 - legend_h, legend_w, legend_h),
             is_narrow,
             people: rows,
