@@ -12,7 +12,7 @@ import socket
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from rig import measurements, programs
@@ -147,10 +147,16 @@ def interrupt(*_: object) -> None:
 
 INTERRUPTIONS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 
-if __name__ == "__main__":
+
+def run_command(command: Callable[[], None]) -> None:
+    """Runs `command` so that a signal still stops the servers, and a `RigError` prints only its message."""
     for interruption in INTERRUPTIONS:
         signal.signal(interruption, interrupt)
     try:
-        main()
+        command()
     except RigError as error:
         sys.exit(str(error))
+
+
+if __name__ == "__main__":
+    run_command(main)

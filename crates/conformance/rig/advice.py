@@ -8,7 +8,6 @@ import re
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
 import threading
 from collections.abc import Iterator
@@ -18,7 +17,7 @@ from pathlib import Path
 import psycopg
 
 from rig import programs
-from rig.__main__ import INTERRUPTIONS, free_ports, interrupt, make_folder
+from rig.__main__ import free_ports, make_folder, run_command
 from rig.cluster import NODES, PORTS, wait_for
 from rig.network import HOST
 from rig.plan import Scenario
@@ -174,9 +173,4 @@ class AdvisedCluster(PostgreSql):
 
 
 if __name__ == "__main__":
-    for interruption in INTERRUPTIONS:
-        signal.signal(interruption, interrupt)
-    try:
-        main()
-    except RigError as error:
-        sys.exit(str(error))
+    run_command(main)
