@@ -147,20 +147,12 @@ fn with_more_machines_than_copies_the_fact_counts_machines() {
 
 #[test]
 fn two_writers_end_as_two_payments_do() {
-    let modes = [
-        "async",
-        "semi-sync",
-        "sync",
-        "majority",
-        "leaderless",
-        "multi-leader",
-    ];
     let settings = [
         "mode=multi-leader&with=(/protocol/conflicts:siblings)",
         "mode=multi-leader&with=(/protocol/conflicts:merge)",
         "mode=multi-leader&with=(/writes/policy:home)",
     ];
-    let all = (modes.map(|mode| format!("mode={mode}")).into_iter())
+    let all = (MODES.map(|mode| format!("mode={mode}")).into_iter())
         .chain(settings.map(str::to_owned))
         .chain(
             presets()

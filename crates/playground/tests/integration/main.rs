@@ -34,6 +34,16 @@ use playground::*;
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 
+/// The values of the URL parameter `mode`.
+const MODES: [&str; 6] = [
+    "async",
+    "semi-sync",
+    "sync",
+    "majority",
+    "leaderless",
+    "multi-leader",
+];
+
 fn value(setup: Setup) -> Playground {
     Playground::default().with_setup(setup)
 }
@@ -193,6 +203,38 @@ fn links_keep_their_runs() {
         let run = linked(parameters).unwrap().run();
         assert_eq!(fingerprint(run.records()), released, "{parameters}");
     }
+}
+
+/// So a version can't be released before its links are in `links.txt`.
+#[test]
+fn the_newest_version_has_a_pinned_link_for_each_mode_and_situation() {
+    const SITUATIONS: [&str; 12] = [
+        "nothing-fails",
+        "leader-crashes",
+        "follower-down",
+        "network-splits",
+        "two-pay",
+        "nothing-fails&arranged=1",
+        "two-reads&arranged=1",
+        "chat&arranged=1",
+        "live",
+        "live&fault=leader-crashes",
+        "live&fault=follower-down",
+        "live&fault=network-splits",
+    ];
+    let version = Version::NEWEST.number;
+    let pinned = include_str!("links.txt");
+    let mut missing = String::new();
+    for mode in MODES {
+        for situation in SITUATIONS {
+            let link = format!("v={version}&mode={mode}&whatif={situation}");
+            if !pinned.contains(&format!("\n{link} ")) {
+                let run = linked(&link).unwrap().run();
+                missing += &format!("{link} {}\n", fingerprint(run.records()));
+            }
+        }
+    }
+    assert!(missing.is_empty(), "append to links.txt:\n{missing}");
 }
 
 #[test]

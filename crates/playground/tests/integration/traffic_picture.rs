@@ -66,15 +66,7 @@ fn random_settings(random: &mut Random) -> String {
     } else {
         random.between(2, 7)
     };
-    let modes = [
-        "async",
-        "semi-sync",
-        "sync",
-        "majority",
-        "leaderless",
-        "multi-leader",
-    ];
-    let system = match pick(random, &modes) {
+    let system = match pick(random, &MODES) {
         _ if random.below(3) == 0 => format!(
             "preset={}",
             presets()[random.below(presets().len() as u32) as usize].id
