@@ -5,7 +5,6 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { chromium } from '@playwright/test';
 import { ARGUMENTS, executablePath } from './chromium.mjs';
-import { settled } from '../e2e/helpers.mjs';
 import { screencast } from './screencast.mjs';
 import { serve } from './server.mjs';
 
@@ -16,20 +15,55 @@ if (!folder) throw new Error('Where to? `node manual.mjs FOLDER`');
 const manual = (name) => readFile(new URL(`../../docs/${name}.md`, import.meta.url), 'utf8');
 
 /**
+ * The still of live traffic that `docs/playground.md` explains, by the numbers of these labels. A label points at the `nth`
+ * match of the selector `on`, and its centre is `offset` pixels from that element's centre.
+ */
+const TRAFFIC = {
+  link: 'playground?v=4&whatif=live&mode=semi-sync&at=21000',
+  labels: [
+    { text: 'write', on: '.request-bar.t-asker', nth: 0, offset: [0, -36] },
+    { text: 'on its way', on: '.hop.t-asker', nth: 2, offset: [-72, 46] },
+    { text: 'hidden', on: '.withheld-band', nth: 0, offset: [-92, -22] },
+    { text: 'confirmation', on: '.hop.t-ok:not(.faint)', nth: 1, offset: [124, 0] },
+    { text: 'stale copy', on: '.stale-band', nth: 2, offset: [68, 34] },
+    { text: 'read', on: '.request-bar.of-read', nth: 3, offset: [50, -36] },
+    { text: 'stale read', on: '.stale-read', nth: 0, offset: [-62, 32] },
+    { text: 'broken promise', on: '.request-bar.t-bad', nth: 0, offset: [76, 34] },
+    { text: 'now', on: '.now-line', nth: 0, offset: [170, 16] },
+  ],
+};
+
+/**
+ * Runs in the page.
+ * @param {Element} target
+ * @param {{ text: string, offset: number[] }} label
+ */
+function addLabel(target, { text, offset: [dx, dy] }) {
+  const { x, y, width, height } = target.getBoundingClientRect();
+  const [left, top] = [x + width / 2, y + height / 2];
+  const add = (/** @type {string} */ style) => {
+    const element = document.body.appendChild(document.createElement('div'));
+    element.style.cssText = `position: fixed; z-index: 99; background: #1b1f27; ${style}`;
+    return element;
+  };
+  add(`left: ${left}px; top: ${top}px; width: ${Math.hypot(dx, dy)}px; height: 1.5px; transform-origin: 0; rotate: ${Math.atan2(dy, dx)}rad`);
+  add(`left: ${left + dx}px; top: ${top + dy}px; translate: -50% -50%; padding: 1px 8px; border-radius: 4px; color: white; font-size: 14px; font-weight: 600`)
+    .textContent = text;
+}
+
+/**
  * Each sets up its page, and returns what the picture shows.
  * @type {Record<string, (page: import('@playwright/test').Page) => Promise<import('@playwright/test').Locator | import('@playwright/test').Page>>}
  */
 const PICTURES = {
   async playground(page) {
-    await page.goto('./#playground');
-    await page.locator('button.promise-card.lit').waitFor();
-    await page.getByRole('radio', { name: 'Leaderless' }).check();
-    await page.locator('.play', { hasText: 'Live traffic' }).waitFor();
-    await page.getByRole('slider', { name: 'Copies N' }).fill('5');
-    await page.getByRole('slider', { name: 'Write W' }).fill('3');
-    await page.getByRole('slider', { name: 'Read R' }).fill('3');
+    await page.goto(`./#${TRAFFIC.link}`);
     await page.locator('.mode-table label > span').nth(11).waitFor({ state: 'attached' });
-    await settled(page);
+    await page.locator('.promise-card', { hasText: 'broken in' }).nth(2).waitFor();
+    await page.mouse.move(0, 0);
+    for (const [index, label] of TRAFFIC.labels.entries()) {
+      await page.locator(`.stage ${label.on}`).nth(label.nth).evaluate(addLabel, { ...label, text: `${index + 1} ${label.text}` });
+    }
     return page;
   },
   async survey(page) {
