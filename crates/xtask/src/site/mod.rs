@@ -41,9 +41,9 @@ pub enum Until {
 ///
 /// Each release sets them about 5 % above its sizes: see `docs/adr/0004-the-size-of-the-page.md`.
 pub const BUDGET: [(Until, &str, usize); 3] = [
-    (Until::Seen, "until it is seen", 31_600),
-    (Until::Played, "until a slider answers", 1_142_000),
-    (Until::Asked, "with what is asked for", 2_980_000),
+    (Until::Seen, "until it is seen", 33_100),
+    (Until::Played, "until a slider answers", 1_133_000),
+    (Until::Asked, "with what is asked for", 3_109_000),
 ];
 
 /// Builds the site into `dist/`, with its program in parts.
