@@ -42,7 +42,7 @@ export class Student {
     const modes = this.page.locator('.mode-table input');
     await expect(modes).toHaveCount(6);
     for (const [place, mode] of (await modes.all()).entries()) {
-      await mode.check({ force: true });
+      await mode.check();
       await this.#scrub(`playground, mode ${place + 1}`, [0.3]);
     }
     for (const button of ['.keys', '.share-it']) {
