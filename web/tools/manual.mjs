@@ -53,18 +53,17 @@ function addLabel(target, { text, offset: [dx, dy] }) {
 
 /**
  * Each sets up its page, and returns what the picture shows.
- * @type {Record<string, (page: import('@playwright/test').Page) => Promise<import('@playwright/test').Locator | import('@playwright/test').Page>>}
+ * @type {Record<string, (page: import('@playwright/test').Page) => Promise<import('@playwright/test').Locator>>}
  */
 const PICTURES = {
   async playground(page) {
     await page.goto(`./#${TRAFFIC.link}`);
     await page.locator('.mode-table label > span').nth(11).waitFor({ state: 'attached' });
-    await page.locator('.promise-card', { hasText: 'broken in' }).nth(2).waitFor();
     await page.mouse.move(0, 0);
     for (const [index, label] of TRAFFIC.labels.entries()) {
       await page.locator(`.stage ${label.on}`).nth(label.nth).evaluate(addLabel, { ...label, text: `${index + 1} ${label.text}` });
     }
-    return page;
+    return page.locator('.stage').last();
   },
   async survey(page) {
     await page.goto('./#compare');
