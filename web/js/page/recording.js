@@ -14,6 +14,9 @@
   /** @type {Promise<unknown> | undefined} */
   let released;
 
+  // For the font: see `start.css`.
+  addEventListener('load', () => still.classList.add('after-load'));
+
   // The page is drawn behind the recording, which goes when the stage is there: so nothing blinks.
   const app = document.getElementById('app');
   new MutationObserver((_, observer) => {

@@ -58,8 +58,11 @@ function expectSame(found, expected, away) {
   }
 }
 
-test('moves while the code is on its way, and can be stopped', { tag: '@dark' }, async ({ page, axe }) => {
+test('moves while the code and the font are on their way, and can be stopped', { tag: '@dark' }, async ({ page, axe }) => {
+  const font = page.waitForRequest('**/inter.woff2');
+  await page.route('**/inter.woff2', () => {});
   await openWithoutCode(page);
+  await font;
   const time = () => page.locator(FILM).evaluate((/** @type {SVGSVGElement} */ film) => film.getCurrentTime());
 
   // The recording starts again, because on a slow machine it may already be over.
