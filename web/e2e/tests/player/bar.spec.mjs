@@ -107,9 +107,10 @@ test('Back closes Help and Share, and the run stays; Close leaves no step behind
   const dialog = page.getByRole('dialog');
   await page.goto('./manual.html');
   await open(page);
-  for (const [name, share] of /** @type {const} */ ([['Help', 0.3], ['Share', 0.6]])) {
+  for (const name of /** @type {const} */ (['Help', 'Share'])) {
+    // Early, so that the run is not over before a slow machine has opened the dialog.
+    await scrub(page, 0.3);
     await page.locator('.play').click();
-    await scrub(page, share);
     await choose(page, name);
     await expect(dialog).toBeVisible();
     // The address follows the run while the dialog is open.
