@@ -63,6 +63,10 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/rust
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
+          package-manager-cache: false
       - name: Build the site and the downloads
         run: |
           cargo xtask dist

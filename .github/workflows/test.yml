@@ -21,7 +21,7 @@ jobs:
       fail-fast: false
       matrix:
         job: [lints, native, site]
-    # This image has Chromium, Firefox, Node.js and Python.
+    # This image has Chromium, Firefox and Python.
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:

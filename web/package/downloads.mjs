@@ -67,7 +67,7 @@ async function contents(folder, names) {
   return files;
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   const [into] = process.argv.slice(2);
   const isBuilt = await stat(join(SITE, 'replicascope.html')).then(() => true, () => false);
   if (!into || !isBuilt) {

@@ -106,7 +106,7 @@ function refuse(response) {
   response.end('not found\n');
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   const { url } = await serve({ folder: process.argv[2] ?? SITE, port: Number(process.env.PORT ?? 0) });
   console.log(url);
 }

@@ -16,6 +16,10 @@ runs:
       id: rust
       with:
         toolchain: ${{ inputs.toolchain }}
+    - uses: actions/setup-node@v7
+      with:
+        node-version: 26
+        package-manager-cache: false
     # Each run builds once, so incremental builds would only fill the cache.
     - shell: bash
       run: echo "CARGO_INCREMENTAL=0" >> "$GITHUB_ENV"

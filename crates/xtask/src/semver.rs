@@ -21,7 +21,7 @@ const SEMVER_CHECKS: Tool = Tool {
     takes: "5 to 10 minutes",
     kind: ToolSource::Crate {
         program: "cargo-semver-checks",
-        version: "0.51.0",
+        version: "0.52.0",
         or_newer: true,
         arguments: &["--locked"],
         c_flags: "",

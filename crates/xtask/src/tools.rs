@@ -136,8 +136,8 @@ pub const NODE: Tool = Tool {
     takes: "",
     kind: ToolSource::Given {
         program: "node",
-        version_min: (20, 0),
-        remedy: "install Node.js 20 or newer, with npm: https://nodejs.org/",
+        version_min: (26, 0),
+        remedy: "install Node.js 26 or newer, with npm: https://nodejs.org/",
     },
 };
 

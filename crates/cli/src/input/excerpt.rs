@@ -72,7 +72,7 @@ fn repeated(value: &Value) -> Option<Range<usize>> {
         Value::Array(list) => list.elements.iter().find_map(repeated),
         Value::Object(object) => object.properties.iter().find_map(|field| {
             let is_repeated = !names.insert(field.name.as_str());
-            repeated(&field.value).or(is_repeated.then_some(field.range.start..field.range.end))
+            repeated(&field.value).or(is_repeated.then_some(field.start()..field.end()))
         }),
         _ => None,
     }
@@ -87,7 +87,7 @@ fn field(pointer: &str, text: &str) -> Option<Range<usize>> {
         let inner = match value {
             Value::Object(object) => (object.properties.iter())
                 .find(|field| field.name.as_str() == step)
-                .map(|field| (&field.value, field.range)),
+                .map(|field| (&field.value, field.range())),
             Value::Array(list) => (step.parse().ok())
                 .and_then(|index: usize| list.elements.get(index))
                 .map(|entry| (entry, entry.range())),

@@ -57,12 +57,13 @@ fn attributes(html: &str, tag: &str) -> Vec<(String, String)> {
             .replace("&amp;", "&")
     };
     let parts = Vec::from_iter(inside.split('"'));
-    Vec::from_iter(parts.chunks_exact(2).map(|pair| {
-        (
-            pair[0].trim_matches([' ', '=']).to_owned(),
-            unescaped(pair[1]),
-        )
-    }))
+    Vec::from_iter(
+        parts
+            .as_chunks()
+            .0
+            .iter()
+            .map(|[name, value]| (name.trim_matches([' ', '=']).to_owned(), unescaped(value))),
+    )
 }
 
 pub(super) fn of_frame(html: &str) -> Address {

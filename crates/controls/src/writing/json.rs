@@ -75,7 +75,7 @@ fn span_of(root: &Value, pointer: &str) -> Range<usize> {
     for part in pointer.split('/').skip(1) {
         let name = part.replace("~1", "/").replace("~0", "~");
         let next = match value {
-            Value::Object(object) => object.get(&name).map(|field| (&field.value, field.range)),
+            Value::Object(object) => object.get(&name).map(|field| (&field.value, field.range())),
             Value::Array(list) => (name.parse().ok())
                 .and_then(|place: usize| list.elements.get(place))
                 .map(|entry| (entry, entry.range())),

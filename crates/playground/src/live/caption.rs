@@ -71,7 +71,7 @@ pub fn caption(
                     (run, index),
                 ) =>
         {
-            let reason = Some(of_lanes.text).filter(|_| faults.is_empty());
+            let reason = faults.is_empty().then_some(of_lanes.text);
             (of_lanes.headline, reason.unwrap_or_default())
         }
         (Headline::Now(finding), Some(rates)) => (

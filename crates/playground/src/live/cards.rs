@@ -126,7 +126,7 @@ fn note(
     status: &Status,
     round: &Scenario,
 ) -> Option<&'static str> {
-    let broken = Some(PICTURED[lane]).filter(|_| rates.lanes[lane].part > 0)?;
+    let broken = (rates.lanes[lane].part > 0).then_some(PICTURED[lane])?;
     Some(match (broken, rates.write_wait_us()) {
         (_, None) if is_rarer => tr!("This is rarer only because writes fail."),
         _ if is_rarer && status.has_copy_down => {

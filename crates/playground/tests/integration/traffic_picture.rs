@@ -223,7 +223,7 @@ impl Drawn<'_> {
             records.any(|record| matches!(record.kind, Kind::Invoked { op, action: Action::Write { write: own, .. } } if own == write && op.client.0 == 0))
         };
         let sending = |record: &Record| {
-            Some(self.happened()[record.cause?.index()]).filter(|_| record.kind == Kind::Delivered)
+            (record.kind == Kind::Delivered).then_some(self.happened()[record.cause?.index()])
         };
         let mut arrived = Vec::new();
         for sent in self.happened().iter().filter_map(sending) {

@@ -33,7 +33,7 @@ const ADDITIONS: [(&str, &[&str]); 7] = [
     ),
     // COPYING
     (
-        "siphasher 1.0.4",
+        "siphasher 1.0.6",
         &[
             "Copyright 2012-2016 The Rust Project Developers.",
             "Copyright 2016-2026 Frank Denis.",
@@ -57,7 +57,7 @@ const ADDITIONS: [(&str, &[&str]); 7] = [
     ),
     // src/spin/LICENSE
     (
-        "tracing-core 0.1.36",
+        "tracing-core 0.1.37",
         &["Copyright (c) 2014 Mathijs van de Nes"],
     ),
     // COPYRIGHT

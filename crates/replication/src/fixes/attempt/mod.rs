@@ -247,7 +247,9 @@ impl Attempt {
     /// How it ended; `None` before the end, if there is no goal, or if a locked field differs.
     /// If there is a [`refutation`](Attempt::refutation), the numbers are about the runs that it names.
     pub fn outcome(&self) -> Option<AttemptOutcome> {
-        Some(self.result.clone().ok()??.0).filter(|_| self.locked.is_empty())
+        self.locked
+            .is_empty()
+            .then_some(self.result.clone().ok()??.0)
     }
 
     /// What shows that the goal is missed, if it is not the runs of the [`sample`](Attempt::sample).
