@@ -475,6 +475,8 @@ fn present(is: bool) -> Presence {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -502,7 +504,7 @@ mod tests {
             Tool { kind, ..PYTHON }.presence(&Project::find())
         };
         assert_eq!(presence((1, 9)), Presence::Ready);
-        assert!(matches!(presence((1, 1000)), Presence::Other(_)));
+        assert_matches!(presence((1, 1000)), Presence::Other(_));
     }
 
     #[test]
@@ -519,8 +521,8 @@ mod tests {
             Tool { kind, ..TRUNK }.presence(&Project::find())
         };
         assert_eq!(presence("1.9.14", true), Presence::Ready);
-        assert!(matches!(presence("1.9.14", false), Presence::Other(_)));
-        assert!(matches!(presence("1.1000.0", true), Presence::Other(_)));
+        assert_matches!(presence("1.9.14", false), Presence::Other(_));
+        assert_matches!(presence("1.1000.0", true), Presence::Other(_));
         assert_eq!(numbers("0.22.0-beta.1"), [0, 22, 0]);
     }
 

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use replication::explore::game::{Move, Outlook};
 use replication::primitives::ids::{ClientId, Place};
 use replication::scenario::Scenario;
@@ -169,7 +171,7 @@ fn a_longer_solution_and_one_with_help_get_no_star() {
 fn a_hint_points_at_a_move_at_undo_or_at_the_claim() {
     let mut session = session("puzzle-own-write");
     session.hint();
-    assert!(matches!(session.pointed(), Some(Pointed::Move(_))));
+    assert_matches!(session.pointed(), Some(Pointed::Move(_)));
     tap(&mut session, "Write");
     assert_eq!(session.pointed(), None);
     tap(&mut session, "Read from L");

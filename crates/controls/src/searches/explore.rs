@@ -341,6 +341,8 @@ fn bounds(scenario: &Scenario) -> Bounds {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use trials::shipped;
 
     use super::*;
@@ -443,7 +445,7 @@ mod tests {
         let mut searches = only(&playground::opening(), PromiseId::ReadYourWrites);
         search(&mut searches, 1.0);
         let finding = &searches.cases()[0].finding;
-        assert!(matches!(finding, SearchFinding::Broken(run) if !playground::is_round(run)));
+        assert_matches!(finding, SearchFinding::Broken(run) if !playground::is_round(run));
     }
 
     #[test]

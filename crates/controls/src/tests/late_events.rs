@@ -1,5 +1,7 @@
 //! Event handlers, timers and workers act late and out of order, while the visitor goes on clicking.
 
+use std::assert_matches;
+
 use playback::violations::violation_time;
 use playground::payment::PaymentResult;
 use playground::{Mode, Parameter};
@@ -105,10 +107,10 @@ fn under_a_slider_a_film_plays_on_to_its_result_and_a_picture_stays_at_rest() {
             assert!(parameter != Parameter::Read || visitor.store.run.now() == cursor);
         }
         assert_eq!(visitor.store.branches.count(), branches + 1);
-        assert!(matches!(
+        assert_matches!(
             visitor.finish().store.playback.stop_reason(),
             Some(StopReason::Result | StopReason::Violation)
-        ));
+        );
         assert!(!visitor.click(Click::Slide(parameter, 3)).store.can_pause());
     }
 }

@@ -1,5 +1,6 @@
 //! Figures of the playground whose author has chosen the controls, the lanes or the captions.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use playground::live::WARM_UP;
@@ -245,10 +246,10 @@ fn paper_shows_what_a_fault_has_done() {
         printed("fault=leader-crashes&mode=majority"),
         (Situation::LeaderCrashes, 0, Some(Attempt::Succeeded))
     );
-    assert!(matches!(
+    assert_matches!(
         printed("fault=follower-down@25s&mode=sync"),
         (Situation::FollowerDown, 0, Some(Attempt::Failed(_)))
-    ));
+    );
 }
 
 #[test]

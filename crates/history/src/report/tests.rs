@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use trials::{exceeds, try_all};
 
 use super::*;
@@ -126,7 +128,7 @@ fn what_breaks_a_session_guarantee_by_the_version_order_does_not_converge() {
     );
     let no = Verdict::No(vec![3, 4]);
     assert_eq!(report.read_your_writes, no);
-    assert!(matches!(report.causal_convergent, Verdict::No(_)));
+    assert_matches!(report.causal_convergent, Verdict::No(_));
     // Another order explains the history, and the note says so.
     assert_eq!(report.linearizable, Verdict::Yes);
     assert!(

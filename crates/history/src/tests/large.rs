@@ -1,5 +1,7 @@
 //! Histories as large as those from a real test of a store.
 
+use std::assert_matches;
+
 use crate::check::linearizable;
 use crate::tests::definitions::{Store, by_coarse_clock, stored};
 use crate::{Budget, History, Report, Steps, Verdict, judge};
@@ -41,7 +43,7 @@ fn repeated_values_swaps_and_unknown_outcomes_are_decided_too() {
     };
     assert_eq!(judged(history(5, 10, 20, 0)), Verdict::Yes);
     let stale = judged(history(50, 10, 20, 500));
-    assert!(matches!(stale, Verdict::No(_)), "{stale:?}");
+    assert_matches!(stale, Verdict::No(_));
 }
 
 #[test]
@@ -54,7 +56,7 @@ fn histories_by_coarse_clocks_are_decided_too() {
         };
         assert_eq!(judged(coarse(history(0, 10, 0, 0))), Verdict::Yes);
         let stale = judged(coarse(history(0, 10, 0, 20)));
-        assert!(matches!(stale, Verdict::No(_)), "{stale:?}");
+        assert_matches!(stale, Verdict::No(_));
     }
 }
 

@@ -1,5 +1,6 @@
 //! The verdict on an exercise does not depend on the luck of its own runs, and nothing gets around its locks.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use replication::fixes::{Attempt, AttemptOutcome, Refutation, sample, solve, trial};
@@ -101,10 +102,7 @@ fn further_runs_find_what_the_first_ones_miss() {
     let scenario = reading_after(300, json!({ "/reads/policy": "leader" }));
     let lucky = attempt(&scenario);
     assert_eq!(lucky.sample().broken(Promise::ReadYourWrites), 0);
-    assert!(matches!(
-        lucky.refutation(),
-        Some(Refutation::MoreRuns { .. })
-    ));
+    assert_matches!(lucky.refutation(), Some(Refutation::MoreRuns { .. }));
     let run = trial(&scenario, lucky.example().expect("a run"));
     assert!(run.of(Promise::ReadYourWrites).violations > 0);
 }

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use trials::{Random, exceeds, try_all};
 
 use crate::check::causal;
@@ -123,7 +125,7 @@ fn a_long_history_of_a_causal_memory_is_decided() {
     };
     let history = replicated(&mut Random::of(1), sort, false);
     assert_eq!(judged_as_memory(&history), Verdict::Yes);
-    assert!(matches!(judged(&history), Verdict::No(_)));
+    assert_matches!(judged(&history), Verdict::No(_));
 }
 
 /// Five sessions that had one copy of a key, with few values. Their clocks are far apart, so the times are no help.

@@ -1,5 +1,7 @@
 //! Histories as other programs write them.
 
+use std::assert_matches;
+
 use super::*;
 
 #[test]
@@ -141,10 +143,7 @@ fn a_table_may_have_pipes_between_its_columns() {
 fn a_field_may_have_capitals() {
     let failed = r#"{"session":"A","op":"write","key":"x","value":1,"invoke":0,"return":1}
 {"session":"B","op":"read","key":"x","value":null,"invoke":2,"return":3,"OK":false}"#;
-    assert!(matches!(
-        linearizable(failed),
-        Verdict::Yes | Verdict::Unknown
-    ));
+    assert_matches!(linearizable(failed), Verdict::Yes | Verdict::Unknown);
     assert_eq!(
         linearizable(&failed.replace("\"OK\":false", "\"OK\":true")),
         Verdict::No(vec![1, 2])

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use trials::{exceeds, try_all};
 
 use super::*;
@@ -195,14 +197,14 @@ fn an_unknown_outcome_says_nothing_whatever_ok_says() {
     };
     for rest in ["", "\"ok\":null,", "\"ok\":true,", "\"ok\":false,"] {
         let history = read(cas(rest).as_bytes()).unwrap();
-        assert!(matches!(
+        assert_matches!(
             history.operations[..],
             [Operation {
                 action: Action::Swap(..),
                 ends: None,
                 ..
             }]
-        ));
+        );
     }
     let read_of = r#"{"session":"A","op":"read","key":"x","invoke":0,"return":null}"#;
     assert!(read(read_of.as_bytes()).unwrap().operations.is_empty());
@@ -310,7 +312,7 @@ fn jepsen_has_independent_keys_swaps_and_locks() {
 {:type :invoke, :f :acquire, :value nil, :process 1}
 {:type :ok, :f :acquire, :value nil, :process 1}
 "#;
-    assert!(matches!(linearizable(lock), Verdict::No(_)));
+    assert_matches!(linearizable(lock), Verdict::No(_));
     let released = lock.replacen(
         ":acquire, :value nil, :process 1",
         ":release, :value nil, :process 0",

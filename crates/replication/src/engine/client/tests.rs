@@ -1,5 +1,6 @@
 //! What a client does when it no longer knows who leads.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use serde_json::{Value as Json, json};
@@ -67,7 +68,7 @@ fn after_a_timeout_it_asks_who_leads_before_it_writes_again() {
     assert_eq!(operations.len(), 2, "{operations:?}");
     assert_eq!(operations[0].3, Outcome::Unknown);
     let (_, since, until, outcome) = operations[1];
-    assert!(matches!(outcome, Outcome::Written { .. }));
+    assert_matches!(outcome, Outcome::Written { .. });
     // The next operation begins at once, and does not wait for the dead leader again.
     assert_eq!(since, operations[0].2);
     assert!(until.since_us(since) < 500_000);
@@ -81,7 +82,7 @@ fn a_leader_that_let_it_wait_is_not_believed_before_the_others_have_spoken() {
     let run = run(protocol, script);
     let operations = operations(run.records());
     assert_eq!(operations.len(), 2, "{operations:?}");
-    assert!(matches!(operations[1].3, Outcome::Written { .. }));
+    assert_matches!(operations[1].3, Outcome::Written { .. });
 }
 
 #[test]

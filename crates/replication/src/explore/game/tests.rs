@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::sync::Arc;
 
 use serde_json::json;
@@ -45,7 +46,7 @@ fn hints_win_each_level_with_the_best_score_and_the_solution_is_an_ordinary_run(
         let mut game = thought_through(&level);
         assert!(!game.position().is_won, "{name}");
         let Outlook::Wins { moves } = game.best() else {
-            assert!(matches!(game.best(), Outlook::Never { .. }), "{name}");
+            assert_matches!(game.best(), Outlook::Never { .. }, "{name}");
             assert_eq!((game.hint(), game.solution()), (None, None));
             continue;
         };
@@ -83,7 +84,7 @@ fn the_search_with_symmetry_reduction_agrees_with_each_best_score() {
                 let moves = found.steps + saved;
                 assert_eq!(best, Outlook::Wins { moves }, "{name}");
             }
-            Answer::Never => assert!(matches!(best, Outlook::Never { .. }), "{name}"),
+            Answer::Never => assert_matches!(best, Outlook::Never { .. }, "{name}"),
             other => panic!("{name}: {other:?}"),
         }
     }
@@ -125,7 +126,7 @@ fn a_wrong_move_leaves_no_way_and_undo_brings_it_back() {
     assert!(game.play(deliver));
     assert!(!game.play(deliver), "a message arrives only once");
     while game.look_ahead(1) {}
-    assert!(matches!(game.outlook(), Outlook::Never { .. }));
+    assert_matches!(game.outlook(), Outlook::Never { .. });
     game.go_back_to(1);
     while game.look_ahead(1) {}
     assert_eq!(game.outlook(), Outlook::Wins { moves: 1 });

@@ -1,5 +1,7 @@
 //! The ordinary engine confirms every run that a search finds, whatever the protocol and the distances.
 
+use std::assert_matches;
+
 use serde_json::{Value as Json, json};
 
 use super::super::{Answer, Bounds, FaultBounds, Search, Sought};
@@ -147,5 +149,5 @@ fn two_timers_of_one_replica_can_fire_together() {
         ..Bounds::default()
     };
     let search = super::search(&scenario.unwrap(), Promise::ReadYourWrites, bounds);
-    assert!(matches!(search.answer(), Answer::Broken(_)));
+    assert_matches!(search.answer(), Answer::Broken(_));
 }

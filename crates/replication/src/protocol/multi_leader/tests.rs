@@ -1,5 +1,6 @@
 //! Leaders and followers converge under any order of messages, losses, crashes and lost disks.
 
+use std::assert_matches;
 use std::collections::{BTreeSet, VecDeque};
 
 use serde_json::json;
@@ -594,5 +595,5 @@ fn a_follower_takes_no_write_and_names_its_leader() {
         epoch: 0,
         node: Some(NodeId(1)),
     };
-    assert!(matches!(yard.replies[..], [Reply::NotLeader { leader, .. }] if leader == named));
+    assert_matches!(yard.replies[..], [Reply::NotLeader { leader, .. }] if leader == named);
 }

@@ -1,5 +1,7 @@
 //! What each field is read as. `refusals` has the words with which each is refused.
 
+use std::assert_matches;
+
 use super::*;
 
 /// The smallest document of a kind.
@@ -955,14 +957,14 @@ fn a_script_can_set_the_new_settings_too() {
             "/reads/policy": "nearest", "/network/duplicate_percent": 1, "/backups/every_ms": 10
         }),
     );
-    assert!(matches!(
+    assert_matches!(
         changed.ack,
         Ack::Standbys {
             count: 2,
             first: false,
             ..
         }
-    ));
+    );
     assert!(changed.fencing.is_some());
     assert_eq!(changed.reads, ReadPolicy::Nearest);
     assert_eq!(changed.network.duplicate_ppm, 10_000);

@@ -1,5 +1,7 @@
 //! What is accepted, and the exact words with which the rest is refused.
 
+use std::assert_matches;
+
 use serde_json::{Value as Json, json};
 
 use super::*;
@@ -211,7 +213,7 @@ fn every_field_of_a_leaderless_system_is_read() {
     );
     assert_eq!(scenario.settings.reads_sent_to, ReadsSentTo::R);
     assert_eq!(scenario.settings.network.w, Delay::Constant { ms: 5.0 });
-    assert!(matches!(&scenario.settings.network.s, Delay::Mix(parts) if parts.len() == 2));
+    assert_matches!(&scenario.settings.network.s, Delay::Mix(parts) if parts.len() == 2);
     assert_eq!(scenario.script[0].does, crashed(NodeId(5)));
 }
 

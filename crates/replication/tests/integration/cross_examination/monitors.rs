@@ -1,5 +1,6 @@
 //! A client that is alone knows which value is right without any version. The monitors must agree with it.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use replication::promise::{PromiseId, State};
@@ -40,10 +41,9 @@ fn a_client_that_is_alone_reads_its_last_write_and_reads_of_nothing_test_nothing
                     action: Action::Write { write, .. },
                     ..
                 } => last = Some(write),
-                Kind::Ended { outcome, .. } => assert!(matches!(
-                    outcome,
-                    Outcome::Written { .. } | Outcome::Answered
-                )),
+                Kind::Ended { outcome, .. } => {
+                    assert_matches!(outcome, Outcome::Written { .. } | Outcome::Answered)
+                }
                 Kind::Saw { held, .. } => {
                     misses |= held.write != last;
                     reads += 1;

@@ -1,5 +1,6 @@
 //! What a seed shows is never "never", and is on each complete list, unless the answer names it as left out.
 
+use std::assert_matches;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -369,7 +370,7 @@ fn a_follower_that_has_a_write_may_not_show_it_yet() {
         while !search.advance(STATES).is_over {}
         (search.answer(), search.sentence())
     };
-    assert!(matches!(answer("persisted").0, Answer::Broken(found) if found.is_confirmed));
+    assert_matches!(answer("persisted").0, Answer::Broken(found) if found.is_confirmed);
     let (applied, sentence) = answer("applied");
     assert_eq!(applied, Answer::Never);
     let left_out =
@@ -397,5 +398,5 @@ fn in_a_puzzle_the_player_decides_when_a_follower_applies() {
     }
     assert_eq!(shows(&game), 1);
     while game.look_ahead(1_000) {}
-    assert!(matches!(game.outlook(), Outlook::Never { .. }));
+    assert_matches!(game.outlook(), Outlook::Never { .. });
 }
