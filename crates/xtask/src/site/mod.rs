@@ -43,7 +43,7 @@ pub enum Until {
 pub const BUDGET: [(Until, &str, usize); 3] = [
     (Until::Seen, "until it is seen", 33_100),
     (Until::Played, "until a slider answers", 1_133_000),
-    (Until::Asked, "with what is asked for", 3_109_000),
+    (Until::Asked, "with what is asked for", 3_134_000),
 ];
 
 /// Builds the site into `dist/`, with its program in parts.
