@@ -60,22 +60,19 @@ export const PLAYGROUND = {
 };
 
 /** @type {(name: string) => Move} */
-const whatIf = (name) => async (page) => {
-  const button = page.getByRole('group', { name: 'What if' }).getByRole('button', { name });
-  // Only releases up to 1.4.0 have a button for this.
-  await (name === 'Nothing fails' && !await button.count() ? page.getByRole('button', { name: 'One payment' }) : button).click();
-};
+const whatIf = (name) => (page) => page.getByRole('group', { name: 'What if' }).getByRole('button', { name }).click();
 /** @type {Move} Goes to the middle of the run, so that the next action is tied to an operation. */
 const halfway = (page) => scrub(page, 0.5);
 
 /** @type {[string, Move][]} */
 const SCENES = [
-  ...['Nothing fails', 'The leader crashes', 'A follower is down', 'The network splits', 'Two pay at once'].map((name) => /** @type {[string, Move]} */ ([name, whatIf(name)])),
+  ['Nothing fails', (page) => page.getByRole('button', { name: 'One payment' }).click()],
+  ...['The leader crashes', 'A follower is down', 'The network splits', 'Two pay at once'].map((name) => /** @type {[string, Move]} */ ([name, whatIf(name)])),
   ['two reads', press(/^Monotonic reads/)],
   ['chat', press(/^Consistent prefix/)],
 ];
 
-/** @type {Record<string, Move[]>} The same in each situation of What if, which releases have since 1.2.0. */
+/** @type {Record<string, Move[]>} The same in each situation of What if. */
 export const SITUATIONS = Object.fromEntries(SCENES.flatMap(([name, scene]) => Object.entries({
   ...Object.fromEntries(['Async', 'Semi-sync', 'Sync', 'Majority', 'Leaderless', 'Multi-leader'].map((each) => [each, [scene, mode(each)]])),
   sliders: [scene, mode('Leaderless'), slider('Copies N', 5), slider('Write W', 3), slider('Lag', 14)],
@@ -93,7 +90,7 @@ const cut = async (page) => {
 
 const MODES = ['async', 'semi-sync', 'sync', 'majority', 'leaderless', 'multi-leader'];
 
-/** @type {[string, string, Move[]][]} Live traffic, which releases have since 1.3.0: a name, URL parameters, and what the visitor does. */
+/** @type {[string, string, Move[]][]} Live traffic: a name, URL parameters, and what the visitor does. */
 export const LIVE = [
   ...MODES.flatMap((name) => Object.entries({
     untouched: [],

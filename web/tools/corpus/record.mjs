@@ -72,7 +72,7 @@ async function fingerprintAt(/** @type {string} */ address) {
 
 /** @param {import('./cases.mjs').Move[]} moves */
 async function play(moves, parameters = 'at=broken') {
-  await visit(`${site.url}#playground?${parameters}`);
+  await visit(`${site.url}#playground?v=${format}&${parameters}`);
   if (parameters.includes('at=broken')) await page.locator(':is(.lamp, button.promise-card).lit').waitFor();
   for (const move of moves) {
     await move(page);
@@ -81,24 +81,19 @@ async function play(moves, parameters = 'at=broken') {
   const shared = await share();
   // A figure begins at the start, with the settings in force from there. So it can be another run than the link.
   const figure = /href="([^"]*)"/.exec(shared.frame)[1].replaceAll('&amp;', '&');
-  // The frame always has a parameter. Without any, the link would open the newest default run.
-  const sameRun = figure.includes('?') ? figure : `${figure}?at=0`;
-  return { ...shared, fingerprint: await fingerprintAt(shared.link), figure_fingerprint: await fingerprintAt(sameRun) };
+  return { ...shared, fingerprint: await fingerprintAt(shared.link), figure_fingerprint: await fingerprintAt(figure) };
 }
 
 const edition = Math.max(...readJson('preset_editions.json').map((/** @type {{ edition: number }} */ table) => table.edition)) + 1;
 /** @type {object[]} */
 const records = [{ kind: 'release', format: 1, version: cli('--version').trim().split(' ').at(-1), edition }];
 await page.goto(site.url);
+// Each URL names the format that the release itself writes, so that the release has nothing to guess.
+await visit(`${site.url}#playground?mode=sync`);
+const format = /[?&]v=(\d+)/.exec((await share()).link)[1];
 for (const [name, moves] of Object.entries(PLAYGROUND)) records.push({ kind: 'playground', name, ...(await play(moves)) });
-await visit(`${site.url}#playground?at=broken`);
-if (await page.getByRole('group', { name: 'What if' }).count()) {
-  for (const [name, moves] of Object.entries(SITUATIONS)) records.push({ kind: 'playground', name, ...(await play(moves, 'mode=async&at=broken')) });
-}
-await visit(`${site.url}#playground?at=broken`);
-if (await page.getByRole('button', { name: 'Live traffic' }).count()) {
-  for (const [name, parameters, moves] of LIVE) records.push({ kind: 'playground', name: `live, ${name}`, ...(await play(moves, `whatif=live&${parameters}&at=12000`)) });
-}
+for (const [name, moves] of Object.entries(SITUATIONS)) records.push({ kind: 'playground', name, ...(await play(moves, 'mode=async&at=broken')) });
+for (const [name, parameters, moves] of LIVE) records.push({ kind: 'playground', name: `live, ${name}`, ...(await play(moves, `whatif=live&${parameters}&at=12000`)) });
 for (const [name, wordings] of [...readJson('presets.json').flatMap(storiesOf), ...CORRECTED]) {
   // Unlike `run`, `check` and Write accept no text that needs an older edition.
   const text = wordings.find((wording) => cli('check -', wording));
