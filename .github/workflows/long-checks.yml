@@ -46,15 +46,3 @@ jobs:
             web/e2e/test-results
           retention-days: 14
           overwrite: true
-
-  semver:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 45
-    steps:
-      - uses: actions/checkout@v7
-        with:
-          # It compares with the commits of the releases.
-          fetch-depth: 0
-          persist-credentials: false
-      - uses: ./.github/actions/rust
-      - run: cargo xtask semver

@@ -68,7 +68,7 @@ async function table() {
   const times = [];
   for (let turn = 0; turn < TURNS; turn += 1) {
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, serviceWorkers: 'block' });
-    await page.goto(`${site.url}#playground?v=2&at=key`);
+    await page.goto(`${site.url}#playground?v=4&at=key`);
     await page.locator('.mode-table label > span').nth(11).waitFor({ state: 'attached' });
     times.push(await page.getByRole('button', { name: 'All modes' }).evaluate(async (/** @type {HTMLElement} */ button) => {
       const from_ms = performance.now();

@@ -19,7 +19,7 @@ const figures = {};
 for (const [name, settings] of Object.entries(SETTINGS)) {
   const percents = sites.map(() => /** @type {number[]} */ ([]));
   for (let turn = 0; turn < TURNS; turn += 1) {
-    for (const [index, site] of sites.entries()) percents[index].push(await busyPercent(`${site.url}#playground?v=3&whatif=live&${settings}&at=10000`));
+    for (const [index, site] of sites.entries()) percents[index].push(await busyPercent(`${site.url}#playground?v=4&whatif=live&${settings}&at=10000`));
   }
   const [own, before] = percents.map((all) => rank(all, 50));
   figures[name] = { busy_percent: own, ratio: before ? round(own / before) : null };

@@ -29,7 +29,7 @@ fn read(scenario: &Arc<Scenario>) {
         simulation.with(|run, index| {
             let broken = most_relevant_violation(run, run.now())
                 .filter(|_| stopped == Some(StopReason::Violation));
-            let lit = broken.and_then(|place| run.all_violations().get(place));
+            let lit = broken.and_then(|place| run.violations().get(place));
             let caption = scene::caption(run, index, lit);
             println!("{}\n{}\n", caption.headline, caption.text);
             if let Some(lit) = lit {

@@ -82,7 +82,7 @@ impl Job {
         let (scenario, _) = self.subject();
         if !self.work().has_real_system() {
             let example = RealSystem::named(scenario, best_known(scenario.structure.kind).1)
-                .keeping(self.work().promise_id());
+                .keeping(self.work().promise());
             for row in &mut rows {
                 let said = example.says_of(self.work().fix(row.number)).into_iter();
                 let said = said.filter(|it| it.how.is_some());

@@ -152,7 +152,7 @@ fn start_and_end(round: &Arc<Scenario>, film: &Film) -> [String; 2] {
         simulation.seek(at);
         let when = format!(r#"data-from-s="{from_s:.2}"{hidden}"#);
         let scene::Caption { headline, text } = simulation.with(|run, _| {
-            let lit = most_relevant_violation(run, at).map(|number| &run.all_violations()[number]);
+            let lit = most_relevant_violation(run, at).map(|number| &run.violations()[number]);
             playground::caption(&simulation, lit, None)
         });
         let _ = writeln!(

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::fmt::Write as _;
 
-use replication::promise::{AnyViolation, DETAILS_MAX, PromiseId};
+use replication::promise::{DETAILS_MAX, Promise, Violation};
 use replication::run::Run;
 use scene::{SceneIndex, log_words};
 
@@ -23,7 +23,7 @@ pub struct TextLog {
 pub fn log(run: &dyn Run) -> TextLog {
     let mut index = SceneIndex::new();
     index.update(run);
-    let mut broken: Vec<&AnyViolation> = run.all_violations().iter().collect();
+    let mut broken: Vec<&Violation> = run.violations().iter().collect();
     broken.sort_by_key(|violation| violation.at);
     let mut broken = VecDeque::from(broken);
     let (mut text, mut lines, mut left_out) = (String::new(), 0, 0);
@@ -56,7 +56,7 @@ pub fn log(run: &dyn Run) -> TextLog {
     for (at, say) in said {
         tell(at.0, &format!("“{say}”"));
     }
-    let mut all = PromiseId::all().map(|promise| run.verdict_of(promise).violations);
+    let mut all = Promise::all().map(|promise| run.verdict(promise).violations);
     if all.any(|count| count > DETAILS_MAX) {
         let words = format!(
             "If a promise has broken {DETAILS_MAX} times, this log has only one case in each second."

@@ -50,7 +50,7 @@ fn main() -> io::Result<()> {
     let history = read.map_err(io::Error::other)?;
     let read_ms = begin.elapsed().as_millis();
     let report = history::judge(&history, history::Budget::default());
-    let verdicts = report.entries().map(|(_, verdict)| verdict.word());
+    let verdicts = Vec::from_iter(report.verdicts().map(|(_, verdict)| verdict.word()));
     println!(
         r#"{{"read_ms":{read_ms},"ms":{},"peak_mib":{},"verdicts":{verdicts:?}}}"#,
         begin.elapsed().as_millis(),

@@ -91,12 +91,11 @@
 //! The same file and budget give the same report on every machine.
 //!
 //! A few public methods that only our page and our command need are hidden.
-//! Those that the feature `internals` shows were released and keep compiling, but any other hidden item may change.
+//! They may change in any release.
 
 #![forbid(unsafe_code)]
 
 mod check;
-mod compat;
 mod json;
 mod proof;
 mod read;
@@ -105,7 +104,6 @@ mod report;
 mod tests;
 mod warnings;
 
-pub use compat::*;
 pub use json::{Decimal, Scalar};
 pub use proof::picture::{Bar, Picture, picture, short_picture};
 pub use read::{

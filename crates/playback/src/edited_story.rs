@@ -13,7 +13,7 @@ pub fn widen_promises_if_edited(mut scenario: Arc<Scenario>) -> Arc<Scenario> {
     // An edit removes a story's narration, but keeps its `about` list.
     let is_edited_story = !scenario.about.is_empty() && !scenario.is_narrated();
     if is_edited_story {
-        let others = Promise::ALL
+        let others = Promise::STANDARD
             .into_iter()
             .filter(|promise| *promise != Promise::Linearizable);
         Arc::make_mut(&mut scenario).about.extend(others);

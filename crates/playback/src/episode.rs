@@ -5,7 +5,7 @@
 
 use replication::primitives::ids::{ClientId, OpId};
 use replication::primitives::time::SimTime;
-use replication::promise::{AnyViolation, PromiseId};
+use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::scenario::{PlaygroundScene, Scenario, Trigger};
 use replication::trace::{Action, Kind, Outcome};
@@ -132,16 +132,16 @@ impl Episode {
 
     /// The index of the episode's last violation in which a write is lost or silently overwritten.
     pub fn lost_write_violation(self, run: &dyn Run) -> Option<usize> {
-        run.all_violations().iter().rposition(|violation| {
+        run.violations().iter().rposition(|violation| {
             self.contains(run.records()[violation.at.index()].at) && loses_write(run, violation)
         })
     }
 }
 
 /// Whether `violation` loses a write for good.
-fn loses_write(run: &dyn Run, violation: &AnyViolation) -> bool {
-    if violation.promise != PromiseId::NoAckedWriteLost {
-        return violation.promise == PromiseId::NoSilentOverwrite;
+fn loses_write(run: &dyn Run, violation: &Violation) -> bool {
+    if violation.promise != Promise::NoAckedWriteLost {
+        return violation.promise == Promise::NoSilentOverwrite;
     }
     // Without a leader, a write that no disk has may still be in flight from its client, and be stored later.
     let later_records = &run.records()[violation.at.index()..];

@@ -3,7 +3,7 @@
 //! Up to three promises are pinned: they have a lamp from the start. Others get one once they are violated.
 
 use replication::primitives::ids::ClientId;
-use replication::promise::{PromiseId, State};
+use replication::promise::{Promise, State};
 use replication::run::Run;
 use replication::scenario::Scenario;
 use replication::trace::Kind;
@@ -11,7 +11,7 @@ use replication::trace::Kind;
 use crate::violations::{most_relevant_violation, violation_count_until, violation_time};
 
 /// The promises that are pinned if the scenario names none.
-pub const DEFAULT_PROMISES: [PromiseId; 3] = scene::PICTURED;
+pub const DEFAULT_PROMISES: [Promise; 3] = scene::PICTURED;
 /// Only this many of the first and of the last violations can add a lamp, which bounds the cost in a long run.
 const VIOLATIONS_SCANNED: usize = 64;
 
@@ -19,7 +19,7 @@ const VIOLATIONS_SCANNED: usize = 64;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Lamp {
     /// The promise that the lamp stands for.
-    pub promise: PromiseId,
+    pub promise: Promise,
     /// Whether the promise has a verdict yet.
     pub is_tested: bool,
     /// The number of violations up to the cursor.
@@ -35,7 +35,7 @@ pub fn lamps(run: &dyn Run, story: &Scenario) -> Vec<Lamp> {
         return lamps;
     }
     let is_eligible = eligible_promises(run);
-    for promise in PromiseId::all() {
+    for promise in Promise::all() {
         if !pinned.contains(&promise)
             && is_eligible[promise.number()]
             && scene::is_about(run, promise)
@@ -50,8 +50,8 @@ pub fn lamps(run: &dyn Run, story: &Scenario) -> Vec<Lamp> {
 }
 
 /// The status of `promise` at the cursor, whether or not its lamp is shown.
-pub fn lamp(run: &dyn Run, promise: PromiseId) -> Lamp {
-    let verdict = run.verdict_of(promise);
+pub fn lamp(run: &dyn Run, promise: Promise) -> Lamp {
+    let verdict = run.verdict(promise);
     Lamp {
         promise,
         is_tested: verdict.state != State::Unknown,
@@ -59,21 +59,21 @@ pub fn lamp(run: &dyn Run, promise: PromiseId) -> Lamp {
     }
 }
 
-/// Whether each promise may get an extra lamp, indexed by [`PromiseId::number`].
+/// Whether each promise may get an extra lamp, indexed by [`Promise::number`].
 ///
 /// One stale read often violates several promises at once, and only the most relevant of them becomes eligible. Promises
 /// that the scenario expects to be violated are always eligible.
-fn eligible_promises(run: &dyn Run) -> [bool; PromiseId::COUNT] {
-    let mut is_eligible = [false; PromiseId::COUNT];
+fn eligible_promises(run: &dyn Run) -> [bool; Promise::COUNT] {
+    let mut is_eligible = [false; Promise::COUNT];
     let count = violation_count_until(run, run.now());
     let earliest = 0..count.min(VIOLATIONS_SCANNED);
     let latest = count.saturating_sub(VIOLATIONS_SCANNED)..count;
     for index in earliest.chain(latest) {
         if let Some(most_relevant) = most_relevant_violation(run, violation_time(run, index)) {
-            is_eligible[run.all_violations()[most_relevant].promise.number()] = true;
+            is_eligible[run.violations()[most_relevant].promise.number()] = true;
         }
     }
-    for promise in run.scenario().expected_broken() {
+    for promise in run.scenario().expect.broken.iter().copied() {
         is_eligible[promise.number()] = true;
     }
     is_eligible
@@ -81,16 +81,16 @@ fn eligible_promises(run: &dyn Run) -> [bool; PromiseId::COUNT] {
 
 /// The promises that have a lamp from the start, at most three: the goal of an exercise, or else those that `story` expects
 /// to be violated, or else those that it is about, or else the defaults.
-pub fn pinned_promises(story: &Scenario) -> Vec<PromiseId> {
+pub fn pinned_promises(story: &Scenario) -> Vec<Promise> {
     let goal = story.goal.iter().flat_map(|goal| &goal.keep);
-    let mut candidates: Vec<PromiseId> = goal.map(|promise| (*promise).into()).collect();
+    let mut candidates: Vec<Promise> = goal.copied().collect();
     if candidates.is_empty() {
-        candidates.extend(story.expected_broken());
+        candidates.extend(story.expect.broken.iter().copied());
     }
     if candidates.is_empty() {
         for (index, promise) in scene::own_promises(story).enumerate() {
             // Most stories with a leader list `OneLeaderAtATime` in passing. It is their subject only if it comes first.
-            if index == 0 || promise != PromiseId::OneLeaderAtATime {
+            if index == 0 || promise != Promise::OneLeaderAtATime {
                 candidates.push(promise);
             }
         }
@@ -119,8 +119,8 @@ pub fn reading_clients(run: &dyn Run) -> Vec<ClientId> {
 }
 
 /// The index of the violation that a click on the lamp of `promise` jumps to: the last up to the cursor, or else the next.
-pub fn violation_for_lamp(run: &dyn Run, promise: PromiseId) -> Option<usize> {
-    let violations = run.all_violations();
+pub fn violation_for_lamp(run: &dyn Run, promise: Promise) -> Option<usize> {
+    let violations = run.violations();
     let is_of_promise = |index: &usize| violations[*index].promise == promise;
     let past_count = violation_count_until(run, run.now());
     let last_past = (0..past_count).rev().find(is_of_promise);

@@ -1,33 +1,33 @@
 //! Looks up violations of promises (consistency guarantees) by time and by relevance, in the simulated part of a run.
 //!
-//! A violation is identified by its index in [`Run::all_violations`], which is sorted by time. It is on topic if the run's
+//! A violation is identified by its index in [`Run::violations`], which is sorted by time. It is on topic if the run's
 //! story is about its promise: see [`scene::is_about`]. The cursor is the playback position.
 
 use replication::primitives::time::SimTime;
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::run::Run;
 
 use super::episode::Episode;
 
 /// The simulated time of the violation at `index`.
 pub fn violation_time(run: &dyn Run, index: usize) -> SimTime {
-    run.records()[run.all_violations()[index].at.index()].at
+    run.records()[run.violations()[index].at.index()].at
 }
 
 /// The number of violations up to and including `at`, which is also the index of the first later one.
 pub fn violation_count_until(run: &dyn Run, at: SimTime) -> usize {
-    let time_of = |violation: &AnyViolation| run.records()[violation.at.index()].at;
-    run.all_violations()
+    let time_of = |violation: &Violation| run.records()[violation.at.index()].at;
+    run.violations()
         .partition_point(|violation| time_of(violation) <= at)
 }
 
 /// The most relevant of the violations at exactly `at`; one stale read may cause several. On-topic violations come first,
-/// then the order of `PromiseId`: weaker promises are earlier there, and violating a weaker promise says more.
+/// then the order of `Promise`: weaker promises are earlier there, and violating a weaker promise says more.
 pub fn most_relevant_violation(run: &dyn Run, at: SimTime) -> Option<usize> {
     let simultaneous = violation_count_before(run, at)..violation_count_until(run, at);
     simultaneous.min_by_key(|index| {
         let is_off_topic = !is_on_topic(run, *index);
-        (is_off_topic, run.all_violations()[*index].promise)
+        (is_off_topic, run.violations()[*index].promise)
     })
 }
 
@@ -60,7 +60,7 @@ pub fn current_violation(run: &dyn Run, highlighted: Option<usize>) -> Option<us
 /// Like [`current_violation`], but also considers violations after the cursor, and prefers an upcoming on-topic violation
 /// to a past one that is neither on topic nor highlighted. `None` only if the run has no violation.
 pub fn current_or_upcoming_violation(run: &dyn Run, highlighted: Option<usize>) -> Option<usize> {
-    let count = run.all_violations().len();
+    let count = run.violations().len();
     if count == 0 {
         return None;
     }
@@ -84,7 +84,7 @@ pub struct Adjacent<T> {
 
 /// The nearest violations of the same promise as the violation at `index`.
 pub fn adjacent_violations(run: &dyn Run, index: usize) -> Adjacent<usize> {
-    let violations = run.all_violations();
+    let violations = run.violations();
     let is_same_promise = |other: &usize| violations[*other].promise == violations[index].promise;
     let previous = (0..index).rfind(is_same_promise);
     let next = (index + 1..violations.len()).find(is_same_promise);
@@ -94,7 +94,7 @@ pub fn adjacent_violations(run: &dyn Run, index: usize) -> Adjacent<usize> {
 /// The time of the first violation after `after`.
 pub fn next_violation_time(run: &dyn Run, after: SimTime) -> Option<SimTime> {
     let next = violation_count_until(run, after);
-    (next < run.all_violations().len()).then(|| violation_time(run, next))
+    (next < run.violations().len()).then(|| violation_time(run, next))
 }
 
 /// The time of the last violation before `before`.
@@ -112,12 +112,12 @@ fn violation_count_before(run: &dyn Run, at: SimTime) -> usize {
 }
 
 fn is_on_topic(run: &dyn Run, index: usize) -> bool {
-    scene::is_about(run, run.all_violations()[index].promise)
+    scene::is_about(run, run.violations()[index].promise)
 }
 
 #[cfg(test)]
 mod tests {
-    use replication::promise::PromiseId;
+    use replication::promise::Promise;
     use replication::run;
     use scene::{first_of, own_violation};
     use trials::shipped;
@@ -154,7 +154,7 @@ mod tests {
         assert_eq!(current_violation(run, None), None);
         let upcoming =
             current_or_upcoming_violation(run, None).expect("the story breaks a promise");
-        assert_eq!(Some(upcoming), first_of(run, PromiseId::ReadYourWrites));
+        assert_eq!(Some(upcoming), first_of(run, Promise::ReadYourWrites));
     }
 
     #[test]
@@ -162,11 +162,11 @@ mod tests {
         let scenario = shipped::one("baseball");
         let mut run = run::open(scenario.clone(), scenario.seed);
         run.seek(SimTime(u64::MAX));
-        let (run, promise) = (run.as_ref(), PromiseId::Linearizable);
+        let (run, promise) = (run.as_ref(), Promise::Linearizable);
         let later = |index: &usize| adjacent_violations(run, *index).next;
         let indexes: Vec<usize> = std::iter::successors(first_of(run, promise), later).collect();
         assert!(indexes.len() > 1);
-        assert_eq!(indexes.len() as u32, run.verdict_of(promise).violations);
+        assert_eq!(indexes.len() as u32, run.verdict(promise).violations);
         assert_eq!(adjacent_violations(run, indexes[0]).previous, None);
         assert_eq!(
             adjacent_violations(run, indexes[1]).previous,
@@ -180,13 +180,10 @@ mod tests {
         let mut run = run::open(scenario.clone(), scenario.seed);
         run.seek(SimTime(u64::MAX));
         let run = run.as_ref();
-        let first = first_of(run, PromiseId::BoundedStaleness).expect("this story breaks it");
-        assert_eq!(
-            run.all_violations()[first].promise,
-            PromiseId::BoundedStaleness
-        );
+        let first = first_of(run, Promise::BoundedStaleness).expect("this story breaks it");
+        assert_eq!(run.violations()[first].promise, Promise::BoundedStaleness);
         assert!(next_violation_time(run, SimTime::ZERO) < Some(violation_time(run, first)));
-        assert_eq!(first_of(run, PromiseId::OneLeaderAtATime), None);
+        assert_eq!(first_of(run, Promise::OneLeaderAtATime), None);
     }
 
     #[test]
@@ -199,11 +196,7 @@ mod tests {
             let mut run = run::open(scenario.clone(), scenario.seed);
             run.seek(SimTime(u64::MAX));
             let main_violation = own_violation(run.as_ref()).expect("the story breaks it");
-            assert_eq!(
-                run.all_violations()[main_violation].promise,
-                named,
-                "{name}"
-            );
+            assert_eq!(run.violations()[main_violation].promise, named, "{name}");
             later_than_another += u32::from(
                 violation_time(run.as_ref(), 0) < violation_time(run.as_ref(), main_violation),
             );
@@ -215,14 +208,12 @@ mod tests {
     fn weakest_promise_is_most_relevant_among_simultaneous_violations() {
         let run = whole_run();
         let run = run.as_ref();
-        for index in 0..run.all_violations().len() {
+        for index in 0..run.violations().len() {
             let at = violation_time(run, index);
             let most_relevant =
                 most_relevant_violation(run, at).expect("there is one at that moment");
             assert_eq!(violation_time(run, most_relevant), at);
-            assert!(
-                run.all_violations()[most_relevant].promise <= run.all_violations()[index].promise
-            );
+            assert!(run.violations()[most_relevant].promise <= run.violations()[index].promise);
         }
         assert_eq!(most_relevant_violation(run, SimTime::ZERO), None);
     }

@@ -7,7 +7,7 @@ use replication::primitives::time::SimTime;
 use replication::scenario::{PlaygroundScene, Scenario};
 use text::tr;
 
-use crate::{ActionKind, Mode, Playground, TimedAction, Version, live};
+use crate::{ActionKind, Mode, Playground, TimedAction, live};
 
 /// What the clients do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -143,7 +143,7 @@ impl Playground {
             injections: Vec::new(),
             is_arranged: false,
             actions: Vec::new(),
-            version: Version::NEWEST,
+
             ..self.clone()
         }
     }

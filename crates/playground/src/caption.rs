@@ -4,7 +4,7 @@
 
 use playback::simulation::Simulation;
 use replication::primitives::ids::OpId;
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::run::Run;
 use replication::scenario::{Ack, Scenario};
 use scene::narration::{activity, news};
@@ -18,7 +18,7 @@ use crate::{Mode, Setup, harm};
 /// What to say at the cursor. With `rates`, the result of a payment says how common it is.
 pub fn caption(
     simulation: &Simulation,
-    highlighted: Option<&AnyViolation>,
+    highlighted: Option<&Violation>,
     rates: Option<&PaymentRates>,
 ) -> Caption {
     let caption = narration(simulation, highlighted, rates);
@@ -43,7 +43,7 @@ pub fn arrangement(round: &Scenario) -> &'static str {
 
 fn narration(
     simulation: &Simulation,
-    highlighted: Option<&AnyViolation>,
+    highlighted: Option<&Violation>,
     rates: Option<&PaymentRates>,
 ) -> Caption {
     let cached = simulation.cached();

@@ -1,6 +1,6 @@
 //! The card of a promise. Both activities have one for each of the three promises.
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use text::tr;
 
 /// How a promise stands under some settings.
@@ -20,7 +20,7 @@ pub enum Standing {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Card {
     /// The promise.
-    pub promise: PromiseId,
+    pub promise: Promise,
     /// How it stands.
     pub standing: Standing,
     /// How often it breaks, with what that is a share of. In a film, what this run shows.
@@ -33,10 +33,10 @@ pub struct Card {
 
 impl Card {
     /// What one of the three promises asks for, in the words of the chat.
-    pub(crate) fn usual_rule(promise: PromiseId) -> &'static str {
+    pub(crate) fn usual_rule(promise: Promise) -> &'static str {
         match promise {
-            PromiseId::ReadYourWrites => tr!("Alice should see her own question."),
-            PromiseId::MonotonicReads => tr!("What you have seen should not vanish."),
+            Promise::ReadYourWrites => tr!("Alice should see her own question."),
+            Promise::MonotonicReads => tr!("What you have seen should not vanish."),
             _ => tr!("An answer should come after its question."),
         }
     }

@@ -23,8 +23,6 @@ pub struct Extra {
     kinds: Vec<Json>,
     /// For a preset: its mode and quorums at each N.
     pub(crate) setups: Vec<Setup>,
-    /// The same, as links before version 4 name them.
-    pub(crate) older_setups: Vec<Setup>,
     /// For a preset: what its settings don't say about the real system.
     pub(crate) system: System,
 }
@@ -78,7 +76,7 @@ impl Extra {
             changes,
             kinds: vec![preset.kind.as_str().into()],
             setups: Vec::new(),
-            older_setups: Vec::new(),
+
             system: System::of(preset),
         }
     }
@@ -112,7 +110,7 @@ impl Extra {
             changes,
             kinds: Vec::new(),
             setups: Vec::new(),
-            older_setups: Vec::new(),
+
             system: System::USUAL,
         }
     }
@@ -141,7 +139,7 @@ impl Playground {
     pub fn with_fix(&self, fix: &Fix) -> Result<Self, ScenarioError> {
         let extra = Extra::of_fix(fix);
         let fixed = fix.applied_to(&self.round_without_faults().scenario)?;
-        let mut next = self.with_setup(Setup::in_version(&fixed, self.version));
+        let mut next = self.with_setup(Setup::of(&fixed));
         next.remove_overwritten(&extra.changes);
         let after_moving = next.round_without_faults().scenario;
         let changes_more = differs(&after_moving, &fix.applied_to(&after_moving)?);
@@ -181,7 +179,7 @@ impl Playground {
 
     /// The same with the mode, the sliders and the other settings of a scenario.
     pub(crate) fn with_settings_of(&self, scenario: &Scenario) -> Self {
-        let mut next = self.with_setup(Setup::in_version(scenario, self.version));
+        let mut next = self.with_setup(Setup::of(scenario));
         let mut baseline = next.clone();
         baseline
             .extras

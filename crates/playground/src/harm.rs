@@ -1,7 +1,7 @@
 //! The playground's words for a violation: who is harmed, and why.
 
 use replication::primitives::ids::{Change, KeyId, NodeId, OpId, Value};
-use replication::promise::{AnyViolation, PromiseId};
+use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::trace::{Action, Kind};
 use scene::narration::news::conflict_words;
@@ -13,7 +13,7 @@ use crate::payment::{QUESTION, stored_write};
 use crate::{Activity, Film};
 
 /// The caption while a violation is on the screen.
-pub(crate) fn caption(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> Caption {
+pub(crate) fn caption(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> Caption {
     Caption {
         headline: headline(run, index, violation),
         text: cause(run, index, violation).unwrap_or_default(),
@@ -21,8 +21,8 @@ pub(crate) fn caption(run: &dyn Run, index: &SceneIndex, violation: &AnyViolatio
 }
 
 /// Why it has happened, in words that fit what the copies show at the cursor.
-fn cause(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> Option<String> {
-    if violation.promise == PromiseId::NoSilentOverwrite {
+fn cause(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> Option<String> {
+    if violation.promise == Promise::NoSilentOverwrite {
         return conflict_words(run, index);
     }
     if lost_post(run, violation).is_some() {
@@ -37,7 +37,7 @@ fn cause(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> Option<
     }
     let is_live = Activity::of(run.scenario()) == Some(Activity::Live);
     if is_live
-        && violation.promise == PromiseId::ConsistentPrefix
+        && violation.promise == Promise::ConsistentPrefix
         && run.scenario().structure.partitions > 1
     {
         let cause =
@@ -51,7 +51,7 @@ fn cause(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> Option<
 }
 
 /// Whether a copy of the lost write had lost its disk, and another fault followed before the loss.
-fn met_two_faults(run: &dyn Run, violation: &AnyViolation) -> bool {
+fn met_two_faults(run: &dyn Run, violation: &Violation) -> bool {
     let (mut holders, mut is_wiped) = (Vec::new(), false);
     run.records()[..violation.at.index()].iter().any(|record| {
         let is_second_fault = is_wiped && matches!(record.kind, Kind::Crashed { .. } | Kind::Cut { .. });
@@ -63,9 +63,9 @@ fn met_two_faults(run: &dyn Run, violation: &AnyViolation) -> bool {
 }
 
 /// In the chat: the copy that served the wrong read, if it still holds the answer without the question at the cursor.
-fn overtaken_copy(run: &dyn Run, violation: &AnyViolation) -> Option<NodeId> {
+fn overtaken_copy(run: &dyn Run, violation: &Violation) -> Option<NodeId> {
     let is_chat = Activity::of(run.scenario()) == Some(Activity::Payment(Film::Chat));
-    if !is_chat || violation.promise != PromiseId::ConsistentPrefix {
+    if !is_chat || violation.promise != Promise::ConsistentPrefix {
         return None;
     }
     let nodes = run.nodes();
@@ -87,7 +87,7 @@ fn overtaken_copy(run: &dyn Run, violation: &AnyViolation) -> Option<NodeId> {
 }
 
 /// Who is harmed.
-fn headline(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> String {
+fn headline(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> String {
     let (records, names) = (run.records(), &run.scenario().names);
     if let Some((op, key, number)) = lost_post(run, violation) {
         let who = names.client(op.client);
@@ -101,24 +101,24 @@ fn headline(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> Stri
     };
     let who = names.client(op.client);
     match (violation.promise, Activity::of(run.scenario())) {
-        (PromiseId::ReadYourWrites, Some(Activity::Payment(_)))
+        (Promise::ReadYourWrites, Some(Activity::Payment(_)))
             if misses_payment(run, violation, held.value) =>
         {
             tr!("{who}’s payment is missing.")
         }
-        (PromiseId::MonotonicReads, _) => tr!("For {who}, time runs backwards."),
-        (PromiseId::ConsistentPrefix, Some(Activity::Live)) => {
+        (Promise::MonotonicReads, _) => tr!("For {who}, time runs backwards."),
+        (Promise::ConsistentPrefix, Some(Activity::Live)) => {
             tr!("{who} sees an answer before its question.")
         }
-        (PromiseId::ConsistentPrefix, _) => tr!("{who} sees only the answer."),
-        (PromiseId::Linearizable, _) => tr!("{who} sees an old value."),
+        (Promise::ConsistentPrefix, _) => tr!("{who} sees only the answer."),
+        (Promise::Linearizable, _) => tr!("{who} sees an old value."),
         _ => scene::harm_headline(run, index, violation),
     }
 }
 
 /// In live traffic: the write that a violation proves lost, with its key and its number.
-fn lost_post(run: &dyn Run, violation: &AnyViolation) -> Option<(OpId, KeyId, i64)> {
-    if violation.promise != PromiseId::NoAckedWriteLost
+fn lost_post(run: &dyn Run, violation: &Violation) -> Option<(OpId, KeyId, i64)> {
+    if violation.promise != Promise::NoAckedWriteLost
         || Activity::of(run.scenario()) != Some(Activity::Live)
     {
         return None;
@@ -138,7 +138,7 @@ fn lost_post(run: &dyn Run, violation: &AnyViolation) -> Option<(OpId, KeyId, i6
 }
 
 /// Whether the write that a read has missed is the film's own, and lowers the balance that the read has seen.
-fn misses_payment(run: &dyn Run, violation: &AnyViolation, seen: Value) -> bool {
+fn misses_payment(run: &dyn Run, violation: &Violation, seen: Value) -> bool {
     violation.evidence.iter().any(|record| {
         let Kind::Invoked {
             op,

@@ -34,7 +34,7 @@ impl Playground {
     #[must_use]
     pub fn with_injection(&self, situation: Situation, at: SimTime) -> Self {
         let from_ms = at.0 / 1000;
-        let mut next = self.without_actions().in_newest_version();
+        let mut next = self.without_actions();
         next.injections.retain(|earlier| earlier.from_ms < from_ms);
         if next.situation() != situation {
             next.injections.push(Injection { situation, from_ms });

@@ -5,7 +5,7 @@
 //!
 //! | Read | For |
 //! |---|---|
-//! | `activity`, `setup`, `injections`, `actions`, `extras`, `presets`, `versions` | The parts of the value |
+//! | `activity`, `setup`, `injections`, `actions`, `extras`, `presets` | The parts of the value |
 //! | `scenario` | From the value to a scenario. No other module writes JSON |
 //! | [`payment`] | One payment, played as a film: its result, and how common that is |
 //! | [`live`] | Live traffic: the cards, the rates, and what the settings cost |
@@ -44,7 +44,6 @@ mod share;
 mod status;
 mod summary;
 mod table;
-mod versions;
 
 use std::sync::Arc;
 
@@ -72,7 +71,6 @@ pub use share::Share;
 pub use status::{Attempt, Service, Status};
 pub use summary::{Detail, Summary};
 pub use table::{Column, ModeTable};
-pub use versions::Version;
 
 /// What the visitor has set up.
 #[derive(Clone, Debug, PartialEq)]
@@ -93,8 +91,6 @@ pub struct Playground {
     pub actions: Vec<TimedAction>,
     /// The seed of its run.
     pub seed: u64,
-    /// The version of its link. Choosing a scene or another mode leads to the newest.
-    pub version: Version,
 }
 
 impl Default for Playground {
@@ -109,7 +105,6 @@ impl Default for Playground {
             actions: Vec::new(),
             // With this seed, the opening shows a stale read.
             seed: 4721,
-            version: Version::NEWEST,
         }
     }
 }
@@ -129,7 +124,6 @@ impl Playground {
     pub fn in_mode(&self, mode: Mode) -> Self {
         let mut next = self.with_replayable_actions();
         if mode != self.setup.mode {
-            next.version = Version::NEWEST;
             next.setup = next
                 .preset_setup(self.setup.n)
                 .filter(|preset| preset.mode == mode)
@@ -145,7 +139,6 @@ impl Playground {
         // A real system that waits for more followers is still that system, and has none of the guarantees of Sync.
         let preset_mode = self.preset_setup(self.setup.n).map(|preset| preset.mode);
         if parameter == Parameter::Write
-            && self.version.presets_follow_w
             && setup.w > 1
             && [preset_mode, Some(self.setup.mode)] == [Some(Mode::SemiSync); 2]
         {
@@ -153,9 +146,8 @@ impl Playground {
         }
         let follows_preset = |preset: &Setup| {
             // With fewer copies, the visitor's W can become the preset's own, whose mode may then be another.
-            let meets_preset = self.version.presets_keep_their_rules
-                && preset_mode == Some(self.setup.mode)
-                && (preset.w, preset.r) == (setup.w, setup.r);
+            let meets_preset =
+                preset_mode == Some(self.setup.mode) && (preset.w, preset.r) == (setup.w, setup.r);
             parameter == Parameter::Copies
                 && (meets_preset || self.preset_setup(self.setup.n) == Some(self.setup))
         };
@@ -179,7 +171,7 @@ impl Playground {
     pub fn is_untouched(&self) -> bool {
         let untouched = Playground {
             activity: self.activity,
-            version: self.version,
+
             ..Self::default()
         };
         *self == untouched

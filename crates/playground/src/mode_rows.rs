@@ -1,6 +1,6 @@
 //! The small table beside the picture. Each mode is a row with two results over many seeds: a gain, and its price.
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::protocol::write_wait::write_quorum;
 use replication::scenario::{Ack, ProtocolKind, Scenario};
 use scene::quantity::wait_words;
@@ -97,10 +97,7 @@ impl Playground {
 
     /// A scenario with its settings in a mode. That of a payment is the quickest to build.
     fn settings_in(&self, mode: Mode) -> Scenario {
-        let payment = Playground {
-            version: self.version,
-            ..self.payment_in(Situation::NothingFails)
-        };
+        let payment = self.payment_in(Situation::NothingFails);
         payment.in_mode(mode).round_without_faults().scenario
     }
 }
@@ -178,8 +175,8 @@ impl Columns {
             (Self::Freshness, _) => [tr!("Her next read is stale"), tr!("A write usually waits")],
             (Self::Lane(lane), _) => {
                 let broken = match PICTURED[lane] {
-                    PromiseId::ReadYourWrites => tr!("Reads that miss her write"),
-                    PromiseId::MonotonicReads => tr!("Reads that go back in time"),
+                    Promise::ReadYourWrites => tr!("Reads that miss her write"),
+                    Promise::MonotonicReads => tr!("Reads that go back in time"),
                     _ => tr!("Reads with the answer first"),
                 };
                 [broken, tr!("A write usually waits")]

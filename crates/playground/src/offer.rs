@@ -8,7 +8,7 @@ use std::sync::Arc;
 use replication::fixes::{self, Fix, RealSystem};
 use replication::guarantees::is_guaranteed;
 use replication::primitives::ids::ClientId;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run::Run;
 use replication::trace::Kind;
 use scene::narration::news::lacks_leader;
@@ -19,10 +19,10 @@ use crate::payment::Ending;
 use crate::{Activity, Mode, Playground, Situation, run_to_end};
 
 /// The textbook's fixes, which live traffic offers first.
-const TEXTBOOK_FIXES: [(PromiseId, &str); 3] = [
-    (PromiseId::ReadYourWrites, "leader_reads"),
-    (PromiseId::MonotonicReads, "sticky"),
-    (PromiseId::ConsistentPrefix, "one_partition"),
+const TEXTBOOK_FIXES: [(Promise, &str); 3] = [
+    (Promise::ReadYourWrites, "leader_reads"),
+    (Promise::MonotonicReads, "sticky"),
+    (Promise::ConsistentPrefix, "one_partition"),
 ];
 /// How many rounds of live traffic must show that requests still succeed with a fix.
 const LIVE_ROUNDS: u32 = 3;
@@ -31,7 +31,7 @@ const LIVE_ROUNDS: u32 = 3;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Harm {
     /// A promise is broken.
-    Violation(PromiseId),
+    Violation(Promise),
     /// The payment is lost, overwritten or out of reach.
     LostPayment,
 }
@@ -90,7 +90,7 @@ pub fn offer(
 }
 
 /// The first candidate that guarantees a promise to the last reader, while somebody still gets an answer.
-fn guaranteed_for_payment(run: &dyn Run, promise: PromiseId, candidates: Vec<Fix>) -> Option<Fix> {
+fn guaranteed_for_payment(run: &dyn Run, promise: Promise, candidates: Vec<Fix>) -> Option<Fix> {
     let reader = last_reader(run)?;
     candidates.into_iter().find(|fix| {
         fix.applied_to(run.scenario()).is_ok_and(|fixed| {

@@ -127,7 +127,7 @@ fn first_harm(run: &dyn Run, selection: &Selection) -> Option<SimTime> {
     let is_drawn_wrong = |read: &&Request| {
         (0..PICTURED.len()).any(|lane| {
             matches!(read.result(lane), Some(RequestResult::Wrong(violation))
-                if traffic::is_drawn(run, &index, &run.all_violations()[violation]))
+                if traffic::is_drawn(run, &index, &run.violations()[violation]))
         })
     };
     let wrong_reads = requests
@@ -210,7 +210,7 @@ impl Surround for RoundSurround {
         let (run, index) = (still.run(), still.index());
         if let Some(film) = &self.film {
             film.seek(run.now());
-            let lit = violation_at_cursor(run).map(|number| &run.all_violations()[number]);
+            let lit = violation_at_cursor(run).map(|number| &run.violations()[number]);
             return match scene::figure_caption(run, index) {
                 Some(by_author) => with_arrangement(by_author, run.scenario()),
                 None => crate::caption(film, lit, None),

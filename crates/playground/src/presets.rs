@@ -1,13 +1,14 @@
 //! A preset has the settings of a real system, such as PostgreSQL. It takes the place of one mode, and the others stay as they are.
 //!
-//! A corrected preset gets a new *edition*, as in `etcd@7`. Old links keep theirs.
+//! A corrected preset gets a new *edition*, as in `etcd@7`. A link that names one keeps it.
 
 use replication::scenario::presets::{Preset, named_quorum, without_edition};
 use replication::scenario::{Scenario, ScenarioError};
 use text::tr;
 
+use crate::scenario::patches;
 use crate::setup::{COPIES_MAX, COPIES_MIN, majority};
-use crate::{Extra, ExtraSource, Mode, Parameter, Playground, Setup, Version};
+use crate::{Extra, ExtraSource, Mode, Parameter, Playground, Setup};
 
 /// What a preset's settings don't say about its system. `docs/real-systems.md` has the sources.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -91,18 +92,40 @@ impl Playground {
         let mut extra = Extra::of_preset(preset);
         // These setups must not depend on the scene or the sliders, or equal settings would compare as different.
         let usual = Playground::default().scenario_with_only(preset)?;
-        extra.setups = setups_by_copies(&usual, Version::NEWEST);
-        extra.older_setups = setups_by_copies(&usual, Version::THIRD);
-        let mut setup = self.setup;
-        if self.version.presets_keep_their_rules {
-            setup = setup.with_slider(Parameter::Copies, extra.system.nearest_copies(setup.n));
-        }
+        extra.setups = setups_by_copies(&usual);
+        let n = extra.system.nearest_copies(self.setup.n);
+        let setup = self.setup.with_slider(Parameter::Copies, n);
         let scenario = self.with_setup(setup).scenario_with_only(preset)?;
-        let mut next = self.with_setup(Setup::in_version(&scenario, self.version));
+        let mut next = self.with_setup(Setup::of(&scenario));
         next.extras.retain(|other| !other.is_preset());
         next.remove_overwritten(&extra.changes);
         next.extras.insert(0, extra);
         Ok(next)
+    }
+
+    /// The same with its preset's settings as single settings, which apply at any mode and sliders. They no longer carry the
+    /// name of the system.
+    #[must_use]
+    pub fn with_preset_as_settings(&self) -> Self {
+        let mut next = self.clone();
+        let Some(preset) = next.extras.extract_if(.., |extra| extra.is_preset()).next() else {
+            return next;
+        };
+        let plain = Playground {
+            extras: Vec::new(),
+            ..self.clone()
+        };
+        let mut scenario = plain.round_without_faults().scenario;
+        patches::apply_anyway(self.setup, &preset, &mut scenario);
+        let mut converted = plain.with_settings_of(&scenario);
+        for later in &next.extras {
+            converted.remove_overwritten(&later.changes);
+        }
+        let index = next
+            .extras
+            .partition_point(|extra| extra.source != ExtraSource::Settings);
+        next.extras.splice(index..index, converted.extras);
+        next
     }
 
     /// Its fault-free scenario with a preset and no other extras. The preset's mode and quorums can be read from that.
@@ -118,16 +141,12 @@ impl Playground {
     /// The mode and the quorums that its preset has with `n` copies. `None` if no preset is tied to a mode.
     pub(crate) fn preset_setup(&self, n: u32) -> Option<Setup> {
         // A preset is always the first extra, and no other extra has setups.
-        let preset = self
+        let own = self
             .extras
-            .first()
-            .filter(|_| self.version.presets_keep_their_mode)?;
-        let setups = if self.version.presets_keep_their_rules {
-            &preset.setups
-        } else {
-            &preset.older_setups
-        };
-        let own = setups.iter().find(|setup| setup.n == n)?;
+            .first()?
+            .setups
+            .iter()
+            .find(|setup| setup.n == n)?;
         Some(Setup {
             lag_ms: self.setup.lag_ms,
             ..*own
@@ -135,22 +154,20 @@ impl Playground {
     }
 
     /// The mode that its preset belongs to, unless that is the selected one.
-    pub(crate) fn other_mode_of_preset(&self) -> Option<Mode> {
+    pub fn other_mode_of_preset(&self) -> Option<Mode> {
         let mode = self.preset_setup(self.setup.n)?.mode;
         (mode != self.setup.mode).then_some(mode)
     }
 
     /// Whether its preset is for this mode, and the real system offers these N, W and R.
-    pub(crate) fn fits_preset(&self) -> bool {
+    pub fn fits_preset(&self) -> bool {
         let is_offered = |preset: &Extra| {
             // A quorum within a region is a majority of that region, whatever W and R are.
             let is_fixed = preset.sets("/protocol/read_quorum", "own_region");
             preset.system.offers(self.setup)
                 && (!is_fixed || self.preset_setup(self.setup.n) == Some(self.setup))
         };
-        self.other_mode_of_preset().is_none()
-            && (!self.version.presets_keep_their_rules
-                || self.extras.first().is_some_and(is_offered))
+        self.other_mode_of_preset().is_none() && self.extras.first().is_some_and(is_offered)
     }
 
     /// The name of its preset, if the mode, W and R are still those of the real system.
@@ -181,8 +198,8 @@ impl Playground {
 }
 
 /// The setup of a scenario for each number of copies that it allows.
-fn setups_by_copies(scenario: &Scenario, version: Version) -> Vec<Setup> {
+fn setups_by_copies(scenario: &Scenario) -> Vec<Setup> {
     (COPIES_MIN..=COPIES_MAX)
-        .filter_map(|n| Setup::of_resized(scenario, n, version))
+        .filter_map(|n| Setup::of_resized(scenario, n))
         .collect()
 }

@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::rc::Rc;
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use serde::{Deserialize, Serialize};
 
 use crate::live::{self, LiveRates};
@@ -75,7 +75,7 @@ impl RateCache {
     }
 
     /// A measured round of this live traffic in which a read breaks a promise.
-    pub fn example(&self, playground: &Playground, promise: PromiseId) -> Option<Playground> {
+    pub fn example(&self, playground: &Playground, promise: Promise) -> Option<Playground> {
         let seed = self.live(playground)?.breaking_seed(promise)?;
         Some(playground.with_lasting_faults().with_seed(seed.into()))
     }

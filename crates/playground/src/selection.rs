@@ -1,6 +1,6 @@
 //! What the author of a figure has chosen to show: some of the controls, of the modes and of the lanes.
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use scene::PICTURED;
 use text::tr;
 
@@ -30,7 +30,7 @@ pub struct Selection {
     pub menu_choices: Vec<String>,
     /// The only promises of live traffic, which its picture, its cards and its headline are then about. Without it, the
     /// headline is about stale reads.
-    pub lanes: Option<Vec<PromiseId>>,
+    pub lanes: Option<Vec<Promise>>,
 }
 
 impl Control {
@@ -87,9 +87,9 @@ impl Selection {
     }
 
     /// The promises whose lanes are not.
-    pub fn left_out(&self) -> Vec<PromiseId> {
+    pub fn left_out(&self) -> Vec<Promise> {
         let is_left_out =
-            |promise: &PromiseId| self.lanes.as_ref().is_some_and(|it| !it.contains(promise));
+            |promise: &Promise| self.lanes.as_ref().is_some_and(|it| !it.contains(promise));
         PICTURED.into_iter().filter(is_left_out).collect()
     }
 
@@ -104,7 +104,7 @@ impl Selection {
 
     /// The same with a lane shown or hidden.
     #[must_use]
-    pub fn toggling_lane(&self, promise: PromiseId) -> Self {
+    pub fn toggling_lane(&self, promise: Promise) -> Self {
         Selection {
             lanes: toggled(self.lanes.as_deref(), &PICTURED, &promise),
             ..self.clone()

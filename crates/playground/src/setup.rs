@@ -4,8 +4,6 @@ use replication::protocol::write_wait::write_quorum;
 use replication::scenario::{Ack, MemberWait, ProtocolKind, Scenario};
 use text::tr;
 
-use crate::Version;
-
 /// The positions of the slider for the lag, in milliseconds.
 const LAGS_MS: [u32; 19] = [
     5, 10, 20, 40, 60, 80, 120, 160, 240, 320, 400, 500, 640, 800, 1000, 1500, 2000, 3000, 5000,
@@ -134,25 +132,17 @@ impl Setup {
 
     /// The setup of a round.
     pub fn of(round: &Scenario) -> Setup {
-        Setup::in_version(round, Version::NEWEST)
-    }
-
-    /// The setup of a round, as the links of a version name it.
-    pub(crate) fn in_version(round: &Scenario, version: Version) -> Setup {
         let (settings, structure) = (&round.settings, &round.structure);
         // Without a leader, there may be other nodes besides the copies.
         let n = u32::from(match structure.kind {
             ProtocolKind::Leaderless => structure.copies,
             _ => structure.nodes,
         });
-        let keeps_rules = version.presets_keep_their_rules;
+
         let mut w = u32::from(write_quorum(round));
         // Such a group soon goes on without a silent member, so it promises only a majority.
         let has_quorum = settings.ack == Ack::Quorum || structure.kind == ProtocolKind::MultiLeader;
-        if keeps_rules
-            && has_quorum
-            && round.first_options().waits_for_members == MemberWait::Briefly
-        {
+        if has_quorum && round.settings.options.waits_for_members == MemberWait::Briefly {
             w = w.min(majority(n));
         }
         let mode = match (structure.kind, settings.ack) {
@@ -162,7 +152,7 @@ impl Setup {
             (_, Ack::Quorum) if w == majority(n) => Mode::Majority,
             (_, Ack::SemiSync { .. }) => Mode::SemiSync,
             // A system that waits for more standbys stays in its mode, even if these are all.
-            (_, Ack::Standbys { count: 2.., .. }) if keeps_rules => Mode::SemiSync,
+            (_, Ack::Standbys { count: 2.., .. }) => Mode::SemiSync,
             _ if w >= n => Mode::Sync,
             _ => Mode::SemiSync,
         };

@@ -5,7 +5,7 @@
 use playback::episode::ALICE;
 use replication::primitives::ids::ClientId;
 use replication::primitives::time::SimTime;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run::Run;
 use replication::trace::{Kind, Record};
 use scene::{Leadership, SceneIndex};
@@ -199,9 +199,9 @@ fn losses(run: &dyn Run, has_fault: bool) -> Vec<usize> {
         since.first().is_some_and(|first| first.seq <= record.seq)
             && (has_fault || record.at.after_us(LATELY_US) >= run.now())
     };
-    let violations = run.all_violations().iter().enumerate();
+    let violations = run.violations().iter().enumerate();
     let losses = violations.filter(|(_, violation)| {
-        violation.promise == PromiseId::NoAckedWriteLost
+        violation.promise == Promise::NoAckedWriteLost
             && past.get(violation.at.index()).is_some_and(is_current)
     });
     losses.map(|(number, _)| number).collect()

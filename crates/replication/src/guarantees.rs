@@ -4,13 +4,13 @@
 //! counts as never firing only if it is several times longer than a rare delay. The swarm tests each claim against runs.
 
 use crate::primitives::ids::{Change, ClientId, NodeId, Place, Value};
-use crate::promise::PromiseId;
+use crate::promise::Promise;
 use crate::protocol::single_leader::{vote_wait_max_us, vote_wait_us};
 use crate::protocol::write_wait::write_quorum;
 use crate::scenario::{
     Ack, AckWhen, Act, Backlog, ClientOperation, Conflicts, Does, Intervention, LeaderReads,
-    Options, Promotion, ProtocolKind, QuorumScope, ReadPolicy, Repair, Scenario, Settings,
-    Structure, Target, Token, Versions, Visible, Winner, WritePolicy, fields,
+    Promotion, ProtocolKind, QuorumScope, ReadPolicy, Repair, Scenario, Settings, Structure,
+    Target, Token, Versions, Visible, Winner, WritePolicy, fields,
 };
 use crate::warning::beyond_the_model;
 
@@ -18,7 +18,7 @@ use crate::warning::beyond_the_model;
 const MARGIN: u64 = 3;
 
 /// Whether no run of the scenario breaks a promise for this client.
-pub fn is_guaranteed(scenario: &Scenario, promise: PromiseId, client: ClientId) -> bool {
+pub fn is_guaranteed(scenario: &Scenario, promise: Promise, client: ClientId) -> bool {
     let is_kept =
         Premises::of(scenario, client).is_some_and(|premises| match scenario.structure.kind {
             ProtocolKind::SingleLeader => premises.with_one_leader(promise),
@@ -36,21 +36,21 @@ pub fn is_never_stale(scenario: &Scenario, client: ClientId) -> bool {
         ProtocolKind::SingleLeader => premises.reads_show_all_done(),
         ProtocolKind::MultiLeader => false,
         // The overlap that finds its own writes finds everybody's.
-        ProtocolKind::Leaderless => premises.without_leader(PromiseId::ReadYourWrites),
+        ProtocolKind::Leaderless => premises.without_leader(Promise::ReadYourWrites),
     })
 }
 
 /// In a hand-over, one client tells another what it has done. That adds nothing to the session of a client who is never told
 /// anything. It does order their writes, and a single leader's log keeps that order.
-fn survives_handovers(scenario: &Scenario, promise: PromiseId, client: ClientId) -> bool {
+fn survives_handovers(scenario: &Scenario, promise: Promise, client: ClientId) -> bool {
     let mut told = scenario
         .step_ops()
         .filter(|op| scenario.handover(*op).is_some());
     let is_about_own_reads = match promise {
         // Which disks have a write does not depend on who knows of it.
-        PromiseId::NoAckedWriteLost => return true,
-        PromiseId::ReadYourWrites | PromiseId::MonotonicReads => true,
-        PromiseId::ConsistentPrefix => scenario.structure.kind == ProtocolKind::SingleLeader,
+        Promise::NoAckedWriteLost => return true,
+        Promise::ReadYourWrites | Promise::MonotonicReads => true,
+        Promise::ConsistentPrefix => scenario.structure.kind == ProtocolKind::SingleLeader,
         _ => false,
     };
     told.all(|op| is_about_own_reads && op.client != client)
@@ -74,7 +74,7 @@ pub fn least_copies(scenario: &Scenario) -> u8 {
         + round_trip_us(scenario);
     // A follower of another version may be unable to read the log, and one that does not apply never confirms that.
     let may_stall = settings.upgraded != 0
-        || settings.ack_when == AckWhen::Applied && scenario.first_options().not_applying != 0;
+        || settings.ack_when == AckWhen::Applied && scenario.settings.options.not_applying != 0;
     let is_steady =
         network.loss_ppm == 0 && lag.spikes.is_none() && lag.writes_per_s.is_none() && !may_stall;
     let held_up_us = scenario.document["deliveries"]
@@ -110,7 +110,6 @@ struct Premises<'a> {
     scenario: &'a Scenario,
     settings: &'a Settings,
     structure: &'a Structure,
-    options: Options,
     client: ClientId,
     /// Where its reads go.
     reads: ReadPolicy,
@@ -124,7 +123,7 @@ struct Premises<'a> {
 
 impl<'a> Premises<'a> {
     fn of(scenario: &'a Scenario, client: ClientId) -> Option<Self> {
-        let (settings, options) = (&scenario.settings, scenario.first_options());
+        let (settings, options) = (&scenario.settings, &scenario.settings.options);
         let (mut crashed, mut has_cuts) = (Vec::new(), false);
         let steps = |client| {
             scenario
@@ -164,7 +163,6 @@ impl<'a> Premises<'a> {
             scenario,
             settings,
             structure: &scenario.structure,
-            options,
             client,
             reads: if is_pinned {
                 ReadPolicy::Any
@@ -186,23 +184,23 @@ impl<'a> Premises<'a> {
         })
     }
 
-    fn with_one_leader(&self, promise: PromiseId) -> bool {
+    fn with_one_leader(&self, promise: Promise) -> bool {
         let (settings, structure) = (self.settings, self.structure);
         let (is_calm, leader_stays) = (self.is_calm(), self.leader_stays());
         let has_token =
             matches!(self.reads, ReadPolicy::SessionToken { .. }) && settings.token == Token::Entry;
         let asks_leader = self.reads == ReadPolicy::Leader;
         match promise {
-            PromiseId::ReadYourWrites => {
+            Promise::ReadYourWrites => {
                 self.reads_show_all_done() || has_token && self.leader_shows_all_done()
             }
-            PromiseId::MonotonicReads => {
+            Promise::MonotonicReads => {
                 leader_stays && (asks_leader || has_token || self.keeps_its_replica())
             }
             // A read of two partitions is two requests, and a write can come between them.
-            PromiseId::ConsistentPrefix => leader_stays && structure.partitions == 1,
-            PromiseId::NoAckedWriteLost => leader_stays || is_calm && self.survives_failover(),
-            PromiseId::NoSilentOverwrite => true,
+            Promise::ConsistentPrefix => leader_stays && structure.partitions == 1,
+            Promise::NoAckedWriteLost => leader_stays || is_calm && self.survives_failover(),
+            Promise::NoSilentOverwrite => true,
             _ => false,
         }
     }
@@ -242,7 +240,7 @@ impl<'a> Premises<'a> {
             && network.client.seldom_more_us() <= 10 * client_us;
         least_copies(self.scenario) == self.structure.nodes
             && (self.crashed.is_empty()
-                || settings.ack == Ack::Sync && self.options.backlog == Backlog::Instant)
+                || settings.ack == Ack::Sync && self.settings.options.backlog == Backlog::Instant)
             && settings.visible != Visible::OnCommit
             && (settings.ack_when == AckWhen::Applied
                 || settings.ack_when == AckWhen::Persisted && applies_in_time)
@@ -258,7 +256,7 @@ impl<'a> Premises<'a> {
             1.min(w - 1)
         };
         let hears_all_votes = structure.replicas().all(|winner| {
-            vote_wait_us(winner, structure, self.settings, &self.options)
+            vote_wait_us(winner, structure, self.settings)
                 .is_some_and(|us| us <= vote_wait_max_us(self.settings))
         }) && self.settings.network.reorder_ppm == 0;
         let is_found = structure.promotion == Promotion::Reachable
@@ -267,30 +265,30 @@ impl<'a> Premises<'a> {
         self.crashed.len() <= tolerated
             && is_found
             && self.settings.ack_when != AckWhen::Received
-            && self.options.backlog != Backlog::Discarded
+            && self.settings.options.backlog != Backlog::Discarded
     }
 
-    fn with_many_leaders(&self, promise: PromiseId) -> bool {
+    fn with_many_leaders(&self, promise: Promise) -> bool {
         let (structure, is_local) = (self.structure, self.settings.writes == WritePolicy::Local);
         // A value that was edited more often can win over a later one that the client has seen.
         let is_ordered =
             structure.conflicts != Conflicts::HighestVersion && !structure.has_one_log();
         let asks_leader = self.reads == ReadPolicy::Leader && self.never_times_out();
         match promise {
-            PromiseId::ReadYourWrites | PromiseId::MonotonicReads => {
+            Promise::ReadYourWrites | Promise::MonotonicReads => {
                 is_ordered && is_local && (asks_leader || self.keeps_its_replica())
             }
-            PromiseId::ConsistentPrefix => {
+            Promise::ConsistentPrefix => {
                 is_ordered
                     && is_local
                     && structure.regions <= 2
                     && self.never_times_out()
                     && matches!(self.reads, ReadPolicy::Leader | ReadPolicy::Nearest)
             }
-            PromiseId::NoAckedWriteLost => {
+            Promise::NoAckedWriteLost => {
                 structure.has_one_log() && self.crashed.len() < structure.majority()
             }
-            PromiseId::NoSilentOverwrite => {
+            Promise::NoSilentOverwrite => {
                 self.crashed.is_empty()
                     && matches!(structure.conflicts, Conflicts::Siblings | Conflicts::Refuse)
             }
@@ -298,15 +296,15 @@ impl<'a> Premises<'a> {
         }
     }
 
-    fn without_leader(&self, promise: PromiseId) -> bool {
+    fn without_leader(&self, promise: Promise) -> bool {
         let (settings, n) = (self.settings, self.structure.copies);
         let is_strict = settings.sloppy.is_none()
             && !(self.has_deletes && settings.tombstone_expires_us.is_some());
         let overlaps = settings.overlap(self.structure);
         is_strict
             && match promise {
-                PromiseId::ReadYourWrites => overlaps,
-                PromiseId::MonotonicReads => {
+                Promise::ReadYourWrites => overlaps,
+                Promise::MonotonicReads => {
                     settings.read_quorum == QuorumScope::All
                         && match settings.repair {
                             Repair::WriteBack => overlaps,
@@ -314,11 +312,11 @@ impl<'a> Premises<'a> {
                             Repair::Off | Repair::Background => settings.r == n,
                         }
                 }
-                PromiseId::NoAckedWriteLost => {
+                Promise::NoAckedWriteLost => {
                     settings.write_quorum == QuorumScope::All
                         && self.crashed.len() < settings.w.into()
                 }
-                PromiseId::NoSilentOverwrite => {
+                Promise::NoSilentOverwrite => {
                     self.crashed.is_empty() && self.structure.versions == Versions::Dotted
                 }
                 _ => false,

@@ -56,15 +56,14 @@
 //!    possible runs. [`custom`]: a protocol of your own, under the same faults and monitors.
 //!
 //! Public items that only our own crates need, such as the declarations of knobs and the rules of puzzles, are hidden.
-//! Those that the feature `internals` shows were released and keep compiling, but any other hidden item may change.
+//! They may change in any release.
 
 #![forbid(unsafe_code)]
 
-mod compat;
 pub mod custom;
 pub mod engine;
 pub mod explore;
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub mod facts;
 pub mod faults;
 pub mod fixes;
@@ -83,5 +82,3 @@ pub mod survey;
 pub mod trace;
 pub mod view;
 pub mod warning;
-
-pub use compat::root::*;

@@ -11,7 +11,7 @@ use serde_json::{Value as Json, json};
 use crate::primitives::ids::OpId;
 use crate::primitives::ordered::sort_by_key;
 use crate::primitives::time::SimTime;
-use crate::promise::{AnyViolation, Causes, PromiseId};
+use crate::promise::{Causes, Promise, Violation};
 use crate::run::{self, End, Run};
 use crate::scenario::read::applications::pointer_of;
 use crate::scenario::{Delivery, Intervention, Scenario};
@@ -98,7 +98,7 @@ struct Rerun {
 /// What tells whether violations of two runs are the same.
 #[derive(Clone, Copy, Debug)]
 struct Signature {
-    promise: PromiseId,
+    promise: Promise,
     at: SimTime,
     /// The operation that went wrong, if its client noticed it.
     op: Option<OpId>,
@@ -106,7 +106,7 @@ struct Signature {
 }
 
 impl Signature {
-    fn of(run: &dyn Run, violation: &AnyViolation) -> Self {
+    fn of(run: &dyn Run, violation: &Violation) -> Self {
         let record = &run.records()[violation.at.index()];
         Signature {
             promise: violation.promise,
@@ -122,10 +122,10 @@ impl Signature {
 
 impl Reruns {
     /// The root cause of a violation of `run`, which must be the same run in each call.
-    pub fn root_cause(&mut self, run: &dyn Run, violation: &AnyViolation) -> RootCause {
+    pub fn root_cause(&mut self, run: &dyn Run, violation: &Violation) -> RootCause {
         let (earlier, later) = faults_around(run, violation.at);
         let own = Signature::of(run, violation);
-        let others = run.all_violations().iter().map(|it| Signature::of(run, it));
+        let others = run.violations().iter().map(|it| Signature::of(run, it));
         let previous = others.filter(|it| it.promise == own.promise && it.at < own.at);
         let mut search = Search {
             reruns: self,
@@ -178,7 +178,7 @@ impl Reruns {
 struct Search<'a> {
     reruns: &'a mut Reruns,
     run: &'a dyn Run,
-    violation: &'a AnyViolation,
+    violation: &'a Violation,
     own: Signature,
     /// When its promise was last broken before.
     previous: Option<SimTime>,
@@ -283,7 +283,7 @@ impl Rerun {
         let redirected = following_the_leader(original, run.as_ref()).map(ran);
         let (mut violations, mut spent) = (Vec::new(), 0);
         for run in redirected.iter().chain([&run]) {
-            let own = run.all_violations().iter();
+            let own = run.violations().iter();
             violations.extend(own.map(|it| Signature::of(run.as_ref(), it)));
             spent += run.records().len();
         }

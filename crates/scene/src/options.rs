@@ -1,6 +1,6 @@
 //! What to draw. All other modules read these options, and don't know what kind of run they show.
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::scenario::{PlaygroundScene, Scenario};
 
 /// What the scene of a run has, and what it leaves out.
@@ -11,7 +11,7 @@ pub struct SceneOptions {
     /// Marks on stale values, lost writes and their victims.
     pub verdicts: bool,
     /// The promises that are shown. With `None`, they follow from what the scenario expects.
-    pub promises: Option<&'static [PromiseId]>,
+    pub promises: Option<&'static [Promise]>,
     /// How values are written.
     pub values: Values,
     /// Which messages are drawn.
@@ -109,11 +109,11 @@ impl SceneOptions {
 
     const FILM: Self = SceneOptions {
         promises: Some(&[
-            PromiseId::ReadYourWrites,
-            PromiseId::MonotonicReads,
-            PromiseId::ConsistentPrefix,
-            PromiseId::NoAckedWriteLost,
-            PromiseId::NoSilentOverwrite,
+            Promise::ReadYourWrites,
+            Promise::MonotonicReads,
+            Promise::ConsistentPrefix,
+            Promise::NoAckedWriteLost,
+            Promise::NoSilentOverwrite,
         ]),
         values: Values::Bare,
         messages: Messages::WithoutLeaderSearch,

@@ -6,7 +6,7 @@ use replication::guarantees::{is_guaranteed, is_never_stale, least_copies};
 use replication::measure::measure_run;
 use replication::primitives::ids::ClientId;
 use replication::primitives::time::SimTime;
-use replication::promise::{PromiseId, State};
+use replication::promise::{Promise, State};
 use replication::run::{self, Run};
 use replication::scenario::{Does, QuorumScope, Scenario};
 use replication::trace::Kind;
@@ -44,12 +44,12 @@ pub fn judge(scenario: &Scenario, seed: u64, outcomes: &mut SeedResults) {
     };
     let mut run = run::open(Arc::clone(&scenario), seed);
     run.seek(SimTime(u64::MAX));
-    for promise in PromiseId::all() {
+    for promise in Promise::all() {
         if (0..scenario.clients.len() as u8)
             .all(|client| is_guaranteed(&scenario, promise, ClientId(client)))
         {
             outcomes.held_to.push("what the core guarantees");
-            if run.verdict_of(promise).state == State::Broken {
+            if run.verdict(promise).state == State::Broken {
                 outcomes.wrong.push(format!(
                     "broken with {} crashes, although guaranteed: {}",
                     scenario.script.len(),

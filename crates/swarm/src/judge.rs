@@ -7,7 +7,7 @@ use replication::primitives::ids::{
 };
 use replication::primitives::time::SimTime;
 use replication::promise::monitors::linearizable::{Judgement, linearizable};
-use replication::promise::{Promise, PromiseId, State, Violation};
+use replication::promise::{Promise, State, Violation};
 use replication::run::{self, Run};
 use replication::scenario::{
     Ack, AckWhen, Backlog, ClientOperation, Conflicts, Does, Intervention, LeaderReads, Options,
@@ -81,7 +81,6 @@ pub fn judge(scenario: &Arc<Scenario>, seed: u64) -> SeedResults {
 struct Facts<'a> {
     scenario: &'a Scenario,
     settings: Vec<&'a Settings>,
-    options: Vec<Options>,
     /// The first settings, with each policy that a client or a read has for itself.
     routed: Vec<Settings>,
     disks_lost: bool,
@@ -101,7 +100,6 @@ impl<'a> Facts<'a> {
             routed: routed.collect(),
             scenario,
             settings: vec![&scenario.settings],
-            options: vec![scenario.options(SimTime::ZERO)],
             disks_lost: false,
             skewed: false,
             crashes: false,
@@ -110,7 +108,6 @@ impl<'a> Facts<'a> {
             match &entry.does {
                 Intervention::Set(settings) => {
                     facts.settings.push(settings);
-                    facts.options.push(scenario.options(entry.at));
                 }
                 Intervention::Crash { lose_disk, .. } => {
                     facts.crashes = true;
@@ -129,7 +126,9 @@ impl<'a> Facts<'a> {
     }
 
     fn ever(&self, holds: impl Fn(&Options) -> bool) -> bool {
-        self.options.iter().any(holds)
+        self.settings
+            .iter()
+            .any(|settings| holds(&settings.options))
     }
 
     /// Whether a new leader gets an answer to its second heartbeat before it would step down. Followers answer the first
@@ -170,7 +169,7 @@ impl<'a> Facts<'a> {
 
     /// Whether each copy keeps the write that reached it last.
     fn by_arrival(&self) -> bool {
-        let options = self.scenario.first_options();
+        let options = &self.scenario.settings.options;
         options.winner == Winner::LastToArrive || options.last_to_arrive
     }
 
@@ -775,8 +774,8 @@ fn counts(scenario: &Scenario, run: &dyn Run) -> Vec<(String, u64)> {
         };
         count(format!("hand-over {fate}"));
     }
-    for promise in PromiseId::all() {
-        if run.verdict_of(promise).state == State::Broken {
+    for promise in Promise::all() {
+        if run.verdict(promise).state == State::Broken {
             count(format!("violation: {}", promise.name()));
         }
     }

@@ -33,7 +33,7 @@ fn is_draining(run: &dyn Run) -> bool {
     let end = run.scenario().limits.time;
     let latest_first = run.records().iter().rev();
     let mut recent = latest_first.take_while(|record| end.since_us(record.at) < MOVING_US);
-    run.scenario().options(end).row_locks
+    run.scenario().settings_at(end).options.row_locks
         && recent.any(|record| matches!(record.kind, Kind::Appended { write: Some(_), .. }))
 }
 

@@ -34,7 +34,7 @@ pub fn judge(run: &dyn Run, outcomes: &mut SeedResults) {
     }
     let breaches = breaches(run);
     match (
-        scenario.first_options().raft_election,
+        scenario.settings.options.raft_election,
         keeps_disks(scenario),
     ) {
         (true, true) => {
@@ -82,7 +82,7 @@ fn keeps_disks(scenario: &Scenario) -> bool {
         other => matches!(other, Intervention::Restore { .. }),
     };
     scenario.settings.flush_us.is_none()
-        && scenario.first_options().backlog != Backlog::Discarded
+        && scenario.settings.options.backlog != Backlog::Discarded
         && !scenario.script.iter().any(|entry| loses(&entry.does))
 }
 
@@ -149,7 +149,7 @@ fn breaches(run: &dyn Run) -> Breaches {
                 ..
             } => {
                 // The first partition's leader appoints a voter whose entries it can't fetch.
-                let may_appoint = partition.0 > 0 && run.scenario().first_options().shares_leader;
+                let may_appoint = partition.0 > 0 && run.scenario().settings.options.shares_leader;
                 breaches.appointed |= !may_appoint && !stood.contains(&(node, partition, epoch));
                 let own = disks.iter().filter(|it| (it.0, it.1) == (node, partition));
                 leaders.push((partition, epoch, BTreeSet::from_iter(own.map(|it| it.2))));

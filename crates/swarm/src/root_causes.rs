@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use replication::primitives::ids::OpId;
 use replication::primitives::time::SimTime;
-use replication::promise::{AnyViolation, PromiseId, State};
+use replication::promise::{Promise, State, Violation};
 use replication::root_cause::{Dependence, RUNS_MAX, Reruns, RootCause};
 use replication::run::{self, Run};
 use replication::scenario::{ClientPlan, Delivery, Does, Scenario};
@@ -42,7 +42,7 @@ fn faults(run: &dyn Run) -> Vec<(String, SimTime)> {
 }
 
 /// The run without these entries, and without the faults after the violation.
-fn without(run: &dyn Run, violation: &AnyViolation, pointers: &[String]) -> Box<dyn Run> {
+fn without(run: &dyn Run, violation: &Violation, pointers: &[String]) -> Box<dyn Run> {
     let at = run.records()[violation.at.index()].at;
     let later = faults(run).into_iter().filter(|(_, time)| *time > at);
     let mut document = run.scenario().document.clone();
@@ -60,7 +60,7 @@ fn without(run: &dyn Run, violation: &AnyViolation, pointers: &[String]) -> Box<
 }
 
 /// The operation that a violation harms, if a client notices it.
-fn victim(run: &dyn Run, violation: &AnyViolation) -> Option<OpId> {
+fn victim(run: &dyn Run, violation: &Violation) -> Option<OpId> {
     match run.records()[violation.at.index()].kind {
         Kind::Saw { op, .. } | Kind::Ended { op, .. } => Some(op),
         _ => None,
@@ -98,12 +98,12 @@ fn is_idle(run: &dyn Run, pointer: &str) -> bool {
 fn confirmed(name: &str, document: Json) -> Vec<RootCause> {
     let (run, mut reruns) = (ran(document), Reruns::default());
     let run = run.as_ref();
-    let first = |promise| run.all_violations().iter().find(|it| it.promise == promise);
-    let check = |violation: &AnyViolation| {
+    let first = |promise| run.violations().iter().find(|it| it.promise == promise);
+    let check = |violation: &Violation| {
         let cause = reruns.root_cause(run, violation);
         let case = format!("{name}, {:?}: {cause:?}", violation.promise);
         let breaks = |pointers: &[String]| {
-            let verdict = without(run, violation, pointers).verdict_of(violation.promise);
+            let verdict = without(run, violation, pointers).verdict(violation.promise);
             verdict.state == State::Broken
         };
         // Lag may break the promise in other operations of random clients. Any other violation must be the only one.
@@ -111,7 +111,7 @@ fn confirmed(name: &str, document: Json) -> Vec<RootCause> {
         let own = victim(run, violation).filter(|_| run.scenario().clients.iter().any(is_busy));
         let recurs = |pointers: &[String]| {
             let rerun = without(run, violation, pointers);
-            let mut others = rerun.all_violations().iter();
+            let mut others = rerun.violations().iter();
             others.any(|other| {
                 other.promise == violation.promise
                     && (own.is_none() || victim(rerun.as_ref(), other) == own)
@@ -147,7 +147,7 @@ fn confirmed(name: &str, document: Json) -> Vec<RootCause> {
         }
         cause
     };
-    Vec::from_iter(PromiseId::all().filter_map(first).map(check))
+    Vec::from_iter(Promise::all().filter_map(first).map(check))
 }
 
 fn count(causes: &[RootCause], dependence: Dependence) -> usize {
@@ -207,7 +207,7 @@ fn the_budget_leaves_the_earliest_faults_untested() {
     let skews =
         (0..RUNS_MAX).map(|number| json!({ "at_ms": 10 + number, "skew": "F1", "by_ms": 1 }));
     let run = ran(stale_read(skews.chain([cut]).collect()));
-    let cause = Reruns::default().root_cause(run.as_ref(), &run.all_violations()[0]);
+    let cause = Reruns::default().root_cause(run.as_ref(), &run.violations()[0]);
     let found = (cause.dependence, cause.runs, cause.untested);
     assert_eq!(found, (Dependence::Unknown, RUNS_MAX, 1));
 }
@@ -226,8 +226,8 @@ fn each_of_two_incidents_has_its_own_cause() {
     ]);
     document["limits"]["time_ms"] = 6000.into();
     let (run, mut reruns) = (ran(document), Reruns::default());
-    let violations = run.all_violations().iter();
-    let own = violations.filter(|it| it.promise == PromiseId::ReadYourWrites);
+    let violations = run.violations().iter();
+    let own = violations.filter(|it| it.promise == Promise::ReadYourWrites);
     let culprits = own.flat_map(|it| reruns.root_cause(run.as_ref(), it).culprits);
     let named = Vec::from_iter(culprits.map(|it| it.fault.pointer()));
     assert_eq!(named, ["/script/0", "/script/2"]);

@@ -161,7 +161,7 @@ pub fn judge(run: &dyn Run, disks_lost: bool, outcomes: &mut SeedResults) {
         is_unwatched_loss = survives && removals.has_unwatched_loss;
     }
     // The two finer rules for conflicts may prefer an older write. A hand-over carries no dependencies.
-    let options = scenario.first_options();
+    let options = &scenario.settings.options;
     if scenario.structure.kind == ProtocolKind::MultiLeader
         && !scenario.structure.has_one_log()
         && options.winner == Winner::ByConflicts

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 
 use crate::BYTES_MAX;
 use crate::diagnostic::Span;
@@ -71,7 +71,7 @@ pub fn completions(text: &str, offset: usize) -> (usize, Vec<String>) {
             Expected::Name if before.trim().is_empty() => [&clients[..], &replicas].concat(),
             Expected::Name => [&replicas[..], &clients].concat(),
             Expected::Key => keys.clone(),
-            Expected::Promise => PromiseId::all()
+            Expected::Promise => Promise::all()
                 .map(|promise| promise.name().to_owned())
                 .collect(),
             _ => Vec::new(),

@@ -13,7 +13,6 @@ mod languages;
 mod notices;
 mod order;
 mod project;
-mod semver;
 mod shell;
 mod site;
 mod snap;
@@ -63,7 +62,6 @@ cargo xtask COMMAND
                         --delay MS between the nodes (100), --predict writes predictions for it instead
                         --advice applies the advised synchronous_standby_names to PostgreSQL instead
                         --compare only writes the page again; SERVERS names the folder of conda-forge's servers
-  semver              compare the public Rust API with the releases; needs git's history
   corpus COMMIT       build a release, and record the links, embed codes, stored stories and command lines
                       that it makes in crates/trials/corpus/COMMIT.jsonl; needs git's history
 
@@ -181,10 +179,6 @@ fn run(arguments: &mut Arguments) -> Result<ExitCode, String> {
                 .ok_or("which release? cargo xtask corpus COMMIT")?;
             arguments.done()?;
             corpus::record(&project, &commit)
-        }
-        Some("semver") => {
-            arguments.done()?;
-            semver::check(&project)
         }
         Some("help" | "--help" | "-h") => {
             println!("{USAGE}");

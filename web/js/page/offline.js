@@ -74,7 +74,7 @@ function nameOf(address) {
  * @returns {Promise<Response>}
  */
 async function answer(event, name) {
-  const kept = await find(name).catch(() => undefined);
+  const kept = await caches.match(SITE + name, { cacheName: CACHE }).catch(() => undefined);
   if (kept && (isHashed(name) || !navigator.onLine)) return kept;
   const fresh = ask(event, name);
   // The answer is kept even if it comes too late.
@@ -88,17 +88,6 @@ async function answer(event, name) {
     }, PATIENCE_MS);
     fresh.then((got) => resolve(got.status >= 500 ? kept : got), () => resolve(kept)).then(() => clearTimeout(timer));
   });
-}
-
-/**
- * The kept copy of a file, from this site's cache or from one of version 1.
- * @param {string} name
- */
-async function find(name) {
-  const own = await caches.match(SITE + name, { cacheName: CACHE });
-  if (own) return own;
-  const old = await caches.match(SITE + name, { ignoreVary: true });
-  return old && copy(old);
 }
 
 /**

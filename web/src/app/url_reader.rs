@@ -9,12 +9,13 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use controls::judged::EXAMPLE_NAMES;
-use controls::links::address::{self, Address, LinkedMoment, Opened, Play, StorySource, ViewMode};
+use controls::links::address::{
+    self, Address, LinkedMoment, Opened, Play, RunChange, StorySource, ViewMode,
+};
 use controls::links::host::HostEvent;
 use controls::links::visit::Visit;
-use controls::store::{Intent, MessageLink, RunPicture};
+use controls::store::{Intent, RunPicture};
 use controls::writing;
-use playground::Version;
 use replication::scenario::Scenario;
 use text::address::{HISTORY_EXAMPLE, PLAYGROUND, Theme};
 use text::language::{in_english, sentences};
@@ -86,7 +87,8 @@ struct PendingRun {
 /// A message with a link, shown for a run that has opened successfully.
 struct LinkNotice {
     text: String,
-    link: MessageLink,
+    /// The URL fragment of the editor.
+    link: Rc<str>,
 }
 
 impl PendingRun {
@@ -180,7 +182,7 @@ impl PendingRun {
                             let url = pending.visit.fragment.moved_to(&editor_url(&story.text));
                             LinkNotice {
                                 text: sentences(&warnings),
-                                link: MessageLink::Text(url.as_str().into()),
+                                link: url.as_str().into(),
                             }
                         });
                         pending.show_run(&story.opened, story.text.into(), notice);
@@ -225,21 +227,6 @@ impl PendingRun {
         warnings
     }
 
-    /// Offers the newest version of the playground, if the link's older version gives another result.
-    fn upgrade_notice(&self) -> Option<LinkNotice> {
-        if self.is_published() || !self.address.has_outdated_result() {
-            return None;
-        }
-        let version = Version::NEWEST.number.to_string();
-        let newest_url = self.visit.fragment.with("made", "").with("v", &version);
-        Some(LinkNotice {
-            text: tr!(
-                "This link opens an older version of the playground. The newest (v={version}) is corrected, and gives another result."
-            ),
-            link: MessageLink::NewestVersion(newest_url.as_str().into()),
-        })
-    }
-
     /// Step 3: makes `opened` the open run, and applies the URL's cursor and view. `text` is the story's source text.
     fn show_run(self: &Rc<Self>, opened: &Opened, text: Rc<str>, notice: Option<LinkNotice>) {
         let PendingRun { app, address, .. } = &**self;
@@ -280,32 +267,35 @@ impl PendingRun {
         if let Some(text) = in_english(|| url_error_message(&self.visit, &opened.problems)) {
             host::say(&HostEvent::Error { text });
         }
-        let upgrade_notice = self.upgrade_notice();
+
         let pending = Rc::clone(self);
         self.app.player().after_search(Callback::from(move |()| {
             let app = &pending.app;
-            let error = url_error.clone().or_else(|| pending.fingerprint_warning());
-            let mut notice = notice.as_ref();
-            // The upgrade notice is styled as a status message, so it must not include an error.
-            if notice.is_none() && error.is_none() {
-                notice = upgrade_notice.as_ref();
-            }
-            if let Some(LinkNotice { text, link }) = notice {
+            let change = pending.run_change();
+            let edited = change.filter(|change| *change == RunChange::Edited);
+            let error = url_error
+                .clone()
+                .or_else(|| Some(edited?.message().to_owned()));
+            if let Some(LinkNotice { text, link }) = &notice {
                 app.show_error(sentences(&[&error.unwrap_or_default(), text]));
                 app.dispatch(Intent::AddErrorLink(link.clone()));
             } else if let Some(error) = error {
                 app.show_error(error);
+            } else if let Some(change) = change {
+                app.dispatch(Intent::ShowRemark(change.message().to_owned()));
             }
         }));
     }
 
-    /// A warning if the run up to the cursor is not the one that the link's author saw, judging by the parameter `made`.
-    fn fingerprint_warning(&self) -> Option<String> {
-        let fingerprint = self.address.made?;
-        let warning = self
+    /// Why the run up to the cursor is not the one that the link's author saw, judging by the parameter `made`. A published run
+    /// only logs that.
+    fn run_change(&self) -> Option<RunChange> {
+        let made = self.address.made?;
+        let change = self
             .app
-            .with(|run, _| fingerprint.differs(&run.records()[..run.happened()]));
-        self.visible_warnings(warning).pop()
+            .with(|run, _| made.differs(&run.records()[..run.happened()]))?;
+        let visible = self.visible_warnings([change.message().to_owned()]);
+        (!visible.is_empty()).then_some(change)
     }
 
     /// Starts playback if the URL asks for it, or if it opens live traffic (the playground's continuous workload).

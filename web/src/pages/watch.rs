@@ -31,7 +31,7 @@ use crate::components::title::Title;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
 use crate::platform::listeners::use_listener;
-use controls::store::{MessageLink, Overlay};
+use controls::store::Overlay;
 
 /// How long the visitor has to stay somewhere before the address says it: Safari refuses more than a few changes a second.
 const FOLLOW_MS: u32 = 500;
@@ -59,7 +59,6 @@ pub fn Watch() -> Html {
     let is_return = *use_state(routing::is_returning_user);
     let store = app.store();
     let has_failed = routing::figure_error(&app).is_some();
-    let is_offer = matches!(store.error_link, Some(MessageLink::NewestVersion(_)));
     let language = language::change_count();
     // These pages are English, and hold what the visitor has given them.
     let keeps_work = matches!(beside, Some(Page::Write | Page::History));
@@ -73,9 +72,9 @@ pub fn Watch() -> Html {
                 }
                 <ChunkLoadAlert/>
                 if let Some(why) = &store.error {
-                    <div class="error" role={if is_offer { "status" } else { "alert" }}>
+                    <div class="error" role={if store.is_remark { "status" } else { "alert" }}>
                         <p>{ why }</p>
-                        if let Some(link) = &store.error_link { { message_link(&app, link) } }
+                        if let Some(link) = &store.error_link { { editor_link(&app, link) } }
                         if !has_failed { <button type="button" onclick={app.callback(|app| app.dispatch(Intent::DismissError))}>{ tr!("Close") }</button> }
                     </div>
                 }
@@ -105,14 +104,11 @@ pub fn Watch() -> Html {
 }
 
 /// The link after a message. A figure has no room for the editor, so that opens in a new tab.
-fn message_link(app: &AppContext, link: &MessageLink) -> Html {
-    let (address, words, opens_tab) = match link {
-        MessageLink::Text(address) => (address, tr!("Open in Write"), routing::is_embedded()),
-        MessageLink::NewestVersion(address) => (address, tr!("Open the newest version"), false),
-    };
+fn editor_link(app: &AppContext, address: &str) -> Html {
+    let opens_tab = routing::is_embedded();
     let onclick: Option<Callback<MouseEvent>> =
         (!opens_tab).then(|| app.callback(|app| app.dispatch(Intent::DismissError)));
-    html! { <a href={format!("#{address}")} target={opens_tab.then_some("_blank")} rel="noopener" {onclick}>{ words }</a> }
+    html! { <a href={format!("#{address}")} target={opens_tab.then_some("_blank")} rel="noopener" {onclick}>{ tr!("Open in Write") }</a> }
 }
 
 /// The run with its controls, or the designs of “Compare”, and the panel beside them.

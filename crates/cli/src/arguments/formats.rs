@@ -1,9 +1,8 @@
-//! The formats of each command, and their earlier spellings.
+//! The formats of each command.
 
-use clap::{Arg, ArgAction};
 use exports::Format;
 
-use super::output::{Formats, NamedFormat, TEXT};
+use super::output::{Formats, JSON, NamedFormat, TEXT};
 
 fn named<F>(
     format: F,
@@ -24,18 +23,7 @@ fn text<F>(format: F) -> NamedFormat<F> {
 }
 
 fn json<F>(format: F) -> NamedFormat<F> {
-    named(format, "json", &["json"], "One JSON object")
-}
-
-/// An earlier spelling of `--format NAME`. Its help is today's spelling, which the reference shows.
-fn flag(name: &'static str) -> Arg {
-    let flag = Arg::new(name).long(name).action(ArgAction::SetTrue);
-    flag.help(format!("--format {name}"))
-}
-
-/// `--json` where it may be given twice.
-fn json_flag() -> Arg {
-    flag("json").overrides_with("json")
+    named(format, JSON, &["json"], "One JSON object")
 }
 
 /// A command that has nothing to choose, and whose file may have any name.
@@ -63,10 +51,6 @@ pub enum ReportFormat {
 impl Formats for ReportFormat {
     fn all() -> Vec<NamedFormat<Self>> {
         vec![text(Self::Text), json(Self::Json)]
-    }
-
-    fn earlier() -> Vec<Arg> {
-        vec![json_flag()]
     }
 }
 
@@ -97,17 +81,6 @@ impl Formats for RunFormat {
         let reports = [text(Self::Text), json(Self::Json)];
         reports.into_iter().chain(exports).collect()
     }
-
-    fn earlier() -> Vec<Arg> {
-        let export = Arg::new("as").long("as").value_name("FORMAT");
-        let export = export.action(ArgAction::Set).help("--format FORMAT");
-        let export = export.value_parser(Format::ALL.map(Format::name));
-        vec![
-            json_flag().conflicts_with("log"),
-            export.conflicts_with_all(["json", "seeds", "log"]),
-            flag("history").conflicts_with_all(["json", "seeds", "log", "as"]),
-        ]
-    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -125,13 +98,9 @@ impl Formats for SurveyFormat {
         );
         vec![
             text(Self::Text),
-            named(Self::Json, "json", &["json"], whole),
+            named(Self::Json, JSON, &["json"], whole),
             named(Self::Csv, "csv", &["csv"], table),
         ]
-    }
-
-    fn earlier() -> Vec<Arg> {
-        vec![flag("json"), flag("csv").conflicts_with("json")]
     }
 }
 
@@ -147,12 +116,8 @@ impl Formats for AnswerFormat {
         let help = "A list with an object for each promise, or one object with `--results`";
         vec![
             named(Self::Text, TEXT, &[], "Human-readable"),
-            named(Self::Json, "json", &[], help),
+            named(Self::Json, JSON, &[], help),
         ]
-    }
-
-    fn earlier() -> Vec<Arg> {
-        vec![json_flag()]
     }
 }
 
@@ -190,10 +155,6 @@ impl Formats for QuestionFormat {
             json(Self::Json),
         ]
     }
-
-    fn earlier() -> Vec<Arg> {
-        vec![json_flag().conflicts_with("output")]
-    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -212,7 +173,7 @@ impl Formats for CatalogueFormat {
                 ..text(Self::Text)
             },
             named(Self::Po, "po", &["po"], po),
-            named(Self::Json, "json", &["json"], "The catalogue for the site"),
+            named(Self::Json, JSON, &["json"], "The catalogue for the site"),
         ]
     }
 }

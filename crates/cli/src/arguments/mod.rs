@@ -20,7 +20,7 @@ use clap::builder::ArgPredicate;
 use clap::{Args, CommandFactory, FromArgMatches, Parser};
 use clap_complete::Shell;
 use replication::explore::{Bounds, SearchTarget};
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::scenario::limits::INTEGER_MAX;
 use replication::scenario::pg_stat_replication::round_trip_us;
 use replication::survey::Asked;
@@ -181,7 +181,7 @@ pub enum CliCommand {
     ///
     /// The list shows which were measured against a real server. Apply one with `--set /preset=NAME`.
     Presets {
-        /// The preset to print. `NAME@2` to `NAME@7` are the editions of earlier releases
+        /// The preset to print. `NAME@N` is its edition N, which never changes
         name: Option<String>,
         #[command(flatten)]
         output: Output<()>,
@@ -312,7 +312,7 @@ pub struct MergeArguments {
 
 #[derive(Debug, PartialEq, Args)]
 #[command(mut_arg("format", |format| format.help("Report format. Default: `text`")))]
-#[command(mut_arg("output", |output| output.alias("write").help(FOUND_RUN)))]
+#[command(mut_arg("output", |output| output.help(FOUND_RUN)))]
 pub struct ExploreArguments {
     #[arg(help = FILE, value_hint = FilePath)]
     pub file: OsString,
@@ -404,7 +404,7 @@ pub struct FixesArguments {
     pub all: bool,
     /// Fix only this promise
     #[arg(long, value_name = "NAME", value_parser = values::promise())]
-    pub promise: Option<PromiseId>,
+    pub promise: Option<Promise>,
     #[arg(long, value_name = "S", help = SEED, value_parser = up_to(INTEGER_MAX))]
     pub seed: Option<u64>,
     #[arg(long = "set", value_name = "POINTER=VALUE", help = SET, value_parser = change)]

@@ -1,25 +1,21 @@
-//! `--format` and `--output`, which mean the same in each command. [`super::formats`] says which formats a command has.
+//! `--format`, `--json` and `--output`, which mean the same in each command. [`super::formats`] says which formats a command has.
 
 use std::path::{Path, PathBuf};
 
 use clap::builder::{PossibleValue, PossibleValuesParser};
-use clap::{Arg, ArgMatches, Args, Command, FromArgMatches, ValueHint, value_parser};
+use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, ValueHint, value_parser};
 use text::language::either;
 
 use super::errors::{missing, refusal};
 
 /// The name of the format that a command uses if nothing asks for another.
 pub const TEXT: &str = "text";
+/// The name of the format that also has a flag of its own.
+pub const JSON: &str = "json";
 
 /// The formats of a command.
 pub trait Formats: Copy {
     fn all() -> Vec<NamedFormat<Self>>;
-
-    /// Options that named a format before there was `--format`. A flag has its format's name, and any other takes that as
-    /// its value. Conflicts with them are declared here, so that completions can leave these options out.
-    fn earlier() -> Vec<Arg> {
-        Vec::new()
-    }
 }
 
 /// A format, with what users see of it.
@@ -74,11 +70,16 @@ impl<F: Formats> Args for Output<F> {
         };
         let format = Arg::new("format").long("format").value_name("FORMAT");
         let format = format.value_parser(PossibleValuesParser::new(values));
-        let earlier = F::earlier().into_iter();
+        let json = all.iter().any(|it| it.name == JSON).then(|| {
+            let flag = Arg::new(JSON).long(JSON).action(ArgAction::SetTrue);
+            flag.overrides_with(JSON)
+                .conflicts_with("format")
+                .help("Short for `--format json`")
+        });
         command
             .arg(format.help(format!("Output format. Default: {default}")))
+            .args(json)
             .arg(output.help(help))
-            .args(earlier.map(|arg| arg.hide(true).conflicts_with("format")))
     }
 
     fn augment_args_for_update(command: Command) -> Command {
@@ -88,7 +89,7 @@ impl<F: Formats> Args for Output<F> {
 
 impl<F: Formats> Args for Outputs<F> {
     fn augment_args(command: Command) -> Command {
-        let several = |output: Arg| output.action(clap::ArgAction::Append);
+        let several = |output: Arg| output.action(ArgAction::Append);
         Output::<F>::augment_args(command).mut_arg("output", several)
     }
 
@@ -124,7 +125,7 @@ fn output<F: Formats>(
     matches: &ArgMatches,
     path: Option<&PathBuf>,
 ) -> Result<Output<F>, clap::Error> {
-    let format = choose(&F::all(), named::<F>(matches).as_deref(), path);
+    let format = choose(&F::all(), named(matches), path);
     let format = format.map_err(|allowed| match path {
         Some(path) => refusal(format!("--output: {path:?} is not allowed: {allowed}")),
         None => missing("--output or --format"),
@@ -134,16 +135,11 @@ fn output<F: Formats>(
 }
 
 /// The name of the format that an option asks for.
-fn named<F: Formats>(matches: &ArgMatches) -> Option<String> {
-    let value = |id: &str| matches.try_get_one::<String>(id).ok().flatten().cloned();
-    let earlier = F::earlier().into_iter().find_map(|arg| {
-        let id = arg.get_id().as_str();
-        match arg.get_action().takes_values() {
-            true => value(id),
-            false => matches.get_flag(id).then(|| id.to_owned()),
-        }
-    });
-    earlier.or_else(|| value("format"))
+fn named(matches: &ArgMatches) -> Option<&str> {
+    if matches!(matches.try_get_one(JSON), Ok(Some(true))) {
+        return Some(JSON);
+    }
+    matches.try_get_one("format").ok()?.map(String::as_str)
 }
 
 /// The format that has this name and fits the file's ending. An error says what is allowed.

@@ -4,10 +4,17 @@ use std::ffi::OsString;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueHint::FilePath};
-use questions::{ClassPlan, ClassSeed, EACH_MAX, ListRules, QuestionKind, STUDENTS_MAX};
+use questions::{
+    ClassPlan, ClassSeed, EACH_MAX, ListRules, QuestionKind, QuestionVersion, STUDENTS_MAX,
+};
 
 use super::formats::QuestionFormat;
 use super::output::Outputs;
+
+const DEFAULT_SEED: ClassSeed = ClassSeed {
+    version: QuestionVersion::NEWEST,
+    number: 1,
+};
 
 const OUTPUT: &str = "Write to this file instead of standard output. Repeatable";
 
@@ -33,7 +40,7 @@ pub struct QuestionsArguments {
     each: usize,
     /// The seed and name determine the questions. Use `v3-NUMBER` for new quizzes; a bare number selects version 1. For
     /// exams, use a long, secret number
-    #[arg(long, value_name = "S", default_value = "1", value_parser = str::parse::<ClassSeed>)]
+    #[arg(long, value_name = "S", default_value_t = DEFAULT_SEED, value_parser = str::parse::<ClassSeed>)]
     seed: ClassSeed,
     /// Sheet heading and Moodle category
     #[arg(long, value_name = "TEXT", default_value = ClassPlan::TITLE)]

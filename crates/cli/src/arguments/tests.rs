@@ -1,4 +1,4 @@
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use clap::builder::StyledStr;
 use expect_test::expect_file;
@@ -43,8 +43,8 @@ fn a_change_splits_at_the_first_equals_sign_and_is_json_or_else_text() {
 fn an_option_names_the_format_or_else_the_ending_of_the_file_does() {
     for (options, format) in [
         ("", RunFormat::Text),
-        ("--as csv --seed 3", RunFormat::Export(Format::Csv)),
-        ("--history", RunFormat::Export(Format::History)),
+        ("--format csv --seed 3", RunFormat::Export(Format::Csv)),
+        ("--format=history", RunFormat::Export(Format::History)),
         ("--format json", RunFormat::Json),
         ("-o a.JSON", RunFormat::Json),
         ("-o a.edn", RunFormat::Export(Format::Edn)),
@@ -94,15 +94,11 @@ fn each_command_is_regular() {
                 "{name}"
             );
         }
-        for arg in command.get_arguments() {
-            let long = arg.get_long().unwrap_or_default();
-            let is_earlier = ["json", "csv", "as", "history", "write"].contains(&long);
-            assert_eq!(arg.is_hide_set(), is_earlier, "{name} {arg}");
-            assert!(
-                !is_earlier || long == "as" || formats.contains(&long),
-                "{name} {arg}"
-            );
-        }
+        assert_eq!(
+            option("json").is_some(),
+            formats.contains(&"json"),
+            "{name}"
+        );
         // If it needs arguments, the error has an example that is right.
         if let Err(refused) = parsed(name) {
             let NoCommand::Refused(error) = refused else {
@@ -145,7 +141,10 @@ fn all_spellings_mean_the_same() {
             "history f --expect=causal --format=json --output=a",
         ),
         ("-- run -f", "run -- -f"),
-        ("survey a --csv b", "survey a b --seeds 0..1000 --csv"),
+        (
+            "survey a --format csv b",
+            "survey a b --seeds 0..1000 --format csv",
+        ),
         (
             "survey a --precision 5%",
             "survey a --precision 5.0% --seeds 0..100000",
@@ -153,8 +152,8 @@ fn all_spellings_mean_the_same() {
         ("explore f --lost 1 --lost 2", "explore f --lost 2"),
         ("explore f --max-mb 1 --max-mb 2", "explore f --max-mb 2"),
         (
-            "explore f --promise causal --write -x",
-            "explore f --promise causal_convergent --write=-x",
+            "explore f --promise causal --output -x",
+            "explore f --promise causal_convergent --output=-x",
         ),
         (
             "history --expect causal Read-Your-Writes, f --one-primary",
@@ -208,14 +207,7 @@ fn what_makes_no_sense_is_refused() {
         "run f --seeds 9..7",
         "run f --seeds 0..1000001",
         "run f --set /a",
-        "run f --as",
-        "run f --as json",
-        "run f --as csv --seeds 0..2",
-        "run f --as csv --history",
-        "run f --history --json",
         "run f --log --json",
-        "run f --as csv --log",
-        "run f --history --history",
         "run f --format",
         "run f --format jsno",
         "run f --format json --format csv",
@@ -233,8 +225,6 @@ fn what_makes_no_sense_is_refused() {
         "check",
         "check f --json",
         "survey",
-        "survey f --json --csv",
-        "survey f --json --json",
         "survey f --format edn",
         "survey f --shard 0/3",
         "survey f --shard 1/2 --shard 2/2",
@@ -245,7 +235,7 @@ fn what_makes_no_sense_is_refused() {
         "survey f --precision 10% --shard 1/2",
         "survey a b c d e f g --also /a=1 --also /a=2",
         "merge --json",
-        "explore f --write g",
+        "explore f --output g",
         "fixes",
         "fixes f --promise linearisable",
         "fixes f --seed 1 --seed 2",
@@ -267,7 +257,6 @@ fn what_makes_no_sense_is_refused() {
         "picture f -o a.svg --scale 2",
         "picture f -o a.png --theme blue",
         "questions",
-        "questions --json -o a.json",
         "questions --format xml -o a.xml -o a.html",
         "questions --format xml -o a.xml -o -",
         "presets a b",
@@ -323,40 +312,12 @@ fn the_reference_describes_the_commands_as_they_are() {
             );
         }
     }
-    page += &earlier_spellings(&root);
+
     let file = concat!(
         env!("CARGO_MANIFEST_DIR"),
         "/../../docs/reference/commands.md"
     );
     expect_file![file].assert_eq(&page);
-}
-
-/// A table of the hidden options and aliases.
-fn earlier_spellings(root: &clap::Command) -> String {
-    let mut rows = BTreeMap::<_, Vec<_>>::new();
-    for command in root.get_subcommands() {
-        for arg in command.get_arguments() {
-            let usage = arg.to_string().replace(['<', '>'], "");
-            let aliases = arg.get_all_aliases().into_iter().flatten().map(|alias| {
-                let long = arg.get_long().expect("only an option has an alias");
-                (usage.replace(long, alias), usage.clone())
-            });
-            let hidden = arg
-                .is_hide_set()
-                .then(|| (usage.clone(), plain(arg.get_help())));
-            for spellings in aliases.chain(hidden) {
-                rows.entry(spellings)
-                    .or_default()
-                    .push(format!("`{}`", command.get_name()));
-            }
-        }
-    }
-    let mut table = "\n## Earlier spellings\n\nThese options still work, but the help no longer shows them.\n\n\
-        | Earlier | Today | Commands |\n|---|---|---|\n".to_owned();
-    for ((earlier, today), commands) in rows {
-        table += &format!("| `{earlier}` | `{today}` | {} |\n", commands.join(", "));
-    }
-    table
 }
 
 fn plain(text: Option<&StyledStr>) -> String {

@@ -5,8 +5,8 @@ use std::ops::Range;
 use std::str::FromStr;
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
-use replication::explore::{SearchTarget, Sought};
-use replication::promise::{Promise, PromiseId};
+use replication::explore::SearchTarget;
+use replication::promise::Promise;
 use replication::scenario::limits::INTEGER_MAX;
 use replication::survey::Asked;
 use serde_json::Value as Json;
@@ -104,20 +104,19 @@ pub fn expected(text: &str) -> Result<ExpectedNames, String> {
     names.collect()
 }
 
-pub fn promise() -> impl TypedValueParser<Value = PromiseId> {
-    let watched = PromiseId::all().filter(|promise| promise.standard().is_none());
+pub fn promise() -> impl TypedValueParser<Value = Promise> {
+    let watched = Promise::all().filter(|promise| !promise.is_standard());
     let names = promises().chain(watched.map(|promise| PossibleValue::new(promise.name())));
-    PossibleValuesParser::new(names)
-        .map(|name| PromiseId::named(&name).unwrap_or_else(|| promise_of(&name).into()))
+    PossibleValuesParser::new(names).map(|name| promise_of(&name))
 }
 
 pub fn sought() -> impl TypedValueParser<Value = SearchTarget> {
-    let searched = PromiseId::all().filter(|it| it.standard().is_none() && it.search().is_some());
-    let more = searched.map(PromiseId::name).chain([TWO_LEADERS]);
+    let searched = Promise::all().filter(|it| !it.is_standard() && it.search().is_some());
+    let more = searched.map(Promise::name).chain([TWO_LEADERS]);
     let names = promises().chain(more.map(PossibleValue::new));
-    PossibleValuesParser::new(names).map(|name| match PromiseId::named(&name) {
+    PossibleValuesParser::new(names).map(|name| match Promise::named(&name) {
         Some(promise) => promise.into(),
-        None if name == TWO_LEADERS => Sought::TwoLeaders.into(),
+        None if name == TWO_LEADERS => SearchTarget::TwoLeaders,
         None => promise_of(&name).into(),
     })
 }
@@ -147,7 +146,7 @@ pub fn asked(figures: &[String]) -> Asked {
         latencies: has("latencies"),
         losses: has("lost_writes"),
         outages: has("outages"),
-        promises: Promise::ALL.into_iter().filter(has_promise).collect(),
+        promises: Promise::STANDARD.into_iter().filter(has_promise).collect(),
     }
 }
 
@@ -163,7 +162,7 @@ pub fn precision(text: &str) -> Result<Precision, &'static str> {
 const CAUSAL_CONVERGENT: &str = "causal_convergent";
 
 fn promises() -> impl Iterator<Item = PossibleValue> {
-    Promise::ALL.into_iter().map(|promise| {
+    Promise::STANDARD.into_iter().map(|promise| {
         let alias = (promise == Promise::Causal).then_some(CAUSAL_CONVERGENT);
         PossibleValue::new(promise.name()).aliases(alias)
     })

@@ -13,20 +13,11 @@ pub fn completions(shell: Shell) -> String {
         |command: clap::Command| command.mut_arg("name", |name| name.value_parser(names))
     };
     let mut root = definition()
-        .mut_subcommands(without_hidden_options)
         .mut_subcommand("stories", offer(stories::names().into()))
         .mut_subcommand("presets", offer(presets::names().into()));
     let mut script = Vec::new();
     clap_complete::generate(shell, &mut root, "replicascope", &mut script);
     String::from_utf8_lossy(&script).into_owned()
-}
-
-/// `clap_complete` offers hidden options too, and clap can't remove an option. So this makes the command anew.
-fn without_hidden_options(command: clap::Command) -> clap::Command {
-    let shown = command.get_arguments().filter(|arg| !arg.is_hide_set());
-    clap::Command::new(command.get_name().to_owned())
-        .about(command.get_about().cloned().unwrap_or_default())
-        .args(shown)
 }
 
 /// One page in roff, with a section for each command.

@@ -6,7 +6,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run::{self, Run};
 use replication::scenario::{Scenario, fields};
 use serde_json::Value as Json;
@@ -202,7 +202,7 @@ fn are_equal(one: &mut dyn Run, other: &mut dyn Run) -> bool {
         }
         compared = known;
     }
-    let verdicts = |run: &dyn Run| Vec::from_iter(PromiseId::all().map(|it| run.foreseen_of(it)));
+    let verdicts = |run: &dyn Run| Vec::from_iter(Promise::all().map(|it| run.foreseen(it)));
     one.records().len() == other.records().len() && verdicts(one) == verdicts(other)
 }
 

@@ -41,13 +41,6 @@ impl ScenarioFile {
         Some(format!("line {} is false", figure.unmet.as_ref()?.line))
     }
 
-    /// If its preset has no edition: the preset's name with this one, and the scenario with that.
-    pub fn in_edition(&self, edition: u32) -> Option<(String, Scenario)> {
-        let text = text_form::with_edition(&self.text, edition)?;
-        let (older, _) = read(&text, self.figure.is_some()).ok()?;
-        Some((text_form::preset_of(&text)?, older.scenario))
-    }
-
     fn unmet(&self) -> Option<Refusal> {
         self.figure.as_ref()?.unmet.clone().map(Refusal::TextForm)
     }

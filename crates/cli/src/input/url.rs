@@ -49,16 +49,12 @@ impl PlaygroundUrl {
         state
     }
 
-    /// What to say about an older version of the playground, and about each part of the URL that is not used.
+    /// What to say about each part of the URL that is not used, and about a run that is not the one that its maker saw.
     pub fn warnings(&self) -> Vec<String> {
-        let newest = playground::Version::NEWEST.number;
-        let outdated = self.address.has_outdated_result().then(|| {
-            format!("this is an older version of the playground. The newest (v={newest}) is corrected, and gives another result")
-        });
         let has_others = self.address.beside.is_some() || self.address.often.is_some();
         let others = has_others
             .then(|| "beside and often are not used: this is the first run only".to_owned());
-        let mut warnings = Vec::from_iter(outdated.into_iter().chain(others));
+        let mut warnings = Vec::from_iter(others);
         let Opened {
             scenario,
             playground,
@@ -78,7 +74,9 @@ impl PlaygroundUrl {
                 _ => playground::start_of(scenario),
             });
             let difference = made.differs(&run.records()[..run.happened()]);
-            warnings.extend(difference.map(|why| refusal("made", &made.to_string(), &why)));
+            warnings.extend(
+                difference.map(|change| refusal("made", &made.to_string(), change.message())),
+            );
         }
         warnings
     }

@@ -6,7 +6,7 @@ use anstyle::Style;
 use replication::facts::stranded::writes_away;
 use replication::fixes::RealSystem;
 use replication::measure::{Latency, Metrics, Operations, measure_run};
-use replication::promise::{Promise, PromiseId, State};
+use replication::promise::{Promise, State};
 use replication::run::{End, Run};
 use replication::trace::fingerprint;
 use replication::warning::{beyond_the_model, is_unsure};
@@ -33,17 +33,14 @@ pub struct RunReport {
     /// When, in simulated time.
     pub ended_at_us: u64,
     /// How each promise stands at the end.
-    pub promises: ByPromise<PromiseReport, PromiseId>,
+    pub promises: ByPromise<PromiseReport, Promise>,
     /// What was measured.
     pub metrics: Metrics,
     /// How many acknowledged writes only regions have whose leader is down.
     pub acked_writes_away: usize,
     /// The promises that the real system can break in a way that the model leaves out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub beyond_the_model: Vec<PromiseId>,
-    /// Whether its times rest on a preset that has not met its server.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub unchecked_times: bool,
+    pub beyond_the_model: Vec<Promise>,
     /// If its preset does not count as measured: why, and what the preset leaves out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caveat: Option<String>,
@@ -96,14 +93,14 @@ impl RunReport {
             metrics: measure_run(run),
             acked_writes_away: writes_away(run.scenario(), run.records()),
             beyond_the_model: beyond_the_model(run.scenario()),
-            unchecked_times: caveat.is_some(),
+
             caveat,
         }
     }
 }
 
-fn judged(run: &dyn Run, promise: PromiseId, explainer: &mut Explainer<'_>) -> PromiseReport {
-    let verdict = run.verdict_of(promise);
+fn judged(run: &dyn Run, promise: Promise, explainer: &mut Explainer<'_>) -> PromiseReport {
+    let verdict = run.verdict(promise);
     PromiseReport {
         state: verdict.state,
         unsure: is_unsure(run.scenario(), promise, verdict.state),
@@ -117,14 +114,20 @@ fn judged(run: &dyn Run, promise: PromiseId, explainer: &mut Explainer<'_>) -> P
 pub fn unmet(run: &dyn Run) -> Vec<String> {
     let broken = run
         .scenario()
-        .expected_broken()
+        .expect
+        .broken
+        .iter()
+        .copied()
         .map(|promise| (promise, "broken"));
     let kept = run
         .scenario()
-        .expected_kept()
+        .expect
+        .kept
+        .iter()
+        .copied()
         .map(|promise| (promise, "kept"));
-    let unmet = |(promise, expected): (PromiseId, &str)| {
-        let verdict = run.verdict_of(promise);
+    let unmet = |(promise, expected): (Promise, &str)| {
+        let verdict = run.verdict(promise);
         let is = match verdict.state {
             State::Broken => "broken",
             _ if verdict.checked == 0 => "unknown",
@@ -214,7 +217,7 @@ impl RunReport {
         let stale = format!("{} of {}", metrics.stale_reads, metrics.reads);
         let during_writes = metrics.reads_during_writes.to_string();
         let time = |words: String| {
-            if self.unchecked_times {
+            if self.caveat.is_some() {
                 format!("{words} ({UNCHECKED})")
             } else {
                 words

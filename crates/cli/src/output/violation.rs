@@ -1,6 +1,6 @@
 //! The report on one violation: what happened, and the faults that caused it.
 
-use replication::promise::{AnyViolation, PromiseId};
+use replication::promise::{Promise, Violation};
 use replication::root_cause::{Dependence, Reruns};
 use replication::run::Run;
 use replication::trace::Seq;
@@ -67,12 +67,12 @@ impl<'a> Explainer<'a> {
     }
 
     /// The report on the first violation of a promise, if it is broken.
-    pub fn first(&mut self, promise: PromiseId) -> Option<First> {
-        let mut violations = self.run.all_violations().iter();
+    pub fn first(&mut self, promise: Promise) -> Option<First> {
+        let mut violations = self.run.violations().iter();
         Some(self.explain(violations.find(|it| it.promise == promise)?))
     }
 
-    fn explain(&mut self, violation: &AnyViolation) -> First {
+    fn explain(&mut self, violation: &Violation) -> First {
         let (run, at_us) = (self.run, |seq: Seq| self.run.records()[seq.index()].at.0);
         self.index.update(run);
         let cause = self.reruns.root_cause(run, violation);

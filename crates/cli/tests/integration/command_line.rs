@@ -374,16 +374,16 @@ fn a_run_is_printed_for_other_programs() {
         ("edn", "{:type :invoke, :f :write, :value 1, "),
         ("shiviz", "^(?<host>"),
     ] {
-        let given = replicascope(&["run", "-", "--as", format], &bytes);
+        let given = replicascope(&["run", "-", "--format", format], &bytes);
         assert_eq!((given.exit, &*given.stderr), (Some(0), ""), "{given:?}");
         assert!(given.stdout.starts_with(start), "{format}: {given:?}");
     }
-    let history = replicascope(&["run", "-", "--history"], &bytes).stdout;
+    let history = replicascope(&["run", "-", "--format=history"], &bytes).stdout;
     assert_eq!(
-        replicascope(&["run", "-", "--as", "history"], &bytes).stdout,
+        replicascope(&["run", "-", "--format", "history"], &bytes).stdout,
         history
     );
-    let given = replicascope(&["run", "-", "--as", "xml"], &bytes);
+    let given = replicascope(&["run", "-", "--format", "xml"], &bytes);
     assert_eq!((given.exit, &*given.stdout), (Some(2), ""), "{given:?}");
 }
 

@@ -62,7 +62,7 @@ fn a_corrected_story_gives_its_run_and_check_reports_it() {
 }
 
 #[test]
-fn keys_and_pictures_can_be_made_again_and_surveys_merged() {
+fn keys_and_pictures_can_be_made_again_and_surveys_merge_with_their_own_kind() {
     let scratch = Path::new(env!("CARGO_TARGET_TMPDIR"));
     let [picture, part] =
         ["corpus.svg", "corpus.json"].map(|name| scratch.join(name).display().to_string());
@@ -95,24 +95,20 @@ fn keys_and_pictures_can_be_made_again_and_surveys_merged() {
                 );
             }
             "survey" => {
+                let counts = |text: &str| json_of(text)["surveys"][0]["counts"].take();
+                let opened = counts(&printed(&["merge", "-", "--json"], output));
+                for (name, value) in counts(output).as_object().unwrap() {
+                    assert_eq!(opened[name], *value, "{}: {name}", command.label());
+                }
+                // The same part, as if its release had run the next seeds.
+                let mut next = json_of(output);
                 let now = printed(&arguments, input);
-                fs::write(&part, &now).unwrap();
-                let merged = printed(&["merge", "-", &part, "--json"], output);
-                let [old, now, merged] =
-                    [output, &now, &merged].map(|text| json_of(text)["surveys"][0].take());
-                let has = |promise: &str| {
-                    merged["counts"]["promises"]
-                        .as_array()
-                        .unwrap()
-                        .iter()
-                        .any(|it| it["promise"] == promise)
-                };
-                assert_eq!(
-                    has("monotonic_reads"),
-                    old["counting"]["version"].as_u64() >= Some(3)
-                );
-                assert_eq!(has("read_your_writes"), old["counting"] == now["counting"]);
-                assert!(has("consistent_prefix"));
+                next["surveys"][0]["counts"]["seeds"] = counts(&now)["seeds"].take();
+                fs::write(&part, next.to_string()).unwrap();
+                let sum = counts(&printed(&["merge", "-", &part, "--json"], output));
+                assert_eq!(sum["seeds"], json!([[0, 20]]), "{}", command.label());
+                let refused = replicascope(&["merge", "-", &part], now.as_bytes());
+                assert!(refused.stderr.contains("and one release"), "{refused:?}");
             }
             _ => assert_eq!(printed(&arguments, input).trim(), picture),
         }

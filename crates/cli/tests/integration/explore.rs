@@ -20,7 +20,14 @@ const REGISTER: &str = r#"{
 fn the_run_that_it_writes_breaks_the_promise_in_the_ordinary_engine() {
     let path = env::temp_dir().join(format!("replicascope-{}-found.json", std::process::id()));
     let file = path.to_str().expect("its name is plain");
-    let arguments = ["explore", "-", "--promise", "linearizable", "--write", file];
+    let arguments = [
+        "explore",
+        "-",
+        "--promise",
+        "linearizable",
+        "--output",
+        file,
+    ];
     let given = replicascope(&arguments, REGISTER.as_bytes());
     // The exit code is 1 because the file expects that the promise is kept.
     assert_eq!((given.exit, given.stderr.as_str()), (Some(1), ""));
@@ -121,7 +128,7 @@ fn it_searches_for_the_promises_about_several_keys() {
             "{given:?}"
         );
         let run = replicascope(
-            &["explore", figure, "--promise", promise, "--write", "-"],
+            &["explore", figure, "--promise", promise, "--output", "-"],
             b"",
         );
         let checked = replicascope(&["check", "-"], run.stdout.as_bytes());
@@ -137,20 +144,20 @@ fn what_it_can_t_answer_is_refused() {
             "causal can't be searched for here; allowed: read_your_writes, monotonic_reads, linearizable",
         ),
         (
-            &["--write", "f"],
+            &["--output", "f"],
             "--output saves one run: it needs --promise",
         ),
         (
             &["--results", "--promise", "linearizable"],
             "leave out --promise",
         ),
-        (&["--results", "--write", "f"], "it needs --pick"),
+        (&["--results", "--output", "f"], "it needs --pick"),
         (
-            &["--pick", "1", "--write", "f"],
+            &["--pick", "1", "--output", "f"],
             "it needs --results and --output",
         ),
         (
-            &["--results", "--pick", "0", "--write", "f"],
+            &["--results", "--pick", "0", "--output", "f"],
             "--pick: 0 is not allowed",
         ),
         (
@@ -193,7 +200,7 @@ fn the_run_is_never_written_over_the_input() {
         std::os::unix::fs::symlink(&input, path("soft.json")).expect("a link");
         targets.push("soft.json");
     }
-    let options = ["--promise", "linearizable", "--write"];
+    let options = ["--promise", "linearizable", "--output"];
     for target in targets.into_iter().map(path) {
         let given = replicascope(
             &[&["explore", &input], &options[..], &[&target]].concat(),
@@ -220,7 +227,7 @@ fn the_run_is_never_written_over_the_input() {
 
 #[test]
 fn a_dash_writes_the_run_alone_to_the_standard_output() {
-    let arguments = ["explore", "-", "--promise", "linearizable", "--write", "-"];
+    let arguments = ["explore", "-", "--promise", "linearizable", "--output", "-"];
     let given = replicascope(&arguments, REGISTER.as_bytes());
     assert!(given.stderr.contains("This can happen."), "{given:?}");
     let checked = replicascope(&["check", "-"], given.stdout.as_bytes());

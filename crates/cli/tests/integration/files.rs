@@ -200,7 +200,7 @@ mod written {
     use super::*;
     use crate::common::given_by;
 
-    const EXPLORE: &str = "explore double-transfer --promise read_your_writes --write";
+    const EXPLORE: &str = "explore double-transfer --promise read_your_writes --output";
 
     /// Each command that writes a file, up to the file's name, and such a name.
     const WRITERS: [(&str, &str); 4] = [

@@ -73,7 +73,7 @@ fn bad_input_gives_one_line_and_exit_code_2() {
 fn a_history_of_jepsen_is_judged_as_the_same_one_in_json() {
     let scenario = "scenarios/double-transfer.json";
     let verdicts = |format: &str| {
-        let run = replicascope(&["run", scenario, "--as", format], b"");
+        let run = replicascope(&["run", scenario, "--format", format], b"");
         // Jepsen's format can't hold the version order, so both histories are judged with `--one-primary`.
         let given = history(&["-", "--one-primary"], &run.stdout);
         assert_eq!(given.exit, Some(0), "{}", given.stderr);
@@ -93,7 +93,7 @@ fn the_history_of_a_run_with_several_keys_is_read_as_edn() {
         "clients": [{ "name": "Alice", "does": steps }],
     });
     let run = replicascope(
-        &["run", "-", "--as", "edn"],
+        &["run", "-", "--format", "edn"],
         scenario.to_string().as_bytes(),
     );
     assert!(run.stdout.contains(":txn"), "{run:?}");

@@ -128,7 +128,7 @@ fn a_client_that_reads_its_own_overwritten_value_has_not_read_its_write() {
         (seen, "no", "BROKEN  "),
         (&unseen, "yes", "kept    "),
     ] {
-        let history = replicascope(&["run", "-", "--history"], text.as_bytes()).stdout;
+        let history = replicascope(&["run", "-", "--format=history"], text.as_bytes()).stdout;
         let judged = replicascope(&["history", "-", "--json"], history.as_bytes()).stdout;
         let judged: Json = serde_json::from_str(&judged).expect("JSON");
         assert_eq!(

@@ -1,4 +1,4 @@
-//! `--format` and `--output` in each command, and their earlier spellings.
+//! `--format` and `--output` in each command.
 
 use std::fs;
 use std::path::PathBuf;
@@ -54,72 +54,12 @@ impl Folder {
 }
 
 #[test]
-fn each_earlier_spelling_gives_the_same_bytes_as_today_s() {
-    const JSON: (&str, &str) = ("--json", "--format json");
-    const CSV: (&str, &str) = ("--csv", "--format csv");
-    const FIND: &str = "explore story --promise read_your_writes";
+fn json_is_short_for_its_format() {
     let folder = Folder::new("spellings");
-    for (line, (earlier, today), exit) in [
-        ("run story", JSON, 0),
-        ("run story --seeds 0..2", JSON, 0),
-        ("run story", ("--as trace", "--format trace"), 0),
-        ("run story", ("--as csv", "--format csv"), 0),
-        ("run story", ("--as history", "--format history"), 0),
-        ("run story", ("--as edn", "--format edn"), 0),
-        ("run story", ("--as shiviz", "--format shiviz"), 0),
-        ("run story", ("--history", "--format history"), 0),
-        ("survey story --seeds 0..2", JSON, 0),
-        ("survey story --seeds 0..2", CSV, 0),
-        ("merge part", JSON, 0),
-        ("merge part", CSV, 0),
-        (FIND, JSON, 0),
-        ("explore figure --results", JSON, 0),
-        (FIND, ("--write -", "-o -"), 0),
-        (FIND, ("--write earlier.json", "-o today.json"), 0),
-        ("fixes story --promise convergence", JSON, 0),
-        ("history stale --expect linearizable", JSON, 1),
-        ("lag rows", JSON, 0),
-        ("questions", JSON, 0),
-    ] {
-        let [old, new] = [earlier, today].map(|it| folder.run(&format!("{line} {it}")));
-        assert!(
-            old.exit == Some(exit) && !old.stdout.is_empty(),
-            "{line} {earlier}: {old:?}"
-        );
-        assert_eq!(
-            (new.exit, new.stdout, new.stderr),
-            (old.exit, old.stdout, old.stderr),
-            "{line} {today}"
-        );
-    }
-    assert_eq!(folder.text("today.json"), folder.text("earlier.json"));
-}
-
-#[test]
-fn no_help_shows_an_earlier_spelling() {
-    let helps = ["run", "survey", "explore"].map(|name| ["help", name]);
-    let scripts = ["bash", "elvish", "fish", "powershell", "zsh"].map(|it| ["completions", it]);
-    for words in helps
-        .iter()
-        .chain(&scripts)
-        .map(|it| &it[..])
-        .chain([&["man"][..]])
-    {
-        // These are the forms of roff and of fish.
-        let text = replicascope(words, b"")
-            .stdout
-            .replace("\\-", "-")
-            .replace(" -l ", " --");
-        let all = Vec::from_iter(text.split(|it: char| !it.is_alphanumeric() && it != '-'));
-        let has = |option| {
-            all.iter()
-                .any(|word| word.trim_start_matches("fB") == option)
-        };
-        assert!(has("--format") && has("--output"), "{words:?}");
-        for earlier in ["--json", "--csv", "--as", "--history", "--write"] {
-            assert!(!has(earlier), "{words:?}: {earlier}");
-        }
-    }
+    let [short, long] =
+        ["--json", "--format json"].map(|it| folder.run(&format!("run story {it}")));
+    assert!(short.stdout.starts_with('{'), "{short:?}");
+    assert_eq!(short.stdout, long.stdout);
 }
 
 #[test]

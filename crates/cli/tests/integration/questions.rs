@@ -55,10 +55,10 @@ fn a_list_gives_a_sheet_moodle_xml_and_json_of_the_same_questions() {
 }
 
 #[test]
-fn only_a_seed_that_names_a_version_gives_it() {
+fn the_default_is_the_newest_version_and_a_seed_names_its_own() {
     let folder = folder("versions");
     for (seed, version, advice) in [
-        ("", 1, Some("the seed v3-1 ")),
+        ("", 3, None),
         (" --seed 7", 1, Some("the seed v3-7 ")),
         (" --seed 7 --kind read,quorum", 1, None),
         (" --seed v2-7", 2, None),

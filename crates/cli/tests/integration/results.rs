@@ -87,7 +87,7 @@ fn the_run_of_a_result_is_a_scenario_that_has_it() {
                 "--results",
                 "--pick",
                 number,
-                "--write",
+                "--output",
                 "-",
             ],
             b"",

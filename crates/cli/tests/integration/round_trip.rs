@@ -14,7 +14,7 @@ fn the_history_of_every_shipped_scenario_is_judged_as_its_run() {
     for file in &files {
         let run = replicascope(&["run", file, "--json"], b"").stdout;
         let run: Json = serde_json::from_str(&run).expect("one object");
-        let exported = replicascope(&["run", file, "--history"], b"");
+        let exported = replicascope(&["run", file, "--format=history"], b"");
         let (history, left_out) = (exported.stdout, exported.stderr);
         let judged = replicascope(&["history", "-", "--json"], history.as_bytes());
         assert_eq!((exported.exit, judged.exit), (Some(0), Some(0)), "{file}");

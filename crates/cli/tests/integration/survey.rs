@@ -70,27 +70,25 @@ fn shards_merged_in_any_order_give_what_one_command_gives() {
 /// A leader crashes soon after a write. A follower takes over, which may not have the write yet.
 const SCENARIO: &str = include_str!("../survey-scenario.json");
 
-/// This scenario breaks read-your-writes only by the definition of version 5.
 #[test]
-fn two_definitions_of_read_your_writes_are_not_added_up() {
-    let shard = |seeds| {
-        printed(&[
-            "survey",
-            "crates/cli/tests/slow-leader.json",
-            "--seeds",
-            seeds,
-            "--json",
-        ])
+fn a_reworded_scenario_merges_and_a_changed_one_does_not() {
+    let shard = |seeds: &str, set: &str| {
+        replicascope(
+            &["survey", STORY, "--seeds", seeds, "--set", set, "--json"],
+            b"",
+        )
+        .stdout
     };
-    let mut older: Json = shard("0..5").parse().unwrap();
-    older["surveys"][0]["counting"]["version"] = json!(3);
-    let newer = Kept::new("counting", &shard("5..10"));
-    let merged = replicascope(&["merge", "-", newer.name()], older.to_string().as_bytes());
-    assert_eq!(merged.exit, Some(0), "{merged:?}");
-    assert!(
-        merged.stderr.contains("read_your_writes is left out"),
-        "{merged:?}"
-    );
+    let first = Kept::new("worded", &shard("0..2", "/story=A story."));
+    for (set, exit) in [
+        ("/title=Reworded!", 0),
+        ("/narration/0/say=Other words.", 0),
+        ("/clients/0/does/0/say=A line.", 0),
+        ("/network/replication_lag_ms=7", 2),
+    ] {
+        let merged = replicascope(&["merge", first.name(), "-"], shard("2..4", set).as_bytes());
+        assert_eq!(merged.exit, Some(exit), "{set}: {merged:?}");
+    }
 }
 
 /// The format is documented in `docs/reference/figures.md`. To write the file again: `UPDATE_EXPECT=1`.
@@ -146,101 +144,19 @@ fn what_the_first_version_printed_can_be_merged() {
     }
 }
 
+/// Releases made these files, so they must not change. The second is a sum of parts from 8ed88b4 and e4e1d5b6.
 #[test]
-fn a_refusal_to_merge_names_the_edition_that_works() {
-    let survey = |preset: &str, seeds| {
-        let text =
-            format!("leaderless A, B, C, D, E  preset {preset}\nAnn writes x = 1\nAnn reads x");
-        replicascope(
-            &["survey", "-", "--seeds", seeds, "--json"],
-            text.as_bytes(),
-        )
-        .stdout
-    };
-    let older = Kept::new("older", &survey("cassandra-quorum@6", "0..5"));
-    let merged = |preset| {
-        replicascope(
-            &["merge", older.name(), "-"],
-            survey(preset, "5..9").as_bytes(),
-        )
-    };
-    let refused = merged("cassandra-quorum");
-    assert!(
-        refused.stderr.contains("write cassandra-quorum@6 in"),
-        "{refused:?}"
-    );
-    assert_eq!(merged("cassandra-quorum@6").exit, Some(0));
-}
-
-#[test]
-fn a_refusal_to_merge_names_the_edition_of_a_preset_from_an_option() {
-    for option in ["--set", "--also"] {
-        let survey = |preset: &str, seeds| {
-            // The texts of this story have been reworded since a release.
-            let (story, set) = ("leader-crash-async", format!("/preset={preset}"));
-            let arguments = ["survey", story, option, &set, "--seeds", seeds, "--json"];
-            replicascope(&arguments, b"").stdout
-        };
-        let older = Kept::new("older-option", &survey("redis-sentinel@7", "0..5"));
-        let merged = |preset| {
-            let newer = survey(preset, "5..9");
-            replicascope(&["merge", older.name(), "-"], newer.as_bytes())
-        };
-        let refused = merged("redis-sentinel");
+fn a_saved_survey_opens_with_its_warnings() {
+    for (file, warning) in [
+        ("survey-8ed88b4", ""),
+        ("survey-mixed-e4e1d5b6", "monotonic_reads is left out"),
+    ] {
+        let given = replicascope(&["merge", &format!("crates/cli/tests/{file}.json")], b"");
         assert!(
-            refused.stderr.contains("write redis-sentinel@7 in"),
-            "{refused:?}"
+            given.exit == Some(0) && given.stderr.contains(warning),
+            "{given:?}"
         );
-        assert_eq!(merged("redis-sentinel@7").exit, Some(0));
     }
-}
-
-/// `survey-8ed88b4.json` is the output of that release for the seeds 0..40. It must not change.
-#[test]
-fn a_saved_survey_can_be_merged_with_new_runs_of_its_scenario() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/survey-8ed88b4.json");
-    let survey = |seeds| {
-        let arguments = ["survey", "-", "--seeds", seeds, "--json"];
-        replicascope(&arguments, SCENARIO.as_bytes()).stdout
-    };
-    let more = Kept::new("more", &survey("40..80"));
-    let given = replicascope(&["merge", path, more.name(), "--json"], b"");
-    assert!(
-        given.stderr.contains("monotonic_reads is left out"),
-        "{given:?}"
-    );
-    // What is left out stays so, and does not keep further parts from being added.
-    let sum = Kept::new("sum", &given.stdout);
-    let given = replicascope(
-        &["merge", "-", sum.name(), "--json"],
-        survey("80..90").as_bytes(),
-    );
-    assert_eq!(
-        counts_without(&given.stdout, &[]),
-        counts_without(
-            &survey("0..90"),
-            &[
-                "read_your_writes",
-                "monotonic_reads",
-                "no_acked_write_lost",
-                "no_silent_overwrite"
-            ]
-        )
-    );
-}
-
-fn counts_without(document: &str, promises: &[&str]) -> Json {
-    let mut document: Json = serde_json::from_str(document).expect("JSON");
-    let mut counts = document["surveys"][0]["counts"].take();
-    for pointer in ["/promises", "/asked/promises"] {
-        let list = counts.pointer_mut(pointer).and_then(Json::as_array_mut);
-        list.expect("a list").retain(|entry| {
-            !promises
-                .iter()
-                .any(|name| entry == name || entry["promise"] == *name)
-        });
-    }
-    counts
 }
 
 #[test]
@@ -361,7 +277,7 @@ fn runs_that_stop_early_are_named_and_left_out() {
 
 #[test]
 fn a_table_has_a_row_for_each_figure() {
-    let text = printed(&["survey", CRASH, "--seeds", "0..40", "--csv"]);
+    let text = printed(&["survey", CRASH, "--seeds", "0..40", "--format=csv"]);
     let mut lines = text.lines();
     let header = lines.next().expect("there is a header");
     assert_eq!(
@@ -425,8 +341,14 @@ fn each_figure_alone_is_what_the_whole_survey_says() {
     let crash = r#"/script=[{"at_ms":4000,"crash":"leader"}]"#;
     for scenario in [&[STORY][..], &[CRASH], &[busy, "--set", crash]] {
         let rows = |more: &[&str]| {
-            let csv =
-                printed(&[&["survey", "--csv", "--seeds", "0..8"][..], scenario, more].concat());
+            let csv = printed(
+                &[
+                    &["survey", "--format=csv", "--seeds", "0..8"][..],
+                    scenario,
+                    more,
+                ]
+                .concat(),
+            );
             Vec::from_iter(csv.lines().skip(1).map(str::to_owned))
         };
         let groups = [

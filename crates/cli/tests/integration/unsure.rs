@@ -39,7 +39,7 @@ fn the_caveat_stands_above_a_verdict_that_is_unsure() {
             "{text}"
         );
     }
-    let csv = printed("merge - --csv", &part);
+    let csv = printed("merge - --format csv", &part);
     let row = csv
         .lines()
         .find(|row| row.contains("broken_consistent_prefix"));

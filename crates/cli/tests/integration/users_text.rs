@@ -208,7 +208,7 @@ fn no_name_splits_an_error() {
             "history SCENARIO".to_owned(),
             "merge SCENARIO".to_owned(),
             format!("run SCENARIO --{typed}"),
-            format!("run SCENARIO --as {typed}"),
+            format!("run SCENARIO --format {typed}"),
             format!("run SCENARIO --seed {typed}"),
             format!("run SCENARIO {typed}"),
             format!("stories {typed}"),
@@ -248,7 +248,7 @@ fn json_has_the_text_exactly() {
         for (command, pointer, text) in [
             ("run SCENARIO --json", "/scenario", name),
             ("run SCENARIO --seeds 0..3 --json", "/scenario", name),
-            ("run SCENARIO --as trace", "/title", name),
+            ("run SCENARIO --format trace", "/title", name),
             (
                 "fixes SCENARIO --promise convergence --json",
                 "/scenario",
@@ -262,7 +262,7 @@ fn json_has_the_text_exactly() {
                 name,
             ),
             (
-                &format!("explore SCENARIO {found} --write -"),
+                &format!("explore SCENARIO {found} --output -"),
                 "/regions/0/name",
                 name,
             ),
@@ -287,8 +287,11 @@ fn json_has_the_text_exactly() {
 fn no_export_controls_the_terminal_and_no_cell_is_a_formula() {
     for (name, _) in NAMES {
         let files = Files::with(name, "exports");
-        let exports = Format::ALL.map(|format| format!("run SCENARIO --as {}", format.name()));
-        let surveys = ["survey SCENARIO --seeds 0..3 --csv", "merge SURVEY --csv"];
+        let exports = Format::ALL.map(|format| format!("run SCENARIO --format {}", format.name()));
+        let surveys = [
+            "survey SCENARIO --seeds 0..3 --format csv",
+            "merge SURVEY --format csv",
+        ];
         for command in exports.iter().map(String::as_str).chain(surveys) {
             let printed = files.run(command).stdout;
             assert_is_inert(&printed.replace("\r\n", "\n"), "\n\t", command);
@@ -314,7 +317,7 @@ fn the_table_of_a_survey_guards_file_title_and_region() {
         include_bytes!("../formula.json"),
     );
     let survey = survey.stdout.replace("standard input", "-file");
-    let table = replicascope(&["merge", "-", "--csv"], survey.as_bytes()).stdout;
+    let table = replicascope(&["merge", "-", "--format=csv"], survey.as_bytes()).stdout;
     let is_it = |row: &str| {
         row.starts_with("\"'-file\",\"'=1+1\",") && row.ends_with(",\"'@SUM(A1)\",false,")
     };

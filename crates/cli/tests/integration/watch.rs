@@ -1,14 +1,14 @@
 //! Promises that are judged only if the scenario's `watch` names them.
 
-use replication::promise::{PromiseId, single_runs_only};
+use replication::promise::{Promise, single_runs_only};
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
 
 use crate::common::replicascope;
 
 /// Each such promise, with its story, which watches it and expects this verdict.
-fn stories(verdict: &str) -> impl Iterator<Item = (PromiseId, Scenario)> {
-    let extra = PromiseId::all().filter(|promise| promise.standard().is_none());
+fn stories(verdict: &str) -> impl Iterator<Item = (Promise, Scenario)> {
+    let extra = Promise::all().filter(|promise| !promise.is_standard());
     extra.map(move |promise| {
         let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
         let bytes = std::fs::read(format!("{root}/scenarios/{}.json", promise.story()));

@@ -18,7 +18,7 @@ use playground::{
     Situation, Status, scene_name, start_of,
 };
 use replication::primitives::time::SimTime;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::trace::Kind;
 use scene::stage::traffic::is_drawn;
@@ -55,7 +55,7 @@ pub enum Click {
     /// Adds the user's own actions at the cursor, such as a crash or a write, and plays from there.
     Intervene(Vec<Action>),
     /// Shows a violation of a promise. If a payment has none in this mode, a dialog offers another mode.
-    ShowViolation(PromiseId, Mode),
+    ShowViolation(Promise, Mode),
     /// Plays the episode again.
     Again,
     /// Slowly replays the violation with this index, in live traffic.
@@ -274,7 +274,7 @@ impl OpenRound<'_> {
         transition
     }
 
-    fn show_violation_in_payment(&self, promise: PromiseId, mode: Mode) -> Transition {
+    fn show_violation_in_payment(&self, promise: Promise, mode: Mode) -> Transition {
         match self.playground.in_mode(mode).breaking(promise) {
             Some(violating) => {
                 let notice = self.playground.changes_for(&violating);
@@ -346,7 +346,7 @@ impl OpenRound<'_> {
     }
 
     /// Replays a violation of this round, or else of another seed. Failing both, plays a scenario that is arranged to have one.
-    fn show_violation_in_traffic(&self, promise: PromiseId) -> Transition {
+    fn show_violation_in_traffic(&self, promise: Promise) -> Transition {
         let state = self.state;
         if let Some(violation) = violation_to_replay(state, promise) {
             return self.replay(violation, None);
@@ -371,7 +371,7 @@ impl OpenRound<'_> {
         let state = other_seed.unwrap_or(self.state);
         // A read of two partitions ends with its second answer, which may come after the violation.
         let until = state.run.with(|run, _| {
-            let record = run.records()[run.all_violations()[violation].at.index()];
+            let record = run.records()[run.violations()[violation].at.index()];
             let read = match record.kind {
                 Kind::Saw { op, .. } => FinishedOperation::of(run, op),
                 _ => None,
@@ -400,10 +400,10 @@ fn new_round(name: String, playground: Playground) -> NewRun {
 
 /// The index of the newest violation of a promise up to the cursor, or else of the next one. Only violations count that the
 /// picture draws, and that happen under the faults now in force.
-fn violation_to_replay(state: &PageState, promise: PromiseId) -> Option<usize> {
+fn violation_to_replay(state: &PageState, promise: Promise) -> Option<usize> {
     let since = state.status()?.changed_at.unwrap_or_default();
     state.run.with(|run, scene_index| {
-        let violations = run.all_violations();
+        let violations = run.violations();
         let past = violation_count_until(run, run.now());
         let mut candidates = (0..past).rev().chain(past..violations.len());
         candidates.find(|&index| {

@@ -140,7 +140,7 @@ pub fn of_node(run: &dyn Run, node: NodeId) -> Vec<CommandGroup> {
             tr!(context: "button", "Make it lead at once"),
             json!({ "promote": name, "forced": true }),
         );
-        groups.push(match scenario.options(run.now()).forces_promote {
+        groups.push(match scenario.settings_at(run.now()).options.forces_promote {
             true => CommandGroup::new(
                 tr!("In this system, the leader does not wait until this replica has all writes. So writes can be lost."),
                 vec![forced],

@@ -23,7 +23,7 @@ pub fn fits_in_run(preset: &Preset, scenario: &Scenario) -> bool {
     let changed = preset.applied_to(scenario);
     changed.is_ok_and(|changed| {
         changed.structure == scenario.structure
-            && changed.first_options().acks_to_all == scenario.first_options().acks_to_all
+            && changed.settings.options.acks_to_all == scenario.settings.options.acks_to_all
     })
 }
 

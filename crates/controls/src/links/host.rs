@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use replication::fixes::{Attempt, AttemptOutcome};
 use replication::primitives::time::SimTime;
-use replication::promise::{Promise, PromiseId, State};
+use replication::promise::{Promise, State};
 use replication::run::Run;
 use replication::scenario::limits;
 use replication::warning::beyond_the_model;
@@ -153,14 +153,14 @@ pub enum HostEvent {
     Ended {
         verdicts: ByPromise<&'static str>,
         #[serde(skip_serializing_if = "Vec::is_empty")]
-        unsure: Vec<PromiseId>,
+        unsure: Vec<Promise>,
     },
     Result {
         seeds: usize,
         reached: Option<bool>,
         promises: ByPromise<RunCounts>,
         #[serde(skip_serializing_if = "Vec::is_empty")]
-        unsure: Vec<PromiseId>,
+        unsure: Vec<Promise>,
         settings: Json,
         locked: Vec<String>,
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -174,19 +174,24 @@ pub enum HostEvent {
     },
 }
 
-/// An object with a field for each promise, in the order of [`Promise::ALL`].
+/// An object with a field for each promise, in the order of [`Promise::STANDARD`].
 #[derive(Clone, Debug, PartialEq)]
 pub struct ByPromise<T>(Vec<T>);
 
 impl<T> ByPromise<T> {
     fn new(value: impl Fn(Promise) -> T) -> Self {
-        ByPromise(Promise::ALL.into_iter().map(value).collect())
+        ByPromise(Promise::STANDARD.into_iter().map(value).collect())
     }
 }
 
 impl<T: Serialize> Serialize for ByPromise<T> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_map(Promise::ALL.into_iter().map(Promise::name).zip(&self.0))
+        serializer.collect_map(
+            Promise::STANDARD
+                .into_iter()
+                .map(Promise::name)
+                .zip(&self.0),
+        )
     }
 }
 
@@ -202,7 +207,7 @@ impl HostEvent {
     pub fn result(attempt: &Attempt) -> Self {
         let sample = attempt.sample();
         let mut unsure = beyond_the_model(attempt.scenario());
-        unsure.retain(|promise| sample.broken_of(*promise) == 0);
+        unsure.retain(|promise| sample.broken(*promise) == 0);
         let (outcome, locked) = (attempt.outcome(), attempt.locked().to_vec());
         HostEvent::Result {
             seeds: sample.len(),
@@ -282,7 +287,7 @@ impl HostState {
         if self.cursor.replace(now) != Some(now) {
             news.push(HostEvent::Cursor { at_ms });
         }
-        let broken = Promise::ALL
+        let broken = Promise::STANDARD
             .into_iter()
             .filter(|promise| run.verdict(*promise).state == State::Broken);
         let broken: BTreeSet<Promise> = broken.collect();
@@ -297,7 +302,7 @@ impl HostState {
                 State::Broken => "broken",
                 State::Unknown => "unknown",
                 // Host pages know only these three verdicts.
-                _ if unsure.contains(&promise.into()) => "unknown",
+                _ if unsure.contains(&promise) => "unknown",
                 _ => "kept",
             });
             news.push(HostEvent::Ended { verdicts, unsure });

@@ -7,7 +7,7 @@ mod saved;
 mod tests;
 
 use replication::explore::game::{Game, Move, Outlook};
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::scenario::{PuzzleReason, Scenario};
 use scene::board::{PuzzleBoard, board, finding};
 use serde_json::json;
@@ -272,7 +272,7 @@ impl PuzzleSession {
         let is_step = |it: &Move| matches!(it, Move::Step { .. });
         let is_busy = position.run.clients().iter().any(|it| it.busy.is_some());
         // A write can be lost after everybody is done.
-        let needs_people = self.game.puzzle().promise != PromiseId::NoAckedWriteLost;
+        let needs_people = self.game.puzzle().promise != Promise::NoAckedWriteLost;
         let is_over = needs_people && !is_busy && !position.moves.iter().any(is_step)
             || (position.moves.iter()).all(|it| matches!(it, Move::Restart(_)));
         is_over && matches!(self.game.outlook(), Outlook::Never { .. })

@@ -143,9 +143,7 @@ fn flaw(attempt: &Attempt) -> String {
 
 /// Names the promises of the goal that only the model keeps. The exercise is about the model, so it is solved all the same.
 fn unsure(attempt: &Attempt) -> String {
-    let all = beyond_the_model(attempt.scenario())
-        .into_iter()
-        .filter_map(|it| it.standard());
+    let all = beyond_the_model(attempt.scenario()).into_iter();
     let titles = Vec::from_iter(
         all.filter(|it| is_asked_for(attempt, *it))
             .map(|it| quoted(&it)),
@@ -163,7 +161,7 @@ fn unsure(attempt: &Attempt) -> String {
 /// be puzzling.
 fn not_asked_for(attempt: &Attempt) -> String {
     let sample = attempt.sample();
-    let broken = Promise::ALL
+    let broken = Promise::STANDARD
         .iter()
         .filter(|promise| sample.broken(**promise) > 0);
     let titles: Vec<String> = broken.map(quoted).collect();
@@ -273,7 +271,7 @@ mod tests {
                 let mut run = run::open(Arc::clone(&solved), seed);
                 run.seek(solved.limits.time);
                 let task = task(&goal, &Board::of(&solved, run.as_ref()));
-                for violation in run.all_violations() {
+                for violation in run.violations() {
                     seen += 1;
                     assert!(
                         goal.keep.iter().all(|kept| violation.promise != *kept),

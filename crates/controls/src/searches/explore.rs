@@ -8,7 +8,7 @@ use std::sync::Arc;
 use playground::is_round;
 use replication::explore::{Answer, Bounds, FaultBounds, Search, Summary};
 use replication::primitives::time::SimTime;
-use replication::promise::{PromiseId, SearchRequest};
+use replication::promise::{Promise, SearchRequest};
 use replication::scenario::{Promotion, ProtocolKind, ReadPolicy, Scenario, Token};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -28,7 +28,7 @@ pub(super) const SLICE: u32 = 1_000;
 #[derive(Clone, Debug)]
 pub struct Exploration {
     /// The promise.
-    pub promise: PromiseId,
+    pub promise: Promise,
     /// How far the search is.
     pub finding: SearchFinding,
     /// What it has found so far, in words.
@@ -67,7 +67,7 @@ pub struct Searches {
 impl Searches {
     /// Plans a short search for each promise, under these settings.
     pub fn of(scenario: &Scenario) -> Self {
-        let case = |promise: PromiseId| {
+        let case = |promise: Promise| {
             let (document, says, finding) = match small(scenario, promise) {
                 Ok(it) => (
                     it.document.to_string(),
@@ -86,10 +86,7 @@ impl Searches {
             }
         };
         Searches {
-            cases: Search::all_promises(scenario)
-                .into_iter()
-                .map(case)
-                .collect(),
+            cases: Search::promises(scenario).into_iter().map(case).collect(),
         }
     }
 
@@ -99,7 +96,7 @@ impl Searches {
     }
 
     /// Searches to the end for a promise whose search was cut short, or cuts its search short.
-    pub fn toggle(&mut self, promise: PromiseId) {
+    pub fn toggle(&mut self, promise: Promise) {
         for case in self.cases.iter_mut().filter(|case| case.promise == promise) {
             case.is_long = true;
             case.finding = match &case.finding {
@@ -168,12 +165,12 @@ impl Exploration {
 
 /// The same settings, with only the few requests of two clients that are needed to break the promise. With more
 /// requests, there would be too many orders to try.
-fn small(scenario: &Scenario, promise: PromiseId) -> Result<Scenario, String> {
+fn small(scenario: &Scenario, promise: Promise) -> Result<Scenario, String> {
     let needs = promise.search().ok_or("no search for this promise")?;
     let [alice, bob] = needs.clients;
     let is_by_position = matches!(scenario.settings.reads, ReadPolicy::SessionToken { .. })
         && scenario.settings.token == Token::Position;
-    if is_by_position && promise == PromiseId::ReadYourWrites {
+    if is_by_position && promise == Promise::ReadYourWrites {
         // Only another write can take the position that a token names.
         return with_requests(
             scenario,
@@ -233,7 +230,7 @@ pub(super) fn with_requests(
     if scenario.structure.promotion == Promotion::Reachable {
         // The timeout is long enough for other events before it. One heartbeat is enough to notice that a leader is
         // silent.
-        let timeout_ms = match scenario.options(SimTime::ZERO).long_timeouts {
+        let timeout_ms = match scenario.settings_at(SimTime::ZERO).options.long_timeouts {
             // Other timers would go off too often within a real system's timeout.
             true => MANAGER_MS,
             false => (scenario.settings.failure_timeout_us / 1000).max(MANAGER_MS),
@@ -280,7 +277,7 @@ impl Searcher {
             self.0 = None;
             let scenario = Scenario::from_bytes(document.as_bytes());
             let scenario = scenario.map_err(|error| error.to_string())?;
-            let promise = PromiseId::named(promise).ok_or("there is no such promise")?;
+            let promise = Promise::named(promise).ok_or("there is no such promise")?;
             match Search::new(&scenario, promise, bounds(&scenario)) {
                 Ok(search) => self.0 = Some(search),
                 // If a case can't be searched, that is an answer too.
@@ -360,7 +357,7 @@ mod tests {
     }
 
     /// A long search for one promise.
-    fn only(scenario: &Scenario, promise: PromiseId) -> Searches {
+    fn only(scenario: &Scenario, promise: Promise) -> Searches {
         let mut searches = Searches::of(scenario);
         searches.cases.retain(|case| case.promise == promise);
         searches.cases[0].is_long = true;
@@ -377,7 +374,7 @@ mod tests {
             search(&mut searches, 1.0);
             searches
         });
-        let finding = |searches: &Searches, promise: PromiseId| {
+        let finding = |searches: &Searches, promise: Promise| {
             let case = searches.cases().iter().find(|case| case.promise == promise);
             let case = case.expect("there is such a case");
             assert!(!case.says.is_empty());
@@ -385,14 +382,11 @@ mod tests {
         };
         let broken =
             |searches, promise| matches!(finding(searches, promise), SearchFinding::Broken(_));
-        assert!(broken(&one, PromiseId::ReadYourWrites));
-        assert_eq!(
-            finding(&two, PromiseId::ReadYourWrites),
-            SearchFinding::Never
-        );
-        assert!(broken(&two, PromiseId::Linearizable));
-        assert!(broken(&one, PromiseId::ConsistentPrefix));
-        assert!(broken(&one, PromiseId::Sequential));
+        assert!(broken(&one, Promise::ReadYourWrites));
+        assert_eq!(finding(&two, Promise::ReadYourWrites), SearchFinding::Never);
+        assert!(broken(&two, Promise::Linearizable));
+        assert!(broken(&one, Promise::ConsistentPrefix));
+        assert!(broken(&one, Promise::Sequential));
     }
 
     #[test]
@@ -401,7 +395,7 @@ mod tests {
             ("/reads/policy", "session_token".into()),
             ("/reads/token", "position".into()),
         ]);
-        let mut searches = only(&own.expect("it may be set"), PromiseId::ReadYourWrites);
+        let mut searches = only(&own.expect("it may be set"), Promise::ReadYourWrites);
         search(&mut searches, 1000.0);
         let case = &searches.cases()[0];
         assert!(
@@ -415,7 +409,7 @@ mod tests {
     fn a_long_search_comes_in_pieces() {
         let mut searches = only(
             &shipped::one("leader-crash-quorum"),
-            PromiseId::NoAckedWriteLost,
+            Promise::NoAckedWriteLost,
         );
         assert!(search(&mut searches, 0.0) > 2);
         let says = &searches.cases()[0].says;
@@ -435,14 +429,14 @@ mod tests {
             searches.cases()[0].finding.clone()
         };
         assert_eq!(hear(&mut searches, false), SearchFinding::CutShort);
-        searches.toggle(PromiseId::ReadYourWrites);
+        searches.toggle(Promise::ReadYourWrites);
         assert_eq!(hear(&mut searches, false), SearchFinding::Searching);
         assert_eq!(hear(&mut searches, true), SearchFinding::Unanswered);
     }
 
     #[test]
     fn a_run_that_is_found_in_the_playground_is_no_round() {
-        let mut searches = only(&playground::opening(), PromiseId::ReadYourWrites);
+        let mut searches = only(&playground::opening(), Promise::ReadYourWrites);
         search(&mut searches, 1.0);
         let finding = &searches.cases()[0].finding;
         assert_matches!(finding, SearchFinding::Broken(run) if !playground::is_round(run));

@@ -1,7 +1,7 @@
 //! What a run can be compared with: its other branches, and itself with one change.
 
 use replication::fixes::{self, Fix, SiblingPile, Trial};
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run::Run;
 use replication::scenario::Scenario;
 use text::tr;
@@ -68,7 +68,7 @@ pub fn offers(store: &PageState, run: &dyn Run) -> Vec<Offer> {
         add(group.name, group.fixes);
     }
     for promise in broken(run) {
-        let changes = fixes::candidates_for(&store.scenario, promise);
+        let changes = fixes::candidates(&store.scenario, promise);
         add(
             tr!(
                 "What theory offers for “{promise}”",
@@ -84,12 +84,12 @@ pub fn offers(store: &PageState, run: &dyn Run) -> Vec<Offer> {
 }
 
 /// The promises that the run breaks, as far as it is known.
-fn broken(run: &dyn Run) -> Vec<PromiseId> {
-    let is_broken = |promise: &PromiseId| {
-        let mut violations = run.all_violations().iter();
+fn broken(run: &dyn Run) -> Vec<Promise> {
+    let is_broken = |promise: &Promise| {
+        let mut violations = run.violations().iter();
         violations.any(|violation| violation.promise == *promise)
     };
-    PromiseId::all().filter(is_broken).collect()
+    Promise::all().filter(is_broken).collect()
 }
 
 #[cfg(test)]

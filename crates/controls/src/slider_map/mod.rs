@@ -8,7 +8,7 @@ mod finding;
 #[cfg(test)]
 mod tests;
 
-use replication::promise::{Promise, PromiseId};
+use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::survey::{PromiseStats, Survey};
 use replication::warning::beyond_the_model;
@@ -50,7 +50,7 @@ struct MapField {
     is_busy: bool,
     /// Its scenario, from the first batch on.
     document: Option<String>,
-    beyond_the_model: Vec<PromiseId>,
+    beyond_the_model: Vec<Promise>,
     runs: u64,
     promises: Vec<PromiseStats>,
 }
@@ -185,7 +185,7 @@ impl MapField {
         };
         match (share.tests, share.seeds.seeds().first()) {
             (0, _) => FieldFinding::Untested,
-            (_, None) if self.beyond_the_model.contains(&promise.into()) => FieldFinding::Unsure,
+            (_, None) if self.beyond_the_model.contains(&promise) => FieldFinding::Unsure,
             (runs, None) => FieldFinding::Kept { runs },
             (runs, Some(&seed)) => FieldFinding::Broken {
                 hits: share.hits,

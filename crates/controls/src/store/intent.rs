@@ -13,8 +13,7 @@ use text::language::sentences;
 use text::tr;
 
 use super::{
-    Branches, Comparison, Frontend, MessageLink, Overlay, PanelTab, Playback, Replay, RunPicture,
-    StopReason,
+    Branches, Comparison, Frontend, Overlay, PanelTab, Playback, Replay, RunPicture, StopReason,
 };
 
 /// A change of the [`PageState`](super::PageState).
@@ -92,8 +91,10 @@ pub enum Intent {
 
     /// Shows an error message.
     ShowError(String),
-    /// Adds a link to the error message.
-    AddErrorLink(MessageLink),
+    /// Shows a quiet remark in its place.
+    ShowRemark(String),
+    /// Adds a link to the error message, which opens the editor at this URL fragment.
+    AddErrorLink(Rc<str>),
     /// Closes the error message.
     DismissError,
 }

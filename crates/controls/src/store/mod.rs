@@ -31,7 +31,7 @@ pub(crate) use captions::normalized_traffic;
 pub use intent::{Intent, NewRun, NewStory, NextRun, Notice, SliderId};
 pub use open_run::{Generation, OpenRun, Tagged};
 pub use playback::state::{Playback, StopReason};
-pub use views::{Comparison, Frontend, MessageLink, Overlay, PanelTab, RunPicture, SecondRun};
+pub use views::{Comparison, Frontend, Overlay, PanelTab, RunPicture, SecondRun};
 
 /// Everything that the user has chosen, and the run that follows from it.
 #[derive(Clone)]
@@ -95,8 +95,10 @@ pub struct PageState {
     pub notice: Notice,
     /// The error message that is shown.
     pub error: Option<String>,
-    /// A link after the error message.
-    pub error_link: Option<MessageLink>,
+    /// Whether that message is only a remark, about which nobody has to do anything.
+    pub is_remark: bool,
+    /// The URL fragment of the editor, as a link after the error message.
+    pub error_link: Option<Rc<str>>,
 }
 
 /// Consecutive edits by one slider.
@@ -171,6 +173,7 @@ impl PageState {
             scroll_revision: 0,
             notice: Notice::default(),
             error: None,
+            is_remark: false,
             error_link: None,
         }
     }

@@ -148,8 +148,10 @@ impl PageState {
             Intent::RemoveBranch(id) => _ = self.branches.remove(id),
 
             Intent::ShowError(message) => {
-                self.error = Some(message);
-                self.error_link = None;
+                (self.error, self.is_remark, self.error_link) = (Some(message), false, None)
+            }
+            Intent::ShowRemark(message) => {
+                (self.error, self.is_remark, self.error_link) = (Some(message), true, None)
             }
             Intent::AddErrorLink(link) => self.error_link = Some(link),
             Intent::DismissError => self.error = None,

@@ -1,12 +1,11 @@
 //! The views of the page: the pictures of a run, the side panel, menus and dialogs, and two runs side by side.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
-use std::rc::Rc;
 use std::sync::Arc;
 
 use playback::edited_story::widen_promises_if_edited;
 use replication::primitives::ids::Place;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::trace::Seq;
 use text::tr;
@@ -89,20 +88,11 @@ pub enum Overlay {
     /// The menu of a message in flight, which is identified by the record of its sending.
     Message(Seq),
     /// The dialog that offers a mode in which this promise can be violated.
-    ModeQuestion(PromiseId),
+    ModeQuestion(Promise),
     /// The list of keyboard shortcuts.
     Keys,
     /// The Share dialog.
     Share,
-}
-
-/// A link after an error message, with its URL fragment.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum MessageLink {
-    /// Opens the story's source in the editor.
-    Text(Rc<str>),
-    /// Opens the same settings in the newest version of the playground.
-    NewestVersion(Rc<str>),
 }
 
 /// The view of two runs side by side.

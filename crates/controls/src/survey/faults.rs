@@ -81,7 +81,7 @@ impl WorldFault {
             true => (settings.settings.client_timeout_us * 5 / 2).saturating_sub(half_us),
             false => 0,
         };
-        let waits = has_one_leader || settings.options(SimTime(half_us)).long_timeouts;
+        let waits = has_one_leader || settings.settings_at(SimTime(half_us)).options.long_timeouts;
         let outage_us = self.failover_us(settings, half_us).filter(|_| waits);
         let mut time_us = settings.limits.time.0 + outage_us.unwrap_or_default() + more_us;
         let mut script = script_of(settings).to_vec();

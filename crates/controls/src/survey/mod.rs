@@ -19,7 +19,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use replication::fixes::RealSystem;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::scenario::presets::Preset;
 use replication::scenario::{ProtocolKind, Scenario};
 use replication::survey::{Asked, SeedSet, Survey, Surveyor};
@@ -65,7 +65,7 @@ pub struct Line {
     /// What to say if its preset does not count as measured.
     pub caveat: Option<String>,
     /// The promises that the real system can break in a way that the model leaves out.
-    beyond_the_model: Vec<PromiseId>,
+    beyond_the_model: Vec<Promise>,
     /// The settings that the visitor chose.
     settings: Arc<Scenario>,
     /// The name and the settings before the panel changed them.
@@ -133,7 +133,7 @@ impl Lab {
     }
 
     /// For each line, the promises that no run has broken, but that the real system can break.
-    pub fn unsure(&self) -> Vec<Vec<PromiseId>> {
+    pub fn unsure(&self) -> Vec<Vec<Promise>> {
         let unsure = |line: &Line| scene::survey::unsure_in(&line.survey, &line.beyond_the_model);
         self.lines.iter().map(unsure).collect()
     }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use playground::Mode;
 use replication::primitives::time::SimTime;
 use replication::run;
 use replication::scenario::Scenario;
@@ -19,25 +20,8 @@ use crate::links::visit::run_of;
 use crate::storage::drafts;
 use crate::store::PageState;
 
-/// The edition of 1.1.0. A link of an earlier release can't be told from one of that.
-const UNRECORDED: u32 = 5;
-
-/// The stories that are false since a preset was corrected. All others must run with the edition of 1.1.0.
+/// The stories that are false since a preset was corrected. All others run with the edition that they name, or else the newest.
 const NEED_THEIR_EDITION: &[&str] = &["1.0.0 no catch-up", "1.0.0 no catch-up, as a verdict"];
-
-/// The presets that were corrected after 1.1.0. Their links say that they run with its edition, if that matters.
-const CORRECTED: [&str; 10] = [
-    "redis-sentinel",
-    "redis-wait",
-    "cassandra-quorum",
-    "cassandra-local-quorum",
-    "cassandra-all",
-    "riak",
-    "patroni",
-    "mysql-group-replication",
-    "mysql-group-replication-eventual",
-    "mysql-multi-primary",
-];
 
 pub(super) fn of_link(link: &str) -> Address {
     let fragment = Fragment::of_hash(link.split_once('#').unwrap().1);
@@ -139,22 +123,8 @@ fn each_story_opens_and_gives_its_run_under_its_edition() {
     for story in Published::all("story") {
         for address in addresses(&story) {
             let mut saved = open(&story, &address, text_of(&address));
-            match text_form::preset_of(text_of(&address)) {
-                Some(name) if CORRECTED.contains(&&*name) => {
-                    let newest =
-                        text_form::with_edition(text_of(&address), NEWEST_EDITION).unwrap();
-                    let differs = fingerprint_of(&open(&story, &address, &newest).opened.scenario)
-                        != fingerprint_of(&saved.opened.scenario);
-                    assert_eq!(
-                        saved.older_preset,
-                        differs.then(|| format!("{name}@{UNRECORDED}"))
-                    );
-                }
-                _ => older.extend(saved.edition_notice().map(|_| story.label())),
-            }
-            if story.edition < UNRECORDED
-                && let Some(text) = text_form::with_edition(text_of(&address), story.edition)
-            {
+            older.extend(saved.edition_notice().map(|_| story.label()));
+            if let Some(text) = text_form::with_edition(text_of(&address), story.edition) {
                 saved = open(&story, &address, &text);
             }
             assert_eq!(
@@ -197,7 +167,7 @@ fn a_new_link_records_the_edition_that_its_run_has() {
 
 #[test]
 #[ignore = "slow"]
-fn each_link_of_the_playground_keeps_its_run_and_its_controls() {
+fn each_link_of_the_playground_opens_whole_and_only_corrections_change_its_run() {
     for made in Published::all("playground") {
         for (address, expected) in [
             (of_link(made.field("link")), "fingerprint"),
@@ -206,12 +176,31 @@ fn each_link_of_the_playground_keeps_its_run_and_its_controls() {
         ] {
             let opened = open(&made, &address, text_of(&address)).opened;
             let scenario = opened.scenario;
-            assert_eq!(
-                fingerprint_of(&scenario),
-                made.field(expected),
-                "{}",
-                made.label()
-            );
+            // Rounds of format 4 were corrected only in Leaderless. A diff against the first round has a whole scenario.
+            let keeps_run = opened.playground.as_ref().is_none_or(|value| {
+                address.playground.contains(&("v", 4.into()))
+                    && value.setup.mode != Mode::Leaderless
+            });
+            if keeps_run {
+                assert_eq!(
+                    fingerprint_of(&scenario),
+                    made.field(expected),
+                    "{}",
+                    made.label()
+                );
+            }
+            assert_eq!(opened.at, address.at, "{}", made.label());
+            if let Some(value) = &opened.playground {
+                let written = Address::of_playground(value).playground;
+                for parameter in address.playground.iter().filter(|(name, _)| *name != "v") {
+                    assert!(
+                        written.contains(parameter),
+                        "{}: {parameter:?}",
+                        made.label()
+                    );
+                }
+                assert_eq!(value.round().left_out, [], "{}", made.label());
+            }
             // The next click starts from the same sliders, settings and faults.
             let next = opened
                 .playground
@@ -228,7 +217,9 @@ fn each_link_of_the_playground_keeps_its_run_and_its_controls() {
                 )
             };
             assert_eq!(kept(&next), kept(&scenario), "{}", made.label());
-            if let (Some(seen), Some(LinkedMoment::Time(at))) = (address.made, address.at) {
+            if keeps_run
+                && let (Some(seen), Some(LinkedMoment::Time(at))) = (address.made, address.at)
+            {
                 let mut run = run::open(Arc::clone(&scenario), scenario.seed);
                 run.seek(at);
                 assert_eq!(

@@ -7,7 +7,7 @@ use playback::lamps::lamps;
 use playback::violations::{current_violation, violation_time};
 use replication::fixes::{Finding, FixSearch};
 use replication::primitives::time::SimTime;
-use replication::promise::{Promise, PromiseId, State};
+use replication::promise::{Promise, State};
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use scene::{first_of, own_promises};
@@ -30,7 +30,7 @@ struct Case {
     not_by: Option<&'static str>,
 }
 
-const CASES: [Case; Promise::ALL.len()] = [
+const CASES: [Case; Promise::STANDARD.len()] = [
     Case {
         promise: Promise::ReadYourWrites,
         means: "Alice had changed “balance”, and had heard “done”. Then F2 answered with the old value: 100.…",
@@ -129,7 +129,7 @@ fn at_its_end(scenario: &Arc<Scenario>, seed: u64) -> CachedRun {
 
 /// The number of the first violation of a promise, among all violations of the run.
 fn first_violation(run: &dyn Run, promise: Promise) -> usize {
-    let mut violations = run.all_violations().iter();
+    let mut violations = run.violations().iter();
     let first = violations.position(|violation| violation.promise == promise);
     first.unwrap_or_else(|| panic!("{} is not broken", promise.title()))
 }
@@ -152,7 +152,7 @@ fn holds(search: &FixSearch, name: &str) -> bool {
 
 #[test]
 fn each_declared_promise_gets_its_lamp_its_row_and_its_words() {
-    for promise in PromiseId::all() {
+    for promise in Promise::all() {
         let changes = [
             ("/watch", json!([promise])),
             ("/expect", json!({ "broken": [promise] })),
@@ -182,7 +182,7 @@ fn each_declared_promise_gets_its_lamp_its_row_and_its_words() {
             .find(|row| row.promise == promise)
             .expect("a row");
         assert_eq!(row.state, State::Broken);
-        let violation = &run.all_violations()[number];
+        let violation = &run.violations()[number];
         for words in [&row.note, &scene::plain_words(run, index, violation)] {
             assert!(!words.contains('{'), "{promise:?} has a gap: {words}");
         }
@@ -196,19 +196,19 @@ fn each_declared_promise_gets_its_lamp_its_row_and_its_words() {
 
 #[test]
 fn every_standard_promise_has_a_case() {
-    assert_eq!(CASES.map(|case| case.promise), Promise::ALL);
+    assert_eq!(CASES.map(|case| case.promise), Promise::STANDARD);
 }
 
 #[test]
 fn the_page_says_what_happened_and_shows_whom_it_is_about() {
     for case in CASES {
-        let scenario = shipped::one(PromiseId::from(case.promise).story());
+        let scenario = shipped::one(case.promise.story());
         let mut cached = at_its_end(&scenario, scenario.seed);
         let number = first_violation(cached.run.as_ref(), case.promise);
         cached.seek(violation_time(cached.run.as_ref(), number));
         let run = cached.run.as_ref();
         assert_eq!(current_violation(run, Some(number)), Some(number));
-        let violation = &run.all_violations()[number];
+        let violation = &run.violations()[number];
         let sentence = &violation.sentence;
         assert!(
             is_like(sentence, case.says),
@@ -226,10 +226,7 @@ fn the_page_says_what_happened_and_shows_whom_it_is_about() {
 #[test]
 fn one_change_keeps_the_promise_and_another_does_not() {
     for case in trials::sweep(CASES) {
-        let (promise, scenario) = (
-            case.promise,
-            shipped::one(PromiseId::from(case.promise).story()),
-        );
+        let (promise, scenario) = (case.promise, shipped::one(case.promise.story()));
         let mut search = FixSearch::new(&scenario, scenario.seed, promise);
         // The search tries every change in this run before it tries any under other seeds.
         while !holds(&search, case.kept_by) {

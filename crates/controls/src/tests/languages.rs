@@ -35,14 +35,14 @@ fn facts_and_words(story: &Scenario) -> (Vec<String>, Vec<String>) {
     }
     run.seek(SimTime(u64::MAX));
     facts.push(trace::fingerprint(run.records()));
-    let violations = run.all_violations();
+    let violations = run.violations();
     facts.extend(
         violations
             .iter()
             .map(|it| format!("{:?}", (it.promise, it.at, &it.evidence))),
     );
     if let Some(first) = violations.first() {
-        let fixed = fixes::candidates_for(&story, first.promise).into_iter();
+        let fixed = fixes::candidates(&story, first.promise).into_iter();
         let fixed = fixed.filter_map(|fix| fix.applied_to(&story).ok());
         facts.extend(fixed.map(|it| it.to_text()));
     }
@@ -82,7 +82,7 @@ fn the_reducer_neither_selects_the_names_of_a_run_nor_simulates_it() {
     );
     assert_eq!(name(&displayed_key), format!("«{displayed_key}»"));
     assert_eq!(name(&next_key), next_key);
-    assert!(state.run.with(|run, _| run.all_violations().is_empty()));
+    assert!(state.run.with(|run, _| run.violations().is_empty()));
     state.run.simulate_to_end();
-    assert!(state.run.with(|run, _| !run.all_violations().is_empty()));
+    assert!(state.run.with(|run, _| !run.violations().is_empty()));
 }

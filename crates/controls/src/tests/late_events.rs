@@ -5,7 +5,7 @@ use std::assert_matches;
 use playback::violations::violation_time;
 use playground::payment::PaymentResult;
 use playground::{Mode, Parameter};
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::scenario::presets::presets;
 use replication::trace::fingerprint;
 use scene::stage::Press;
@@ -19,7 +19,7 @@ use crate::store::{Intent, OpenRun, StopReason};
 /// What a view has made for one run.
 enum Pending {
     /// The handler of “Why?”: the index of a violation, and the violation that the visitor saw.
-    Why(usize, AnyViolation),
+    Why(usize, Violation),
     /// The handler of a button on the stage.
     Button(Press),
     /// A timer that will use the scenario that it has captured.
@@ -40,8 +40,7 @@ fn nothing_of_an_older_run_reaches_the_open_one() {
         let (mut visitor, mut queue) = (Visitor::new(), Vec::new());
         for _ in 0..10 {
             let run = visitor.store.run.clone();
-            let why =
-                run.with(|run, _| run.all_violations().iter().cloned().enumerate().next_back());
+            let why = run.with(|run, _| run.violations().iter().cloned().enumerate().next_back());
             queue.extend(why.map(|(index, violation)| run.tag(Pending::Why(index, violation))));
             let press = pick(random, &visitor.stage().buttons()).press;
             queue.extend(
@@ -71,7 +70,7 @@ fn nothing_of_an_older_run_reaches_the_open_one() {
                     Pending::Why(index, seen) => {
                         run.seek(run.with(|run, _| violation_time(run, *index)));
                         visitor.store = visitor.store.after(Intent::Highlight(Some(*index)));
-                        run.with(|run, _| assert_eq!(run.all_violations()[*index], *seen));
+                        run.with(|run, _| assert_eq!(run.violations()[*index], *seen));
                     }
                     Pending::Button(press) => _ = visitor.press(*press),
                     Pending::Timer(document) => {

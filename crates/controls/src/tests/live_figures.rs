@@ -11,7 +11,7 @@ use playground::{
 };
 use replication::primitives::ids::{ClientId, KeyId, Place};
 use replication::primitives::time::SimTime;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use scene::stage::traffic::{About, Traffic, View, lit_harms};
 use trials::{Random, try_all};
 
@@ -66,11 +66,11 @@ fn knobs_have_names_or_pointers_in_any_spelling_and_lanes_imply_live_traffic() {
     ];
     let chosen = Selection {
         controls: Some(controls),
-        lanes: Some(vec![PromiseId::ReadYourWrites]),
+        lanes: Some(vec![Promise::ReadYourWrites]),
         ..Selection::default()
     };
     assert_eq!(*visitor.store.selection, chosen);
-    assert_eq!(visitor.value(), Visitor::at("#v=3&whatif=live").value());
+    assert_eq!(visitor.value(), Visitor::at("#whatif=live").value());
 }
 
 #[test]
@@ -98,18 +98,12 @@ fn what_a_figure_can_not_use_is_reported() {
 fn a_valid_parameter_without_effect_gets_one_warning() {
     let warnings = |url: &str| open_playground(url).expect(url).1.warnings;
     let all = [
-        "#whatif=live&v=1",
-        "#fault=network-splits&v=1",
-        "#lanes=monotonic-reads&v=1",
         "#playground?knobs=mode&choices=async,synk",
         "#playground?knobs=lag&choices=async,sync",
         "#whatif=live&captions=45s | Hello",
         "#mode=sync&moves=1",
     ];
     expect_test::expect![[r#"
-        v=1: version 1 has no live traffic, so version 2 opens; allowed are 2 and later
-        v=1: version 1 has no live traffic, so version 2 opens; allowed are 2 and later
-        v=1: version 1 has no live traffic, so version 2 opens; allowed are 2 and later
         choices=synk: allowed are async, semi-sync, sync, majority, leaderless, multi-leader, or the values of a setting that knobs names, as knobs=/reads/policy&choices=any,leader
         choices=async,sync: this figure offers no modes; add mode to knobs
         captions=45000 | Hello: a time up to 30000 is allowed, where this run ends

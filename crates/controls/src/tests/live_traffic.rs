@@ -5,7 +5,7 @@ use playground::live::{Requests, WARM_UP};
 use playground::{Activity, Mode, Parameter, Playground, PlaygroundScene, Situation};
 use replication::primitives::ids::NodeId;
 use replication::primitives::time::SimTime;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::trace::{Kind, Outcome};
 use scene::PICTURED;
 use scene::stage::Press;
@@ -30,7 +30,7 @@ fn untouched_all_three_violations_happen_within_twenty_seconds_of_the_payment() 
     let until = run.with_pacing(|pacing| pacing.moment(pacing.screen_ms(now) + 20_000.0));
     for promise in PICTURED {
         let breaks = run.with(|run, _| {
-            let mut all = run.all_violations().iter().enumerate();
+            let mut all = run.violations().iter().enumerate();
             all.any(|(index, violation)| {
                 violation.promise == promise && (now..until).contains(&violation_time(run, index))
             })
@@ -112,7 +112,7 @@ fn a_lamp_replays_its_violation_offers_the_textbook_fix_and_the_traffic_goes_on(
         visitor.store = visitor.store.after(Intent::Stop(StopReason::Target));
         visitor.store.run.with(|run, _| {
             assert_eq!(
-                run.all_violations()[visitor.store.highlighted.unwrap()].promise,
+                run.violations()[visitor.store.highlighted.unwrap()].promise,
                 promise
             );
             assert_eq!(visitor.offered_fix(promise).id, fix);
@@ -164,11 +164,11 @@ fn a_screen_reader_hears_each_wrong_read_once_even_if_the_cursor_goes_back() {
     }
     let happened = store.run.with(|run, _| {
         let is_due = |index: &usize| {
-            PICTURED.contains(&run.all_violations()[*index].promise)
+            PICTURED.contains(&run.violations()[*index].promise)
                 && violation_time(run, *index) > WARM_UP
                 && violation_time(run, *index) <= run.now()
         };
-        Vec::from_iter((0..run.all_violations().len()).filter(is_due))
+        Vec::from_iter((0..run.violations().len()).filter(is_due))
     });
     assert_eq!(
         Vec::from_iter(spoken.iter().map(|(index, _)| *index)),
@@ -317,13 +317,10 @@ fn a_lamp_without_a_violation_finds_another_seed_or_else_arranges_one() {
         }
         visitor
     };
-    let mut visitor = open("mode=leaderless");
+    let mut visitor = open("mode=leaderless&n=5&w=2&r=3");
     let before = visitor.value();
     let replay = visitor
-        .click(Click::ShowViolation(
-            PromiseId::ConsistentPrefix,
-            Mode::Async,
-        ))
+        .click(Click::ShowViolation(Promise::ConsistentPrefix, Mode::Async))
         .store
         .replay
         .unwrap();
@@ -332,7 +329,7 @@ fn a_lamp_without_a_violation_finds_another_seed_or_else_arranges_one() {
     let mut visitor = open("mode=leaderless&n=10&w=5&r=5");
     let setup = visitor.value().setup;
     visitor
-        .click(Click::ShowViolation(PromiseId::ReadYourWrites, Mode::Async))
+        .click(Click::ShowViolation(Promise::ReadYourWrites, Mode::Async))
         .finish();
     let case: Playground = visitor.value();
     assert!(case.setup == setup && case.activity() != Activity::Live);

@@ -8,6 +8,7 @@ mod late_events;
 mod lessons;
 mod live_figures;
 mod live_traffic;
+mod old_links;
 pub(crate) mod read_in_time;
 mod replays;
 pub(crate) mod sequences;

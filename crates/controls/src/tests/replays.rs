@@ -4,7 +4,7 @@ use playback::violations::violation_at_cursor;
 use playground::{Harm, Mode, Parameter, PlaygroundScene, Remedy, Situation};
 use replication::primitives::ids::NodeId;
 use replication::primitives::time::SimTime;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::scenario::Scenario;
 use scene::stage::Press;
 use scene::timeline::{Strip, StripSource};
@@ -148,7 +148,7 @@ fn a_lamp_plays_its_violation_and_the_offered_fix_cures_it() {
             .finish()
             .caption();
         assert_eq!([headline, text], said);
-        if promise == PromiseId::MonotonicReads {
+        if promise == Promise::MonotonicReads {
             assert_eq!(visitor.texts(&["tag"]), ["first: newer", "then: older"]);
         }
         let fix = visitor.offered_fix(promise);
@@ -250,7 +250,7 @@ fn a_split_shows_the_fallback_and_ends_on_the_cut_and_the_discarded_write() {
 
 #[test]
 fn if_the_first_votes_decide_the_follower_that_discards_the_payment_is_shown() {
-    let link = "playground?v=2&mode=semi-sync&n=5&whatif=leader-crashes";
+    let link = "playground?mode=semi-sync&n=5&whatif=leader-crashes&with=(/protocol/waits_for_votes:false)";
     let value = crate::links::address::Address::read(link)
         .unwrap()
         .to_playground()

@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use playback::episode::user_action_times;
 use playground::{Mode, ModeRows, OPENING, Parameter, Setup, Situation};
-use replication::fixes::{Fix, candidates_for};
+use replication::fixes::{Fix, candidates};
 use replication::primitives::ids::{ClientId, NodeId};
 use replication::primitives::time::SimTime;
 use replication::scenario::presets::{Preset, presets};
@@ -133,7 +133,7 @@ pub(super) fn do_anything(visitor: &mut Visitor, random: &mut Random, presets: &
             let [first, _, last] = value.setup.slider_range(parameter);
             Click::Slide(parameter, random.between(first, last))
         }
-        5 => match &candidates_for(&visitor.store.scenario, promise)[..] {
+        5 => match &candidates(&visitor.store.scenario, promise)[..] {
             [] => Click::Again,
             fixes => Click::Try(value.with_fix(&pick(random, fixes)).unwrap()),
         },

@@ -6,7 +6,7 @@ use std::fs;
 use playback::cached_run::CachedRun;
 use playback::lamps::{lamps, pinned_promises};
 use replication::primitives::time::SimTime;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run;
 use replication::scenario::NarrationEvent;
 use serde_json::Value as Json;
@@ -160,12 +160,12 @@ fn a_story_has_its_own_lamps_and_tests_each_of_them() {
         Vec::from_iter(
             pinned_promises(&shipped::one(file))
                 .into_iter()
-                .map(PromiseId::title),
+                .map(Promise::title),
         )
     };
     assert_eq!(titles("double-transfer"), ["Read your writes"]);
     let changed = without_narration(&shipped::one("double-transfer")).unwrap();
-    assert_eq!(pinned_promises(&changed), [PromiseId::ReadYourWrites]);
+    assert_eq!(pinned_promises(&changed), [Promise::ReadYourWrites]);
     for (file, story) in shipped::all()
         .into_iter()
         .filter(|(_, it)| !it.about.is_empty())

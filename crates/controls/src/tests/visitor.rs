@@ -8,7 +8,7 @@ use playground::payment::PaymentResult;
 use playground::{Harm, Playground, Remedy};
 use replication::fixes::Fix;
 use replication::primitives::time::SimTime;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::scenario::Scenario;
 use scene::stage::Press;
 use scene::{Caption, Form};
@@ -138,7 +138,7 @@ impl Visitor {
             .with(|run, index| playground::offer(Some(&self.value()), run, index, harm))
     }
 
-    pub fn offered_fix(&self, promise: PromiseId) -> Fix {
+    pub fn offered_fix(&self, promise: Promise) -> Fix {
         let remedy = self.offer(Harm::Violation(promise));
         let Some(Remedy::Fix(fix)) = remedy else {
             panic!("{remedy:?} is offered")
@@ -177,7 +177,7 @@ impl Visitor {
         self.store.run.with(|run, _| {
             playground::caption(
                 &self.store.run,
-                violation_at_cursor(run).map(|number| &run.all_violations()[number]),
+                violation_at_cursor(run).map(|number| &run.violations()[number]),
                 self.store.cited_rates(),
             )
         })

@@ -1,7 +1,7 @@
 //! Every link that the page writes opens the same run again, without a notice.
 
-use playground::{Mode, OPENING, Parameter, Playground, PlaygroundScene, Version};
-use replication::fixes::candidates_for;
+use playground::{Mode, OPENING, Parameter, Playground, PlaygroundScene};
+use replication::fixes::candidates;
 use replication::primitives::ids::{ClientId, NodeId, Place, RegionId};
 use replication::primitives::time::SimTime;
 use replication::run;
@@ -89,7 +89,7 @@ fn any_click(visitor: &Visitor, random: &mut Random, presets: &[Preset]) -> Opti
         }
         5 => Click::Adjust(value.with_preset(&pick(random, presets)).ok()?, None),
         6 => {
-            let fixes = candidates_for(&visitor.store.scenario, promise);
+            let fixes = candidates(&visitor.store.scenario, promise);
             Click::Try(value.with_fix(&any(random, fixes)?).ok()?)
         }
         7 => {
@@ -166,10 +166,10 @@ fn after_any_settings_and_actions_each_link_opens_the_same_run_without_a_notice(
     for seed in trials::sweep(0..200) {
         // Seeds that are close give the same numbers with an offset, so their clicks would soon be the same.
         let mut random = Random::of(seed << 16);
-        let version = pick(&mut random, &Version::ALL).number;
+        let version = random.between(1, 4);
         let scene = pick(&mut random, &["live", "nothing-fails", "leader-crashes"]);
         let mut visitor = if random.percent(10) {
-            Visitor::at("#playground?at=9000")
+            Visitor::at("#playground?at=9000&made=4.e42eee91")
         } else {
             Visitor::at(&format!("#v={version}&whatif={scene}"))
         };
@@ -215,7 +215,7 @@ fn a_released_link_with_a_part_that_no_mode_can_use_opens_without_a_notice() {
         ("v=3&mode=sync&whatif=live", "do=(cut:eu-west)"),
         (
             "v=3&mode=leaderless",
-            "with=(/protocol/legs/r/lognormal/median_ms:80)",
+            "with=(/protocol/legs/w/lognormal/median_ms:80)",
         ),
         (
             &format!("v=2&mode=async&with={regions}"),

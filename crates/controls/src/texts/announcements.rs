@@ -5,7 +5,7 @@
 //! screen reader silent. A violation and the end of the run are announced at once.
 
 use playback::violations::{most_relevant_violation, violation_count_until};
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::run::{End, Run};
 use replication::trace::Seq;
 use scene::stage::traffic::Harm;
@@ -73,7 +73,7 @@ pub struct Situation<'a> {
     /// The index of its trace.
     pub index: &'a SceneIndex,
     /// The violation that is highlighted.
-    pub lit: Option<&'a AnyViolation>,
+    pub lit: Option<&'a Violation>,
     /// Why nothing is left to play, if the cursor is at the end.
     pub over: Option<End>,
     /// The current time, in milliseconds.
@@ -219,7 +219,7 @@ fn narration_at_cursor(situation: &Situation<'_>) -> Option<String> {
 /// The promise that was just broken in the second of two runs.
 pub fn second_run_violation(run: &dyn Run) -> Option<String> {
     let violation = run
-        .all_violations()
+        .violations()
         .get(most_relevant_violation(run, run.now())?)?;
     Some(tr!(
         "In the second run: {sentences}",
@@ -227,7 +227,7 @@ pub fn second_run_violation(run: &dyn Run) -> Option<String> {
     ))
 }
 
-fn describe_violation(violation: &AnyViolation) -> String {
+fn describe_violation(violation: &Violation) -> String {
     let title = tr!("{title}.", title = violation.title);
     sentences(&[&*title, &violation.sentence])
 }
@@ -284,7 +284,7 @@ mod tests {
         let (store, cached) = story(u64::MAX);
         let store = store.after(Intent::Play(None));
         let store = store.after(Intent::Stop(StopReason::Violation));
-        let lit = cached.run.all_violations().first();
+        let lit = cached.run.violations().first();
         let situation = Situation {
             lit,
             ..situation(&store, &cached, 0.0)

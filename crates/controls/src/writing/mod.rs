@@ -251,7 +251,7 @@ impl NamedMoment {
             NamedMoment::At(at) => simulation.is_simulated_until(at).then_some(at),
             NamedMoment::After(step) => simulation.with(|run, _| end_of(run, step)),
             NamedMoment::Outcome => simulation
-                .with(|run, _| (!run.all_violations().is_empty()).then(|| violation_time(run, 0))),
+                .with(|run, _| (!run.violations().is_empty()).then(|| violation_time(run, 0))),
         };
         found.or_else(|| simulation.with(|run, _| Some(run.ended()?.1)))
     }

@@ -1,7 +1,7 @@
 //! Holds the marks of a stage against what its copies show.
 
 use replication::primitives::ids::{Held, KeyId, NodeId, OpId, Place};
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::trace::Kind;
 use scene::stage::Actor;
 use scene::{Hue, Shape};
@@ -72,7 +72,7 @@ fn wrong_answers(sight: &Sight<'_>, node: NodeId) -> Vec<(KeyId, Vec<Held>)> {
     let violations = sight
         .violation
         .into_iter()
-        .chain(run.all_violations().iter().rev());
+        .chain(run.violations().iter().rev());
     let mut reads = violations.filter_map(|it| match records.get(it.at.index())?.kind {
         Kind::Saw { op, .. } => Some(op),
         _ => None,
@@ -102,7 +102,7 @@ fn wrong_answers(sight: &Sight<'_>, node: NodeId) -> Vec<(KeyId, Vec<Held>)> {
 fn shows_lost_write(sight: &Sight<'_>, copy: &Actor, node: NodeId) -> bool {
     let lost = sight
         .violation
-        .filter(|it| it.promise == PromiseId::NoAckedWriteLost);
+        .filter(|it| it.promise == Promise::NoAckedWriteLost);
     let held = &sight.run.nodes()[usize::from(node.0)].held;
     let mut evidence = lost.into_iter().flat_map(|it| &it.evidence);
     let is_held = evidence.any(|seq| match sight.run.records()[seq.index()].kind {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use playback::simulation::Simulation;
 use playback::violations::violation_at_cursor;
 use replication::primitives::time::SimTime;
-use replication::promise::{AnyViolation, PromiseId};
+use replication::promise::{Promise, Violation};
 use replication::run::{self, Run};
 use replication::trace::Kind;
 use scene::stage::Actor;
@@ -98,7 +98,7 @@ fn claims(said: &str, stage: &Stage, values: &[String]) -> Vec<(String, bool)> {
 /// the playground's sentences for that promise or for the loss of the same write.
 fn is_about(headline: &str, victim: &Actor, (run, index): (&dyn Run, &SceneIndex)) -> bool {
     let (who, screen) = (&victim.name, &having(&victim.shapes, "harmed")[0].class);
-    let is_theirs = |violation: &&AnyViolation| {
+    let is_theirs = |violation: &&Violation| {
         let reader = match run.records()[violation.at.index()].kind {
             Kind::Saw { op, .. } => run.scenario().names.client(op.client),
             _ => who,
@@ -108,8 +108,8 @@ fn is_about(headline: &str, victim: &Actor, (run, index): (&dyn Run, &SceneIndex
             && has(screen, violation.promise.name())
     };
     // If one answer is wrong for several keys, the screen shows the first.
-    let time_of = |violation: &AnyViolation| run.records()[violation.at.index()].at;
-    let theirs = run.all_violations().iter().filter(is_theirs);
+    let time_of = |violation: &Violation| run.records()[violation.at.index()].at;
+    let theirs = run.violations().iter().filter(is_theirs);
     let violation = theirs
         .min_by_key(|it| std::cmp::Reverse(time_of(it)))
         .expect("a red screen has a violation");
@@ -125,13 +125,13 @@ fn is_about(headline: &str, victim: &Actor, (run, index): (&dyn Run, &SceneIndex
         _ => scene::harm_headline(run, index, violation),
     };
     let of_loss: Vec<String> = run
-        .all_violations()
+        .violations()
         .iter()
         .filter(|loss| loss.at.index() < run.happened())
         .filter(|loss| loss.writes.iter().any(|it| violation.writes.contains(it)))
         .filter_map(|loss| match loss.promise {
-            PromiseId::NoAckedWriteLost => Some(format!("{who}’s payment is lost for good.")),
-            PromiseId::NoSilentOverwrite => Some("One payment overwrites the other.".to_owned()),
+            Promise::NoAckedWriteLost => Some(format!("{who}’s payment is lost for good.")),
+            Promise::NoSilentOverwrite => Some("One payment overwrites the other.".to_owned()),
             _ => None,
         })
         .collect();
@@ -167,7 +167,7 @@ fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
             simulation.with(|run, index| {
                 let lit = stopped
                     .and_then(|_| violation_at_cursor(run))
-                    .map(|number| &run.all_violations()[number]);
+                    .map(|number| &run.violations()[number]);
                 let Caption { headline, text } = if playground::is_round(run.scenario()) {
                     playground::caption(&simulation, lit, None)
                 } else {

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use playground::{Mode, Parameter, Playground, PlaygroundScene, Setup};
 use reading::{faults, having, labels};
 use replication::primitives::time::SimTime;
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use scene::picture::geometry::Rect;
@@ -36,7 +36,7 @@ struct Sight<'a> {
     index: &'a SceneIndex,
     stage: &'a Stage,
     /// The violation in focus.
-    violation: Option<&'a AnyViolation>,
+    violation: Option<&'a Violation>,
 }
 
 /// The stories, the known figures, and each mode of the playground in each scene, and with 7 and 12 copies.

@@ -57,7 +57,7 @@ impl History {
     }
 
     /// In such a file, the operation with this number: `P1: W(x)a`.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn written(&self, number: u32) -> Option<String> {
         let (_, text) = self
             .unused

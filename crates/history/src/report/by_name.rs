@@ -22,19 +22,6 @@ impl Report {
             .map(|one| (one.promise.name(), one.verdict()))
     }
 
-    /// The same as [`Report::verdicts`], without `causal_convergent`.
-    pub fn entries(&self) -> [(&'static str, &Verdict); 7] {
-        [
-            ("linearizable", &self.linearizable),
-            ("sequential", &self.sequential),
-            ("causal", &self.causal),
-            ("read_your_writes", &self.read_your_writes),
-            ("monotonic_reads", &self.monotonic_reads),
-            ("monotonic_writes", &self.monotonic_writes),
-            ("writes_follow_reads", &self.writes_follow_reads),
-        ]
-    }
-
     /// See [`Assessment::verdict`].
     pub fn verdict(&self, name: &str) -> Option<&Verdict> {
         Some(self.named(name)?.verdict())

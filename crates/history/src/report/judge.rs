@@ -116,7 +116,7 @@ impl<'a> Judge<'a> {
     }
 
     /// Does work that a report will probably need. Call it on other threads. Nobody has to wait until it returns.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn work_ahead(&self) {
         // The thread that wants the report begins with the others.
         let later = self

@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use replication::fixes;
 use replication::primitives::time::SimTime;
-use replication::promise::{PromiseId, State};
+use replication::promise::{Promise, State};
 use replication::run::{self, End, Run};
 use replication::scenario::Scenario;
 use scene::timeline::Marker;
@@ -43,8 +43,8 @@ pub struct CachedRun {
     pub index: SceneIndex,
     /// The episode (a payment and its result), once a playground run is fully simulated.
     pub episode: Option<Episode>,
-    /// Whether the run has tested each promise (consistency guarantee), in the order of [`PromiseId::ALL`].
-    tested_promises: [bool; PromiseId::COUNT],
+    /// Whether the run has tested each promise (consistency guarantee), in the order of [`Promise::ALL`].
+    tested_promises: [bool; Promise::COUNT],
     /// The time up to which the run has been simulated ahead. The last record may be much earlier.
     simulated_until: SimTime,
     /// Computed on first use.
@@ -183,7 +183,7 @@ impl CachedRun {
     }
 
     /// Whether the simulated part of the run has a verdict on `promise`.
-    pub fn tests_promise(&self, promise: PromiseId) -> bool {
+    pub fn tests_promise(&self, promise: Promise) -> bool {
         self.tested_promises[promise.number()]
     }
 
@@ -194,7 +194,7 @@ impl CachedRun {
     pub fn next_violation_stop(&self, after: SimTime) -> Option<SimTime> {
         let run = self.run.as_ref();
         if is_legacy_round(run.scenario()) {
-            let violations = run.all_violations();
+            let violations = run.violations();
             let mut later = violation_count_until(run, after)..violations.len();
             let next = later.find(|index| scene::is_about(run, violations[*index].promise))?;
             return Some(violation_time(run, next));
@@ -218,8 +218,8 @@ impl CachedRun {
 
     fn update_episode_and_tested_promises(&mut self) {
         self.episode = self.episode.or_else(|| Episode::of(self.run.as_ref()));
-        for (tested, promise) in self.tested_promises.iter_mut().zip(PromiseId::all()) {
-            *tested |= self.run.foreseen_of(promise).state != State::Unknown;
+        for (tested, promise) in self.tested_promises.iter_mut().zip(Promise::all()) {
+            *tested |= self.run.foreseen(promise).state != State::Unknown;
         }
     }
 

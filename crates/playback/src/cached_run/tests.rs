@@ -269,7 +269,7 @@ fn edited_story_pauses_only_for_promises_that_it_is_about() {
     };
     let sticky = edited("vanishing-comment", &[("/reads/policy", json!("sticky"))]);
     let mut violations = scene::first_breaks(sticky.run.as_ref());
-    assert!(violations.any(|violation| violation.promise == PromiseId::Linearizable));
+    assert!(violations.any(|violation| violation.promise == Promise::Linearizable));
     assert!(sticky.next_violation_stop(SimTime::ZERO).is_none());
     // But playback does pause for a violation that the edit causes.
     let async_ack = [("/protocol/ack", json!({ "mode": "async" }))];

@@ -1,6 +1,6 @@
 use std::sync::Arc;
 
-use replication::promise::{PromiseId, State};
+use replication::promise::{Promise, State};
 use replication::run;
 use replication::trace::Kind;
 use scene::narration::compare;
@@ -60,7 +60,7 @@ fn paired_with_sync_mode(story: &str) -> Option<(Simulation, Simulation)> {
     aligned_pair(story, "/protocol/ack", json!({ "mode": "sync" }))
 }
 
-fn verdicts(simulation: &Simulation) -> [(PromiseId, State); 2] {
+fn verdicts(simulation: &Simulation) -> [(Promise, State); 2] {
     let both = simulation
         .with(|first, _| simulation.with_second_run(|second, _| compare::verdicts(first, second)));
     both.expect("there are two runs")
@@ -69,7 +69,7 @@ fn verdicts(simulation: &Simulation) -> [(PromiseId, State); 2] {
 #[test]
 fn at_a_violation_the_aligned_second_run_shows_the_same_read() {
     let (first, second) = paired_with_sync_mode("double-transfer").expect("it has a leader");
-    let promise = PromiseId::ReadYourWrites;
+    let promise = Promise::ReadYourWrites;
     assert_eq!(verdicts(&first), [(promise, State::Unknown); 2]);
     assert_eq!(
         first.advance(SimTime(u64::MAX)),

@@ -25,7 +25,7 @@ pub fn caption(
     let (headline, reason) = match (Headline::at(status, (run, index), rates), rates) {
         (Headline::CrashWillCome, _) => (coming_crash(status.settings.setup.mode), String::new()),
         (Headline::WritesAreLost, _) if let [only] = status.losses[..] => {
-            let Caption { headline, text } = harm::caption(run, index, &run.all_violations()[only]);
+            let Caption { headline, text } = harm::caption(run, index, &run.violations()[only]);
             let text = sentences(&[&*text, &faults, arrangement(round)]);
             return Caption { headline, text };
         }
@@ -208,7 +208,7 @@ fn ack_rule_is_strict(round: &Scenario) -> bool {
         _ if round.structure.kind == ProtocolKind::Leaderless => true,
         Ack::SemiSync { .. } | Ack::InSync { .. } => false,
         // A group that waits for all its members goes on without those that it has expelled.
-        _ => round.first_options().waits_for_members == MemberWait::Majority,
+        _ => round.settings.options.waits_for_members == MemberWait::Majority,
     }
 }
 

@@ -1,7 +1,7 @@
 //! The three cards below live traffic, one for each promise. The page and saved pictures both show them.
 
 use playback::violations::violation_time;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run::Run;
 use replication::scenario::{ReadPolicy, Scenario};
 use scene::stage::traffic::{Harm, LIT_US, WINDOW_US, is_drawn};
@@ -72,8 +72,8 @@ fn rate(
     match share {
         Share { part: 1.., .. } => {
             let rate = match (PICTURED[lane], status.is_recovering) {
-                (PromiseId::ReadYourWrites, false) => tr!("broken in {percent} of Alice’s reads"),
-                (PromiseId::ReadYourWrites, true) => {
+                (Promise::ReadYourWrites, false) => tr!("broken in {percent} of Alice’s reads"),
+                (Promise::ReadYourWrites, true) => {
                     tr!("will break in {percent} of Alice’s reads")
                 }
                 (_, false) => tr!("broken in {percent} of all reads"),
@@ -108,7 +108,7 @@ pub(super) fn last_break_beyond_rate(
         Some(at) if status.is_recovering => at.0.saturating_sub(LIT_US),
         _ => return None,
     };
-    let mut violations = run.all_violations().iter().enumerate().rev();
+    let mut violations = run.violations().iter().enumerate().rev();
     violations.find_map(|(number, violation)| {
         let at_us = violation_time(run, number).0;
         let is_shown = violation.promise == PICTURED[lane]
@@ -132,15 +132,15 @@ fn note(
         _ if is_rarer && status.has_copy_down => {
             tr!("This is rarer, because fewer copies can lag.")
         }
-        (PromiseId::MonotonicReads, None) => {
+        (Promise::MonotonicReads, None) => {
             tr!("Some copies show a write that is never “done”.")
         }
-        (PromiseId::MonotonicReads, _)
+        (Promise::MonotonicReads, _)
             if rates.is_never_stale && round.settings.reads == ReadPolicy::Any =>
         {
             tr!("A read can see a write before all copies have it.")
         }
-        (PromiseId::ConsistentPrefix, _) if round.structure.partitions > 1 => {
+        (Promise::ConsistentPrefix, _) if round.structure.partitions > 1 => {
             tr!("With 2 partitions, an answer can come first.")
         }
         _ => return None,

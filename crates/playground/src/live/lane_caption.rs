@@ -1,6 +1,6 @@
 //! The sentences above a figure whose author has chosen its lanes. They are about those, and not about stale reads.
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run::Run;
 use replication::scenario::{ProtocolKind, Scenario};
 use scene::quantity::listed;
@@ -55,10 +55,10 @@ pub(super) fn caption(
     Some(Caption { headline, text })
 }
 
-fn kept(promise: PromiseId) -> &'static str {
+fn kept(promise: Promise) -> &'static str {
     match promise {
-        PromiseId::ReadYourWrites => tr!("Alice always sees her own write."),
-        PromiseId::MonotonicReads => tr!("No read goes back in time."),
+        Promise::ReadYourWrites => tr!("Alice always sees her own write."),
+        Promise::MonotonicReads => tr!("No read goes back in time."),
         _ => tr!("No read shows an answer before its question."),
     }
 }
@@ -67,11 +67,11 @@ fn broken(lane: usize, rates: &LiveRates, round: &Scenario) -> Caption {
     let percent = rates.lanes[lane].percent().unwrap_or_default();
     let structure = &round.structure;
     let (headline, text) = match PICTURED[lane] {
-        PromiseId::ReadYourWrites => (
+        Promise::ReadYourWrites => (
             tr!("{percent} of Alice’s reads miss her own write."),
             read_rule(round, rates),
         ),
-        PromiseId::MonotonicReads => (
+        Promise::MonotonicReads => (
             tr!("{percent} of all reads go back in time."),
             tr!("One read sees a write, and the next one asks a copy that does not have it yet.")
                 .to_owned(),

@@ -7,7 +7,7 @@ use replication::guarantees::{is_guaranteed, is_never_stale};
 use replication::measure::{Meter, Metered};
 use replication::primitives::ids::OpId;
 use replication::primitives::time::SimTime;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run::Run;
 use replication::scenario::Scenario;
 use replication::trace::{Kind, Record};
@@ -67,7 +67,7 @@ impl LiveRates {
             if rates.runs == 0 {
                 rates.guaranteed = PICTURED.map(|promise| is_guaranteed_to_readers(round, promise));
                 rates.is_never_stale = is_never_stale(round, ALICE) && is_never_stale(round, CAROL);
-                rates.is_durable = is_guaranteed(round, PromiseId::NoAckedWriteLost, ALICE);
+                rates.is_durable = is_guaranteed(round, Promise::NoAckedWriteLost, ALICE);
             }
             rates.count_run(
                 run.as_ref(),
@@ -122,7 +122,7 @@ impl LiveRates {
         self.runs >= SEEDS
     }
 
-    pub(crate) fn breaking_seed(&self, promise: PromiseId) -> Option<u32> {
+    pub(crate) fn breaking_seed(&self, promise: Promise) -> Option<u32> {
         self.breaking_seeds[PICTURED.iter().position(|other| *other == promise)?]
     }
 
@@ -239,7 +239,7 @@ fn fewest_copies(run: &dyn Run, from: SimTime) -> Option<u32> {
 }
 
 /// Alice and Carol read, and only Alice has writes of her own to miss.
-fn is_guaranteed_to_readers(round: &Scenario, promise: PromiseId) -> bool {
+fn is_guaranteed_to_readers(round: &Scenario, promise: Promise) -> bool {
     is_guaranteed(round, promise, ALICE)
-        && (promise == PromiseId::ReadYourWrites || is_guaranteed(round, promise, CAROL))
+        && (promise == Promise::ReadYourWrites || is_guaranteed(round, promise, CAROL))
 }

@@ -2,7 +2,7 @@
 
 use replication::primitives::ids::OpId;
 use replication::primitives::time::SimTime;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run::Run;
 use replication::trace::{Action, Kind, Outcome};
 use scene::stage::traffic::has_row;
@@ -50,8 +50,8 @@ pub enum RequestResult {
 impl Request {
     /// The verdict on it under a promise of [`PICTURED`]. `None` if it can't test that.
     pub fn result(&self, lane: usize) -> Option<RequestResult> {
-        let tests = !self.is_write
-            && (self.follows_own_write || PICTURED[lane] != PromiseId::ReadYourWrites);
+        let tests =
+            !self.is_write && (self.follows_own_write || PICTURED[lane] != Promise::ReadYourWrites);
         tests.then(|| match self.violations[lane] {
             _ if self.has_failed => RequestResult::Failed,
             Some(index) => RequestResult::Wrong(index),
@@ -99,9 +99,9 @@ impl Requests {
                 _ => {}
             }
         }
-        for (index, violation) in run.all_violations().iter().enumerate() {
+        for (index, violation) in run.violations().iter().enumerate() {
             let record = run.records()[violation.at.index()];
-            if violation.promise == PromiseId::NoAckedWriteLost {
+            if violation.promise == Promise::NoAckedWriteLost {
                 requests.losses.push(record.at);
             } else if let Some(lane) = PICTURED
                 .iter()

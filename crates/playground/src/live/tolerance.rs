@@ -35,10 +35,7 @@ pub struct Tolerance {
 impl Tolerance {
     /// That of some settings, whatever the activity and its faults are.
     pub fn of(playground: &Playground) -> Self {
-        let playground = Playground {
-            version: playground.version,
-            ..playground.in_scene(PlaygroundScene::Live)
-        };
+        let playground = playground.in_scene(PlaygroundScene::Live);
         // The answer does not depend on the lag, but a long one makes the runs long.
         let setup = Setup {
             lag_ms: Setup::USUAL.lag_ms,
@@ -50,7 +47,7 @@ impl Tolerance {
             let (mut most, mut stall_us, mut too_many) = (0, 0, order.len());
             while most + 1 < too_many {
                 let count = most.midpoint(too_many);
-                let probe = with_copies_down(&round, &order[..count], playground.version);
+                let probe = with_copies_down(&round, &order[..count]);
                 match stall_before_answers(probe) {
                     Some(us) => (most, stall_us) = (count, us),
                     None => too_many = count,

@@ -32,7 +32,7 @@ impl TwoWriters {
             (_, Conflicts::Refuse) => Self::OneIsRefused,
             (_, Conflicts::Siblings) => Self::BothStay,
             // A tree of revisions keeps the one that loses.
-            _ if round.first_options().winner == Winner::Edit => Self::OneIsHidden,
+            _ if round.settings.options.winner == Winner::Edit => Self::OneIsHidden,
             // Only counters and sets merge.
             (_, Conflicts::Merge | Conflicts::LastWriteWins | Conflicts::HighestVersion) => {
                 Self::Overwrite

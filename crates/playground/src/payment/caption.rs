@@ -57,7 +57,7 @@ impl Narrator<'_> {
         let before = baseline.cached.borrow();
         let old_run = before.run.as_ref();
         // The cursor of the baseline rests at its own result.
-        let violation = &old_run.all_violations()[violation_at_cursor(old_run)?];
+        let violation = &old_run.violations()[violation_at_cursor(old_run)?];
         compare_outcomes(
             (self.run, self.index),
             (old_run, &before.index),

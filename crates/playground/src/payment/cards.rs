@@ -2,7 +2,7 @@
 
 use playback::lamps::{lamp, reading_clients};
 use replication::guarantees::is_guaranteed;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run::Run;
 use scene::PICTURED;
 use text::tr;
@@ -22,7 +22,7 @@ pub fn cards(run: Option<&dyn Run>) -> [Card; 3] {
             Standing::Untested => tr!("show me"),
         };
         let rule = match promise {
-            PromiseId::ReadYourWrites if !is_chat => tr!("Alice should see her own payment."),
+            Promise::ReadYourWrites if !is_chat => tr!("Alice should see her own payment."),
             _ => Card::usual_rule(promise),
         };
         Card {
@@ -35,7 +35,7 @@ pub fn cards(run: Option<&dyn Run>) -> [Card; 3] {
     })
 }
 
-fn standing(run: &dyn Run, promise: PromiseId) -> Standing {
+fn standing(run: &dyn Run, promise: Promise) -> Standing {
     let lamp = lamp(run, promise);
     let is_kept_for = |reader| is_guaranteed(run.scenario(), promise, reader);
     if lamp.violation_count > 0 {

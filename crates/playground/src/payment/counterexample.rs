@@ -4,7 +4,7 @@ use playback::episode::Episode;
 use playback::violations::violation_at;
 use replication::guarantees::is_guaranteed;
 use replication::primitives::ids::ClientId;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::scenario::{Ack, PlaygroundScene, ProtocolKind, Scenario};
 use scene::quantity::listed;
 use text::tr;
@@ -23,7 +23,7 @@ impl Playground {
     ///
     /// It tries the visitor's settings first: as they are, and then arranged. Then, step by step, it drops the extras, takes
     /// the usual lag and at least three copies, lowers the quorums, and takes at least four copies.
-    pub fn breaking(&self, promise: PromiseId) -> Option<Playground> {
+    pub fn breaking(&self, promise: Promise) -> Option<Playground> {
         if self.ends_with(promise) {
             return Some(self.clone());
         }
@@ -66,7 +66,7 @@ impl Playground {
     }
 
     /// An arranged film with the same settings whose result breaks this promise. `None` if none was found.
-    pub fn arranged_case(&self, promise: PromiseId) -> Option<Playground> {
+    pub fn arranged_case(&self, promise: Promise) -> Option<Playground> {
         let arranged = Playground {
             is_arranged: true,
             ..self.in_scene(scene_of(promise)?)
@@ -75,12 +75,12 @@ impl Playground {
     }
 
     /// Why its settings keep a promise in the film that tests it, if they are a reason that no slider changes.
-    pub fn why_kept(&self, promise: PromiseId) -> Option<&'static str> {
+    pub fn why_kept(&self, promise: Promise) -> Option<&'static str> {
         let film = self.in_scene(scene_of(promise)?);
         why_kept(&film.scenario(), promise, film.last_operation().client)
     }
 
-    fn with_breaking_seed(&self, promise: PromiseId) -> Option<Playground> {
+    fn with_breaking_seed(&self, promise: Promise) -> Option<Playground> {
         if is_guaranteed(&self.scenario(), promise, self.last_operation().client) {
             return None;
         }
@@ -91,11 +91,11 @@ impl Playground {
     }
 
     /// Whether its film ends with a violation of this promise.
-    fn ends_with(&self, promise: PromiseId) -> bool {
+    fn ends_with(&self, promise: Promise) -> bool {
         let run = self.run();
         let violation =
             Episode::of(run.as_ref()).and_then(|episode| violation_at(run.as_ref(), episode.end));
-        violation.is_some_and(|number| run.all_violations()[number].promise == promise)
+        violation.is_some_and(|number| run.violations()[number].promise == promise)
     }
 
     /// Says what had to change for a result of [`Self::breaking`]. `None` if nothing had to.
@@ -132,11 +132,11 @@ impl Playground {
 }
 
 /// The film that tests a promise.
-fn scene_of(promise: PromiseId) -> Option<PlaygroundScene> {
+fn scene_of(promise: Promise) -> Option<PlaygroundScene> {
     match promise {
-        PromiseId::ReadYourWrites => Some(PlaygroundScene::NothingFails),
-        PromiseId::MonotonicReads => Some(PlaygroundScene::TwoReads),
-        PromiseId::ConsistentPrefix => Some(PlaygroundScene::Chat),
+        Promise::ReadYourWrites => Some(PlaygroundScene::NothingFails),
+        Promise::MonotonicReads => Some(PlaygroundScene::TwoReads),
+        Promise::ConsistentPrefix => Some(PlaygroundScene::Chat),
         _ => None,
     }
 }
@@ -144,17 +144,17 @@ fn scene_of(promise: PromiseId) -> Option<PlaygroundScene> {
 /// The same for a round, and the reader in it.
 pub(super) fn why_kept(
     round: &Scenario,
-    promise: PromiseId,
+    promise: Promise,
     reader: ClientId,
 ) -> Option<&'static str> {
     let structure = &round.structure;
     let why = match (structure.kind, promise) {
-        (ProtocolKind::SingleLeader, PromiseId::ReadYourWrites)
+        (ProtocolKind::SingleLeader, Promise::ReadYourWrites)
             if round.settings.ack == Ack::Sync =>
         {
             tr!("Every copy has a write before it is “done”, so any copy can show it.")
         }
-        (ProtocolKind::MultiLeader, PromiseId::ConsistentPrefix) if !structure.has_one_log() => {
+        (ProtocolKind::MultiLeader, Promise::ConsistentPrefix) if !structure.has_one_log() => {
             tr!(
                 "Bob’s leader has the question before his answer, and passes its writes on in order."
             )

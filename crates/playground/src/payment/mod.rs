@@ -13,7 +13,7 @@ mod result_caption;
 
 use replication::primitives::ids::WriteId;
 
-use crate::{Activity, Film, Playground, Situation};
+use crate::{Activity, Film, Playground};
 pub use cards::cards;
 pub use counterexample::WEAKEST;
 pub use holders::Holders;
@@ -32,7 +32,6 @@ impl Playground {
     /// Whether Alice reads after her payment.
     pub(crate) fn alice_checks_balance(&self) -> bool {
         self.activity == Activity::Payment(Film::OwnRead)
-            && (self.situation != Situation::FollowerDown || self.version.reads_with_follower_down)
     }
 
     /// Whether chance alone decides its result, so that other seeds can be compared with it. The other films' reads and the

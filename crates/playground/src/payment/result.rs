@@ -4,7 +4,7 @@ use playback::episode::{Episode, FinishedOperation, SECOND_PAYMENT};
 use playback::violations::violation_at;
 use replication::guarantees::is_guaranteed;
 use replication::primitives::ids::{Change, OpId};
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run::Run;
 use replication::scenario::PlaygroundScene;
 use replication::trace::{Action, Kind, Outcome};
@@ -96,8 +96,8 @@ impl PaymentResult {
         let ending = ending(run, episode);
         let promise = match ending {
             Ending::Fresh => Some(tested_promise(episode)),
-            Ending::Safe => Some(PromiseId::NoAckedWriteLost),
-            Ending::Both => Some(PromiseId::NoSilentOverwrite),
+            Ending::Safe => Some(Promise::NoAckedWriteLost),
+            Ending::Both => Some(Promise::NoSilentOverwrite),
             _ => None,
         };
         let client = episode.deciding_read.unwrap_or(episode.write).client;
@@ -125,14 +125,14 @@ impl PaymentResult {
 }
 
 /// The promise that an episode's read tests.
-pub(super) fn tested_promise(episode: Episode) -> PromiseId {
+pub(super) fn tested_promise(episode: Episode) -> Promise {
     let is_writer = episode
         .deciding_read
         .is_none_or(|read| read.client == episode.write.client);
     match episode.scene {
-        PlaygroundScene::Chat => PromiseId::ConsistentPrefix,
-        _ if is_writer => PromiseId::ReadYourWrites,
-        _ => PromiseId::MonotonicReads,
+        PlaygroundScene::Chat => Promise::ConsistentPrefix,
+        _ if is_writer => Promise::ReadYourWrites,
+        _ => Promise::MonotonicReads,
     }
 }
 
@@ -155,8 +155,8 @@ fn ending(run: &dyn Run, episode: Episode) -> Ending {
         };
     }
     if let Some(loss) = episode.lost_write_violation(run) {
-        return match run.all_violations()[loss].promise {
-            PromiseId::NoAckedWriteLost => Ending::Lost,
+        return match run.violations()[loss].promise {
+            Promise::NoAckedWriteLost => Ending::Lost,
             _ => Ending::Conflict,
         };
     }

@@ -2,7 +2,7 @@
 
 use playback::episode::{Episode, FinishedOperation, user_action_times};
 use replication::primitives::ids::OpId;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run::Run;
 use replication::scenario::PlaygroundScene as Scene;
 use replication::trace::{Kind, MessageKind, Outcome};
@@ -222,12 +222,10 @@ pub(super) fn why_guaranteed(
     let round = run.scenario();
     match tested_promise(episode) {
         _ if !result.is_guaranteed => None,
-        PromiseId::ReadYourWrites if quorums_overlap(round) == Some(true) => {
+        Promise::ReadYourWrites if quorums_overlap(round) == Some(true) => {
             Some(tr!("Every read meets the write."))
         }
-        promise @ PromiseId::ConsistentPrefix => {
-            why_kept(round, promise, episode.last_read?.client)
-        }
+        promise @ Promise::ConsistentPrefix => why_kept(round, promise, episode.last_read?.client),
         _ => None,
     }
     .map(str::to_owned)

@@ -37,7 +37,7 @@ pub(super) fn add_script(playground: &Playground, round: &mut Round) {
             repair["at_ms"] = json!(until_ms);
             script.push(repair);
         }
-        round.set_script(&document, script, playground.version);
+        round.set_script(&document, script);
     }
 }
 

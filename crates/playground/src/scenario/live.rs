@@ -10,7 +10,7 @@ use super::entries::When;
 use super::settings::write_partitions;
 use super::{Round, injected, recovery_ms};
 use crate::live::{EARLIER_FAULTS_MS, ROUND_MS_MAX, WARM_UP};
-use crate::{Mode, Playground, Situation, TimedAction};
+use crate::{Playground, Situation, TimedAction};
 
 /// The usual length of a round, in seconds.
 const ROUND_S: u64 = 30;
@@ -20,9 +20,6 @@ const RELOADS_PER_S: u64 = 4;
 const RECORDS_MAX: u64 = 100_000;
 /// The questions' numbers rise from round to round. After this many they start again, so three digits are usually enough.
 const NUMBERED_ROUNDS: u64 = 32;
-/// The share of the lag that a coordinator needs to ask another copy. With the whole lag, a read would be so slow that the
-/// write nearly always arrives first, and W + R ≤ N would hardly ever show.
-const READ_LAG_SHARE: f64 = 0.25;
 
 /// Writes the clients, the settings and the limits.
 pub(super) fn write(playground: &Playground, document: &mut Json) {
@@ -31,35 +28,16 @@ pub(super) fn write(playground: &Playground, document: &mut Json) {
     };
     let people = ["Alice", "Bob", "Carol"].into_iter();
     document["clients"] = Json::from_iter(people.zip(steps(playground.seed, ROUND_S)).map(client));
-    playground.setup.write(playground.version, document);
+    playground.setup.write(document);
     let lag_ms = playground.setup.lag_ms;
     // Nothing may time out only because of the lag.
     let patience_ms = 8 * u64::from(lag_ms);
     document["network"]["client_timeout_ms"] = json!(patience_ms.max(2_000));
     document["reads"]["policy"] = json!("any");
     document["limits"] = json!({ "time_ms": 1000 * ROUND_S, "records": RECORDS_MAX });
-    let protocol = &mut document["protocol"];
-    match playground.setup.mode {
-        Mode::Leaderless if playground.version.copies_coordinate_traffic => {
-            write_coordinator(lag_ms, protocol)
-        }
-        Mode::Leaderless => protocol["doubt_after_ms"] = json!(patience_ms.max(5_000)),
-        Mode::MultiLeader => {}
-        _ => write_partitions(playground.version, protocol),
+    if playground.setup.mode.kind() == "single_leader" {
+        write_partitions(&mut document["protocol"]);
     }
-}
-
-/// Gives Leaderless the network of the other modes: a person is near every copy, and the copies are the lag apart.
-fn write_coordinator(lag_ms: u32, protocol: &mut Json) {
-    let asking_ms = READ_LAG_SHARE * f64::from(lag_ms.max(1));
-    protocol["coordinator"] = json!("node");
-    protocol["reads_sent_to"] = json!("r");
-    protocol["legs"] =
-        json!({ "r": { "lognormal": { "median_ms": asking_ms, "p99_over_p50": 3 } } });
-    // A coordinator knows of a crash, as the people do. After a cut, it asks one more copy, and soon gives up on silent ones.
-    protocol["notice_crashes"] = json!(true);
-    protocol["speculative_retry_ms"] = json!((2 * lag_ms).clamp(50, 10_000));
-    protocol["doubt_after_ms"] = json!(1_000);
 }
 
 /// Adds the visitor's actions, whose triggers count from time 0, and the injected situations.
@@ -74,7 +52,7 @@ pub(super) fn add_script(playground: &Playground, round: &mut Round) {
     let longer = lengthened(playground, &round.scenario);
     if !script.is_empty() || longer.is_some() {
         let document = longer.unwrap_or_else(|| round.scenario.document.clone());
-        round.set_script(&document, script, playground.version);
+        round.set_script(&document, script);
     }
     injected::add_script(playground, round);
 }
@@ -95,7 +73,7 @@ fn discovery_ms(playground: &Playground, round: &Scenario) -> u64 {
         &round.settings,
         playground.situation() == Situation::NetworkSplits,
     );
-    if playground.version.counts_machines && is_split && settings.sloppy.is_some() {
+    if is_split && settings.sloppy.is_some() {
         settings.doubt_after_us.min(8 * settings.client_timeout_us) / 1000
     } else {
         0

@@ -1,7 +1,7 @@
 //! Turns a [`Playground`] into a scenario. Only this module writes JSON.
 //!
 //! The activity writes a document with its clients and the `settings` of the mode. The `patches` of the extras go on top, and
-//! the script comes last. Released links depend on the result: `tests/integration/links.txt` has their fingerprints.
+//! the script comes last. Links depend on the result: `tests/integration/links.txt` has their fingerprints.
 
 mod entries;
 mod injected;
@@ -17,7 +17,7 @@ mod staged_reads;
 use replication::scenario::{Scenario, ScenarioError};
 use serde_json::{Value as Json, json};
 
-use crate::{Activity, ExtraStatus, Playground, Version};
+use crate::{Activity, ExtraStatus, Playground};
 pub use saved::OPENING;
 pub(crate) use situations::detection_us;
 use situations::recovery_ms;
@@ -78,9 +78,9 @@ impl Playground {
 
 impl Round {
     /// Makes its scenario from a document and a script. Entries that the core rejects are left out.
-    fn set_script(&mut self, document: &Json, mut script: Vec<Json>, version: Version) {
+    fn set_script(&mut self, document: &Json, mut script: Vec<Json>) {
         for entry in &mut script {
-            complete_entry(entry, version);
+            complete_entry(entry);
         }
         let parse_with = |script: &[Json]| {
             let mut document = document.clone();
@@ -106,17 +106,13 @@ impl Round {
 }
 
 /// Adds what holds for every crash and cut here: it drops the messages in flight, and clients know of it.
-fn complete_entry(entry: &mut Json, version: Version) {
+fn complete_entry(entry: &mut Json) {
     // The format requires a time even beside a trigger.
     if entry.get("once").is_some() {
         entry["at_ms"] = json!(0);
     }
-    let is_crash = entry.get("crash").is_some();
-    let is_cut = entry.get("cut").is_some();
-    if is_crash || (is_cut && version.clients_avoid_faults) {
+    if entry.get("crash").is_some() || entry.get("cut").is_some() {
         entry["tells_clients"] = json!(true);
-    }
-    if is_crash || is_cut {
         entry["drops_messages"] = json!(true);
     }
 }

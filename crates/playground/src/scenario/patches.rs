@@ -3,7 +3,7 @@
 use replication::scenario::{Scenario, pointer};
 use serde_json::{Value as Json, json};
 
-use crate::{Extra, ExtraStatus, Mode, Playground, Setup, Version};
+use crate::{Extra, ExtraStatus, Mode, Playground, Setup};
 
 /// A JSON pointer into a scenario's document, and the value to put there.
 pub type Patch = (String, Json);
@@ -32,24 +32,29 @@ pub(super) fn apply(
     if !extra.is_for(setup.mode) || (extra.is_preset() && !playground.fits_preset()) {
         return ExtraStatus::Off;
     }
+    apply_anyway(setup, extra, scenario)
+}
+
+/// The same, even if the extra is a preset whose system does not offer this setup.
+pub(crate) fn apply_anyway(setup: Setup, extra: &Extra, scenario: &mut Scenario) -> ExtraStatus {
     let mut document = scenario.document.clone();
     if extra.is_preset() {
-        undo_simplifications(playground.version, extra, &mut document);
+        undo_simplifications(extra, &mut document);
     }
     for (field, value) in &extra.changes {
         if let Err(why) = pointer::put(&mut document, field, value.clone()) {
             return ExtraStatus::Rejected(why);
         }
     }
-    if playground.version.counts_machines
-        && extra.is_preset()
-        && extra.sets("/protocol/quorum", "sloppy")
-    {
+    if needs_coordinating_copy(&document) && !extra.sets("/protocol/coordinator", "client") {
+        document["protocol"]["coordinator"] = json!("node");
+    }
+    if extra.is_preset() && extra.sets("/protocol/quorum", "sloppy") {
         outwait_lag(setup, &mut document["protocol"]["doubt_after_ms"]);
     }
     let mut adopt =
         |document: Json, on_success: ExtraStatus| match Scenario::from_document(document) {
-            Ok(changed) if Setup::in_version(&changed, playground.version).clamped() == setup => {
+            Ok(changed) if Setup::of(&changed).clamped() == setup => {
                 *scenario = changed;
                 on_success
             }
@@ -65,7 +70,7 @@ pub(super) fn apply(
         return ExtraStatus::Whole;
     }
     let own_rule = document["protocol"]["ack"].clone();
-    let keeps_rule = playground.version.presets_follow_w && setup.mode == Mode::SemiSync;
+    let keeps_rule = setup.mode == Mode::SemiSync;
     // The system's own rule for "done" stays if it can, with another number of followers.
     if keeps_rule
         && let Some(count) = ["k", "first", "any"]
@@ -85,7 +90,7 @@ pub(super) fn apply(
 }
 
 /// Takes back the playground's own choices that a preset does not overwrite, and that are untrue of the real system.
-fn undo_simplifications(version: Version, preset: &Extra, document: &mut Json) {
+fn undo_simplifications(preset: &Extra, document: &mut Json) {
     let mut replace = |pointer: &str, value: Json| {
         if let Some(written) = document.pointer_mut(pointer) {
             *written = value;
@@ -93,16 +98,24 @@ fn undo_simplifications(version: Version, preset: &Extra, document: &mut Json) {
     };
     replace("/protocol/waits_for_votes", json!(false));
     replace("/protocol/shares_leader", json!(false));
-    if version.presets_keep_one_log && !preset.system.is_partitioned {
+    if !preset.system.is_partitioned {
         replace("/protocol/partitions", json!(1));
     }
-    if version.presets_have_apply_lag {
-        // A real follower stores a write before it shows it. So only a system that waits for the latter is never stale.
-        replace(
-            "/network/lag_split",
-            json!({ "on_wire": 3, "unapplied": 1 }),
-        );
-    }
+    replace("/protocol/near_replica", json!(false));
+    // A real follower stores a write before it shows it. So only a system that waits for the latter is never stale.
+    replace(
+        "/network/lag_split",
+        json!({ "on_wire": 3, "unapplied": 1 }),
+    );
+}
+
+/// Whether clients coordinate, although only a copy can: it numbers the writes of version vectors, and a read policy chooses it.
+fn needs_coordinating_copy(document: &Json) -> bool {
+    let protocol = &document["protocol"];
+    let has_vectors = protocol
+        .get("versions")
+        .is_some_and(|versions| versions != "timestamps");
+    protocol["coordinator"] == "client" && (has_vectors || document["reads"]["policy"] != "any")
 }
 
 /// A sloppy quorum replaces a machine that answers late. A timeout below the lag would use up the spare machines on healthy ones.

@@ -9,7 +9,7 @@ use replication::scenario::{Scenario, limits, pointer};
 use serde_json::{Value as Json, json};
 
 use super::entries::When;
-use super::settings::write_partitions;
+use super::settings::{CLIENT_TIMEOUT_MS, write_partitions};
 use super::{Round, situations, staged_reads};
 use crate::{ActionKind, Film, Playground, Situation, TimedAction};
 
@@ -39,7 +39,7 @@ pub(super) fn write(playground: &Playground, film: Film, document: &mut Json) {
     let people = &PEOPLE[if film == Film::Chat { "chat" } else { "bank" }];
     document["shown_as"] = people["shown_as"].clone();
     document["clients"] = people["clients"].clone();
-    setup.write(playground.version, document);
+    setup.write(document);
     situations::write_settings(playground, document);
     let mut time_ms = payment_delay_ms(playground)
         + AFTER_PAYMENT_MS
@@ -48,7 +48,7 @@ pub(super) fn write(playground: &Playground, film: Film, document: &mut Json) {
         // It has two writes, one after the other.
         time_ms *= 2;
         if setup.mode.kind() == "single_leader" {
-            write_partitions(playground.version, &mut document["protocol"]);
+            write_partitions(&mut document["protocol"]);
         }
     } else {
         adapt_bank_clients(playground, film, &mut document["clients"]);
@@ -97,7 +97,7 @@ pub(super) fn add_script(playground: &Playground, film: Film, round: &mut Round)
     );
     if !script.is_empty() {
         let document = lengthened(playground, fault_free);
-        round.set_script(&document, script, playground.version);
+        round.set_script(&document, script);
     }
     if let Some(staged) =
         staged_reads::with_timed_reads(film, playground.is_arranged, &round.scenario)
@@ -137,10 +137,8 @@ fn lengthened(playground: &Playground, fault_free: &Scenario) -> Json {
     }
     let timeout_ms = fault_free.settings.client_timeout_us / 1000;
     let mut time_ms = fault_free.limits.time.0 / 1000 + read_delay_ms + settle_ms;
-    if playground.version.outwaits_timeouts {
-        // The payment and the read may both time out.
-        time_ms += 2 * timeout_ms;
-    }
+    // The payment and the read may both time out.
+    time_ms += 2 * timeout_ms;
     for TimedAction { when, action } in &playground.actions {
         time_ms += when.map_or(0, |trigger| trigger.wait_us / 1000);
         if let ActionKind::Request(_) = action.kind {
@@ -153,14 +151,13 @@ fn lengthened(playground: &Playground, fault_free: &Scenario) -> Json {
 
 /// Lets the clients wait until the system's longest timeout has had its effect, unless the visitor has set their timeout.
 fn extend_client_timeout(playground: &Playground, scenario: &mut Scenario) {
-    let (settings, usual_ms) = (&scenario.settings, playground.version.client_timeout_ms);
+    let (settings, usual_ms) = (&scenario.settings, CLIENT_TIMEOUT_MS);
     let longest_ms = situations::ack_timeout_us(settings)
         .max(settings.failure_timeout_us)
         .max(settings.doubt_after_us)
         / 1000;
     let needed_ms = longest_ms + propagation_ms(playground);
-    if playground.version.outwaits_timeouts
-        && settings.client_timeout_us == 1000 * usual_ms
+    if settings.client_timeout_us == 1000 * usual_ms
         && needed_ms > usual_ms
         && let Ok(patient) = scenario.with("/network/client_timeout_ms", json!(needed_ms))
     {

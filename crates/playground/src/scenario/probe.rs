@@ -5,7 +5,7 @@ use replication::scenario::{Scenario, limits};
 use serde_json::{Value as Json, json};
 
 use super::{Round, recovery_ms};
-use crate::{Situation, Version};
+use crate::Situation;
 
 /// When the copies crash.
 const CRASH_MS: u64 = 1_000;
@@ -14,11 +14,7 @@ pub(crate) const ATTEMPTS: u32 = 3;
 
 /// A round of live traffic in which these copies crash. Then Alice and Bob write, and Carol reads, with time for the system
 /// to recover between their attempts.
-pub(crate) fn with_copies_down(
-    fault_free: &Scenario,
-    down: &[NodeId],
-    version: Version,
-) -> Scenario {
+pub(crate) fn with_copies_down(fault_free: &Scenario, down: &[NodeId]) -> Scenario {
     let pause_ms = recovery_ms(fault_free, Situation::LeaderCrashes);
     let attempts = |verb: &str, object: Json| {
         let wait_ms = |attempt| if attempt == 0 { CRASH_MS + 1 } else { pause_ms };
@@ -49,6 +45,6 @@ pub(crate) fn with_copies_down(
         extra_statuses: Vec::new(),
         left_out: Vec::new(),
     };
-    round.set_script(&document, down.iter().map(crash).collect(), version);
+    round.set_script(&document, down.iter().map(crash).collect());
     round.scenario
 }

@@ -4,12 +4,13 @@
 
 use std::sync::Arc;
 
-use playback::episode::{ROUND_START, is_legacy_round};
+use playback::episode::ROUND_START;
 use replication::primitives::ordered::sort_by_key;
 use replication::run;
 use replication::scenario::{Intervention, PlaygroundScene, Scenario};
 
-use crate::{Action, Activity, Playground, TimedAction, Version};
+use super::settings::CLIENT_TIMEOUT_MS;
+use crate::{Action, Activity, Playground, TimedAction};
 
 /// The document that the links of 1.0 and 1.1 patch with `set=`. It must never change.
 pub const OPENING: &str = include_str!("opening.json");
@@ -20,14 +21,17 @@ impl Playground {
         let mut playground = Playground::default()
             .in_scene(PlaygroundScene::of(round)?)
             .with_seed(seed);
-        // Settings that differ from this version's defaults become extras.
-        playground.version = nearest_version(round);
-        playground = playground.with_settings_of(round);
-        playground.actions = playground.actions_of(round);
-        // An old version serves only to rebuild the same round, and none can rebuild a legacy one.
-        if is_legacy_round(round) {
-            playground.version = Version::NEWEST;
+        // The short timeout of rounds up to 1.2.0 was not the visitor's choice, so it does not become an extra.
+        let has_short_timeout =
+            round.settings.client_timeout_us == 4_000_000 && playground.activity != Activity::Live;
+        let mut settings = round.clone();
+        if has_short_timeout {
+            settings = round
+                .with("/network/client_timeout_ms", CLIENT_TIMEOUT_MS.into())
+                .ok()?;
         }
+        playground = playground.with_settings_of(&settings);
+        playground.actions = playground.actions_of(round);
         Some(playground)
     }
 
@@ -74,16 +78,5 @@ impl Playground {
             ));
         }
         actions
-    }
-}
-
-/// The version whose defaults a document has. It names none, but the versions differ in the client timeout of a payment.
-fn nearest_version(round: &Scenario) -> Version {
-    let has_first_timeout = matches!(Activity::of(round), Some(Activity::Payment(_)))
-        && round.settings.client_timeout_us == 1000 * Version::FIRST.client_timeout_ms;
-    if has_first_timeout || is_legacy_round(round) {
-        Version::FIRST
-    } else {
-        Version::NEWEST
     }
 }

@@ -5,7 +5,7 @@ use serde_json::{Value as Json, json};
 use text::msg;
 
 use crate::setup::COPIES_MAX;
-use crate::{Mode, Setup, Version};
+use crate::{Mode, Setup};
 
 /// The regions of many leaders. The first person lives in the first one, and the others in the second.
 const REGIONS: [&str; 2] = [
@@ -13,24 +13,28 @@ const REGIONS: [&str; 2] = [
     msg!(context: "story", "Lima"),
 ];
 
+/// The clients' usual timeout. It is longer than that of Semi-sync.
+pub(super) const CLIENT_TIMEOUT_MS: u64 = 15_000;
+/// The share of the lag that a read needs to reach a far copy. With the whole lag, a read would be so slow that the write
+/// nearly always arrives first, and W + R ≤ N would hardly ever show.
+const READ_LAG_SHARE: f64 = 0.25;
+
 /// Gives each of the two keys a log of its own. In a single log, no answer could overtake its question.
-pub(super) fn write_partitions(version: Version, protocol: &mut Json) {
+pub(super) fn write_partitions(protocol: &mut Json) {
     protocol["partitions"] = json!(2);
-    if version.shares_leader {
-        protocol["shares_leader"] = json!(true);
-    }
+    protocol["shares_leader"] = json!(true);
 }
 
 impl Setup {
     /// Writes its settings into a document that has people.
-    pub(super) fn write(self, version: Version, document: &mut Json) {
+    pub(super) fn write(self, document: &mut Json) {
         document["protocol"] = json!({ "kind": self.mode.kind() });
         document["network"] = json!({
             "replication_lag_ms": self.lag_ms,
             // The 99th percentile of the lag, as a multiple of its median.
             "jitter": 3,
             "client_ms": 25,
-            "client_timeout_ms": version.client_timeout_ms,
+            "client_timeout_ms": CLIENT_TIMEOUT_MS,
         });
         document["reads"] = json!({ "policy": "any" });
         if self.mode != Mode::Leaderless {
@@ -38,8 +42,7 @@ impl Setup {
             document["network"]["lag_split"] = json!({ "on_wire": 1 });
         }
         match self.mode {
-            // A copy that is merely slow must not count as down.
-            Mode::Leaderless => document["protocol"]["doubt_after_ms"] = json!(5000),
+            Mode::Leaderless => self.write_coordinator(&mut document["protocol"]),
             Mode::MultiLeader => {
                 // The distance comes on top of the lag. It only has to say which copies are near.
                 document["network"]["distance_ms"] = json!(0.01);
@@ -57,9 +60,7 @@ impl Setup {
             _ => {
                 document["protocol"]["heartbeat_ms"] = json!(500);
                 document["protocol"]["failure_timeout_ms"] = json!(1500);
-                if version.pre_vote {
-                    document["protocol"]["pre_vote"] = json!(true);
-                }
+                document["protocol"]["pre_vote"] = json!(true);
             }
         }
         let protocol = &mut document["protocol"];
@@ -67,14 +68,24 @@ impl Setup {
             protocol["raft_election"] = json!(true);
             // Otherwise followers would show a write only after the next heartbeat, however short the lag is.
             protocol["announce_commits"] = json!(true);
-            if version.repeats_commits {
-                protocol["repeats_commits"] = json!(true);
-            }
-        } else if version.waits_for_votes && self.mode.kind() == "single_leader" {
+            protocol["repeats_commits"] = json!(true);
+        } else if self.mode.kind() == "single_leader" {
             protocol["waits_for_votes"] = json!(true);
         }
         self.write_copies(protocol);
         self.write_quorums(protocol);
+    }
+
+    /// Each client writes to every copy itself. As in the other modes, one copy is near, and the others are the lag further away.
+    fn write_coordinator(self, protocol: &mut Json) {
+        protocol["coordinator"] = json!("client");
+        protocol["near_replica"] = json!(true);
+        // A read of two keys waits for the slower one. With a wider spread, it would take much longer than a read of one.
+        let median_ms = READ_LAG_SHARE * f64::from(self.lag_ms.max(1));
+        protocol["legs"] =
+            json!({ "r": { "lognormal": { "median_ms": median_ms, "p99_over_p50": 2 } } });
+        // A copy that is merely slow must not count as down.
+        protocol["doubt_after_ms"] = json!(5000);
     }
 
     /// Writes N. Nodes that hold no copy stay, as far as there is room.
@@ -105,10 +116,10 @@ impl Setup {
 
     /// The setup that a scenario would have with `n` copies: a quorum such as "majority" grows with them. `None` if the
     /// scenario is invalid then.
-    pub(crate) fn of_resized(scenario: &Scenario, n: u32, version: Version) -> Option<Setup> {
+    pub(crate) fn of_resized(scenario: &Scenario, n: u32) -> Option<Setup> {
         let setup_with_n = |scenario: &Scenario| Setup {
             n,
-            ..Setup::in_version(scenario, version)
+            ..Setup::of(scenario)
         };
         let mut document = scenario.document.clone();
         setup_with_n(scenario).write_copies(&mut document["protocol"]);

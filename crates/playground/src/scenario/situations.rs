@@ -10,7 +10,7 @@ use serde_json::{Value as Json, json};
 
 use super::payment::payment_delay_ms;
 use crate::setup::minority;
-use crate::{ActionKind, Mode, Playground, Situation, Target, run_to_end};
+use crate::{ActionKind, Mode, Playground, Setup, Situation, Target, run_to_end};
 
 /// How soon after a writer hears "done" the leader crashes.
 pub(super) const CRASH_AFTER_US: u64 = 1_000;
@@ -36,16 +36,12 @@ pub(super) fn script(playground: &Playground, fault_free: &Scenario) -> Vec<Json
         }
         .to_json(names)
     };
-    let before_payment = if playground.version.clients_avoid_faults {
-        // One microsecond before Alice chooses a copy.
-        let opening_balance = OpId {
-            number: 0,
-            ..payment
-        };
-        after_end(opening_balance, 1000 * payment_delay_ms(playground) - 1)
-    } else {
-        after_start(0)
+    // One microsecond before Alice chooses a copy.
+    let opening_balance = OpId {
+        number: 0,
+        ..payment
     };
+    let before_payment = after_end(opening_balance, 1000 * payment_delay_ms(playground) - 1);
     match playground.situation {
         Situation::NothingFails => Vec::new(),
         Situation::LeaderCrashes => {
@@ -63,17 +59,13 @@ pub(super) fn script(playground: &Playground, fault_free: &Scenario) -> Vec<Json
             let split_us = 1000 * settle_ms(playground, fault_free);
             let is_during_split =
                 |when: Trigger| when.op == payment && (when.begun || when.wait_us < split_us);
-            let version = playground.version;
+
             let mut triggers = playground.actions.iter().filter_map(|action| action.when);
-            if version.split_outlasts_payment && triggers.any(is_during_split) {
+            if triggers.any(is_during_split) {
                 // A visitor who acts during the split also decides when it ends.
                 return vec![cut];
             }
-            let heals = if version.split_outlasts_payment {
-                after_end(payment, split_us)
-            } else {
-                after_start(split_us)
-            };
+            let heals = after_end(payment, split_us);
             vec![cut, json!({ "once": heals, "heal": "all" })]
         }
         Situation::TwoPay => {
@@ -101,17 +93,8 @@ pub(super) fn side_of_split<'a>(
     let Scenario {
         names, structure, ..
     } = scenario;
-    let (version, n) = (playground.version, playground.setup.n);
-    let copies = if version.splits_off_minority {
-        minority(n)
-    } else {
-        1
-    };
-    let machines = if version.counts_machines {
-        minority(structure.nodes.into())
-    } else {
-        copies
-    };
+    let n = playground.setup.n;
+    let (copies, machines) = (minority(n), minority(structure.nodes.into()));
     // Her other machines come after the first key's copies, so that she still has only a minority of each key's copies.
     let spares = n..n + machines.saturating_sub(copies);
     let is_with_alice = |node: &NodeId| {
@@ -121,7 +104,7 @@ pub(super) fn side_of_split<'a>(
         after_leader < copies || spares.contains(&after_leader) || is_in_her_region
     };
     let name = |node: NodeId| &names.nodes[usize::from(node.0)];
-    if structure.proxy().is_some() {
+    if structure.proxy().is_some() && !scenario.clients_coordinate() {
         // All requests go through a coordinating proxy. Cutting off the far copies keeps it on her side.
         structure
             .replicas()
@@ -139,19 +122,12 @@ pub(super) fn side_of_split<'a>(
     }
 }
 
-/// Writes the settings that make a split the same in every mode: Alice has a minority, and each side has a coordinator.
+/// With many leaders, a split follows the regions. So Alice's region gets a minority, as she has in every mode.
 pub(super) fn write_settings(playground: &Playground, document: &mut Json) {
-    if playground.situation != Situation::NetworkSplits || !playground.version.splits_off_minority {
-        return;
-    }
-    let setup = playground.setup;
-    match setup.mode {
-        Mode::Leaderless => document["protocol"]["coordinator"] = json!("node"),
-        Mode::MultiLeader => {
-            document["regions"][0]["nodes"] = json!(minority(setup.n));
-            document["regions"][1]["nodes"] = json!(setup.n - minority(setup.n));
-        }
-        _ => {}
+    let Setup { mode, n, .. } = playground.setup;
+    if (playground.situation, mode) == (Situation::NetworkSplits, Mode::MultiLeader) {
+        document["regions"][0]["nodes"] = json!(minority(n));
+        document["regions"][1]["nodes"] = json!(n - minority(n));
     }
 }
 
@@ -169,11 +145,7 @@ pub(super) fn settle_ms(playground: &Playground, fault_free: &Scenario) -> u64 {
         0
     };
     // The lag is a median, so several of them cover a slow message. The last term is a margin for a very short lag.
-    if playground.version.outwaits_timeouts {
-        failover_ms + 8 * lag_ms + 1_000
-    } else {
-        failover_ms.max(timeout_ms) + 5 * lag_ms + 100
-    }
+    failover_ms + 8 * lag_ms + 1_000
 }
 
 /// How long the system's own timeouts may hold up requests after a situation has begun.
@@ -188,12 +160,14 @@ pub(super) fn recovery_ms(scenario: &Scenario, situation: Situation) -> u64 {
 
 /// How long the system and its clients may need to notice a change, in microseconds.
 pub(crate) fn detection_us(scenario: &Scenario, situation: Situation) -> u64 {
-    let (settings, options) = (&scenario.settings, scenario.first_options());
+    let (settings, options) = (&scenario.settings, &scenario.settings.options);
     let is_noticed = options.notice_crashes && situation != Situation::NetworkSplits;
     let timeout_us = match scenario.structure.kind {
         _ if is_noticed => options.crash_timeout_us,
         // An election begins up to half a timeout late.
         _ if scenario.structure.has_one_log() => 3 * settings.failure_timeout_us / 2,
+        // Clients that coordinate ask every copy each time, so they have nothing to notice.
+        ProtocolKind::Leaderless if options.clients_coordinate && settings.sloppy.is_none() => 0,
         ProtocolKind::Leaderless => settings.doubt_after_us,
         _ => 0,
     };
@@ -241,7 +215,7 @@ pub(super) fn first_holder(playground: &Playground, records: &[Record], write_op
     let coordinator_and_write = records.iter().find_map(|record| match record.kind {
         Kind::Acknowledged {
             node, op, write, ..
-        } if op == write_op && playground.version.coordinator_may_crash => Some((node, write)),
+        } if op == write_op => Some((node, write)),
         _ => None,
     });
     let first = records.iter().find_map(|record| {

@@ -114,9 +114,7 @@ fn with_late_write(
     let mut entry = None;
     let held_up = Delivery::of_each_sent(run.records()).filter_map(|(seq, sent)| {
         let record = run.records()[seq.index()];
-        let (Kind::Sent { carries, .. }, Place::Node(from), Place::Node(to)) =
-            (record.kind, sent.from, sent.to)
-        else {
+        let (Kind::Sent { carries, .. }, Place::Node(to)) = (record.kind, sent.to) else {
             return None;
         };
         let message = MessageKind::NAMED.iter().find(|(_, kind)| *kind == sent.message)?.0;
@@ -128,10 +126,10 @@ fn with_late_write(
             MessageKind::Ack => to == LEADER && entry == Some((carries.partition, carries.upto)),
             _ => false,
         };
-        let name = |node: NodeId| &round.names.nodes[usize::from(node.0)];
+        let name = |place| round.names.place(place);
         (is_about_write && late.contains(&to)).then(|| {
             let at_ms = record.at.0 / 1000 + held_ms;
-            json!({ "message": message, "from": name(from), "to": name(to), "number": sent.number, "at_ms": at_ms })
+            json!({ "message": message, "from": name(sent.from), "to": name(sent.to), "number": sent.number, "at_ms": at_ms })
         })
     });
     round.with("/deliveries", held_up.collect()).ok()
@@ -184,8 +182,9 @@ fn time_chat(chat: &Scenario, late: Option<NodeId>) -> Option<Scenario> {
 /// The chat in which the question is late at the last R copies. The first copy always gets it in time.
 fn with_late_question(chat: &Scenario, held_ms: u64) -> Option<Scenario> {
     let (message, sender) = match chat.structure.kind {
-        ProtocolKind::SingleLeader => ("append", LEADER),
-        ProtocolKind::Leaderless => ("store", chat.structure.proxy()?),
+        ProtocolKind::SingleLeader => ("append", Place::Node(LEADER)),
+        ProtocolKind::Leaderless if chat.clients_coordinate() => ("store", Place::Client(ALICE)),
+        ProtocolKind::Leaderless => ("store", Place::Node(chat.structure.proxy()?)),
         ProtocolKind::MultiLeader => return Some(chat.clone()),
     };
     let (Setup { n, r, .. }, names) = (Setup::of(chat), &chat.names.nodes);
@@ -193,7 +192,7 @@ fn with_late_question(chat: &Scenario, held_ms: u64) -> Option<Scenario> {
     let asked_ms = first_step(&mut document, ALICE)?["wait_ms"].as_u64()?;
     let request_ms = document["network"]["client_ms"].as_u64().unwrap_or(0);
     let at_ms = asked_ms + request_ms + held_ms;
-    let late = |copy: u32| json!({ "message": message, "from": names[usize::from(sender.0)], "to": names[copy as usize], "at_ms": at_ms });
+    let late = |copy: u32| json!({ "message": message, "from": chat.names.place(sender), "to": names[copy as usize], "at_ms": at_ms });
     document["deliveries"] = (n.saturating_sub(r).max(1)..n).map(late).collect();
     Scenario::from_document(document).ok()
 }

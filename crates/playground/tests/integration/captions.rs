@@ -16,7 +16,7 @@ pub(super) fn watch(round: &Scenario, at: SimTime) -> Simulation {
 /// The caption, with the violation at the cursor lit.
 pub(super) fn said(simulation: &Simulation) -> Caption {
     simulation.with(|run, _| {
-        let lit = violation_at_cursor(run).map(|number| &run.all_violations()[number]);
+        let lit = violation_at_cursor(run).map(|number| &run.violations()[number]);
         caption(simulation, lit, None)
     })
 }
@@ -35,8 +35,10 @@ fn no_copy_is_said_to_lack_a_write_that_it_has() {
         ..Setup::USUAL
     };
     let setups = Mode::ALL.map(|mode| Setup::USUAL.in_mode(mode));
-    // In version 2, a follower of Majority often has a write that it does not show.
-    let late_commits = linked("v=2&mode=majority").unwrap().scenario();
+    // Without this option, a follower of Majority often has a write that it does not show.
+    let late_commits = linked("mode=majority&with=(/protocol/repeats_commits:false)")
+        .unwrap()
+        .scenario();
     let rounds = setups
         .into_iter()
         .chain([weak])
@@ -48,8 +50,8 @@ fn no_copy_is_said_to_lack_a_write_that_it_has() {
             round.with("/seed", json!(seed)).expect("a seed"),
         );
         let (run, simulation) = (whole(&round), watch(&round, ROUND_START));
-        for (number, violation) in run.all_violations().iter().enumerate() {
-            if violation.promise != PromiseId::ReadYourWrites {
+        for (number, violation) in run.violations().iter().enumerate() {
+            if violation.promise != Promise::ReadYourWrites {
                 continue;
             }
             simulation.seek(violation_time(run.as_ref(), number));

@@ -56,7 +56,13 @@ fn one_copy_takes_over_both_partitions_with_all_that_any_follower_has() {
         let expected = [NodeId(0), NodeId(0), first.leader, first.leader];
         assert_eq!(Vec::from_iter(promoted), expected, "{parameters}");
         assert!(second.at.0 - first.at.0 < 200_000, "{parameters}");
-        let separate = last_promotions(live(&format!("v=3&{parameters}")).run().as_ref());
+        let separate = last_promotions(
+            live(&format!(
+                "{parameters}&with=(/protocol/shares_leader:false)"
+            ))
+            .run()
+            .as_ref(),
+        );
         // Under Raft's rule, the winner need not have what only a minority has.
         if mode == "majority" {
             assert_eq!(Requests::of(run.as_ref()).losses, [], "{parameters}");

@@ -245,7 +245,7 @@ fn majority_is_never_staler_than_async() {
 
 #[test]
 fn the_core_guarantees_nothing_that_a_handover_could_break() {
-    use PromiseId::{ConsistentPrefix, ReadYourWrites};
+    use Promise::{ConsistentPrefix, ReadYourWrites};
     use playback::episode::{ALICE, BOB, CAROL};
     for (parameters, promise, client, expected) in [
         ("mode=sync", ReadYourWrites, ALICE, true),

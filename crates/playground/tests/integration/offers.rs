@@ -13,7 +13,7 @@ pub fn remedy(playground: Option<&Playground>, run: &dyn Run, harm: Harm) -> Opt
     offer(playground, run, &index, harm)
 }
 
-fn fix_for(playground: Option<&Playground>, run: &dyn Run, promise: PromiseId) -> Option<Fix> {
+fn fix_for(playground: Option<&Playground>, run: &dyn Run, promise: Promise) -> Option<Fix> {
     match remedy(playground, run, Harm::Violation(promise))? {
         Remedy::Fix(fix) => Some(fix),
         Remedy::Mode(mode) => panic!("{mode:?} is offered for a violation"),
@@ -41,15 +41,15 @@ fn offered(story: &str, promise: Promise) -> Option<Fix> {
     let scenario = shipped::one(story);
     let mut run = run::open(Arc::clone(&scenario), scenario.seed);
     run.seek(SimTime(u64::MAX));
-    fix_for(None, run.as_ref(), promise.into())
+    fix_for(None, run.as_ref(), promise)
 }
 
 #[test]
 fn a_promise_that_only_some_stories_watch_has_an_offer_too() {
     let offers = [
-        (PromiseId::AtMostOnce, "idempotency_key"),
-        (PromiseId::NoStaleRefill, "refill_from_leader"),
-        (PromiseId::WritesResume, "reconnect"),
+        (Promise::AtMostOnce, "idempotency_key"),
+        (Promise::NoStaleRefill, "refill_from_leader"),
+        (Promise::WritesResume, "reconnect"),
     ];
     for (promise, id) in offers {
         let watched = shipped::one(promise.story()).with("/watch", serde_json::json!([promise]));
@@ -119,7 +119,7 @@ fn weekly_no_story_offers_a_fix_that_the_whole_search_calls_luck() {
 fn a_run_that_is_not_known_to_its_end_gets_no_offer() {
     let scenario = shipped::one("double-transfer");
     let run = run::open(Arc::clone(&scenario), scenario.seed);
-    let fix = fix_for(None, run.as_ref(), PromiseId::ReadYourWrites);
+    let fix = fix_for(None, run.as_ref(), Promise::ReadYourWrites);
     assert_eq!(fix, None);
 }
 
@@ -146,7 +146,7 @@ fn the_whole_search_confirms_each_kind_of_offer_in_the_playground() {
         let run = playground.run();
         let harm = match promise {
             NoAckedWriteLost => Harm::LostPayment,
-            _ => Harm::Violation(promise.into()),
+            _ => Harm::Violation(promise),
         };
         let remedy = remedy(Some(&playground), run.as_ref(), harm).expect(link);
         let mut search = FixSearch::new(run.scenario(), run.seed(), promise);

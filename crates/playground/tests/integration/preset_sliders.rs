@@ -204,10 +204,6 @@ fn group_replication_shows_the_majority_that_it_promises() {
         [traffic.setup, Setup::of(&traffic.scenario())],
         [expected; 2]
     );
-    let older = live("v=3&preset=mysql-group-replication");
-    assert_eq!(older.setup.mode, Mode::Sync);
-    let upgraded = older.with_injection(Situation::FollowerDown, SimTime(12_000_000));
-    assert_eq!((upgraded.setup, is_on(&upgraded)), (expected, true));
 }
 
 #[test]

@@ -42,7 +42,7 @@ fn check(value: &Playground) {
     };
     let (awaited, least) = (write_quorum(&round).into(), least_copies(&round).into());
     // A group that waits only briefly for its other members shows what it promises.
-    let is_brief = round.first_options().waits_for_members == MemberWait::Briefly;
+    let is_brief = round.settings.options.waits_for_members == MemberWait::Briefly;
     let w = Setup::of(&round).w;
     assert_eq!(w, if is_brief { least } else { awaited }, "{link}");
     let fewest = seeded(value, 20)
@@ -133,7 +133,7 @@ fn a_short_timeout_or_a_window_guarantees_nothing() {
     let holds = |parts| {
         is_guaranteed(
             &linked(parts).unwrap().scenario(),
-            PromiseId::ReadYourWrites,
+            Promise::ReadYourWrites,
             ALICE,
         )
     };

@@ -45,7 +45,7 @@ fn a_preset_is_fresh_only_if_its_system_waits_until_a_write_is_visible() {
             let is_fresh =
                 FRESH.contains(&&*preset.id) || preset.id == "postgresql-remote-apply" && w == n;
             let claims = is_never_stale(&round, ALICE)
-                || is_guaranteed(&round, PromiseId::ReadYourWrites, ALICE);
+                || is_guaranteed(&round, Promise::ReadYourWrites, ALICE);
             assert!(is_fresh || !claims, "{}, N {n}, W {w}, R {r}", preset.id);
         }
     }
@@ -99,7 +99,7 @@ fn no_read_at_a_follower_is_called_fresh_where_a_real_one_was_stale() {
         let round = live(&format!("preset={id}&lag={lag}&with=(/reads/policy:any)")).scenario();
         assert!(!is_never_stale(&round, ALICE), "{id}");
         assert!(
-            !is_guaranteed(&round, PromiseId::ReadYourWrites, ALICE),
+            !is_guaranteed(&round, Promise::ReadYourWrites, ALICE),
             "{id}"
         );
     }

@@ -148,9 +148,10 @@ fn random_traffic(random: &mut Random) -> Playground {
         let situation = Situation::ALL[random.below(4) as usize];
         playground = playground.with_injection(situation, SimTime(1000 * at_ms));
     }
-    // In version 3, each partition elects its own leader.
+    // Without this setting, each partition elects its own leader.
     if playground.extras.is_empty() && random.percent(30) {
-        playground.version = Version::THIRD;
+        let separate = vec![("/protocol/shares_leader".to_owned(), json!(false))];
+        playground.extras.push(Extra::of_settings(separate));
     }
     playground
 }
@@ -218,12 +219,12 @@ fn check_leaders(status: &Status, trace: &Trace, run: &dyn Run, index: &SceneInd
 
 fn check_headline(headline: &Headline, status: &Status, trace: &Trace, run: &dyn Run) {
     let is_past_loss = |number: &usize| {
-        let violation = &run.all_violations()[*number];
-        violation.promise == PromiseId::NoAckedWriteLost && violation.at.index() < run.happened()
+        let violation = &run.violations()[*number];
+        violation.promise == Promise::NoAckedWriteLost && violation.at.index() < run.happened()
     };
     assert!(status.losses.iter().all(is_past_loss));
     let lately = SimTime(run.now().0.saturating_sub(10_000_000)).max(trace.changed_at);
-    for number in (0..run.all_violations().len()).filter(is_past_loss) {
+    for number in (0..run.violations().len()).filter(is_past_loss) {
         let is_recent = violation_time(run, number) > lately;
         assert!(!is_recent || status.losses.contains(&number));
     }
@@ -260,7 +261,7 @@ fn check_headline(headline: &Headline, status: &Status, trace: &Trace, run: &dyn
 fn check_cards(cards: &[Card], rates: &LiveRates, run: &dyn Run) {
     for (card, rate) in cards.iter().zip(rates.lanes) {
         let has_broken = |from: SimTime| {
-            let mut violations = run.all_violations().iter().enumerate();
+            let mut violations = run.violations().iter().enumerate();
             violations.any(|(number, violation)| {
                 violation.promise == card.promise
                     && (from..=run.now()).contains(&violation_time(run, number))
@@ -359,7 +360,7 @@ fn a_discarded_write_takes_no_effect_and_a_repair_releases_the_button() {
 fn a_figure_without_bob_does_not_name_him() {
     let playground = live("mode=majority&fault=leader-crashes");
     let rates = LiveRates::measure(&playground.next_round(), 1);
-    let names_bob = |left_out: &[PromiseId]| {
+    let names_bob = |left_out: &[Promise]| {
         let (mut run, mut index) = (playground.run(), SceneIndex::new());
         index.update(run.as_ref());
         index.left_out = left_out.to_vec();

@@ -319,7 +319,7 @@ impl Drawn<'_> {
     /// Each wrong read in sight has a red line from its reader to a lookup that gave it a value of the violation's evidence.
     fn check_red_lines(&self) -> usize {
         let (layout, case, mut count) = (&self.picture.layout, self.case, 0);
-        for (index, violation) in self.run.all_violations().iter().enumerate() {
+        for (index, violation) in self.run.violations().iter().enumerate() {
             let record = self.run.records()[violation.at.index()];
             let (Kind::Saw { op, .. }, true) = (
                 record.kind,
@@ -639,7 +639,7 @@ fn a_crash_a_cut_a_new_leader_and_a_loss_stay_readable_after_they_have_scrolled_
 fn a_tag_only_gets_shorter_and_never_returns() {
     let mut lengths = std::collections::BTreeMap::new();
     at_moments("lag=800", (10_000..16_000).step_by(50), |drawn| {
-        for index in 0..drawn.run.all_violations().len() {
+        for index in 0..drawn.run.violations().len() {
             let tag = drawn
                 .picture
                 .past

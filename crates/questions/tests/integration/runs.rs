@@ -39,7 +39,7 @@ fn the_engine_confirms_the_runs() {
             if question.kind == QuestionKind::Promise {
                 let mut run = run::open(Arc::new(figure.scenario), 1);
                 run.seek(SimTime(u64::MAX));
-                let broken = run.all_violations().iter().map(|it| it.promise.name());
+                let broken = run.violations().iter().map(|it| it.promise.name());
                 let broken = BTreeSet::from_iter(broken.filter(|it| GUARANTEES.contains(it)));
                 assert_eq!(Vec::from_iter(broken), [GUARANTEES[question.key]], "{text}");
             }

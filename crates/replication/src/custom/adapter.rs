@@ -234,7 +234,7 @@ impl<P: Protocol> Hosted<P> {
         if read.answers.len() == read.keys.iter().count() {
             let answers = read.answers.iter();
             let items = answers.map(|(&key, &(node, value))| {
-                (key, node, ctx.options().or_first(key, value.held()))
+                (key, node, ctx.settings.options.or_first(key, value.held()))
             });
             let answer = Reply::Answer {
                 op,

@@ -11,7 +11,7 @@ use super::{Protocol, RandomFaults, audit};
 use crate::engine::world::World;
 use crate::history::history;
 use crate::primitives::time::SimTime;
-use crate::promise::{PromiseId, State};
+use crate::promise::{Promise, State};
 use crate::protocol::Replica;
 use crate::run::notes::ABOUT_CLIENTS;
 use crate::scenario::{Coordinator, ProtocolKind, Scenario, Versions};
@@ -19,10 +19,10 @@ use crate::trace::{Kind, Outcome, Record};
 use crate::view::End;
 
 /// The promises that need every change of every disk.
-const ABOUT_DISKS: &[PromiseId] = &[PromiseId::NoAckedWriteLost, PromiseId::Convergence];
+const ABOUT_DISKS: &[Promise] = &[Promise::NoAckedWriteLost, Promise::Convergence];
 
 /// The promises that [`super::write_order`] checks.
-const ABOUT_WRITE_ORDER: &[PromiseId] = &[PromiseId::MonotonicWrites, PromiseId::WritesFollowReads];
+const ABOUT_WRITE_ORDER: &[Promise] = &[Promise::MonotonicWrites, Promise::WritesFollowReads];
 
 /// Runs a protocol once for each seed, with only the faults of the scenario, and checks its promises.
 ///
@@ -100,8 +100,8 @@ pub struct CheckReport {
     runs: u64,
     operations: u64,
     answered: u64,
-    judged: BTreeMap<PromiseId, RunTally>,
-    not_judged: Vec<PromiseId>,
+    judged: BTreeMap<Promise, RunTally>,
+    not_judged: Vec<Promise>,
     /// Each with the first seed that had it.
     problems: BTreeMap<&'static str, u64>,
 }
@@ -137,8 +137,8 @@ struct RunTally {
 impl CheckReport {
     /// Broken if any run broke the promise. Kept if some run tested it, and no [problem](Self::problems) may have hidden a
     /// violation. Otherwise unknown.
-    pub fn state(&self, promise: impl Into<PromiseId>) -> State {
-        match self.judged.get(&promise.into()) {
+    pub fn state(&self, promise: Promise) -> State {
+        match self.judged.get(&promise) {
             Some(tally) if tally.broken > 0 => State::Broken,
             Some(tally) if tally.tested > 0 && !tally.is_in_doubt && !tally.has_torn_read => {
                 State::Kept
@@ -148,8 +148,8 @@ impl CheckReport {
     }
 
     /// The first run that broke a promise.
-    pub fn first_failure(&self, promise: impl Into<PromiseId>) -> Option<&FailedRun> {
-        self.judged.get(&promise.into())?.first_failure.as_ref()
+    pub fn first_failure(&self, promise: Promise) -> Option<&FailedRun> {
+        self.judged.get(&promise)?.first_failure.as_ref()
     }
 
     /// Why some runs could not be judged in full, in sentences.
@@ -160,7 +160,7 @@ impl CheckReport {
             .collect()
     }
 
-    fn add_problem(&mut self, seed: u64, problem: &'static str, in_doubt: &[PromiseId]) {
+    fn add_problem(&mut self, seed: u64, problem: &'static str, in_doubt: &[Promise]) {
         self.problems.entry(problem).or_insert(seed);
         for (promise, tally) in &mut self.judged {
             tally.is_in_doubt |= in_doubt.contains(promise);
@@ -187,7 +187,7 @@ impl CheckReport {
             }
         }
         if let Err(problem) = audit::replies(scenario, records) {
-            return self.add_problem(seed, problem, PromiseId::ALL);
+            return self.add_problem(seed, problem, &Promise::ALL);
         }
         let judges_disks = user_trait == UserTrait::Protocol;
         if judges_disks && audit::bypasses_disks(records) {
@@ -197,7 +197,7 @@ impl CheckReport {
         if judges_disks && audit::numbers_a_write_too_low(records) {
             let problem = "A write was acknowledged with an older version than one that a client already knew. \
                 no_acked_write_lost goes by versions, so it can't tell whether that write survived.";
-            self.add_problem(seed, problem, &[PromiseId::NoAckedWriteLost]);
+            self.add_problem(seed, problem, &[Promise::NoAckedWriteLost]);
         }
         let verdicts = verdicts::of(scenario, records, self.judged.keys().copied(), user_trait);
         for (promise, tally) in &mut self.judged {
@@ -217,12 +217,12 @@ impl CheckReport {
         }
     }
 
-    fn verdict_text(&self, promise: PromiseId) -> String {
+    fn verdict_text(&self, promise: Promise) -> String {
         let (tally, runs) = (&self.judged[&promise], self.runs);
         if let Some(FailedRun { seed, at, .. }) = &tally.first_failure {
             let (broken, at_ms) = (tally.broken, at.0 / 1_000);
             // A quorum protocol is correct without equal disks.
-            let verdict = if promise == PromiseId::Convergence {
+            let verdict = if promise == Promise::Convergence {
                 "disks differ"
             } else {
                 "BROKEN"
@@ -237,9 +237,9 @@ impl CheckReport {
                 .to_owned()
         } else {
             let test = match promise {
-                PromiseId::MonotonicWrites => "A client writes a key twice.",
-                PromiseId::WritesFollowReads => "A client reads a written key, and then writes it.",
-                PromiseId::ConsistentPrefix => {
+                Promise::MonotonicWrites => "A client writes a key twice.",
+                Promise::WritesFollowReads => "A client reads a written key, and then writes it.",
+                Promise::ConsistentPrefix => {
                     "A node answers a read of several written keys at once."
                 }
                 _ => promise.tested_by(),
@@ -256,7 +256,7 @@ impl fmt::Display for CheckReport {
             "{} of {} operations succeeded.",
             self.answered, self.operations
         )?;
-        let (disks, clients): (Vec<PromiseId>, Vec<PromiseId>) = self
+        let (disks, clients): (Vec<Promise>, Vec<Promise>) = self
             .judged
             .keys()
             .partition(|promise| ABOUT_DISKS.contains(promise));
@@ -335,7 +335,7 @@ fn run_seeds<R: Replica, M: fmt::Debug>(
         }
         if matches!(world.ended(), Some(End::Records | End::InFlight)) {
             let problem = "The run ended early, with too many records or messages. Send less, or raise /limits.";
-            report.add_problem(seed, problem, PromiseId::ALL);
+            report.add_problem(seed, problem, &Promise::ALL);
         }
         let transcript = |until| transcript::text(&scenario, &records, &log, until);
         report.add_run(&scenario, seed, &records, user_trait, &transcript);

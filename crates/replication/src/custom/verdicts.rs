@@ -7,7 +7,7 @@ use super::write_order::{self, DependsOn};
 use crate::primitives::ids::Place;
 use crate::primitives::time::SimTime;
 use crate::promise::counters::Counters;
-use crate::promise::{PromiseId, together};
+use crate::promise::{Promise, together};
 use crate::scenario::Scenario;
 use crate::trace::{Kind, Record};
 
@@ -35,25 +35,25 @@ impl RunVerdict {
     }
 }
 
-const IMPLIED_BY_LINEARIZABLE: [PromiseId; 5] = [
-    PromiseId::ReadYourWrites,
-    PromiseId::MonotonicReads,
-    PromiseId::MonotonicWrites,
-    PromiseId::WritesFollowReads,
-    PromiseId::Causal,
+const IMPLIED_BY_LINEARIZABLE: [Promise; 5] = [
+    Promise::ReadYourWrites,
+    Promise::MonotonicReads,
+    Promise::MonotonicWrites,
+    Promise::WritesFollowReads,
+    Promise::Causal,
 ];
 
 pub(super) fn of(
     scenario: &Scenario,
     records: &[Record],
-    promises: impl Iterator<Item = PromiseId>,
+    promises: impl Iterator<Item = Promise>,
     user_trait: UserTrait,
-) -> BTreeMap<PromiseId, RunVerdict> {
+) -> BTreeMap<Promise, RunVerdict> {
     let (mut verdicts, mut monitored) = (BTreeMap::new(), Vec::new());
     for promise in promises {
         let depends_on = match promise {
-            PromiseId::MonotonicWrites => DependsOn::Writes,
-            PromiseId::WritesFollowReads => DependsOn::Reads,
+            Promise::MonotonicWrites => DependsOn::Writes,
+            Promise::WritesFollowReads => DependsOn::Reads,
             _ => {
                 monitored.push((promise, RunVerdict::default()));
                 continue;
@@ -65,7 +65,7 @@ pub(super) fn of(
     verdicts.extend(monitored);
 
     // The weaker promises go by version numbers, which clients don't see. A linearization is an order that keeps them all.
-    let linearizable = verdicts.get(&PromiseId::Linearizable);
+    let linearizable = verdicts.get(&Promise::Linearizable);
     if linearizable.is_some_and(|verdict| verdict.is_tested && verdict.broken_at.is_none()) {
         for (promise, verdict) in &mut verdicts {
             if IMPLIED_BY_LINEARIZABLE.contains(promise) {
@@ -81,7 +81,7 @@ pub(super) fn of(
 fn monitor(
     scenario: &Scenario,
     records: &[Record],
-    verdicts: &mut [(PromiseId, RunVerdict)],
+    verdicts: &mut [(Promise, RunVerdict)],
     user_trait: UserTrait,
 ) {
     let mut monitors = Counters::new(
@@ -93,9 +93,9 @@ fn monitor(
         let at = moment[0].at;
         while !moment.is_empty() {
             let (group, rest) = moment.split_at(together(moment));
-            let before = monitors.count(PromiseId::ConsistentPrefix);
+            let before = monitors.count(Promise::ConsistentPrefix);
             monitors.observe(group);
-            let after = monitors.count(PromiseId::ConsistentPrefix);
+            let after = monitors.count(Promise::ConsistentPrefix);
             if after != before && is_answered_on_arrival(&group[0], records) {
                 prefix.add(at, true, after.broken > before.broken);
             } else {
@@ -115,8 +115,8 @@ fn monitor(
     }
 }
 
-fn needs_snapshots(promise: PromiseId, user_trait: UserTrait) -> bool {
-    promise == PromiseId::ConsistentPrefix && user_trait == UserTrait::Protocol
+fn needs_snapshots(promise: Promise, user_trait: UserTrait) -> bool {
+    promise == Promise::ConsistentPrefix && user_trait == UserTrait::Protocol
 }
 
 /// Whether a read's request directly caused its reply. Then all its values come from one state of one node.

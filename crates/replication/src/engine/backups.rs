@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-pub use crate::compat::engine_backups::*;
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::{LocalTime, SimTime};
 use crate::protocol::Disk;

@@ -21,9 +21,8 @@
 //! If nothing at all is left to happen, the cluster rests at once. Later entries of the script don't count, since
 //! they disturb the cluster whenever they come.
 
-pub use crate::compat::engine_quiescence::*;
 use crate::primitives::time::SimTime;
-use crate::scenario::{Options, ProtocolKind, Settings, Structure, Visible};
+use crate::scenario::{ProtocolKind, Settings, Structure, Visible};
 use crate::trace::{Kind, MessageKind};
 
 /// Whether the cluster is at rest, or since when nothing has changed.
@@ -60,15 +59,9 @@ impl QuiescenceDetector {
     }
 
     /// Sets the settling times that follow from the settings. `slow_us` is the delay that the slowest link adds.
-    pub(crate) fn configure(
-        &mut self,
-        settings: &Settings,
-        options: &Options,
-        structure: &Structure,
-        slow_us: u64,
-    ) {
+    pub(crate) fn configure(&mut self, settings: &Settings, structure: &Structure, slow_us: u64) {
         self.set_settle_time(settle_us(settings, structure, slow_us));
-        if options.long_timeouts && settings.network.loss_ppm == 0 {
+        if settings.options.long_timeouts && settings.network.loss_ppm == 0 {
             // A heartbeat may still bring the news of a commit.
             let carries_commit = settings.visible == Visible::OnCommit;
             let heartbeat_us = if carries_commit {

@@ -3,7 +3,7 @@
 //! Each change must keep every behaviour of the ordinary engine. What the model can't keep is reported as [left
 //! out](super::LeftOut).
 
-use super::target::{SearchTarget, TargetKind};
+use super::target::SearchTarget;
 use super::{Bounds, FaultBounds};
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::OpId;
@@ -29,8 +29,8 @@ pub fn with_timer_substitutes(
     let needs_announcements = scenario.structure.kind == ProtocolKind::SingleLeader
         && scenario.settings.visible == Visible::OnCommit
         && bounds.time_us == 0
-        && (target.0 == TargetKind::Results || reads_at_followers(scenario));
-    let options = scenario.first_options();
+        && (target == SearchTarget::Results || reads_at_followers(scenario));
+    let options = &scenario.settings.options;
     let substitutes = [
         (needs_announcements, "/protocol/announce_commits", true),
         (options.no_head_start, "/protocol/no_head_start", false),
@@ -96,7 +96,7 @@ pub fn applying_is_an_action(scenario: &Scenario, bounds: &Bounds) -> bool {
     let receipt_matters = settings.ack != Ack::Async && settings.ack_when != AckWhen::Applied
         || settings.visible == Visible::OnCommit
         || may_fail_over;
-    let has_backlog = may_fail_over && scenario.first_options().backlog != Backlog::Instant;
+    let has_backlog = may_fail_over && scenario.settings.options.backlog != Backlog::Instant;
     takes_time && (receipt_matters && reads_at_followers(scenario) || has_backlog)
 }
 

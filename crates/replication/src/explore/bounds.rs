@@ -5,9 +5,9 @@ use std::fmt::{self, Display};
 
 use super::draws;
 use super::history::{HistoryChecker, OPERATIONS_MAX};
-use super::target::{SearchTarget, TargetKind};
+use super::target::SearchTarget;
 use crate::primitives::ids::{Change, OpId};
-use crate::promise::{Promise, PromiseId};
+use crate::promise::Promise;
 use crate::scenario::{ClientOperation, Does, Promotion, ProtocolKind, ReadPolicy, Scenario};
 
 /// The most ways to choose replicas for all steps together, if results are listed. The run of each result needs a seed
@@ -15,22 +15,6 @@ use crate::scenario::{ClientOperation, Does, Promotion, ProtocolKind, ReadPolicy
 const ROUTES_MAX: u64 = 100_000;
 /// The limit for a game, which needs such a seed after each move.
 const GAME_ROUTES_MAX: u64 = 5_000;
-
-/// What a search looks for. A [`SearchTarget`] can also be any other promise.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Sought {
-    /// A run that breaks a promise.
-    Broken(Promise),
-    /// A state in which two replicas are leaders and may both acknowledge writes, as far as leases go. Leases
-    /// should prevent this. No promise is broken until both do acknowledge.
-    TwoLeaders,
-}
-
-impl From<Promise> for Sought {
-    fn from(promise: Promise) -> Self {
-        Sought::Broken(promise)
-    }
-}
 
 /// What a search may use, and how far it goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -115,15 +99,15 @@ pub(super) fn check(
     target: impl Into<SearchTarget>,
     bounds: &Bounds,
 ) -> Result<(), Refused> {
-    let SearchTarget(kind) = target.into();
+    let target = target.into();
     let reject = |why: String| Err(Refused(why));
-    let options = scenario.first_options();
+    let options = &scenario.settings.options;
     let variants = [
         (options.chain, "chain"),
         (options.not_applying != 0, "not_applying"),
         (scenario.delivers_causally(), "causal_delivery"),
         (
-            options.last_to_arrive && kind != TargetKind::Results,
+            options.last_to_arrive && target != SearchTarget::Results,
             "last_to_arrive",
         ),
     ];
@@ -135,12 +119,12 @@ pub(super) fn check(
     let allowed = HistoryChecker::supported_promises(&scenario.structure);
     let has_one_log =
         scenario.structure.kind == ProtocolKind::SingleLeader && scenario.structure.partitions == 1;
-    if kind == TargetKind::TwoLeaders && !has_one_log {
+    if target == SearchTarget::TwoLeaders && !has_one_log {
         return reject(
             "two leaders can only be searched for where one is meant to lead one log".to_owned(),
         );
     }
-    if let TargetKind::Broken(promise) = kind
+    if let SearchTarget::Broken(promise) = target
         && !allowed.contains(&promise)
     {
         let names: Vec<&str> = allowed.iter().map(|promise| promise.name()).collect();
@@ -203,7 +187,7 @@ pub(super) fn check(
     if bounds.faults.elections > 0 && bounds.time_us > 0 {
         return reject("either elections at any time, or timers: not both".to_owned());
     }
-    check_values(scenario, kind, bounds).map_err(Refused)
+    check_values(scenario, target, bounds).map_err(Refused)
 }
 
 /// Rejects what a search supports, but a game can't show.
@@ -228,7 +212,7 @@ fn routes(scenario: &Scenario, bounds: &Bounds) -> u64 {
 }
 
 /// Rejects scenarios with values that the history can't track for this target, or with too many routes to list results.
-fn check_values(scenario: &Scenario, kind: TargetKind, bounds: &Bounds) -> Result<(), String> {
+fn check_values(scenario: &Scenario, target: SearchTarget, bounds: &Bounds) -> Result<(), String> {
     let has_write = |predicate: fn(Change) -> bool| {
         let mut steps = scenario.client_ids().flat_map(|it| scenario.steps_of(it));
         steps.any(|step| matches!(step.act.deed, ClientOperation::Write(_, it) if predicate(it)))
@@ -236,15 +220,15 @@ fn check_values(scenario: &Scenario, kind: TargetKind, bounds: &Bounds) -> Resul
     let calls = has_write(|change| matches!(change, Change::Call(_)));
     let routes = routes(scenario, bounds);
     let has_many_leaders = scenario.structure.kind == ProtocolKind::MultiLeader;
-    match kind {
-        TargetKind::Results if calls => Err(
+    match target {
+        SearchTarget::Results if calls => Err(
             "a list of results can't have a write with call: its value depends on time or chance"
                 .to_owned(),
         ),
-        TargetKind::Results if routes > ROUTES_MAX => Err(format!(
+        SearchTarget::Results if routes > ROUTES_MAX => Err(format!(
             "the steps can choose their replicas in {routes} ways, and a list of results allows {ROUTES_MAX}. Use fewer reads, or name their replicas with ask"
         )),
-        TargetKind::Broken(PromiseId::Sequential)
+        SearchTarget::Broken(Promise::Sequential)
             if calls
                 || has_many_leaders && has_write(|change| !matches!(change, Change::Set(_))) =>
         {

@@ -8,7 +8,7 @@ use smallvec::SmallVec;
 
 use super::draws;
 use super::results::{Got, ReadResult, sorted};
-use super::target::{SearchTarget, TargetKind};
+use super::target::SearchTarget;
 use crate::primitives::ids::{
     ClientId, Held, KeyId, NodeId, OpId, PartitionId, Position, Version, WriteId,
 };
@@ -17,7 +17,7 @@ use crate::primitives::time::SimTime;
 use crate::promise::counted::{Count, Promises};
 use crate::promise::counters::Counters;
 use crate::promise::declaration::SystemClass;
-use crate::promise::{Promise, PromiseId, belongs};
+use crate::promise::{Promise, belongs};
 use crate::run::Run;
 use crate::scenario::{
     ClientOperation, Conflicts, Does, ProtocolKind, ReadPolicy, Scenario, Structure, Versions,
@@ -27,7 +27,7 @@ use crate::trace::{Action, Kind, Outcome, Record, Seq};
 /// The largest number of operations in a search: one bit for each.
 pub const OPERATIONS_MAX: usize = 32;
 
-/// The searchable promises that a single key can break. Each needs at least the [`SystemClass`] of the one before it.
+/// The searchable promises that a single key can break. They are listed first.
 pub static SINGLE_KEY_PROMISES: [Promise; 5] = [
     Promise::ReadYourWrites,
     Promise::MonotonicReads,
@@ -101,7 +101,7 @@ enum Projection {
 
 impl HistoryChecker {
     /// The promises that a search can answer questions about. Those of one key come first.
-    pub fn supported_promises(structure: &Structure) -> Vec<PromiseId> {
+    pub fn supported_promises(structure: &Structure) -> Vec<Promise> {
         let class = match structure.kind {
             ProtocolKind::SingleLeader => SystemClass::SingleLeader,
             ProtocolKind::Leaderless if structure.versions == Versions::Timestamps => {
@@ -115,9 +115,9 @@ impl HistoryChecker {
             _ => SystemClass::Any,
         };
         let is_supported =
-            |promise: &PromiseId| promise.search().is_some_and(|it| it.system <= class);
-        let mut all: Vec<PromiseId> = PromiseId::all().filter(is_supported).collect();
-        all.sort_by_key(|promise| !SINGLE_KEY_PROMISES.iter().any(|other| promise == other));
+            |promise: &Promise| promise.search().is_some_and(|it| it.system <= class);
+        let mut all: Vec<Promise> = Promise::all().filter(is_supported).collect();
+        all.sort_by_key(|promise| !SINGLE_KEY_PROMISES.contains(promise));
         all
     }
 
@@ -133,17 +133,17 @@ impl HistoryChecker {
         });
         HistoryChecker {
             target,
-            projection: match target.0 {
-                TargetKind::Broken(PromiseId::ReadYourWrites | PromiseId::MonotonicReads) => {
+            projection: match target {
+                SearchTarget::Broken(Promise::ReadYourWrites | Promise::MonotonicReads) => {
                     Projection::Sessions
                 }
-                TargetKind::Broken(PromiseId::OneLeaderAtATime) => Projection::Leaders,
-                TargetKind::Broken(PromiseId::NoAckedWriteLost) => Projection::Logs,
+                SearchTarget::Broken(Promise::OneLeaderAtATime) => Projection::Leaders,
+                SearchTarget::Broken(Promise::NoAckedWriteLost) => Projection::Logs,
                 // These monitors need no times, but they must hear of a write before somebody sees it.
-                TargetKind::Broken(PromiseId::ConsistentPrefix) => Projection::VersionedRealTime,
-                TargetKind::Broken(_) => Projection::RealTime,
-                TargetKind::TwoLeaders => Projection::Leases,
-                TargetKind::Results => Projection::Values,
+                SearchTarget::Broken(Promise::ConsistentPrefix) => Projection::VersionedRealTime,
+                SearchTarget::Broken(_) => Projection::RealTime,
+                SearchTarget::TwoLeaders => Projection::Leases,
+                SearchTarget::Results => Projection::Values,
             },
             operations_before: operations_before.collect(),
             scenario: scenario.clone(),
@@ -161,12 +161,12 @@ impl HistoryChecker {
         let scenario = &self.scenario;
         let spans_partitions =
             || (scenario.step_ops()).any(|op| draws::partitions(scenario, op).len() > 1);
-        match self.target.0 {
-            TargetKind::Results => {
+        match self.target {
+            SearchTarget::Results => {
                 spans_partitions()
                     || matches!(scenario.settings.reads, ReadPolicy::SessionToken { .. })
             }
-            TargetKind::Broken(PromiseId::ConsistentPrefix | PromiseId::Sequential) => {
+            SearchTarget::Broken(Promise::ConsistentPrefix | Promise::Sequential) => {
                 spans_partitions()
             }
             _ => false,

@@ -59,7 +59,7 @@ impl LeftOut {
             ),
             (
                 LeftOut::NoticedCrashes,
-                crashes && scenario.first_options().notice_crashes,
+                crashes && scenario.settings.options.notice_crashes,
             ),
         ];
         let all = all.into_iter().filter(|(_, is_there)| *is_there);

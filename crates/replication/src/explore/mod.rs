@@ -64,7 +64,7 @@ mod abstraction;
 mod bfs;
 mod bounds;
 mod draws;
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub mod game;
 mod history;
 mod interner;
@@ -83,8 +83,7 @@ mod target;
 #[cfg(test)]
 mod tests;
 
-pub use crate::compat::explore::*;
-pub use bounds::{Bounds, FaultBounds, Limit, Refused, Sought};
+pub use bounds::{Bounds, FaultBounds, Limit, Refused};
 pub use left_out::LeftOut;
 pub use outcomes::{OutcomeSearch, Possible};
 pub use replay::Found;

@@ -10,7 +10,7 @@ use super::interner::hash_of;
 use super::model::{Action, Path};
 use super::replay::replay_with_check;
 use super::results::{FinalValue, Got, ReadResult};
-use super::target::{SearchTarget, TargetKind};
+use super::target::SearchTarget;
 use super::{Bounds, Found, Limit, Progress, Refused, Summary};
 use crate::primitives::ids::{KeyId, Value};
 use crate::protocol::Replica;
@@ -19,8 +19,6 @@ use crate::protocol::multi_leader::MultiLeader;
 use crate::protocol::single_leader::SingleLeader;
 use crate::run::Run;
 use crate::scenario::{ProtocolKind, Scenario};
-
-const RESULTS: SearchTarget = SearchTarget(TargetKind::Results);
 
 /// How many random walks are made when a search is stopped early.
 const RANDOM_WALKS: u32 = 200;
@@ -85,8 +83,8 @@ impl OutcomeSearch {
     /// # Errors
     /// If the search can't answer this: see [`Refused`].
     pub fn new(scenario: &Scenario, bounds: Bounds) -> Result<Self, Refused> {
-        check(scenario, RESULTS, &bounds)?;
-        let scenario = with_timer_substitutes(scenario, RESULTS, &bounds);
+        check(scenario, SearchTarget::Results, &bounds)?;
+        let scenario = with_timer_substitutes(scenario, SearchTarget::Results, &bounds);
         let new_collector = match scenario.structure.kind {
             ProtocolKind::SingleLeader => new_collector::<SingleLeader>,
             ProtocolKind::MultiLeader => new_collector::<MultiLeader>,
@@ -278,7 +276,7 @@ fn new_collector<R: Replica + 'static>(
     bounds: Bounds,
 ) -> Box<dyn AnyCollector> {
     Box::new(Collector::<R> {
-        bfs: Bfs::new(scenario, RESULTS, bounds),
+        bfs: Bfs::new(scenario, SearchTarget::Results, bounds),
         collected: 0,
         restarts: 0,
     })
@@ -317,7 +315,14 @@ impl<R: Replica> Collector<R> {
             Origin::Actions(actions) => self.bfs.path_of(actions),
         };
         let (scenario, model) = (&lists.scenario, &self.bfs.model);
-        let found = replay_with_check(scenario, model, &path, RESULTS, &lists.bounds, has_result);
+        let found = replay_with_check(
+            scenario,
+            model,
+            &path,
+            SearchTarget::Results,
+            &lists.bounds,
+            has_result,
+        );
         Some(found)
     }
 

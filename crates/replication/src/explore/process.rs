@@ -21,14 +21,14 @@ use crate::primitives::rng::Rng;
 use crate::primitives::time::{LocalTime, SimTime};
 use crate::protocol::streams::{Streams, Waits};
 use crate::protocol::{Ctx, Disk, Effect, Horizon, Message, Replica, Reply, Request};
-use crate::scenario::{ClientOperation, Handover, Options, ReadPolicy, Scenario};
+use crate::scenario::{ClientOperation, Handover, ReadPolicy, Scenario};
 use crate::trace::{self, Kind, MessageKind};
 
 /// The context that all processes share. It is not part of a state.
 #[derive(Debug)]
 pub struct Environment {
     pub scenario: Arc<Scenario>,
-    pub options: Options,
+
     rng: Rng,
     streams: Streams,
     bounds: Bounds,
@@ -55,7 +55,7 @@ impl Environment {
         });
         Environment {
             choices: choices.collect(),
-            options: scenario.first_options(),
+
             handovers: scenario.handovers(),
             scenario: Arc::new(scenario),
             rng: Rng::new(bounds.seed),
@@ -269,7 +269,10 @@ impl<R: Replica> NodeState<R> {
             &environment.scenario.structure,
             &environment.scenario.settings,
         );
-        let (time_us, options) = (environment.bounds.time_us, &environment.options);
+        let (time_us, options) = (
+            environment.bounds.time_us,
+            &environment.scenario.settings.options,
+        );
         let has_clock =
             R::minds_clock(&environment.horizon()) || time_us > 0 && options.minds_silence();
         match input {
@@ -304,8 +307,7 @@ impl<R: Replica> NodeState<R> {
             structure,
             settings,
             chance: &mut environment.rng,
-            waits: Waits::new(SimTime(now.at_us.into()), &environment.streams, &faults)
-                .with_options(&environment.options),
+            waits: Waits::new(SimTime(now.at_us.into()), &environment.streams, &faults),
             effects: &mut effects,
         };
         let Some(replica) = &mut self.replica else {

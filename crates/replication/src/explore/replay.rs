@@ -9,16 +9,16 @@ use std::sync::Arc;
 use serde_json::{Value as Json, json};
 use text::language::in_english;
 
+use super::Bounds;
 use super::draws::{self, ForcedDraw};
 use super::model::{Action, Model, Path, PathEntry};
 use super::process::{Envelope, LogPrefix, Payload, take_oldest};
-use super::target::TargetKind;
-use super::{Bounds, SearchTarget};
+use super::target::SearchTarget;
 use crate::primitives::ids::{ClientId, NodeId, OpId, Place};
 use crate::primitives::names::MessageKind;
 use crate::primitives::ordered::Ordered;
 use crate::primitives::time::SimTime;
-use crate::promise::{PromiseId, State, Violation};
+use crate::promise::{Promise, State, Violation};
 use crate::protocol::{Message, Replica};
 use crate::run::{self, Run};
 use crate::scenario::{Delivery, Names, ProtocolKind, ReadPolicy, Scenario, limits};
@@ -39,7 +39,7 @@ pub struct Found {
     pub at: SimTime,
     /// Whether the ordinary engine and monitors agree. If not, the search has a bug.
     pub is_confirmed: bool,
-    /// The monitor's violation, if one of the standard promises is broken.
+    /// The monitor's violation, if a promise is broken.
     pub violation: Option<Violation>,
 }
 
@@ -78,14 +78,14 @@ pub fn replay_with_check<R: Replica>(
 }
 
 /// The scenario's ordinary run under a seed, if that breaks a promise.
-pub fn own_run(scenario: &Scenario, promise: PromiseId, seed: u64) -> Option<Found> {
+pub fn own_run(scenario: &Scenario, promise: Promise, seed: u64) -> Option<Found> {
     let mut changes = vec![("/seed", seed.into())];
     changes.extend(watch_list_with(scenario, promise).map(|watched| ("/watch", watched)));
     let scenario = Arc::new(scenario.with_all(changes).ok()?);
     let mut run = run::open(Arc::clone(&scenario), seed);
     run.seek(SimTime(u64::MAX));
     let violation = run
-        .all_violations()
+        .violations()
         .iter()
         .find(|violation| violation.promise == promise)?;
     Some(Found {
@@ -93,16 +93,14 @@ pub fn own_run(scenario: &Scenario, promise: PromiseId, seed: u64) -> Option<Fou
         steps: 0,
         at: run.records()[violation.at.index()].at,
         is_confirmed: true,
-        violation: violation.standard(),
+        violation: Some(violation.clone()),
     })
 }
 
 /// The `watch` list with which a scenario also checks this promise, or `None` if it does so already.
-fn watch_list_with(scenario: &Scenario, promise: PromiseId) -> Option<Json> {
-    let extra = scenario
-        .promises()
-        .filter(|other| other.standard().is_none());
-    (!scenario.watches(promise)).then(|| extra.chain([promise]).map(PromiseId::name).collect())
+fn watch_list_with(scenario: &Scenario, promise: Promise) -> Option<Json> {
+    let extra = scenario.promises().filter(|other| !other.is_standard());
+    (!scenario.watches(promise)).then(|| extra.chain([promise]).map(Promise::name).collect())
 }
 
 /// A path that may end before the target, as a scenario.
@@ -142,15 +140,15 @@ fn confirm(
 ) -> Found {
     let mut run = run::open(Arc::clone(&scenario), scenario.seed);
     run.seek(at);
-    let (is_confirmed, violation) = match target.0 {
-        TargetKind::Results => (has_result(&*run), None),
-        TargetKind::Broken(promise) => {
+    let (is_confirmed, violation) = match target {
+        SearchTarget::Results => (has_result(&*run), None),
+        SearchTarget::Broken(promise) => {
             let mut violations = run.violations().iter();
             let violation = violations.find(|violation| promise == violation.promise);
-            let is_broken = run.verdict_of(promise).state == State::Broken;
+            let is_broken = run.verdict(promise).state == State::Broken;
             (is_broken, violation.cloned())
         }
-        TargetKind::TwoLeaders => {
+        SearchTarget::TwoLeaders => {
             let is_serving = |node: &&NodeView| node.up && node.logs.iter().any(|log| log.serving);
             (run.nodes().iter().filter(is_serving).count() > 1, None)
         }

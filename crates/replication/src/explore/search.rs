@@ -6,11 +6,11 @@ use super::abstraction::with_timer_substitutes;
 use super::bfs::{Bfs, SearchEnd};
 use super::bounds::check;
 use super::draws::depends_on_seed;
-use super::history::{HistoryChecker, SINGLE_KEY_PROMISES};
+use super::history::HistoryChecker;
 use super::replay::own_run;
 use super::summary::{Summary, violation_text};
 use super::{Bounds, Found, Limit, Refused, SearchTarget};
-use crate::promise::{Promise, PromiseId};
+use crate::promise::Promise;
 use crate::protocol::Replica;
 use crate::protocol::leaderless::Leaderless;
 use crate::protocol::multi_leader::MultiLeader;
@@ -63,15 +63,8 @@ pub enum Answer {
 
 impl Search {
     /// The promises that a search in this scenario can answer questions about.
-    pub fn all_promises(scenario: &Scenario) -> Vec<PromiseId> {
+    pub fn promises(scenario: &Scenario) -> Vec<Promise> {
         HistoryChecker::supported_promises(&scenario.structure)
-    }
-
-    /// Those of [`Search::all_promises`] that one key can break.
-    pub fn promises(scenario: &Scenario) -> &'static [Promise] {
-        let all = Search::all_promises(scenario);
-        let is_allowed = |promise: &&Promise| all.contains(&(**promise).into());
-        &SINGLE_KEY_PROMISES[..SINGLE_KEY_PROMISES.iter().take_while(is_allowed).count()]
     }
 
     /// A search that has seen only the start.
@@ -175,7 +168,7 @@ impl Search {
             self.found.as_ref().or(self.own_run.as_ref())?,
             self.target.promise()?,
         );
-        if promise.standard().is_some() {
+        if promise.is_standard() {
             return Some(found.violation.as_ref()?.sentence.clone());
         }
         violation_text(&found.scenario, found.at, promise)

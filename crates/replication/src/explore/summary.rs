@@ -13,7 +13,7 @@ use super::{
     Answer, Bounds, FaultBounds, Got, LeftOut, Limit, OutcomeSearch, Progress, ReadResult,
 };
 use crate::primitives::time::SimTime;
-use crate::promise::PromiseId;
+use crate::promise::Promise;
 use crate::run;
 use crate::scenario::{ClientOperation, Does, Scenario};
 
@@ -175,7 +175,7 @@ impl Summary {
     /// Translates the monitor's description into the language of this thread. `found` is the run that breaks the
     /// promise.
     #[must_use]
-    pub fn retold(mut self, found: &Arc<Scenario>, promise: PromiseId) -> Self {
+    pub fn retold(mut self, found: &Arc<Scenario>, promise: Promise) -> Self {
         if is_translating() {
             self.harm = violation_text(found, SimTime(self.at_us), promise).or(self.harm);
         }
@@ -326,11 +326,11 @@ impl Summary {
 pub(super) fn violation_text(
     found: &Arc<Scenario>,
     at: SimTime,
-    promise: PromiseId,
+    promise: Promise,
 ) -> Option<String> {
     let mut run = run::open(Arc::clone(found), found.seed);
     run.seek(at);
-    let violation = run.all_violations().iter().find(|it| it.promise == promise);
+    let violation = run.violations().iter().find(|it| it.promise == promise);
     Some(violation?.sentence.clone())
 }
 

@@ -1,42 +1,32 @@
 //! What a search looks for.
 
-use super::Sought;
-use crate::promise::PromiseId;
+use crate::promise::Promise;
 
-/// What a search looks for: a run that breaks a promise, or two leaders. Make one from a [`PromiseId`], a
-/// [`Promise`](crate::promise::Promise) or a [`Sought`].
+/// What a search looks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct SearchTarget(pub(super) TargetKind);
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum TargetKind {
-    Broken(PromiseId),
+pub enum SearchTarget {
+    /// A run that breaks a promise.
+    Broken(Promise),
+    /// A state in which two replicas are leaders and may both acknowledge writes, as far as leases go. Leases
+    /// should prevent this. No promise is broken until both do acknowledge.
     TwoLeaders,
     /// No state ends such a search: see [`OutcomeSearch`](super::OutcomeSearch).
+    #[doc(hidden)]
     Results,
 }
 
 impl SearchTarget {
     /// The promise that a run has to break, if it is about one.
-    pub fn promise(self) -> Option<PromiseId> {
-        match self.0 {
-            TargetKind::Broken(promise) => Some(promise),
-            TargetKind::TwoLeaders | TargetKind::Results => None,
+    pub fn promise(self) -> Option<Promise> {
+        match self {
+            SearchTarget::Broken(promise) => Some(promise),
+            SearchTarget::TwoLeaders | SearchTarget::Results => None,
         }
     }
 }
 
-impl From<PromiseId> for SearchTarget {
-    fn from(promise: PromiseId) -> Self {
-        SearchTarget(TargetKind::Broken(promise))
-    }
-}
-
-impl<T: Into<Sought>> From<T> for SearchTarget {
-    fn from(target: T) -> Self {
-        SearchTarget(match target.into() {
-            Sought::Broken(promise) => TargetKind::Broken(promise.into()),
-            Sought::TwoLeaders => TargetKind::TwoLeaders,
-        })
+impl From<Promise> for SearchTarget {
+    fn from(promise: Promise) -> Self {
+        SearchTarget::Broken(promise)
     }
 }

@@ -9,7 +9,7 @@ use super::schedule::Budget;
 use super::systems::Effort;
 use super::{ExtraCost, Finding, Fix, FixSearch, TaskResult, Tried};
 use crate::primitives::ordered::sort_by_key;
-use crate::promise::{Causes, PromiseId};
+use crate::promise::{Causes, Promise};
 use crate::scenario::Scenario;
 
 /// How many events all runs for [`first_advice`] may have together.
@@ -154,7 +154,7 @@ impl FixSearch {
 pub fn first_advice(
     scenario: &Arc<Scenario>,
     seed: u64,
-    promise: PromiseId,
+    promise: Promise,
     events_each: u64,
 ) -> Option<Fix> {
     let mut left = OFFER_EVENTS.checked_sub(events_each)?;

@@ -10,7 +10,7 @@ use text::{msg, tr};
 
 use super::trial::{Price, Standing, Trial};
 use crate::measure::{Latency, Operations};
-use crate::promise::{Promise, PromiseId, State};
+use crate::promise::{Promise, State};
 
 /// What a change did to a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -47,13 +47,12 @@ pub enum FixEffect {
 
 /// Compares a run with the same run after a change that should keep a promise.
 pub fn compare(before: &Trial, after: &Trial, promise: Promise) -> Comparison {
-    compare_for(before, after, promise.into())
-}
-
-/// As [`compare`], for any promise.
-pub fn compare_for(before: &Trial, after: &Trial, promise: PromiseId) -> Comparison {
     let is_broken = |trial: &Trial, promise| trial.of(promise).state == State::Broken;
-    let others = || Promise::ALL.into_iter().filter(|other| promise != *other);
+    let others = || {
+        Promise::STANDARD
+            .into_iter()
+            .filter(|other| promise != *other)
+    };
     let now_broken: Vec<Promise> = others()
         .filter(|other| is_broken(after, *other) && !is_broken(before, *other))
         .collect();
@@ -61,7 +60,7 @@ pub fn compare_for(before: &Trial, after: &Trial, promise: PromiseId) -> Compari
         .filter(|other| is_broken(before, *other))
         .filter(|other| matches!(after.of(*other).state, State::Kept | State::AtRisk))
         .collect();
-    let standing = after.standing(promise);
+    let standing = after.of(promise);
     let effect = match effect(before, after, promise) {
         FixEffect::Kept if !now_broken.is_empty() => FixEffect::KeptBut,
         effect => effect,
@@ -101,18 +100,18 @@ pub fn compare_for(before: &Trial, after: &Trial, promise: PromiseId) -> Compari
 pub(super) fn untested_cure(
     before: &Trial,
     after: &Trial,
-    promise: PromiseId,
+    promise: Promise,
 ) -> Option<&'static str> {
     // A conflict tests this promise, and it is the system that lets two writes conflict.
-    (promise == PromiseId::NoSilentOverwrite
+    (promise == Promise::NoSilentOverwrite
         && after.price.writes.ok >= before.price.writes.ok.max(2))
     .then_some(msg!("the writes no longer conflict"))
-    .filter(|_| is_tested(before.standing(promise)) && !is_tested(after.standing(promise)))
+    .filter(|_| is_tested(before.of(promise)) && !is_tested(after.of(promise)))
 }
 
 /// What a change did to a promise, whatever it did to the others.
-pub(super) fn effect(before: &Trial, after: &Trial, promise: PromiseId) -> FixEffect {
-    let standing = after.standing(promise);
+pub(super) fn effect(before: &Trial, after: &Trial, promise: Promise) -> FixEffect {
+    let standing = after.of(promise);
     match standing.state {
         State::Broken => FixEffect::Broken,
         _ if is_tested(standing) || untested_cure(before, after, promise).is_some() => {

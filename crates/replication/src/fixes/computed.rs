@@ -153,7 +153,7 @@ pub(super) fn changes(
 /// A time after a write by which every follower that works shows it, in whole seconds. It is twice the 99.9th percentile
 /// of the lag, and what distances, spikes, slow links and heartbeats add.
 fn window_us(scenario: &Scenario) -> u64 {
-    let announces = scenario.first_options().announce_commits;
+    let announces = scenario.settings.options.announce_commits;
     let longest_us = |settings: &Settings| {
         let network = &settings.network;
         let spike_us = network.lag.spikes.map_or(0, |spikes| {
@@ -374,7 +374,7 @@ pub(super) fn has_unplanned_promotion(scenario: &Scenario) -> bool {
 
 /// Lets each forced promotion catch up first. That takes a leader that still works.
 fn switchover(scenario: &Scenario) -> Option<Changes> {
-    let forces_all = scenario.first_options().forces_promote;
+    let forces_all = scenario.settings.options.forces_promote;
     let forced = scenario.script.iter().filter(
         |it| matches!(it.does, Intervention::Promote { forced, .. } if forced || forces_all),
     );
@@ -406,7 +406,7 @@ fn views(scenario: &Scenario) -> Vec<KeySet> {
 
 /// The changes that only make sense beside what real systems do.
 fn of_real_systems(id: &str, scenario: &Scenario) -> Option<Vec<(String, Json)>> {
-    let (settings, options) = (&scenario.settings, scenario.first_options());
+    let (settings, options) = (&scenario.settings, &scenario.settings.options);
     let set = |field: &fields::Field, value: Json| (field.pointer.to_owned(), value);
     match id {
         "backlog_first" if matches!(options.backlog, Backlog::ServedStale | Backlog::Discarded) => {

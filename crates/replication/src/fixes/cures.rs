@@ -27,7 +27,7 @@ const RIGHT_CLOCKS: Suggestion = (
 const CURES: [(Causes, IsIn, Suggestion); 7] = [
     (Causes::STALLED, |it| matches!(it.settings.reads, ReadPolicy::LagBudget { .. }),
         ("lag_budget", msg!("Nobody reads from copies that say they are far behind. But the newest writes may still be missing."))),
-    (Causes::DISCONNECTED, |it| it.first_options().refuses_stale_reads,
+    (Causes::DISCONNECTED, |it| it.settings.options.refuses_stale_reads,
         ("refuse_stale_reads", msg!("A follower that has lost its leader sends its readers away. But it needs some time to notice that."))),
     (Causes::UNCLEAN_ELECTION, |it| matches!(it.settings.ack, Ack::InSync { unclean: false, .. }),
         ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads."))),

@@ -20,7 +20,7 @@ use super::schedule::{Budget, Trials};
 use super::systems::is_of_clients;
 use super::workload::has_faults;
 use super::{Price, TIME_LIMIT, Task, TaskResult, Timing, Trial, cures, differences};
-use crate::promise::{Causes, Promise, PromiseId};
+use crate::promise::{Causes, Promise};
 use crate::scenario::{Scenario, limits};
 use crate::warning::beyond_the_model;
 
@@ -106,7 +106,7 @@ pub(super) struct Case {
     pub own: Option<Trial>,
     pub trials: Trials,
     /// The promises that its real system can break in a way that the model leaves out.
-    pub unsure: Vec<PromiseId>,
+    pub unsure: Vec<Promise>,
     removes: Causes,
     guards_failover: bool,
     changes_only_clients: bool,
@@ -325,7 +325,7 @@ impl<'a> Judgement<'a> {
         let goal = self.case.scenario.goal.as_ref();
         let is_goal = self
             .harm
-            .is_none_or(|harm| goal.is_some_and(|goal| goal.keep.iter().any(|it| harm == *it)));
+            .is_none_or(|harm| goal.is_some_and(|goal| goal.keep.contains(&harm)));
         let incident = (!is_goal).then(|| self.story.trials.seeds().causes(self.harm));
         self.case.trials.recurrence(self.harm, incident)
     }
@@ -359,7 +359,7 @@ impl<'a> Judgement<'a> {
         let standings = |of: &'a Case| {
             of.trials
                 .seeds()
-                .standings_of(self.harm.unwrap_or(PromiseId::Linearizable))
+                .standings(self.harm.unwrap_or(Promise::Linearizable))
         };
         let (mut seeds, needs_no_test) = (Seeds::default(), self.untested_cure().is_some());
         for ((tested, was_broken), (is_tested, is_broken)) in
@@ -385,12 +385,12 @@ impl<'a> Judgement<'a> {
             let price = self.case.trials.seeds().price(&self.case.scenario);
             return price.reads.ok > 0 && price.writes.ok > 0;
         };
-        let tests = |runs: &Sample| runs.standings_of(promise).any(|(is_tested, _)| is_tested);
+        let tests = |runs: &Sample| runs.standings(promise).any(|(is_tested, _)| is_tested);
         match promise {
             _ if self.is_mostly_tested() || self.removes_cause() => true,
             _ if self.root_causes().defeat_quorums() => false,
             // Only a conflict tests it, and writes without one are the cure.
-            PromiseId::NoSilentOverwrite => {
+            Promise::NoSilentOverwrite => {
                 self.availability().is_some_and(|[_, it]| it.at_end[WRITES])
             }
             // Another route may only lead clients past the incident.
@@ -469,9 +469,9 @@ impl<'a> Judgement<'a> {
                 .filter(|it| it.1)
                 .count()
         };
-        let others = Promise::ALL
+        let others = Promise::STANDARD
             .into_iter()
-            .filter(|other| self.harm != Some((*other).into()))
+            .filter(|other| self.harm != Some(*other))
             // Replicas that have all lost a write agree. If some now keep it, the others only lack a repair.
             .filter(|other| *other != Promise::Convergence || !self.saves_write());
         others

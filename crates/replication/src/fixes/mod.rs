@@ -32,7 +32,7 @@ use text::tr;
 
 use crate::primitives::ids::OpId;
 use crate::primitives::time::SimTime;
-use crate::promise::{Causes, Promise, PromiseId};
+use crate::promise::{Causes, Promise};
 use crate::run::{self, Run};
 use crate::scenario::{ProtocolKind, Scenario, ScenarioError};
 use crate::trace::{self, Kind};
@@ -60,12 +60,11 @@ mod trial;
 mod variants;
 mod workload;
 
-pub use crate::compat::fixes::*;
 pub use crate::scenario::recognition::has_unchecked_times;
 pub use attempt::{
     Attempt, AttemptOutcome, Locks, Refutation, Unsolved, differences, from_the_start, solve,
 };
-pub use compare::{Comparison, FixEffect, compare, compare_for, price_changes};
+pub use compare::{Comparison, FixEffect, compare, price_changes};
 pub use judge::{Finding, SEEDS, Seeds};
 pub use sample::{Sample, sample};
 pub use search::{FixSearch, Tried};
@@ -135,28 +134,23 @@ impl Fix {
 /// fits the script, and is not already in the scenario. Some change what can't change during a run: like all
 /// others, they apply from the start.
 pub fn candidates(scenario: &Scenario, promise: Promise) -> Vec<Fix> {
-    candidates_for(scenario, promise.into())
-}
-
-/// As [`candidates`], for any promise.
-pub fn candidates_for(scenario: &Scenario, promise: PromiseId) -> Vec<Fix> {
     offered(scenario, promise, None)
 }
 
 /// As [`candidates`], and also the changes that depend on what broke the promise in this run. The cure of that cause comes first. The run must be
 /// known to its end.
-pub fn candidates_in(run: &dyn Run, promise: impl Into<PromiseId>) -> Vec<Fix> {
-    offered(run.scenario(), promise.into(), Some(run))
+pub fn candidates_in(run: &dyn Run, promise: Promise) -> Vec<Fix> {
+    offered(run.scenario(), promise, Some(run))
 }
 
 /// As [`candidates_in`], for the run with this seed.
-fn candidates_under(scenario: &Arc<Scenario>, seed: u64, promise: PromiseId) -> Vec<Fix> {
+fn candidates_under(scenario: &Arc<Scenario>, seed: u64, promise: Promise) -> Vec<Fix> {
     let mut run = run::open(Arc::clone(scenario), seed);
     run.seek(SimTime(u64::MAX));
     candidates_in(run.as_ref(), promise)
 }
 
-fn offered(scenario: &Scenario, promise: PromiseId, run: Option<&dyn Run>) -> Vec<Fix> {
+fn offered(scenario: &Scenario, promise: Promise, run: Option<&dyn Run>) -> Vec<Fix> {
     let data = data();
     let kind = match scenario.structure.kind {
         ProtocolKind::SingleLeader => "single_leader",
@@ -214,7 +208,7 @@ fn read(
     entry: &Json,
     why: &str,
     scenario: &Scenario,
-    broken: Option<(&dyn Run, PromiseId)>,
+    broken: Option<(&dyn Run, Promise)>,
 ) -> Option<Fix> {
     let harmed = || broken.map_or_else(Vec::new, |(run, promise)| harmed_writes(run, promise));
     let (words, changes) = match &entry["changes"] {
@@ -249,16 +243,16 @@ fn read(
 }
 
 /// The operations of the writes that were done twice, or that were refused for too long.
-fn harmed_writes(run: &dyn Run, promise: PromiseId) -> Vec<OpId> {
+fn harmed_writes(run: &dyn Run, promise: Promise) -> Vec<OpId> {
     let violations = run
-        .all_violations()
+        .violations()
         .iter()
         .filter(|violation| violation.promise == promise);
     let evidence = violations.flat_map(|violation| &violation.evidence);
     let harmed = evidence.filter_map(|seq| match (promise, run.records()[seq.index()].kind) {
-        (PromiseId::AtMostOnce, Kind::Invoked { op, .. })
+        (Promise::AtMostOnce, Kind::Invoked { op, .. })
         | (
-            PromiseId::WritesResume,
+            Promise::WritesResume,
             Kind::Ended {
                 op,
                 outcome: trace::Outcome::Refused,
@@ -273,7 +267,6 @@ fn harmed_writes(run: &dyn Run, promise: PromiseId) -> Vec<OpId> {
 pub fn differs(one: &Scenario, other: &Scenario) -> bool {
     one.structure != other.structure
         || one.settings != other.settings
-        || one.first_options() != other.first_options()
         || one.clients != other.clients
         || one.script != other.script
         || applications::differ(one, other)

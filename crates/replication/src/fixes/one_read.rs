@@ -5,7 +5,7 @@ use text::language::joined;
 use text::tr;
 
 use crate::primitives::ids::{ClientId, KeySet, OpId};
-use crate::promise::PromiseId;
+use crate::promise::Promise;
 use crate::run::Run;
 use crate::scenario::{ClientOperation, Does, Intervention, ReadPolicy, Scenario};
 use crate::trace::Kind;
@@ -35,18 +35,14 @@ fn is_possible(scenario: &Scenario) -> bool {
 
 /// The words for these reads, and the changes. If a client reads the same keys several times, that counts as one read:
 /// it is one place in an application. `None` if a random client broke the promise, since its reads have no policy of their own.
-pub(super) fn changes(run: &dyn Run, promise: PromiseId) -> Option<(String, Vec<(String, Json)>)> {
+pub(super) fn changes(run: &dyn Run, promise: Promise) -> Option<(String, Vec<(String, Json)>)> {
     let scenario = run.scenario();
     if !is_possible(scenario) {
         return None;
     }
     let reads = reads(scenario);
     let mut stale: Vec<(ClientId, KeySet)> = Vec::new();
-    for violation in run
-        .all_violations()
-        .iter()
-        .filter(|of| of.promise == promise)
-    {
+    for violation in run.violations().iter().filter(|of| of.promise == promise) {
         let mut evidence = violation.evidence.iter().rev();
         let op = evidence.find_map(|seq| match run.records().get(seq.index())?.kind {
             Kind::Saw { op, .. } => Some(op),

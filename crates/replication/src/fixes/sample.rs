@@ -11,7 +11,7 @@ use super::cost::CostMeter;
 use super::trial::Price;
 use crate::measure::{Meter, Metered};
 use crate::primitives::time::SimTime;
-use crate::promise::{Causes, Promise, PromiseId, State};
+use crate::promise::{Causes, Promise, State};
 use crate::run::{self, End, Run};
 use crate::scenario::{Does, Scenario};
 
@@ -21,7 +21,7 @@ const TASK_EVENTS: u64 = 200_000;
 pub(super) const FIRST_SEEDS: u64 = 8;
 
 /// What a change has to prevent: the violations of a promise or, with `None`, stale reads.
-pub(super) type Harm = Option<PromiseId>;
+pub(super) type Harm = Option<Promise>;
 
 /// The results of a scenario under the first seeds, from 0 on. It needs only a few bytes for each seed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -63,17 +63,14 @@ impl Sample {
     /// Adds the run of the next seed. It must have been run to its end.
     pub fn add(&mut self, run: &dyn Run) {
         let (mut tested, mut broken) = (0, 0);
-        for promise in PromiseId::all() {
-            let verdict = run.verdict_of(promise);
+        for promise in Promise::all() {
+            let verdict = run.verdict(promise);
             let is_broken = verdict.state == State::Broken;
             let is_tested = verdict.state != State::Unknown && verdict.checked > 0;
             tested |= u32::from(is_broken || is_tested) << promise.number();
             broken |= u32::from(is_broken) << promise.number();
             if is_broken {
-                let violations = run
-                    .all_violations()
-                    .iter()
-                    .filter(|it| it.promise == promise);
+                let violations = run.violations().iter().filter(|it| it.promise == promise);
                 self.causes.push((
                     self.seeds.len() as u32,
                     promise.number() as u8,
@@ -141,12 +138,7 @@ impl Sample {
 
     /// For each seed, whether a promise was tested there, and whether it was broken.
     pub fn standings(&self, promise: Promise) -> impl Iterator<Item = (bool, bool)> {
-        self.standings_of(promise.into())
-    }
-
-    /// The same for any promise.
-    pub fn standings_of(&self, promise: PromiseId) -> impl Iterator<Item = (bool, bool)> {
-        const { assert!(PromiseId::COUNT <= u32::BITS as usize) };
+        const { assert!(Promise::COUNT <= u32::BITS as usize) };
         let has = move |set: u32| set >> promise.number() & 1 == 1;
         let seeds = self.seeds.iter();
         seeds.map(move |(tested, broken)| (has(*tested), has(*broken)))
@@ -154,12 +146,7 @@ impl Sample {
 
     /// Under how many seeds a promise was broken.
     pub fn broken(&self, promise: Promise) -> usize {
-        self.broken_of(promise.into())
-    }
-
-    /// The same for any promise.
-    pub fn broken_of(&self, promise: PromiseId) -> usize {
-        let standings = self.standings_of(promise);
+        let standings = self.standings(promise);
         standings.filter(|(_, broken)| *broken).count()
     }
 
@@ -175,7 +162,7 @@ impl Sample {
         let broken = self
             .causes
             .iter()
-            .filter(move |it| Some(it.1.into()) == harm.map(PromiseId::number));
+            .filter(move |it| Some(it.1.into()) == harm.map(Promise::number));
         let stale = self.stale.iter().filter(move |_| harm.is_none());
         broken
             .map(|it| (it.0.into(), it.2))
@@ -192,7 +179,7 @@ impl Sample {
     pub(super) fn root_causes(&self, harm: Harm) -> Causes {
         match self.causes(harm) {
             own if own.intersects(Causes::FAILOVER) => {
-                own.and(self.causes(Some(PromiseId::NoAckedWriteLost)))
+                own.and(self.causes(Some(Promise::NoAckedWriteLost)))
             }
             own => own,
         }

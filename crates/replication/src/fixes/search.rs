@@ -15,13 +15,13 @@ use super::systems::{Effort, InSystem, RealSystem};
 use super::{
     Fix, Price, TIME_LIMIT, Task, TaskResult, Timing, Trial, candidates_under, differs, entry_of,
 };
-use crate::promise::{Promise, PromiseId, State};
+use crate::promise::{Promise, State};
 use crate::scenario::Scenario;
 
 /// A search for what keeps a promise. It gives the next [`Task`], and takes the result.
 pub struct FixSearch {
     pub(super) judge: FixJudge,
-    promise: PromiseId,
+    promise: Promise,
     pub(super) system: RealSystem,
     /// Single changes, then pairs. The last pair may still be on trial.
     pub(super) candidates: Vec<Candidate>,
@@ -62,11 +62,6 @@ pub struct Tried<'a> {
 }
 
 impl Tried<'_> {
-    /// Whether no write is "done" any more in this run.
-    pub fn fails_every_write(&self) -> bool {
-        self.after.price.writes.ok == 0 && self.prices[0].writes.ok > 0
-    }
-
     /// How the promise fares if the change helps in this run: "kept in 1,000 of 1,000 seeds", "luck: kept on
     /// this run, broken in 163 of 1,000 seeds".
     pub fn verdict(&self) -> String {
@@ -108,13 +103,8 @@ impl Tried<'_> {
 }
 
 impl FixSearch {
-    /// A search for what keeps a promise in a run.
+    /// A search for what keeps a promise in a run. The scenario must watch the promise.
     pub fn new(scenario: &Arc<Scenario>, seed: u64, promise: Promise) -> Self {
-        FixSearch::for_promise(scenario, seed, promise.into())
-    }
-
-    /// The same for any promise that the scenario watches.
-    pub fn for_promise(scenario: &Arc<Scenario>, seed: u64, promise: PromiseId) -> Self {
         FixSearch::within(Budget::SEARCH, scenario, seed, promise)
     }
 
@@ -122,7 +112,7 @@ impl FixSearch {
         budget: Budget,
         scenario: &Arc<Scenario>,
         seed: u64,
-        promise: PromiseId,
+        promise: Promise,
     ) -> Self {
         let mut search = FixSearch {
             judge: FixJudge::new(scenario, seed, budget),
@@ -133,7 +123,7 @@ impl FixSearch {
             judged: 0,
             pairs: None,
         };
-        search.turn_to_promise(promise);
+        search.turn_to(promise);
         search
     }
 
@@ -141,17 +131,12 @@ impl FixSearch {
     #[must_use]
     pub fn with_system(mut self, system: RealSystem) -> Self {
         self.system = system;
-        self.turn_to_promise(self.promise);
+        self.turn_to(self.promise);
         self
     }
 
     /// Continues with another promise of the same run, and uses earlier results again.
     pub fn turn_to(&mut self, promise: Promise) {
-        self.turn_to_promise(promise.into());
-    }
-
-    /// The same for any promise that the scenario watches.
-    pub fn turn_to_promise(&mut self, promise: PromiseId) {
         self.promise = promise;
         self.system = self.system.clone().keeping(promise);
         (self.candidates, self.judged, self.pairs) = (Vec::new(), 0, None);
@@ -212,7 +197,7 @@ impl FixSearch {
             .judge
             .next_task(STORY, None, Depth::Own)
             .or_else(|| (0..self.singles).find_map(|it| self.task_for(it, Depth::Own)));
-        if own.is_some() || self.before()?.standing(self.promise).state != State::Broken {
+        if own.is_some() || self.before()?.of(self.promise).state != State::Broken {
             return own;
         }
         while !self.is_decided() {
@@ -287,7 +272,7 @@ impl FixSearch {
     }
 
     /// The scenarios whose [`Trial`] it will ask for next. A caller with threads may make them all at once.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn untried(&self) -> impl Iterator<Item = &Arc<Scenario>> {
         let cases = self.cases().map(|it| &self.judge.cases[it]);
         cases.filter(|it| it.own.is_none()).map(|it| &it.scenario)
@@ -300,15 +285,7 @@ impl FixSearch {
     }
 
     /// The promise that the search is about.
-    ///
-    /// # Panics
-    /// If that is no standard promise. [`promise_id`](FixSearch::promise_id) names any.
     pub fn promise(&self) -> Promise {
-        self.promise.standard().expect("it is a standard promise")
-    }
-
-    /// The promise that the search is about, standard or not.
-    pub fn promise_id(&self) -> PromiseId {
         self.promise
     }
 
@@ -406,7 +383,7 @@ impl FixSearch {
             }
             // Compared with itself, a run has only the reason, and no other promises.
             _ if judgement.own_effect() == FixEffect::Untested => {
-                compare::compare_for(tried.after, tried.after, self.promise).verdict
+                compare::compare(tried.after, tried.after, self.promise).verdict
             }
             _ => tried.verdict(),
         }

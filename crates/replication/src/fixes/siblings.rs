@@ -51,7 +51,7 @@ impl SiblingPile {
     }
 
     /// The change that theory suggests if a run has a pile. It is not tried.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn fix_for(scenario: &Scenario, before: &Trial) -> Option<Fix> {
         let structure = &scenario.structure;
         largest(before).filter(|_| {
@@ -75,7 +75,7 @@ fn largest(trial: &Trial) -> Option<usize> {
 /// Writes carry their context, and each write in a list comes after a read of its key.
 pub(super) fn read_first(scenario: &Scenario) -> Vec<(String, Json)> {
     let mut changes = Vec::new();
-    if scenario.first_options().blind_writes {
+    if scenario.settings.options.blind_writes {
         changes.push(("/protocol/blind_writes".to_owned(), json!(false)));
     }
     for (client, plan) in scenario.clients.iter().enumerate() {

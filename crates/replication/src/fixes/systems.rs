@@ -25,7 +25,7 @@ use text::{msg, tr};
 
 use super::{Fix, TIME_LIMIT, entry_of};
 use crate::primitives::ids::NodeId;
-use crate::promise::PromiseId;
+use crate::promise::Promise;
 use crate::scenario::presets::{Preset, named_quorum};
 use crate::scenario::read::lenient_json;
 use crate::scenario::read::systems::without_edition;
@@ -45,7 +45,7 @@ pub struct RealSystem {
     /// Whether its leader gives up its lock after `lock_retry_ms`.
     has_lock_retry: bool,
     /// The promise that its fixes are to keep, if that is known.
-    promise: Option<PromiseId>,
+    promise: Option<Promise>,
 }
 
 /// What a fix is in one real system. As text, it is a sentence without its full stop.
@@ -157,7 +157,7 @@ impl RealSystem {
 
     /// If it may be any of several systems, and this preset is of one of them: only that one.
     #[must_use]
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn preferring(mut self, preset: &str) -> Self {
         if self.entries.iter().any(|entry| has_preset(entry, preset)) {
             self.entries.retain(|entry| has_preset(entry, preset));
@@ -167,7 +167,7 @@ impl RealSystem {
 
     /// The same system, in which a setting counts only if it keeps this promise.
     #[must_use]
-    pub fn keeping(self, promise: PromiseId) -> Self {
+    pub fn keeping(self, promise: Promise) -> Self {
         RealSystem {
             promise: Some(promise),
             ..self
@@ -242,7 +242,7 @@ impl RealSystem {
     }
 
     /// The name of the system, if it is known not to have this fix, or one half of this pair.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn lacking(&self, fix: &Fix) -> Option<String> {
         let mut said = self.says_of(fix);
         said.retain(|said| said.support == Support::Lacking);
@@ -264,7 +264,7 @@ impl RealSystem {
             copies: scenario.structure.copies,
             names: standby_names(scenario),
             heartbeat_ms: scenario.settings.heartbeat_us / 1000,
-            has_lock_retry: scenario.first_options().lock_retry_us > 0,
+            has_lock_retry: scenario.settings.options.lock_retry_us > 0,
             promise: None,
         }
     }
@@ -473,7 +473,7 @@ mod tests {
     }
 
     fn said(system: &RealSystem, scenario: &Scenario, id: &str) -> Vec<String> {
-        let mut all = Promise::ALL
+        let mut all = Promise::STANDARD
             .into_iter()
             .flat_map(|promise| candidates(scenario, promise));
         let fix = all.find(|fix| fix.id == id).expect(id);
@@ -500,7 +500,7 @@ mod tests {
                 assert!(fixes.iter().any(|fix| fix["id"] == *id), "{id}");
             }
             for (promise, ids) in system["not_for"].as_object().into_iter().flatten() {
-                assert!(PromiseId::named(promise).is_some(), "{promise}");
+                assert!(Promise::named(promise).is_some(), "{promise}");
                 for id in ids.as_array().unwrap() {
                     assert!(fixes.iter().any(|fix| fix["id"] == *id), "{id}");
                 }
@@ -537,7 +537,7 @@ mod tests {
                     kept.as_array()
                         .unwrap()
                         .iter()
-                        .all(|name| name.as_str().and_then(PromiseId::named).is_some()),
+                        .all(|name| name.as_str().and_then(Promise::named).is_some()),
                     "{id}"
                 );
             }
@@ -555,8 +555,8 @@ mod tests {
             )
             .concat()
         };
-        assert_eq!(of(PromiseId::Linearizable), "Not available in Redis");
-        assert!(of(PromiseId::NoAckedWriteLost).contains("min-replicas-to-write"));
+        assert_eq!(of(Promise::Linearizable), "Not available in Redis");
+        assert!(of(Promise::NoAckedWriteLost).contains("min-replicas-to-write"));
     }
 
     #[test]
@@ -565,11 +565,11 @@ mod tests {
         let of =
             |promise, id| said(&RealSystem::of(&scenario).keeping(promise), &scenario, id).concat();
         assert_eq!(
-            of(PromiseId::Linearizable, "leader_reads"),
+            of(Promise::Linearizable, "leader_reads"),
             "Not available in Consul"
         );
-        assert!(of(PromiseId::Linearizable, "confirmed_reads").ends_with("?consistent"));
-        assert!(of(PromiseId::ReadYourWrites, "leader_reads").ends_with("without ?stale"));
+        assert!(of(Promise::Linearizable, "confirmed_reads").ends_with("?consistent"));
+        assert!(of(Promise::ReadYourWrites, "leader_reads").ends_with("without ?stale"));
     }
 
     #[test]
@@ -598,7 +598,7 @@ mod tests {
                 system.entries,
                 RealSystem::named(&scenario, &preset.id).entries
             );
-            let fixes = Promise::ALL.map(|promise| candidates(&scenario, promise));
+            let fixes = Promise::STANDARD.map(|promise| candidates(&scenario, promise));
             let said = fixes.iter().flatten().flat_map(|fix| system.says_of(fix));
             let hows: Vec<String> = said.filter_map(|said| said.how).collect();
             // That one already has every setting of its system.

@@ -394,7 +394,7 @@ pub(super) fn waits_for_followers_us(scenario: &Scenario) -> u64 {
     match scenario.settings.ack {
         Ack::SemiSync { timeout_us, .. } | Ack::InSync { timeout_us, .. } => timeout_us,
         // A silent member is expelled after this time.
-        Ack::Quorum if scenario.first_options().ack_all_members => {
+        Ack::Quorum if scenario.settings.options.ack_all_members => {
             scenario.settings.failure_timeout_us
         }
         _ => 0,

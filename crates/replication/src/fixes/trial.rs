@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::measure::{Latency, Operations, measure};
 use crate::primitives::ids::{Held, KeyId, PartitionId};
 use crate::primitives::time::SimTime;
-use crate::promise::{Promise, PromiseId, State};
+use crate::promise::{Promise, State};
 use crate::run::{self, Run};
 use crate::scenario::Scenario;
 use crate::view::{NodeView, Role};
@@ -17,7 +17,7 @@ use super::cost::CostMeter;
 /// The results of one run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Trial {
-    /// How each promise stands at the end, in the order of [`PromiseId::ALL`], up to the last one that is watched.
+    /// How each promise stands at the end, in the order of [`Promise::ALL`], up to the last one that is watched.
     pub promises: Vec<Standing>,
     /// What the run cost.
     pub price: Price,
@@ -54,22 +54,6 @@ pub struct Price {
     pub busiest: Option<Load>,
 }
 
-impl Price {
-    /// How bad a run is for its clients: lower is better. First counts how many operations in a thousand
-    /// failed, then how long writes and reads took.
-    pub fn burden(&self) -> (u64, u64) {
-        let (mut failed, mut all) = (0, 0);
-        for of in [self.writes, self.reads] {
-            let not_done = u64::from(of.refused) + u64::from(of.unknown) + u64::from(of.pending);
-            failed += not_done;
-            all += not_done + u64::from(of.ok);
-        }
-        let p99 = |latency: Option<Latency>| latency.map_or(0, |latency| latency.p99);
-        let waited_us = p99(self.write_latency_us) + p99(self.read_latency_us);
-        (failed * 1000 / all.max(1), waited_us)
-    }
-}
-
 /// The replica with the most work. In systems with leaders, the work is clients' requests. In leaderless
 /// systems, it is looking up and storing values.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -100,13 +84,8 @@ pub struct Truth {
 }
 
 impl Trial {
-    /// How a promise stands.
+    /// How a promise stands. It is unknown if the scenario does not watch it.
     pub fn of(&self, promise: Promise) -> &Standing {
-        self.standing(promise.into())
-    }
-
-    /// The same for any promise. It is unknown if the scenario does not watch it.
-    pub fn standing(&self, promise: PromiseId) -> &Standing {
         const UNKNOWN: &Standing = &Standing {
             state: State::Unknown,
             checked: 0,
@@ -119,7 +98,7 @@ impl Trial {
     /// The results of a run that has reached its end.
     pub fn of_run(run: &dyn Run) -> Self {
         let last = run.scenario().promises().last();
-        let promises = PromiseId::all().take_while(|promise| Some(*promise) <= last);
+        let promises = Promise::all().take_while(|promise| Some(*promise) <= last);
         Trial {
             promises: promises.map(|promise| standing(run, promise)).collect(),
             price: price(run),
@@ -135,26 +114,15 @@ pub fn trial(scenario: &Arc<Scenario>, seed: u64) -> Trial {
     Trial::of_run(run.as_ref())
 }
 
-fn standing(run: &dyn Run, promise: PromiseId) -> Standing {
-    let verdict = run.verdict_of(promise);
-    // Another program's run may know only the standard violations.
-    let first = match promise.standard() {
-        Some(_) => run
-            .violations()
-            .iter()
-            .find(|it| promise == it.promise)
-            .map(|it| &it.sentence),
-        None => run
-            .all_violations()
-            .iter()
-            .find(|it| promise == it.promise)
-            .map(|it| &it.sentence),
-    };
+fn standing(run: &dyn Run, promise: Promise) -> Standing {
+    let verdict = run.verdict(promise);
+    let mut violations = run.violations().iter();
+    let first = violations.find(|violation| violation.promise == promise);
     Standing {
         state: verdict.state,
         checked: verdict.checked,
         violations: verdict.violations,
-        first: first.cloned(),
+        first: first.map(|violation| violation.sentence.clone()),
     }
 }
 

@@ -6,7 +6,6 @@
 
 use serde::{Deserialize, Serialize};
 
-pub use crate::compat::measure::*;
 use crate::facts::Acknowledgement;
 pub use crate::facts::Loss;
 use crate::facts::acknowledged::Acknowledged;
@@ -437,13 +436,13 @@ mod tests {
         }
 
         fn lost(&mut self, acknowledged: Seq, at: Seq) {
-            self.violations.push(Violation {
-                promise: Promise::NoAckedWriteLost,
+            self.violations.push(Violation::new(
+                Promise::NoAckedWriteLost,
                 at,
-                evidence: vec![acknowledged, at],
-                title: String::new(),
-                sentence: String::new(),
-            });
+                vec![acknowledged, at],
+                String::new(),
+                String::new(),
+            ));
         }
 
         fn measured(&self, now_ms: u64) -> Metrics {

@@ -8,11 +8,9 @@ pub(crate) mod in_place;
 pub mod jitter;
 pub(crate) mod lookahead;
 pub mod names;
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub mod ordered;
-pub(crate) mod promise_id;
+pub(crate) mod promise;
 pub mod rng;
 pub(crate) mod shared;
 pub mod time;
-
-pub use crate::compat::primitives::*;

@@ -1,66 +1,6 @@
-//! Names that scenario files, records and the page share: promises, and kinds of messages.
+//! Names that scenario files, records and the page share: the kinds of messages.
 
-use serde::{Deserialize, Serialize};
-
-use crate::primitives::promise_id::PromiseId;
-
-/// The twelve standard promises, which every run judges. This type never grows: see [`PromiseId`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Promise {
-    /// A session sees its own acknowledged writes.
-    ReadYourWrites,
-    /// A session never sees a key go back.
-    MonotonicReads,
-    /// A session's writes take effect in the order in which it made them.
-    MonotonicWrites,
-    /// A write takes effect after what its session had read before it.
-    WritesFollowReads,
-    /// If a view shows a write, it misses no write that happened before it.
-    ConsistentPrefix,
-    /// A client that saw a write never reads a state that misses an earlier one.
-    Causal,
-    /// Each key behaves as if there were one copy of it.
-    Linearizable,
-    /// No answer is staler than its read path's budget allows.
-    BoundedStaleness,
-    /// An acknowledged write is never lost.
-    NoAckedWriteLost,
-    /// If neither writer knew of the other's write, no write is dropped silently.
-    NoSilentOverwrite,
-    /// Once a leader has acknowledged a write, no leader of a lower epoch acknowledges one.
-    OneLeaderAtATime,
-    /// If nothing new happens, all copies become equal.
-    Convergence,
-}
-
-impl Promise {
-    /// All promises, in the order of the screen.
-    pub const ALL: [Promise; 12] = [
-        Promise::ReadYourWrites,
-        Promise::MonotonicReads,
-        Promise::MonotonicWrites,
-        Promise::WritesFollowReads,
-        Promise::ConsistentPrefix,
-        Promise::Causal,
-        Promise::Linearizable,
-        Promise::BoundedStaleness,
-        Promise::NoAckedWriteLost,
-        Promise::NoSilentOverwrite,
-        Promise::OneLeaderAtATime,
-        Promise::Convergence,
-    ];
-
-    /// Its name in files.
-    pub fn name(self) -> &'static str {
-        PromiseId::from(self).name()
-    }
-
-    /// The promise of this name.
-    pub fn named(name: &str) -> Option<Promise> {
-        PromiseId::named(name)?.standard()
-    }
-}
+use serde::Serialize;
 
 /// The kind of a message, which decides its shape on the stage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

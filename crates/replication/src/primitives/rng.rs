@@ -7,7 +7,6 @@
 use super::chacha;
 use super::delay::Sigmas;
 use super::jitter::Spell;
-pub use crate::compat::primitives_rng::*;
 use crate::primitives::ids::{ClientId, NodeId, OpId, PartitionId, Place};
 use crate::primitives::names::MessageKind;
 

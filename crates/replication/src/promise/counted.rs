@@ -1,7 +1,7 @@
 //! One monitor that only counts, and the types of its results.
 
 pub use crate::facts::LostWrite;
-use crate::promise::PromiseId;
+use crate::promise::Promise;
 use crate::promise::declaration::Declared;
 use crate::trace::Record;
 
@@ -9,12 +9,12 @@ use crate::trace::Record;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Promises(u32);
 
-const _: () = assert!(PromiseId::COUNT <= u32::BITS as usize);
+const _: () = assert!(Promise::COUNT <= u32::BITS as usize);
 
 impl Promises {
     /// Whether the set has this promise.
-    pub fn contains(self, promise: impl Into<PromiseId>) -> bool {
-        self.0 >> promise.into().number() & 1 == 1
+    pub fn contains(self, promise: Promise) -> bool {
+        self.0 >> promise.number() & 1 == 1
     }
 
     /// Whether the set is empty.
@@ -23,11 +23,9 @@ impl Promises {
     }
 }
 
-impl<P: Into<PromiseId>> FromIterator<P> for Promises {
-    fn from_iter<I: IntoIterator<Item = P>>(promises: I) -> Self {
-        let bits = promises
-            .into_iter()
-            .map(|promise| 1 << promise.into().number());
+impl FromIterator<Promise> for Promises {
+    fn from_iter<I: IntoIterator<Item = Promise>>(promises: I) -> Self {
+        let bits = promises.into_iter().map(|promise| 1 << promise.number());
         Promises(bits.fold(0, |all, bit| all | bit))
     }
 }

@@ -4,7 +4,7 @@
 //! numbers from the same run, and a test compares the two.
 
 use crate::primitives::in_place::clone_in_place;
-use crate::promise::PromiseId;
+use crate::promise::Promise;
 use crate::promise::counted::{Count, LostWrite, Promises};
 use crate::promise::watch::{Counting, RecordFilter};
 use crate::scenario::Scenario;
@@ -44,11 +44,11 @@ impl Counters {
     }
 
     /// The count for a promise. Zero if the promise is not watched.
-    pub fn count(&self, promise: impl Into<PromiseId>) -> Count {
-        self.monitors.count(promise.into())
+    pub fn count(&self, promise: Promise) -> Count {
+        self.monitors.count(promise)
     }
 
-    /// The acknowledged writes that were lost. This needs a monitor for [`PromiseId::NoAckedWriteLost`].
+    /// The acknowledged writes that were lost. This needs a monitor for [`Promise::NoAckedWriteLost`].
     pub fn lost(&self) -> &[LostWrite] {
         &self.lost
     }

@@ -1,6 +1,6 @@
 //! What each promise declares beside its monitor.
 //!
-//! The declarations exist only at compile time. Each field becomes a table of its own and a method of [`PromiseId`]. So
+//! The declarations exist only at compile time. Each field becomes a table of its own and a method of [`Promise`]. So
 //! a part of the page contains only the texts that it asks for.
 //!
 //! The texts are English. Those that the page shows are marked with `msg!`, and are translated where they are shown.
@@ -8,15 +8,12 @@
 use text::language::{joined, sentences};
 use text::{msg, tr};
 
-use crate::primitives::promise_id::{PromiseId, with_promises};
-use crate::promise::{AnyViolation, Monitor, Promise, monitors};
+use crate::primitives::promise::{Promise, with_promises};
+use crate::promise::{Monitor, monitors};
 use crate::scenario::Scenario;
 
 /// A monitor of [the list](with_promises). It also has `fn new(&Scenario) -> Self`.
-pub(crate) trait Declared: Monitor<<Self as Declared>::Violation> {
-    /// [`AnyViolation`]. The monitors of a [`Promise`] may give a [`Violation`](super::Violation).
-    type Violation: Into<AnyViolation>;
-
+pub(crate) trait Declared: Monitor {
     const PROMISE: Declaration;
 }
 
@@ -26,10 +23,10 @@ macro_rules! declaration {
             $($(#[$doc])* pub $field: $Type,)*
         }
 
-        impl PromiseId {
+        impl Promise {
             $($(#[$doc])* pub const fn $field(self) -> $Type {
-                const TABLE: &[$Type; PromiseId::COUNT] = &{
-                    let mut table = [DECLARATIONS[0].$field; PromiseId::COUNT];
+                const TABLE: &[$Type; Promise::COUNT] = &{
+                    let mut table = [DECLARATIONS[0].$field; Promise::COUNT];
                     let mut number = 0;
                     while number < table.len() {
                         table[number] = DECLARATIONS[number].$field;
@@ -49,7 +46,7 @@ declaration! {
     /// What it means, in a few plain words.
     meaning: &'static str,
     /// Its entry in the glossary, with its definition.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     term: GlossaryEntry,
     /// What tests it. Until that happens, it is unknown.
     tested_by: &'static str,
@@ -58,45 +55,45 @@ declaration! {
     /// Its source in the literature.
     source: Option<&'static str>,
     /// A story in `scenarios/` that breaks it.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     story: &'static str,
     /// What a violation means, for somebody who sees one for the first time.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     harm: &'static str,
     /// The same if a read shows the violation. `{who}` read `{value}` of `{key}` from `{copy}`, and had seen `{newer}`.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     harm_to_reader: Option<&'static str>,
     /// What its monitor counts: the word for one, and for many.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     counted: [&'static str; 2],
     /// How often it was broken. `{count}` is like "2 reads", and `{share}` like "2 of 9 reads".
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     tally: &'static str,
     /// The changes that theory suggests, the most likely first: the `id` in `fixes.json`, and why it may help.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     fixes: &'static [(&'static str, &'static str)],
     /// What a search through every order of events needs. `None` if there is no search for it.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     search: Option<SearchNeeds>,
 }
 
 macro_rules! declarations {
     ($($name:ident: $Monitor:ident,)*) => {
-        const DECLARATIONS: [Declaration; PromiseId::COUNT] = [$(monitors::$name::$Monitor::PROMISE,)*];
+        const DECLARATIONS: [Declaration; Promise::COUNT] = [$(monitors::$name::$Monitor::PROMISE,)*];
     };
 }
 with_promises!(declarations);
 
-/// The [`harm`](PromiseId::harm) of a promise that only reads can break.
+/// The [`harm`](Promise::harm) of a promise that only reads can break.
 pub(crate) const WRONG_ANSWER: &str = msg!("Somebody got an answer that can’t be right.");
-/// The [`harm_to_reader`](PromiseId::harm_to_reader) of a promise about the order of writes.
+/// The [`harm_to_reader`](Promise::harm_to_reader) of a promise about the order of writes.
 pub(crate) const EFFECT_BEFORE_CAUSE: &str =
     msg!("{who} sees something new, but not what came before it.");
 
 /// A promise as a term of the glossary.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub struct GlossaryEntry {
     /// Its address in the glossary.
     pub id: &'static str,
@@ -111,7 +108,7 @@ pub struct GlossaryEntry {
 /// What a search for a violation needs.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub struct SearchNeeds {
     pub(crate) system: SystemClass,
     /// The few requests with which two clients can break the promise.
@@ -121,7 +118,7 @@ pub struct SearchNeeds {
 /// A request in a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub enum SearchRequest {
     /// Writes this number.
     Write(u32),
@@ -144,18 +141,11 @@ pub(crate) enum SystemClass {
     SingleLeader,
 }
 
-impl Promise {
-    /// Its name on the screen.
-    pub fn title(self) -> &'static str {
-        PromiseId::from(self).title()
-    }
-}
-
 /// A sentence or two if the scenario watches promises that a survey can't judge.
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub fn single_runs_only(scenario: &Scenario) -> Option<String> {
     let titles = |has_search: bool| {
-        let extra = scenario.promises().filter(|it| it.standard().is_none());
+        let extra = scenario.promises().filter(|it| !it.is_standard());
         let extra = extra.filter(|it| it.search().is_some() == has_search);
         let titles = Vec::from_iter(extra.map(|it| tr!("“{title}”", title = tr(it.title()))));
         let comma = |most: &str, next: &str| tr!(context: "list", "{most}, {next}");

@@ -1,7 +1,7 @@
 //! The promises, and the monitors that watch them.
 //!
 //! A monitor reads only records. A violation names the few records that prove it. Beside each monitor stands
-//! the declaration of its promise: all its words and its fixes. The methods of [`PromiseId`] give them out.
+//! the declaration of its promise: all its words and its fixes. The methods of [`Promise`] give them out.
 //!
 //! Read your writes, monotonic reads and linearizability are checked per key, as in most checkers. The promises
 //! about the order of writes, such as consistent prefix and causal consistency, span keys.
@@ -12,10 +12,8 @@
 
 use serde::{Deserialize, Serialize};
 
-pub use crate::compat::promise::*;
 use crate::primitives::ids::WriteId;
-pub use crate::primitives::names::Promise;
-pub use crate::primitives::promise_id::PromiseId;
+pub use crate::primitives::promise::Promise;
 use crate::trace::{Record, Seq};
 
 pub(crate) mod counted;
@@ -75,12 +73,12 @@ impl Verdict {
     };
 }
 
-/// One violation of any promise.
+/// One violation of a promise.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct AnyViolation {
+pub struct Violation {
     /// The promise.
-    pub promise: PromiseId,
+    pub promise: Promise,
     /// The record from which the violation exists.
     pub at: Seq,
     /// The few records that prove the violation and show its cause, in order. `at` is among them.
@@ -95,55 +93,34 @@ pub struct AnyViolation {
     pub(crate) causes: Causes,
 }
 
-impl AnyViolation {
-    /// The same violation, if it is of a standard promise.
-    pub fn standard(&self) -> Option<Violation> {
-        Some(Violation {
-            promise: self.promise.standard()?,
-            at: self.at,
-            evidence: self.evidence.clone(),
-            title: self.title.clone(),
-            sentence: self.sentence.clone(),
-        })
-    }
-}
-
-impl From<Violation> for AnyViolation {
-    fn from(violation: Violation) -> Self {
-        AnyViolation {
-            promise: violation.promise.into(),
-            at: violation.at,
-            evidence: violation.evidence,
-            title: violation.title,
-            sentence: violation.sentence,
+impl Violation {
+    /// A violation whose harmed writes and causes are still to be filled in.
+    pub(crate) fn new(
+        promise: Promise,
+        at: Seq,
+        evidence: Vec<Seq>,
+        title: String,
+        sentence: String,
+    ) -> Self {
+        Violation {
+            promise,
+            at,
+            evidence,
+            title,
+            sentence,
             writes: Vec::new(),
             causes: Causes::NONE,
         }
     }
 }
 
-/// One violation of a standard promise.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Violation {
-    /// The promise.
-    pub promise: Promise,
-    /// The record from which the violation exists.
-    pub at: Seq,
-    /// The few records that prove the violation and show its cause, in order. `at` is among them.
-    pub evidence: Vec<Seq>,
-    /// A few words: who was harmed, and how.
-    pub title: String,
-    /// One or two plain sentences, written from the evidence.
-    pub sentence: String,
-}
-
-/// Watches one promise. `V` is the type of its violations.
+/// Watches one promise.
 ///
 /// A monitor finds violations and explains them, in two separate steps. To find one, it looks at every record
 /// and at nothing else. So if a new monitor gets only the evidence of a violation, it finds the same
 /// violation again. To explain one, it looks back into the trace for the cause. This is done only for
 /// violations that were found.
-pub trait Monitor<V = Violation> {
+pub trait Monitor {
     /// Everything that is needed to explain a violation.
     type Finding;
 
@@ -163,7 +140,7 @@ pub trait Monitor<V = Violation> {
     /// How often the promise was tested so far. One call of [`Monitor::observe`] tests it at most once.
     fn checked(&self) -> u32;
 
-    /// The [writes that a violation harms](AnyViolation::writes).
+    /// The [writes that a violation harms](Violation::writes).
     fn writes(_finding: &Self::Finding) -> Vec<WriteId>
     where
         Self: Sized,
@@ -192,5 +169,5 @@ pub trait Monitor<V = Violation> {
     }
 
     /// Explains a finding. The trace in `case` ends where the finding was made.
-    fn explain(&self, finding: &Self::Finding, case: &Case<'_>) -> V;
+    fn explain(&self, finding: &Self::Finding, case: &Case<'_>) -> Violation;
 }

@@ -4,17 +4,13 @@
 //! danger. To know how it stood at a cursor, count the records before the cursor. All violations are counted,
 //! but after the first [`DETAILS_MAX`] of a promise, only one in each second is explained and kept.
 
-use std::sync::OnceLock;
-
 use crate::primitives::in_place::clone_in_place;
-use crate::primitives::promise_id::with_promises;
+use crate::primitives::promise::with_promises;
 use crate::promise::counted::{Count, Counted, LostWrite, Promises};
 use crate::promise::declaration::Declared;
 use crate::promise::explain::diagnosis::diagnose;
 use crate::promise::explain::evidence::{Case, Index};
-use crate::promise::{
-    AnyViolation, Monitor, Promise, PromiseId, State, Verdict, Violation, monitors,
-};
+use crate::promise::{Monitor, Promise, State, Verdict, Violation, monitors};
 use crate::scenario::Scenario;
 use crate::trace::{Kind, MessageKind, Record, Seq};
 
@@ -130,7 +126,7 @@ macro_rules! monitor_sets {
             pub fn new(scenario: &Scenario, promises: Promises) -> Self {
                 Counting {
                     $($name: promises
-                        .contains(PromiseId::$Monitor)
+                        .contains(Promise::$Monitor)
                         .then(|| monitors::$name::$Monitor::new(scenario))
                         .filter(|monitor| !monitor.is_idle())
                         .map(Counted::new),)*
@@ -152,9 +148,9 @@ macro_rules! monitor_sets {
                 })*
             }
 
-            pub fn count(&self, promise: PromiseId) -> Count {
+            pub fn count(&self, promise: Promise) -> Count {
                 let count = match promise {
-                    $(PromiseId::$Monitor => self.$name.as_ref().map(Counted::count),)*
+                    $(Promise::$Monitor => self.$name.as_ref().map(Counted::count),)*
                 };
                 count.unwrap_or_default()
             }
@@ -164,7 +160,7 @@ macro_rules! monitor_sets {
             fn new(scenario: &Scenario) -> Self {
                 Monitors {
                     $($name: scenario
-                        .watches(PromiseId::$Monitor)
+                        .watches(Promise::$Monitor)
                         .then(|| Watched::new(monitors::$name::$Monitor::new(scenario))),)*
                 }
             }
@@ -183,9 +179,9 @@ macro_rules! monitor_sets {
                 })*
             }
 
-            fn history(&self, promise: PromiseId) -> Option<&History> {
+            fn history(&self, promise: Promise) -> Option<&History> {
                 match promise {
-                    $(PromiseId::$Monitor => Some(&self.$name.as_ref()?.history),)*
+                    $(Promise::$Monitor => Some(&self.$name.as_ref()?.history),)*
                 }
             }
         }
@@ -203,9 +199,7 @@ pub struct Watch {
     monitors: Monitors,
     /// Whether a monitor needs the records of messages, which are most of a trace.
     needs_messages: bool,
-    violations: Vec<AnyViolation>,
-    /// The violations of the standard promises, once somebody has asked for only these.
-    standard: OnceLock<Vec<Violation>>,
+    violations: Vec<Violation>,
     details_max: u32,
 }
 
@@ -218,7 +212,7 @@ impl Watch {
             monitors: Monitors::new(scenario),
             needs_messages: monitors::no_acked_write_lost::needs_messages(scenario),
             violations: Vec::new(),
-            standard: OnceLock::new(),
+
             details_max: DETAILS_MAX,
         }
     }
@@ -235,7 +229,6 @@ impl Watch {
     /// Looks at the new records of `trace`. Since the last call, records may only have been added at its end.
     /// The trace must contain all records of its last moment.
     pub fn observe(&mut self, trace: &[Record], scenario: &Scenario) {
-        let explained = self.violations.len();
         let mut is_unsettled = false;
         while let rest @ [_, ..] = &trace[self.observed.min(trace.len())..] {
             let what = &rest[..together(rest)];
@@ -264,31 +257,17 @@ impl Watch {
                 self.monitors.settle(&case, &mut kept);
             }
         }
-        if self.violations.len() > explained {
-            self.standard.take();
-        }
     }
 
     /// The explained violations, in the order of the records that caused them.
-    pub fn all_violations(&self) -> &[AnyViolation] {
+    pub fn violations(&self) -> &[Violation] {
         &self.violations
     }
 
-    /// The same, but only for the standard promises.
-    pub fn violations(&self) -> &[Violation] {
-        let standard = self.violations.iter().filter_map(AnyViolation::standard);
-        self.standard.get_or_init(|| standard.collect())
-    }
-
     /// How a promise stood after the first `happened` records.
-    pub fn verdict_of(&self, promise: PromiseId, happened: usize) -> Verdict {
+    pub fn verdict(&self, promise: Promise, happened: usize) -> Verdict {
         let history = self.monitors.history(promise);
         history.map_or(Verdict::UNKNOWN, |history| history.verdict(happened))
-    }
-
-    /// The same for a standard promise.
-    pub fn verdict(&self, promise: Promise, happened: usize) -> Verdict {
-        self.verdict_of(promise.into(), happened)
     }
 }
 
@@ -337,13 +316,13 @@ fn moment(what: &[Record]) -> Seq {
 
 /// The explained violations, and up to which number each one of a promise is explained.
 struct Kept<'a> {
-    violations: &'a mut Vec<AnyViolation>,
+    violations: &'a mut Vec<Violation>,
     details_max: u32,
 }
 
 impl Kept<'_> {
     /// Inserts a violation in order. One that was found at the end of a moment may belong before others.
-    fn keep(&mut self, violation: AnyViolation) {
+    fn keep(&mut self, violation: Violation) {
         let mut before = self.violations.iter();
         let place = before.rposition(|other| other.at <= violation.at);
         self.violations
@@ -402,9 +381,9 @@ impl<M: Declared> Watched<M> {
             if broken.len() < kept.details_max as usize
                 || kept.details_max > 0 && broken.last().map(second) != Some(second(&seq))
             {
-                let mut violation = AnyViolation {
+                let mut violation = Violation {
                     writes: M::writes(&finding),
-                    ..self.monitor.explain(&finding, case).into()
+                    ..self.monitor.explain(&finding, case)
                 };
                 diagnose(&mut violation, case);
                 kept.keep(violation);
@@ -507,17 +486,6 @@ mod tests {
     }
 
     #[test]
-    fn the_standard_violations_keep_up_with_the_trace() {
-        let history = history();
-        let mut watch = Watch::new(&history.scenario);
-        watch.observe(&history.trace[..1], &history.scenario);
-        assert!(watch.violations().is_empty());
-        watch.observe(&history.trace, &history.scenario);
-        assert!(!watch.violations().is_empty());
-        assert_eq!(watch.violations().len(), watch.all_violations().len());
-    }
-
-    #[test]
     fn after_very_many_violations_one_in_each_second_is_explained() {
         let mut history = HistoryBuilder::of(one_leader(3));
         history.at(10).wrote(ALICE, BALANCE);
@@ -542,7 +510,7 @@ mod tests {
         counting.observe(&history.trace, &history.scenario);
         assert!(!explaining.violations().is_empty());
         assert!(counting.violations().is_empty());
-        for promise in Promise::ALL {
+        for promise in Promise::STANDARD {
             for happened in 0..=history.trace.len() {
                 assert_eq!(
                     counting.verdict(promise, happened),

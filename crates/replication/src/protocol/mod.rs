@@ -14,7 +14,7 @@ use crate::primitives::in_place;
 use crate::primitives::rng::{Draw, DrawAddress, Rng, Topic};
 use crate::primitives::time::LocalTime;
 use crate::protocol::streams::{StreamId, Waits};
-use crate::scenario::{Options, Settings, Structure, limits};
+use crate::scenario::{Settings, Structure, limits};
 use crate::trace::{Action, Carries, DetailKind, Kind, MessageKind};
 use crate::view::{NodeView, TimerKind};
 
@@ -161,15 +161,15 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
 
     /// The replica's state, for display. The caller sets `up`.
     fn view(&self, settings: &Settings) -> NodeView;
+}
 
-    /// The same with the first values of keys, which these options have.
-    fn view_with(&self, settings: &Settings, options: &Options) -> NodeView {
-        let mut view = self.view(settings);
-        for (key, held) in (0..).zip(&mut view.held) {
-            *held = options.or_first(KeyId(key), *held);
-        }
-        view
+/// A replica's view, in which a key that no write has reached has its first value.
+pub(crate) fn view_of<R: Replica>(replica: &R, settings: &Settings) -> NodeView {
+    let mut view = replica.view(settings);
+    for (key, held) in (0..).zip(&mut view.held) {
+        *held = settings.options.or_first(KeyId(key), *held);
     }
+    view
 }
 
 /// A timer that is set, and the moment at which somebody looks at it.
@@ -455,11 +455,6 @@ pub struct Ctx<'a, R: Replica> {
 }
 
 impl<R: Replica> Ctx<'_, R> {
-    /// The options in force now.
-    pub fn options(&self) -> &Options {
-        self.waits.options
-    }
-
     /// Sends to another replica.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn send(&mut self, to: NodeId, message: R::Message) {

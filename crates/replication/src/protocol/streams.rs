@@ -16,7 +16,7 @@ use crate::primitives::jitter::LINK_CHANGES_US;
 use crate::primitives::ordered::Ordered;
 use crate::primitives::rng::{DrawAddress, Rng};
 use crate::primitives::time::SimTime;
-use crate::scenario::{Ack, LagPlaces, LagSpikes, Options, Settings, Structure};
+use crate::scenario::{Ack, LagPlaces, LagSpikes, Settings, Structure};
 
 /// Identifies a stream: its sender, its receiver, and the partition of its log.
 pub type StreamId = (NodeId, NodeId, PartitionId);
@@ -82,11 +82,7 @@ pub struct Waits<'a> {
     now: SimTime,
     streams: &'a Streams,
     faults: &'a Faults,
-    /// These are here because [`Ctx`](super::Ctx) can't get another field.
-    pub(super) options: &'a Options,
 }
-
-static DEFAULT_OPTIONS: Options = Options::DEFAULT;
 
 impl<'a> Waits<'a> {
     /// The waits at this moment.
@@ -95,13 +91,7 @@ impl<'a> Waits<'a> {
             now,
             streams,
             faults,
-            options: &DEFAULT_OPTIONS,
         }
-    }
-
-    /// The same under other options than the default ones.
-    pub fn with_options(self, options: &'a Options) -> Self {
-        Waits { options, ..self }
     }
 
     /// How long a message that is sent now waits before it leaves, in microseconds.

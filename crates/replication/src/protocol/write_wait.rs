@@ -43,7 +43,7 @@ pub fn write_quorum(scenario: &Scenario) -> u8 {
         connected: all,
         in_sync: all,
     };
-    awaited_followers(ack, &scenario.first_options(), structure, leader).0 + 1
+    awaited_followers(ack, &scenario.settings.options, structure, leader).0 + 1
 }
 
 /// How many followers a leader waits for, and which ones count.

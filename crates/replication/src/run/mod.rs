@@ -7,10 +7,9 @@ use std::sync::Arc;
 
 use session::Session;
 
-pub use crate::compat::run::*;
 use crate::primitives::ids::ClientId;
 use crate::primitives::time::SimTime;
-use crate::promise::{AnyViolation, Promise, PromiseId, Verdict, Violation};
+use crate::promise::{Promise, Verdict, Violation};
 use crate::protocol::chain::Chain;
 use crate::protocol::leaderless::Leaderless;
 use crate::protocol::multi_leader::MultiLeader;
@@ -22,8 +21,8 @@ pub use crate::view::{
     TimerView, UnsentView, Waiting,
 };
 
-/// The version of the simulation. Increase it if a scenario may now give a different run.
-pub const ENGINE: u32 = 6;
+/// The version of the simulation. Increase it if a scenario or a link may now give a different run.
+pub const ENGINE: u32 = 7;
 
 /// Opens a run at its start.
 ///
@@ -78,13 +77,8 @@ pub trait Run {
     /// Runs a few events beyond what is known. The cursor stays. Returns the moment up to which the run is known
     /// then.
     ///
-    /// A long run takes a while. With this, a screen can make it in short pieces. The default makes it in one piece.
-    fn look_ahead(&mut self, _events: u32) -> SimTime {
-        let (cursor, end) = (self.now(), SimTime(u64::MAX));
-        self.seek(end);
-        self.seek(cursor);
-        end
-    }
+    /// A long run takes a while. With this, a screen can make it in short pieces.
+    fn look_ahead(&mut self, events: u32) -> SimTime;
 
     /// Why and when the run ends, if that is already known.
     fn ended(&self) -> Option<(End, SimTime)>;
@@ -92,43 +86,20 @@ pub trait Run {
     /// All known records, including those after the cursor.
     fn records(&self) -> &[Record];
 
-    /// All known details, including those after the cursor. By default there are none.
-    fn details(&self) -> &[Detail] {
-        &[]
-    }
+    /// All known details, including those after the cursor.
+    fn details(&self) -> &[Detail];
 
     /// How many records lie at or before the cursor.
     fn happened(&self) -> usize;
 
-    /// All known violations, in order, including those after the cursor. By default there are none.
-    fn all_violations(&self) -> &[AnyViolation] {
-        &[]
-    }
-
-    /// How a promise stands at the cursor. It is unknown if the scenario does not [watch](Scenario::watches) it.
-    fn verdict_of(&self, promise: PromiseId) -> Verdict {
-        let standard = promise.standard();
-        standard.map_or(Verdict::UNKNOWN, |promise| self.verdict(promise))
-    }
-
-    /// How a promise stands at the end of the known records.
-    fn foreseen_of(&self, promise: PromiseId) -> Verdict {
-        let standard = promise.standard();
-        standard.map_or(Verdict::UNKNOWN, |promise| self.foreseen(promise))
-    }
-
-    /// [`Run::all_violations`], but only for the standard promises.
+    /// All known violations, in order, including those after the cursor.
     fn violations(&self) -> &[Violation];
 
-    /// [`Run::verdict_of`] for a standard promise.
+    /// How a promise stands at the cursor. It is unknown if the scenario does not [watch](Scenario::watches) it.
     fn verdict(&self, promise: Promise) -> Verdict;
 
-    /// [`Run::foreseen_of`] for a standard promise.
-    fn foreseen(&self, promise: Promise) -> Verdict {
-        let mut ahead = self.fork(Arc::clone(self.scenario()));
-        ahead.seek(self.records().last().map_or(self.now(), |last| last.at));
-        ahead.verdict(promise)
-    }
+    /// How a promise stands at the end of the known records.
+    fn foreseen(&self, promise: Promise) -> Verdict;
 
     /// The settings in force at the cursor.
     fn settings(&self) -> &Settings;
@@ -139,11 +110,8 @@ pub trait Run {
     /// The clients at the cursor.
     fn clients(&self) -> Vec<ClientView>;
 
-    /// The clients that wait for an answer at the cursor, or have more to do. By default, only those that wait.
-    fn unfinished_clients(&self) -> Vec<ClientId> {
-        let clients = self.clients().into_iter();
-        clients.filter_map(|it| it.busy.map(|_| it.id)).collect()
-    }
+    /// The clients that wait for an answer at the cursor, or have more to do.
+    fn unfinished_clients(&self) -> Vec<ClientId>;
 
     /// The links that are cut or slowed at the cursor, by direction.
     fn links(&self) -> Vec<LinkView>;
@@ -155,15 +123,11 @@ pub trait Run {
     /// [`Kind::Sent`](crate::trace::Kind::Sent) records. Includes messages that will be lost on the way.
     fn in_flight(&self) -> Vec<Seq>;
 
-    /// The writes that wait at their sender at the cursor, by stream. By default there are none.
-    fn unsent(&self) -> Vec<UnsentView> {
-        Vec::new()
-    }
+    /// The writes that wait at their sender at the cursor, by stream.
+    fn unsent(&self) -> Vec<UnsentView>;
 
-    /// The timers that run at the cursor, without those of routine work. By default there are none.
-    fn timers(&self) -> Vec<TimerView> {
-        Vec::new()
-    }
+    /// The timers that run at the cursor, without those of routine work.
+    fn timers(&self) -> Vec<TimerView>;
 
     /// A new run that is the same up to the cursor, and then follows the given scenario. That scenario may
     /// differ from this one only in its script after the cursor.

@@ -3,17 +3,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::primitives::ids::WriteId;
-use crate::promise::PromiseId;
+use crate::promise::Promise;
 use crate::trace::{Action, Kind, Outcome, Record};
 
 /// The promises that need only what clients did and saw. The engine records that, whatever a replica notes.
-pub(crate) const ABOUT_CLIENTS: &[PromiseId] = &[
-    PromiseId::ReadYourWrites,
-    PromiseId::MonotonicReads,
-    PromiseId::ConsistentPrefix,
-    PromiseId::Causal,
-    PromiseId::Linearizable,
-    PromiseId::NoStaleRefill,
+pub(crate) const ABOUT_CLIENTS: &[Promise] = &[
+    Promise::ReadYourWrites,
+    Promise::MonotonicReads,
+    Promise::ConsistentPrefix,
+    Promise::Causal,
+    Promise::Linearizable,
+    Promise::NoStaleRefill,
 ];
 
 /// The first write that a client has seen or heard "done" for, and that no replica has noted.

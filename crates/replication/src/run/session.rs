@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::engine::world::World;
 use crate::primitives::ids::{ClientId, WriteId};
 use crate::primitives::time::SimTime;
-use crate::promise::{AnyViolation, Promise, PromiseId, State, Verdict, Violation, Watch};
+use crate::promise::{Promise, State, Verdict, Violation, Watch};
 use crate::protocol::Replica;
 use crate::run::{Run, notes};
 use crate::scenario::{Scenario, Settings};
@@ -106,8 +106,8 @@ impl<R: Replica> Session<R> {
     }
 
     /// The verdict after this many records. Disks of which nothing is noted look equal and safe, which proves nothing.
-    fn verdict_after(&self, promise: PromiseId, happened: usize) -> Verdict {
-        let verdict = self.watch.verdict_of(promise, happened);
+    fn verdict_after(&self, promise: Promise, happened: usize) -> Verdict {
+        let verdict = self.watch.verdict(promise, happened);
         let relies_on_notes =
             verdict.state != State::Broken && !notes::ABOUT_CLIENTS.contains(&promise);
         if relies_on_notes && self.unnoted_write(happened).is_some() {
@@ -244,28 +244,16 @@ impl<R: Replica + 'static> Run for Session<R> {
         self.world.records() as usize
     }
 
-    fn all_violations(&self) -> &[AnyViolation] {
-        self.watch.all_violations()
-    }
-
-    fn verdict_of(&self, promise: PromiseId) -> Verdict {
-        self.verdict_after(promise, self.happened())
-    }
-
-    fn foreseen_of(&self, promise: PromiseId) -> Verdict {
-        self.verdict_after(promise, self.known.records.len())
-    }
-
     fn violations(&self) -> &[Violation] {
         self.watch.violations()
     }
 
     fn verdict(&self, promise: Promise) -> Verdict {
-        self.verdict_of(promise.into())
+        self.verdict_after(promise, self.happened())
     }
 
     fn foreseen(&self, promise: Promise) -> Verdict {
-        self.foreseen_of(promise.into())
+        self.verdict_after(promise, self.known.records.len())
     }
 
     fn settings(&self) -> &Settings {

@@ -27,11 +27,11 @@ impl Scenario {
 
     /// As [`patience_us`](Scenario::patience_us), with the longest wait before an election if the timeouts are a real
     /// system's. Short ones leave time enough without it.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn longest_patience_us(&self, entry: &Scripted) -> Option<u64> {
         let patience_us = self.patience_us(entry)?;
         let elects = self.structure.promotion == Promotion::Majority;
-        let is_spread = elects && self.options(entry.at).long_timeouts;
+        let is_spread = elects && self.settings_at(entry.at).options.long_timeouts;
         Some(patience_us + if is_spread { patience_us / 2 } else { 0 })
     }
 
@@ -42,7 +42,7 @@ impl Scenario {
             Intervention::Crash { within_us, .. } => within_us,
             _ => 0,
         };
-        let is_long = self.options(entry.at).long_timeouts;
+        let is_long = self.settings_at(entry.at).options.long_timeouts;
         is_long.then_some(entry.at.0 + later_us + patience_us)
     }
 
@@ -71,7 +71,7 @@ impl Scenario {
     }
 
     /// The same scenario, made longer if it would end while a real system's timeout runs after its last faults.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn with_time_for_failover(self) -> Self {
         let script = self.script.iter().rev().take(LAST_ENTRIES);
         let noticed_us = script.filter_map(|entry| self.noticed_us(entry)).max();

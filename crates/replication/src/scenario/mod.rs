@@ -7,16 +7,16 @@
 use serde_json::Value as Json;
 
 use crate::primitives::ids::{KeyId, NodeId, PartitionId};
-use crate::primitives::names::Promise;
+use crate::primitives::promise::Promise;
 use crate::primitives::time::SimTime;
 
 pub(crate) mod failover_time;
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub mod fields;
 pub mod limits;
 pub(crate) mod measured;
 pub mod pg_stat_replication;
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub mod pointer;
 pub mod presets;
 pub(crate) mod read;
@@ -26,7 +26,6 @@ mod rename;
 mod tests;
 mod types;
 
-pub use crate::compat::scenario::*;
 pub use fields::Options;
 pub use read::lenient_json::{as_json, syntax_error, text_of};
 pub use read::network::PEER_MS;
@@ -72,8 +71,8 @@ pub struct Scenario {
     pub knobs: Vec<String>,
     /// What to say, and on which event.
     pub narration: Vec<Narration>,
-    /// The promises that the story is about. A changed scenario keeps those of its story. Empty if there is no story, or if it
-    /// names none.
+    /// The standard promises that the story is about. A changed scenario keeps those of its story. Empty if there is no story,
+    /// or if it names none.
     pub about: Vec<Promise>,
     /// The verdicts that this file must give.
     pub expect: Expect,
@@ -158,39 +157,28 @@ impl Scenario {
     }
 
     /// The same after the first `entries` of [`Scenario::script`].
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn in_force_after(&self, entries: usize) -> Json {
         read::in_force(self, entries)
     }
 
-    /// The options after every `set` of the script up to `at`.
-    pub fn options(&self, at: SimTime) -> Options {
-        self.options_of(&self.in_force(at))
+    /// The settings after every `set` of the script up to `at`.
+    pub fn settings_at(&self, at: SimTime) -> &Settings {
+        let last = self
+            .script
+            .iter()
+            .rev()
+            .find_map(|entry| match &entry.does {
+                Intervention::Set(settings) if entry.at <= at => Some(settings.as_ref()),
+                _ => None,
+            });
+        last.unwrap_or(&self.settings)
     }
 
     /// Whether a replica is in `/protocol/not_applying` at a moment.
     #[doc(hidden)]
     pub fn has_stopped_applying(&self, node: NodeId, at: SimTime) -> bool {
-        // Reading the options takes time, and most scenarios never change them.
-        let may_have = fields::NOT_APPLYING.written(&self.document).is_some()
-            || self
-                .script
-                .iter()
-                .any(|entry| matches!(entry.does, Intervention::Set(_)));
-        may_have && self.options(at).not_applying & node.bit() != 0
-    }
-
-    /// The options that a run starts with.
-    pub fn first_options(&self) -> Options {
-        self.options_of(&self.document)
-    }
-
-    fn options_of(&self, in_force: &Json) -> Options {
-        let mut options = Options::of(in_force);
-        options.not_applying =
-            read::kinds::not_applying(in_force, self.structure.nodes).unwrap_or(0);
-        options.first_values = read::pins::first_values::by_key(self);
-        options
+        self.settings_at(at).options.not_applying & node.bit() != 0
     }
 
     /// The document as text, as it would be in a file.

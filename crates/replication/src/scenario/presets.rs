@@ -264,13 +264,9 @@ mod tests {
                 // If a preset has no read policy, the policy of the last one stays.
                 let mut settings = here.settings.clone();
                 settings.reads = direct.settings.reads;
-                let both = (&settings, &here.structure, here.first_options());
+                let both = (&settings, &here.structure);
                 let (from, to) = (&other.id, &preset.id);
-                assert_eq!(
-                    both,
-                    (&direct.settings, &direct.structure, direct.first_options()),
-                    "{from}, {to}"
-                );
+                assert_eq!(both, (&direct.settings, &direct.structure), "{from}, {to}");
             }
         }
     }

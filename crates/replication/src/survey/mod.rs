@@ -41,12 +41,12 @@ use siphasher::sip::SipHasher13;
 
 use crate::promise::Promise;
 use crate::promise::counted::Promises;
+use crate::run::ENGINE;
 use crate::scenario::Scenario;
 use crate::view::End;
 
 mod assumptions;
 mod coordinated_omission;
-mod engine_version;
 mod gauge;
 mod histogram;
 mod periods;
@@ -63,7 +63,6 @@ mod waits;
 mod warm_up;
 mod warnings;
 
-pub use crate::compat::survey::*;
 pub use assumptions::Assumption;
 use gauge::Gauge;
 use histogram::bucket;
@@ -103,7 +102,7 @@ impl Asked {
             latencies: true,
             losses: true,
             outages: true,
-            promises: Promise::ALL.into(),
+            promises: Promise::STANDARD.into(),
         }
     }
 
@@ -131,13 +130,13 @@ impl Asked {
 pub struct Survey {
     /// The scenario's title.
     pub title: String,
-    /// A hash of the scenario's document, and the version of the simulation in which its runs last changed: only
-    /// surveys that agree in both can be merged.
+    /// A hash of the scenario without its texts, and the version of the simulation: only surveys that agree in both can be
+    /// merged.
     pub scenario: String,
     /// What the scenario says about the results.
     #[serde(default)]
     pub premises: Premises,
-    /// Whether delays between replicas have the default jitter. [`Premises`] is released, and can't get this field.
+    /// Whether delays between replicas have the default jitter.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     assumes_jitter: bool,
     /// What was measured.
@@ -324,18 +323,8 @@ impl Survey {
     /// A survey without runs.
     pub fn new(scenario: &Scenario, asked: Asked) -> Self {
         let mut hasher = SipHasher13::new();
-        let mut document = scenario.document.to_string();
-        // Presets spell these defaults out since editions 6, 8 and 9. Their surveys can still be merged with those of edition 5.
-        for default in [
-            ",\"lock_retry_ms\":0,",
-            ",\"rejoin_needs_majority\":false,",
-            ",\"demotion_ms\":0,",
-            ",\"confirms_by_write\":false,",
-        ] {
-            document = document.replace(default, ",");
-        }
-        hasher.write(document.as_bytes());
-        let promises = Promise::ALL.into_iter();
+        hasher.write(scenario.document_without_texts().to_string().as_bytes());
+        let promises = Promise::STANDARD.into_iter();
         let promises = promises.filter(|promise| asked.promises.contains(promise));
         let asked = Asked {
             // In a fixed order, and each only once.
@@ -344,7 +333,7 @@ impl Survey {
         };
         Survey {
             title: scenario.title.clone(),
-            scenario: format!("{:016x}-{}", hasher.finish(), engine_version::of(scenario)),
+            scenario: format!("{:016x}-{ENGINE}", hasher.finish()),
             premises: Premises::of(scenario),
             assumes_jitter: premises::assumes_jitter(scenario),
             seeds: SeedSet::default(),
@@ -386,7 +375,8 @@ impl Survey {
         }
     }
 
-    /// Adds the runs of another survey of the same scenario. The order of merges does not matter.
+    /// Adds the runs of another survey of the same scenario. It keeps its title, and otherwise the order of merges does
+    /// not matter.
     ///
     /// # Errors
     /// If the two have different scenarios, did not measure the same, or have a seed in common. Then nothing changes.
@@ -403,8 +393,7 @@ impl Survey {
         if let Some(seed) = self.seeds.common(&other.seeds) {
             return Err(MergeError::Seed(seed));
         }
-        // Surveys from 1.1 and earlier don't record it.
-        self.assumes_jitter |= other.assumes_jitter;
+
         self.seeds.merge(&other.seeds);
         self.ended.merge(&other.ended);
         self.runs_with_faults = self.runs_with_faults.saturating_add(other.runs_with_faults);

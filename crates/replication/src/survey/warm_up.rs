@@ -38,7 +38,7 @@ impl WarmUp {
         let mut plans = scenario.clients.iter();
         let are_random = plans.all(|plan| matches!(plan.does, Does::Random { .. }));
         // Real systems' heartbeats are so rare that followers notice their lag by the stream alone.
-        let beats_us = if scenario.first_options().long_timeouts {
+        let beats_us = if scenario.settings.options.long_timeouts {
             0
         } else {
             2 * settings.heartbeat_us

@@ -1,7 +1,6 @@
-//! What happened, if [`Kind`](super::Kind) has no variant for it.
+//! What happened, for pictures and sentences only.
 //!
-//! Programs may match every variant of `Kind`, so it can't get another one. These types can grow. Details stand beside
-//! the records: they change no [`Seq`], and no [fingerprint](super::fingerprint).
+//! Details stand beside the records: they change no [`Seq`] and no [fingerprint](super::fingerprint), and no monitor sees them.
 
 use serde::Serialize;
 

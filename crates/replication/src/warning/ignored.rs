@@ -68,7 +68,7 @@ fn in_run(scenario: &Scenario, records: &[Record], end: SimTime) -> Vec<Warning>
         let says = match entry.does {
             Intervention::Promote { node, forced } => orders.next().and_then(|order| {
                 let (before, after) = changes.split_at(order + 1);
-                let forced = forced || scenario.options(entry.at).forces_promote;
+                let forced = forced || scenario.settings_at(entry.at).options.forces_promote;
                 let why = not_promoted(scenario, entry.at, node, forced, before, after)?;
                 let node = scenario.names.node(node);
                 Some(format!("does not make {node} the leader: {why}."))

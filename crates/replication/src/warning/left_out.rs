@@ -4,7 +4,7 @@
 
 use super::{Warning, WarningKind};
 use crate::primitives::ids::Place;
-use crate::promise::{PromiseId, State};
+use crate::promise::{Promise, State};
 use crate::scenario::recognition::nearest_ids;
 use crate::scenario::{
     Ack, AckWhen, Intervention, LeaderReads, MemberWait, Promotion, ReplacedLeader,
@@ -36,23 +36,23 @@ pub(super) fn all(scenario: &Scenario) -> impl Iterator<Item = Warning> {
 
 /// The promises that the real system can break here in a way that the model leaves out. So a run that keeps one of them
 /// shows nothing.
-pub fn beyond_the_model(scenario: &Scenario) -> Vec<PromiseId> {
+pub fn beyond_the_model(scenario: &Scenario) -> Vec<Promise> {
     let loses_writes = hand_over(scenario)
         .or(unsent(scenario))
         .or(group_disks(scenario));
     let has_two_leaders = restarted_leader(scenario).is_some();
     let reorders = key_order(scenario).is_some();
     let all = [
-        (PromiseId::MonotonicWrites, reorders),
-        (PromiseId::WritesFollowReads, reorders),
-        (PromiseId::ConsistentPrefix, reorders),
-        (PromiseId::Causal, reorders),
+        (Promise::MonotonicWrites, reorders),
+        (Promise::WritesFollowReads, reorders),
+        (Promise::ConsistentPrefix, reorders),
+        (Promise::Causal, reorders),
         (
-            PromiseId::NoAckedWriteLost,
+            Promise::NoAckedWriteLost,
             loses_writes.is_some() || has_two_leaders,
         ),
-        (PromiseId::OneLeaderAtATime, has_two_leaders),
-        (PromiseId::Linearizable, old_lease(scenario).is_some()),
+        (Promise::OneLeaderAtATime, has_two_leaders),
+        (Promise::Linearizable, old_lease(scenario).is_some()),
     ];
     let met = all.into_iter().filter(|(_, is_met)| *is_met);
     met.map(|(promise, _)| promise).collect()
@@ -60,7 +60,7 @@ pub fn beyond_the_model(scenario: &Scenario) -> Vec<PromiseId> {
 
 /// Whether a verdict is "unsure": the model has kept the promise, but that is [`beyond_the_model`].
 #[doc(hidden)]
-pub fn is_unsure(scenario: &Scenario, promise: PromiseId, state: State) -> bool {
+pub fn is_unsure(scenario: &Scenario, promise: Promise, state: State) -> bool {
     matches!(state, State::Kept | State::AtRisk) && beyond_the_model(scenario).contains(&promise)
 }
 
@@ -89,7 +89,7 @@ fn power_cut(scenario: &Scenario) -> Limit {
                 lose_disk: false,
                 ..
             }
-        ) && scenario.options(entry.at).crash_keeps_cache
+        ) && scenario.settings_at(entry.at).options.crash_keeps_cache
     });
     let pointer = fields::CRASH_KEEPS_CACHE.pointer;
     let said = format!(
@@ -100,7 +100,7 @@ fn power_cut(scenario: &Scenario) -> Limit {
 
 fn hand_over(scenario: &Scenario) -> Limit {
     let waits = scenario.script.iter().any(|entry| {
-        let options = scenario.options(entry.at);
+        let options = &scenario.settings_at(entry.at).options;
         matches!(entry.does, Intervention::Promote { forced: false, .. })
             && options.ack_leader_alone
             && has_in_sync_set(scenario)
@@ -123,7 +123,7 @@ fn unsent(scenario: &Scenario) -> Limit {
     let said = format!(
         "Here followers get a write soon, and the lag only delays when they show it. With Kafka’s acks=1, the lag is at the leader, and more writes are lost: for that, set {pointer} to {{\"unsent\": 1}}."
     );
-    let is_alone = || scenario.first_options().ack_leader_alone && has_in_sync_set(scenario);
+    let is_alone = || scenario.settings.options.ack_leader_alone && has_in_sync_set(scenario);
     (is_assumed && count(scenario, ends_leader) > 0 && is_alone()).then_some((pointer, said))
 }
 
@@ -149,13 +149,13 @@ fn cuts_one_link(scenario: &Scenario) -> bool {
 
 fn relay(scenario: &Scenario) -> Limit {
     let said = "Here a cut between two members expels one of them, or has no effect. Galera stalls for 3 to 4 s, and then passes their messages through a third member.";
-    (cuts_one_link(scenario) && scenario.first_options().acks_to_all)
+    (cuts_one_link(scenario) && scenario.settings.options.acks_to_all)
         .then(|| (fields::ACKS_TO_ALL.pointer, said.to_owned()))
 }
 
 fn skipped_turns(scenario: &Scenario) -> Limit {
     let said = "Group Replication is slower than this. While a secondary is silent and not yet expelled, each write takes 1 to 2 s. Otherwise many writes take a second round trip.";
-    let is_brief = || scenario.first_options().waits_for_members == MemberWait::Briefly;
+    let is_brief = || scenario.settings.options.waits_for_members == MemberWait::Briefly;
     (count(scenario, |does| {
         is_silence(does) || matches!(does, Intervention::Slow { .. })
     }) > 0
@@ -178,7 +178,7 @@ fn lock_times(scenario: &Scenario) -> Limit {
             .any(|side| side.places.iter().any(is_manager)),
         _ => false,
     });
-    let options = scenario.first_options();
+    let options = &scenario.settings.options;
     let said = if options.lock_retry_us == 0 {
         "Here a primary without its store goes on until its lock is about to expire. Patroni stops after loop_wait + retry_timeout, however long its ttl is: for that, set /protocol/lock_retry_ms."
     } else {
@@ -190,7 +190,7 @@ fn lock_times(scenario: &Scenario) -> Limit {
 fn wait(scenario: &Scenario) -> Limit {
     let settings = &scenario.settings;
     let is_wait =
-        matches!(settings.ack, Ack::SemiSync { .. }) && scenario.first_options().ack_each_write;
+        matches!(settings.ack, Ack::SemiSync { .. }) && scenario.settings.options.ack_each_write;
     let pointer = fields::ACK_WHEN.pointer;
     let said = format!(
         "Here a follower acknowledges a write before it shows it. With Redis’s WAIT, it shows the write first: for that, set {pointer} to \"applied\"."
@@ -201,7 +201,7 @@ fn wait(scenario: &Scenario) -> Limit {
 /// Consul's leases are Raft's: a leader that hears from no majority steps down, and the next one does not wait for that.
 fn old_lease(scenario: &Scenario) -> Limit {
     (count(scenario, is_silence) > 0).then_some(())?;
-    let (settings, options) = (&scenario.settings, scenario.first_options());
+    let (settings, options) = (&scenario.settings, &scenario.settings.options);
     let has_rafts_lease = settings.leader_reads == LeaderReads::Lease
         && (options.raft_election || options.steps_down);
     (has_rafts_lease && is_real_group(scenario)).then_some(())?;
@@ -214,7 +214,7 @@ fn old_lease(scenario: &Scenario) -> Limit {
 /// An old leader that comes back after a failover takes writes in Redis, PostgreSQL and MySQL. In these cases, ours does not.
 fn restarted_leader(scenario: &Scenario) -> Limit {
     scenario.restarts_replaced_leader().then_some(())?;
-    let (settings, options) = (&scenario.settings, scenario.first_options());
+    let (settings, options) = (&scenario.settings, &scenario.settings.options);
     let takes_writes_alone = matches!(settings.ack, Ack::Async | Ack::SemiSync { .. })
         && settings.fencing.is_none()
         && !options.steps_down;
@@ -266,7 +266,7 @@ fn key_order(scenario: &Scenario) -> Limit {
     (scenario.structure.keys > 1).then_some(())?;
     fields::LONG_TIMEOUTS.written(&scenario.document)?;
     let said = "Here a server’s writes reach another one in their order. CouchDB replicates documents in any order, so an answer can show before its question.";
-    (scenario.first_options().winner == Winner::Edit)
+    (scenario.settings.options.winner == Winner::Edit)
         .then(|| (fields::CONFLICTS.pointer, said.to_owned()))
 }
 
@@ -274,7 +274,7 @@ fn key_order(scenario: &Scenario) -> Limit {
 fn is_real_group(scenario: &Scenario) -> bool {
     scenario.settings.ack == Ack::Quorum
         && scenario.structure.promotion == Promotion::Majority
-        && scenario.first_options().long_timeouts
+        && scenario.settings.options.long_timeouts
 }
 
 #[cfg(test)]

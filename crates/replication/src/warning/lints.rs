@@ -258,7 +258,7 @@ pub(super) fn unwritten(scenario: &Scenario) -> Option<Warning> {
         ClientOperation::Write(key, _) => written.insert(key),
         ClientOperation::Read(keys) => keys.iter().for_each(|key| read.insert(key)),
     });
-    let first_values = scenario.first_options().first_values.clone();
+    let first_values = scenario.settings.options.first_values.clone();
     let has_start = |key: KeyId| {
         let first = first_values.get(usize::from(key.0));
         first.is_some_and(|value| *value != Value::Absent)

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use replication::fixes::{Finding, FixSearch};
 use replication::primitives::ids::{Change, ClientId, NodeId, Place, Value};
 use replication::primitives::time::SimTime;
-use replication::promise::{Promise, PromiseId, State};
+use replication::promise::{Promise, State};
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use replication::trace::{Action, Kind, MessageKind, Outcome, fingerprint};
@@ -34,22 +34,21 @@ fn ended(scenario: &Scenario, seed: u64) -> Box<dyn Run> {
     run
 }
 
-fn breaking(scenario: &Scenario, promise: impl Into<PromiseId>) -> Box<dyn Run> {
-    let promise = promise.into();
+fn breaking(scenario: &Scenario, promise: Promise) -> Box<dyn Run> {
     let mut runs = (0..20).map(|seed| ended(scenario, seed));
-    let run = runs.find(|run| run.verdict_of(promise).state == State::Broken);
+    let run = runs.find(|run| run.verdict(promise).state == State::Broken);
     run.expect("a seed breaks it")
 }
 
-fn sentence(run: &dyn Run, promise: impl Into<PromiseId>) -> String {
-    let (promise, mut all) = (promise.into(), run.all_violations().iter());
+fn sentence(run: &dyn Run, promise: Promise) -> String {
+    let (promise, mut all) = (promise, run.violations().iter());
     let first = all.find(|violation| violation.promise == promise);
     first.expect("a violation").sentence.clone()
 }
 
 /// Checks that the search for fixes says "holds" for each of these.
-fn assert_cures(run: &dyn Run, promise: impl Into<PromiseId>, ids: &[&str]) {
-    let mut search = FixSearch::for_promise(run.scenario(), run.seed(), promise.into());
+fn assert_cures(run: &dyn Run, promise: Promise, ids: &[&str]) {
+    let mut search = FixSearch::new(run.scenario(), run.seed(), promise);
     while let Some(task) = search.next_task() {
         search.take(task.run());
     }
@@ -157,8 +156,8 @@ fn a_cache_is_filled_with_a_deleted_item_and_keeps_it() {
             ] }
         ]),
     );
-    let run = breaking(&cache, PromiseId::NoStaleRefill);
-    let said = sentence(run.as_ref(), PromiseId::NoStaleRefill);
+    let run = breaking(&cache, Promise::NoStaleRefill);
+    let said = sentence(run.as_ref(), Promise::NoStaleRefill);
     assert!(
         said.starts_with("Visitor saw listing = “on sale” (#1), from F"),
         "{said}"
@@ -176,7 +175,7 @@ fn a_cache_is_filled_with_a_deleted_item_and_keeps_it() {
     }
     assert_cures(
         run.as_ref(),
-        PromiseId::NoStaleRefill,
+        Promise::NoStaleRefill,
         &["refill_from_leader"],
     );
     assert_cures(run.as_ref(), Promise::Linearizable, &["one_read"]);
@@ -184,14 +183,14 @@ fn a_cache_is_filled_with_a_deleted_item_and_keeps_it() {
 
 #[test]
 fn a_pool_stays_on_the_old_leader_until_it_connects_again() {
-    let run = breaking(&pool(), PromiseId::WritesResume);
+    let run = breaking(&pool(), Promise::WritesResume);
     assert_eq!(asked(run.as_ref(), MessageKind::Write), [0, 0, 0, 0]);
     let later = &outcomes(run.as_ref(), 0)[1..];
     assert!(later.iter().all(|(_, it)| *it == Outcome::Refused));
-    assert!(sentence(run.as_ref(), PromiseId::WritesResume).contains("still refused by L"));
+    assert!(sentence(run.as_ref(), Promise::WritesResume).contains("still refused by L"));
     assert_cures(
         run.as_ref(),
-        PromiseId::WritesResume,
+        Promise::WritesResume,
         &["reconnect", "pool_lifetime"],
     );
     for (pointer, value, nodes) in [
@@ -375,7 +374,7 @@ fn a_write_computes_its_value_from_what_its_client_saw() {
     ] {
         let scenario = std::sync::Arc::new(with(value).unwrap());
         // It is no refill of a cache.
-        assert!(!scenario.watches(PromiseId::NoStaleRefill));
+        assert!(!scenario.watches(Promise::NoStaleRefill));
         let mut run = replication::run::open(scenario.clone(), 1);
         run.seek(scenario.limits.time);
         assert_eq!(scenario.names.value(run.nodes()[0].held[2].value), written);

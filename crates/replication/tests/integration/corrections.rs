@@ -167,8 +167,18 @@ fn an_option_reaches_the_replicas_from_the_file_and_from_the_script() {
         CART,
         json!({ "/script": [{ "at_ms": 350, "set": { pointer: false } }] }),
     );
-    assert!(scenario.options(SimTime(349_000)).return_siblings);
-    assert!(!scenario.options(SimTime(350_000)).return_siblings);
+    assert!(
+        scenario
+            .settings_at(SimTime(349_000))
+            .options
+            .return_siblings
+    );
+    assert!(
+        !scenario
+            .settings_at(SimTime(350_000))
+            .options
+            .return_siblings
+    );
     assert_eq!(returned(ran(&scenario, 1).as_ref()), [[1, 2], [2, 3]]);
 
     let refused = scenario.with(pointer, json!(3)).expect_err("no boolean");

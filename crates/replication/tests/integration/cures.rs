@@ -32,7 +32,7 @@ fn hold_to_it(name: &str, scenario: &Arc<Scenario>, seeds: u64) -> (usize, Vec<S
     let mut search = FixSearch::new(scenario, scenario.seed, Promise::ReadYourWrites);
     let (mut held, mut failures) = (0, Vec::new());
     let mut retold: Vec<(Vec<(String, Json)>, Vec<_>)> = Vec::new();
-    for promise in Promise::ALL.into_iter().filter(is_broken) {
+    for promise in Promise::STANDARD.into_iter().filter(is_broken) {
         search.turn_to(promise);
         to_its_end(&mut search);
         for tried in search.tried().iter().filter(|tried| holds(tried)) {

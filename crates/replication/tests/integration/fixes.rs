@@ -9,7 +9,7 @@ use replication::fixes::{
 };
 use replication::measure::measure;
 use replication::primitives::time::SimTime;
-use replication::promise::{Promise, PromiseId, State};
+use replication::promise::{Promise, State};
 use replication::run;
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
@@ -43,7 +43,8 @@ fn all_offered() -> &'static [Offered] {
     static ALL: OnceLock<Vec<Offered>> = OnceLock::new();
     ALL.get_or_init(|| {
         let all = all_shipped().into_iter().map(|(name, scenario)| {
-            let offered = Promise::ALL.map(|promise| (promise, candidates(&scenario, promise)));
+            let offered =
+                Promise::STANDARD.map(|promise| (promise, candidates(&scenario, promise)));
             (name, scenario, offered.into())
         });
         all.collect()
@@ -81,7 +82,6 @@ fn what_is_offered_is_valid_differs_and_is_offered_once() {
                 let runs_otherwise = |other: &Scenario| {
                     (&fixed.settings, &fixed.structure, &fixed.clients)
                         != (&other.settings, &other.structure, &other.clients)
-                        || fixed.first_options() != other.first_options()
                         || fixed.script != other.script
                         || fixed.document["clients"] != other.document["clients"]
                 };
@@ -127,7 +127,7 @@ fn what_the_data_offers_exists_and_some_scenario_can_use_it() {
         ("double-transfer", "/preset", json!("redis-sentinel")),
     ];
     let changed = changed.map(|(name, pointer, value)| shipped(name).with(pointer, value));
-    for promise in Promise::ALL {
+    for promise in Promise::STANDARD {
         let mut usable: Vec<String> = Vec::new();
         for scenario in &changed {
             let fixes = candidates(scenario.as_ref().expect("valid"), promise);
@@ -152,7 +152,7 @@ fn what_the_data_offers_exists_and_some_scenario_can_use_it() {
                     .map(|fix| fix.id),
             );
         }
-        for (id, _) in PromiseId::from(promise).fixes() {
+        for (id, _) in promise.fixes() {
             assert!(ids.contains(id), "{id}");
             assert!(
                 usable.iter().any(|usable| usable == id),
@@ -175,7 +175,7 @@ fn a_trial_is_the_run_itself() {
         let mut run = run::open(Arc::clone(&scenario), scenario.seed);
         run.seek(SimTime(u64::MAX));
         let trial = trial(&scenario, scenario.seed);
-        for promise in Promise::ALL {
+        for promise in Promise::STANDARD {
             let (standing, verdict) = (trial.of(promise), run.verdict(promise));
             assert_eq!(standing.state, verdict.state, "{name}");
             assert_eq!(standing.checked, verdict.checked, "{name}");
@@ -328,7 +328,7 @@ fn the_words_say_what_the_trials_gave() {
     let scenario = shipped("double-transfer");
     let before = trial(&Arc::new(scenario.clone()), scenario.seed);
     let mut after = before.clone();
-    let place = |promise| Promise::ALL.iter().position(|other| *other == promise);
+    let place = |promise| Promise::STANDARD.iter().position(|other| *other == promise);
     let ryw = place(Promise::ReadYourWrites).unwrap_or(0);
     let lost = place(Promise::NoAckedWriteLost).unwrap_or(0);
     let mut said = |state, checked, violations, also: State| {

@@ -148,23 +148,25 @@ fn perform(command: &str, run: &mut Option<Box<dyn Run>>) -> String {
                 held.join(", ")
             )
         }),
-        "verdicts" => Promise::ALL.iter().fold(String::new(), |all, promise| {
-            let verdict = run.verdict(*promise);
-            let first = run
-                .violations()
-                .iter()
-                .find(|violation| violation.promise == *promise);
-            let sentence = first.map_or(String::new(), |violation| {
-                format!("\n  {}", violation.sentence)
-            });
-            format!(
-                "{all}\n{}: {:?}, {} checked, {} violations{sentence}",
-                promise.name(),
-                verdict.state,
-                verdict.checked,
-                verdict.violations
-            )
-        }),
+        "verdicts" => Promise::STANDARD
+            .iter()
+            .fold(String::new(), |all, promise| {
+                let verdict = run.verdict(*promise);
+                let first = run
+                    .violations()
+                    .iter()
+                    .find(|violation| violation.promise == *promise);
+                let sentence = first.map_or(String::new(), |violation| {
+                    format!("\n  {}", violation.sentence)
+                });
+                format!(
+                    "{all}\n{}: {:?}, {} checked, {} violations{sentence}",
+                    promise.name(),
+                    verdict.state,
+                    verdict.checked,
+                    verdict.violations
+                )
+            }),
         other => panic!("no command {other}"),
     }
 }

@@ -246,6 +246,6 @@ fn flushing_is_advised_although_a_replica_then_lacks_the_saved_write() {
 fn before_also_waits_for_the_backlog_of_a_new_primary() {
     let scenario = story("mysql-group-replication-eventual", json!({}));
     let before = setting(&scenario, Promise::Linearizable, "confirmed_reads").unwrap();
-    let options = before.applied_to(&scenario).unwrap().first_options();
+    let options = before.applied_to(&scenario).unwrap().settings.options;
     assert_eq!(options.backlog, Backlog::AppliedFirst);
 }

@@ -56,7 +56,7 @@ fn wander<R: Replica + 'static>(name: &str, scenario: &Arc<Scenario>) {
             None,
             "{name} at {cursor:?}"
         );
-        for promise in replication::promise::Promise::ALL {
+        for promise in replication::promise::Promise::STANDARD {
             assert_eq!(
                 wandering.verdict(promise),
                 straight.verdict(promise),

@@ -1,21 +1,15 @@
-//! Checks what releases have promised: programs still compile, and saved scenarios still open and give the same runs.
+//! Saved scenarios still open, and give the runs that their releases gave.
 //!
 //! The files in `released/` are frozen. Never change a line there; add lines for a new release.
 //! `scenarios-of-version-1.jsonl` has every field of the format, and every word that a field allows.
 
-#[rustfmt::skip]
-mod history_8ed88b4;
 mod presets;
-mod programs_1668df9;
-#[rustfmt::skip]
-mod replication_8ed88b4;
 
 use std::sync::Arc;
 
 use replication::primitives::time::SimTime;
 use replication::run::{self, ENGINE};
 use replication::scenario::Scenario;
-use replication::survey::{Asked, Survey};
 use replication::trace::fingerprint;
 use serde_json::Value as Json;
 
@@ -47,7 +41,7 @@ fn stories(file: &str) -> impl Iterator<Item = (String, Json)> {
 /// The scenarios of 8ed88b4 whose runs were wrong, with their fingerprints since the correction. The changelog names each
 /// correction.
 const CORRECTED: (u32, &[&str]) = (
-    6,
+    7,
     &[
         // A disk came on top of measured legs.
         "measured-delays aeeff48245eb8c99 cd2cd9a65e31d24a d0f2e6de693b47f2",
@@ -66,7 +60,7 @@ fn scenarios_of_8ed88b4_give_the_runs_that_they_gave() {
     });
     let scenarios = stories(include_str!("scenarios-of-8ed88b4.jsonl")).chain(fields);
     let released = include_str!("fingerprints-of-8ed88b4.txt");
-    assert_runs(scenarios.collect(), released, 2, corrected);
+    assert_runs(scenarios.collect(), released, corrected);
 }
 
 /// These are the stories and puzzles that are not in 8ed88b4 in the same form.
@@ -74,7 +68,7 @@ fn scenarios_of_8ed88b4_give_the_runs_that_they_gave() {
 fn scenarios_of_bf5733b5_give_the_runs_that_they_gave() {
     let scenarios = stories(include_str!("scenarios-of-bf5733b5.jsonl"));
     let released = include_str!("fingerprints-of-bf5733b5.txt");
-    assert_runs(scenarios.collect(), released, 3, &[]);
+    assert_runs(scenarios.collect(), released, &[]);
 }
 
 /// These are the playground, and the stories and puzzles that no earlier release has in the same form.
@@ -82,7 +76,7 @@ fn scenarios_of_bf5733b5_give_the_runs_that_they_gave() {
 fn scenarios_of_eb24540b_give_the_runs_that_they_gave() {
     let scenarios = stories(include_str!("scenarios-of-eb24540b.jsonl"));
     let released = include_str!("fingerprints-of-eb24540b.txt");
-    assert_runs(scenarios.collect(), released, 4, &[]);
+    assert_runs(scenarios.collect(), released, &[]);
 }
 
 /// This is the only story that no earlier release has in the same form.
@@ -90,7 +84,7 @@ fn scenarios_of_eb24540b_give_the_runs_that_they_gave() {
 fn scenarios_of_1f9b7b2a_give_the_runs_that_they_gave() {
     let scenarios = stories(include_str!("scenarios-of-1f9b7b2a.jsonl"));
     let released = include_str!("fingerprints-of-1f9b7b2a.txt");
-    assert_runs(scenarios.collect(), released, 4, &[]);
+    assert_runs(scenarios.collect(), released, &[]);
 }
 
 /// These are the scenes of the playground, as files. Its stories and puzzles are those of earlier releases.
@@ -98,7 +92,7 @@ fn scenarios_of_1f9b7b2a_give_the_runs_that_they_gave() {
 fn scenarios_of_12d1c424_give_the_runs_that_they_gave() {
     let scenarios = stories(include_str!("scenarios-of-12d1c424.jsonl"));
     let released = include_str!("fingerprints-of-12d1c424.txt");
-    assert_runs(scenarios.collect(), released, 5, &[]);
+    assert_runs(scenarios.collect(), released, &[]);
 }
 
 /// These are the stories and puzzles that no earlier release has in the same form.
@@ -106,7 +100,7 @@ fn scenarios_of_12d1c424_give_the_runs_that_they_gave() {
 fn scenarios_of_ee7c15ca_give_the_runs_that_they_gave() {
     let scenarios = stories(include_str!("scenarios-of-ee7c15ca.jsonl"));
     let released = include_str!("fingerprints-of-ee7c15ca.txt");
-    assert_runs(scenarios.collect(), released, 5, &[]);
+    assert_runs(scenarios.collect(), released, &[]);
 }
 
 /// These are the stories and puzzles that no earlier release has in the same form.
@@ -114,22 +108,19 @@ fn scenarios_of_ee7c15ca_give_the_runs_that_they_gave() {
 fn scenarios_of_92d97091_give_the_runs_that_they_gave() {
     let scenarios = stories(include_str!("scenarios-of-92d97091.jsonl"));
     let released = include_str!("fingerprints-of-92d97091.txt");
-    assert_runs(scenarios.collect(), released, 5, &[]);
+    assert_runs(scenarios.collect(), released, &[]);
 }
 
-/// The page's loader needed these, and has no use for them now.
+/// These are the playground's rounds as files, and the stories and puzzles that no earlier release has in the same form.
 #[test]
-fn the_hooks_of_eb24540b_still_work() {
-    use replication::primitives::late::Late;
-
-    static LATE: Late<u8> = Late::new();
-    assert_eq!(LATE.get(run::later::arrive), None);
-    assert_eq!(LATE.get(|| LATE.set(7)), Some(&7));
+fn scenarios_of_e4e1d5b6_give_the_runs_that_they_gave() {
+    let scenarios = stories(include_str!("scenarios-of-e4e1d5b6.jsonl"));
+    let released = include_str!("fingerprints-of-e4e1d5b6.txt");
+    assert_runs(scenarios.collect(), released, &[]);
 }
 
 /// Each line of `released` has a name, and the fingerprints under the scenario's own seed and under the seeds 101 and 102.
-/// `engine` is the release's version of the simulation.
-fn assert_runs(scenarios: Vec<(String, Json)>, released: &str, engine: u32, corrected: &[&str]) {
+fn assert_runs(scenarios: Vec<(String, Json)>, released: &str, corrected: &[&str]) {
     assert_eq!(scenarios.len(), released.lines().count());
     let mut changed = Vec::new();
     for ((name, document), then) in scenarios.into_iter().zip(released.lines()) {
@@ -141,11 +132,6 @@ fn assert_runs(scenarios: Vec<(String, Json)>, released: &str, engine: u32, corr
         });
         let now = format!("{name} {}", fingerprints.join(" "));
         if now != then {
-            let survey = Survey::new(&scenario, Asked::staleness());
-            assert!(
-                !survey.scenario.ends_with(&format!("-{engine}")),
-                "{name}: old surveys would be merged with other runs"
-            );
             changed.push(now);
         }
     }

@@ -8,7 +8,6 @@ use replication::primitives::time::SimTime;
 use replication::run;
 use replication::scenario::Scenario;
 use replication::scenario::presets::Preset;
-use replication::survey::{Asked, Survey};
 use replication::trace::fingerprint;
 use serde_json::{Value as Json, json};
 
@@ -20,10 +19,11 @@ const SIXTH: &str = include_str!("presets-of-12d1c424.txt");
 const SEVENTH: &str = include_str!("presets-of-ee7c15ca.txt");
 const EIGHTH: &str = include_str!("presets-of-92d97091.txt");
 
-/// The presets whose runs in 92d97091 were wrong, with their fingerprints since the correction. The changelog names each
+const NINTH: &str = include_str!("presets-of-e4e1d5b6.txt");
+
+/// The presets whose runs in e4e1d5b6 were wrong, with their fingerprints since the correction. The changelog names each
 /// correction. A preset is here only if its correction shows in these scenarios.
-const CORRECTED: &[&str] =
-    &["mongodb-linearizable 6a6e896f513c1e09 25e2a3b3799c48fb 48696f9eaee23a11"];
+const CORRECTED: &[&str] = &[];
 
 /// No fault, a crash, and a crash with a restart after the longest timeouts.
 fn scenarios(preset: &Preset) -> [Json; 3] {
@@ -102,19 +102,11 @@ fn the_eighth_edition_gives_the_runs_of_92d97091() {
 }
 
 #[test]
-fn a_bare_name_changes_only_to_correct_a_wrong_result() {
-    assert_eq!(changed(EIGHTH, ""), CORRECTED, "see CONTRIBUTING.md");
+fn the_ninth_edition_gives_the_runs_of_e4e1d5b6() {
+    assert_eq!(changed(NINTH, "@9"), [""; 0]);
 }
 
 #[test]
-fn surveys_of_the_fifth_edition_can_be_merged_unless_their_preset_was_corrected() {
-    let hash = |name: &str| {
-        let [quiet, ..] = scenarios(&Preset::named(name).unwrap());
-        Survey::new(&Scenario::from_document(quiet).unwrap(), Asked::all()).scenario
-    };
-    let is_same = |name| hash(name) == hash(&format!("{name}@5"));
-    assert_eq!(
-        ["etcd", "galera", "patroni"].map(is_same),
-        [true, true, false]
-    );
+fn a_bare_name_changes_only_to_correct_a_wrong_result() {
+    assert_eq!(changed(NINTH, ""), CORRECTED, "see CONTRIBUTING.md");
 }

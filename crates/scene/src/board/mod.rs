@@ -99,7 +99,7 @@ pub fn board(
     let layout = before.map_or_else(|| Rc::new(fresh()), |it| Rc::clone(&it.stage.layout));
     index.offer(&layout, size);
     let broken = first_of(run, game.puzzle().promise).filter(|_| position.is_won);
-    let violation = broken.map(|number| &run.all_violations()[number]);
+    let violation = broken.map(|number| &run.violations()[number]);
     // Any other violation than the one that wins would look like a win.
     let shows = SceneOptions::BOARD.with_verdicts(violation.is_some());
     let mut stage = stage_with(run, &index, size, violation, shows);

@@ -2,7 +2,7 @@
 
 use replication::primitives::ids::{Change, KeyId, KeySet, OpId, Place, Value, WriteId};
 use replication::primitives::ordered::sort_by_key;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
 use text::language::joined;
 use text::phrase::cut;
@@ -108,9 +108,7 @@ impl DiagramContents {
         width: f64,
         detail: DiagramDetail,
     ) -> DiagramContents {
-        let violation = view
-            .violation
-            .and_then(|it| now.run.all_violations().get(it));
+        let violation = view.violation.and_then(|it| now.run.violations().get(it));
         let exhibits = violation.map(|violation| Exhibits::of(now, violation));
         let sent = messages(now, view, exhibits.as_ref());
         let room = room_for_messages(width);
@@ -323,8 +321,8 @@ impl DiagramContents {
     }
 
     /// Marks each operation that suffers from a broken promise.
-    fn mark_victims(&mut self, now: &Moment<'_>, promise: PromiseId) {
-        for violation in now.run.all_violations() {
+    fn mark_victims(&mut self, now: &Moment<'_>, promise: Promise) {
+        for violation in now.run.violations() {
             if violation.promise == promise && self.window.holds(now.time_of(violation.at)) {
                 self.mark_victim(now, &Focus::on(now.run, Some(violation)));
             }
@@ -407,7 +405,7 @@ fn messages(
         .map(|exhibits| exhibits.violation.promise)
         .or_else(|| own_promises(now.run.scenario()).next());
     let is_about_election =
-        subject == Some(PromiseId::OneLeaderAtATime) || operations(now, window).is_empty();
+        subject == Some(Promise::OneLeaderAtATime) || operations(now, window).is_empty();
     let mut lost = Vec::new();
     let counts = |seq: &Seq| {
         let Some((sending, message)) = now.message(*seq) else {

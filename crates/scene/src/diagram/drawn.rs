@@ -323,7 +323,7 @@ impl<'a> Drafting<'a> {
             let at_us = self
                 .now
                 .run
-                .all_violations()
+                .violations()
                 .get(*number)
                 .map_or(at_us, |it| self.now.time_of(it.at));
             if let Some(rect) = self.remark(remark, at_us, usize::MAX) {

@@ -41,7 +41,7 @@ pub(super) fn holdings(
     for record in &records[..first] {
         copy.take(now, node, record.kind);
     }
-    let first_values = now.run.scenario().first_options().first_values;
+    let first_values = &now.run.scenario().settings.options.first_values;
     let mut values = Vec::new();
     let mut holding = |copy: &CopyWrites, from_us| {
         let before = std::mem::take(&mut values);
@@ -121,7 +121,7 @@ impl MadeValues {
         if !now.has_many_leaders() {
             return made;
         }
-        let first_values = now.run.scenario().first_options().first_values;
+        let first_values = &now.run.scenario().settings.options.first_values;
         let mut copies: Vec<CopyWrites> = Vec::new();
         for record in now.run.records().iter().take_while(|it| it.at.0 <= to_us) {
             let (Kind::Stored { node, .. }

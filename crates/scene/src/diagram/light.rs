@@ -20,7 +20,7 @@ pub fn light(run: &dyn Run, index: &SceneIndex, about: DiagramItem, until_us: u6
     match about {
         DiagramItem::Message(seq) | DiagramItem::Event(seq) => chain(&now, seq, until_us),
         DiagramItem::Violation(number) => {
-            let violation = run.all_violations().get(number);
+            let violation = run.violations().get(number);
             violation.map_or(Vec::new(), |it| cast(&Exhibits::of(&now, it)).1)
         }
     }

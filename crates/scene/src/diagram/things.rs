@@ -126,7 +126,7 @@ fn describe_at(now: &Moment<'_>, about: DiagramItem) -> String {
             time = at(seq),
             what = words(now, seq).unwrap_or_default()
         ),
-        DiagramItem::Violation(number) => match now.run.all_violations().get(number) {
+        DiagramItem::Violation(number) => match now.run.violations().get(number) {
             Some(violation) => tr!(
                 "{time}: {what}. Broken: {promise}.",
                 time = at(violation.at),

@@ -1,7 +1,7 @@
 //! Which part of a run a diagram shows, and which broken promise it marks.
 
 use replication::primitives::ids::{ClientId, Place};
-use replication::promise::{AnyViolation, PromiseId};
+use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::scenario::{Narration, NarrationEvent};
 use replication::trace::{Kind, Seq};
@@ -61,7 +61,7 @@ impl DiagramView {
         }
         let evidence = |number: Option<usize>| {
             Some(DiagramView {
-                window: evidence_span(&Exhibits::of(&now, run.all_violations().get(number?)?)),
+                window: evidence_span(&Exhibits::of(&now, run.violations().get(number?)?)),
                 violation: number,
                 is_evidence: true,
                 ..DiagramView::default()
@@ -79,8 +79,8 @@ impl DiagramView {
     /// A window of a run. It marks the violation in `focus`, or else the most telling one that it has.
     pub fn of(run: &dyn Run, index: &SceneIndex, window: Window, focus: Option<usize>) -> Self {
         let now = Moment::of(run, index);
-        let is_here = |it: &AnyViolation| window.holds(now.time_of(it.at));
-        let focus = focus.filter(|it| run.all_violations().get(*it).is_some_and(is_here));
+        let is_here = |it: &Violation| window.holds(now.time_of(it.at));
+        let focus = focus.filter(|it| run.violations().get(*it).is_some_and(is_here));
         DiagramView {
             window,
             violation: focus.or_else(|| most_telling(&now, index, window)),
@@ -148,7 +148,7 @@ fn whole(now: &Moment<'_>) -> Window {
     let loud = now.index.loud().iter().filter_map(|seq| now.record(*seq));
     let mut events = loud.filter(|it| !matches!(it.kind, Kind::Rested { .. }));
     let last_us = events.next_back().map_or(0, |record| record.at.0);
-    let last_broken = now.run.all_violations().last();
+    let last_broken = now.run.violations().last();
     let last_us = last_us.max(last_broken.map_or(0, |it| now.time_of(it.at)));
     let unfinished_us = now.run.ended().map_or(now.now_us, |_| 0);
     Window::new(0, last_us.max(unfinished_us))
@@ -171,23 +171,23 @@ fn page(now: &Moment<'_>, whole: Window, width: f64) -> Window {
 /// The first violation in a window of the story's own promise. If it has none, any other promise counts, unless the
 /// author has said what the run shows. Then a broken promise that nobody mentions is beside the point, unless the run ends with it.
 fn most_telling(now: &Moment<'_>, index: &SceneIndex, window: Window) -> Option<usize> {
-    let (run, all) = (now.run, now.run.all_violations());
-    let first = |promise: PromiseId| {
-        let is_it = |it: &AnyViolation| it.promise == promise && window.holds(now.time_of(it.at));
+    let (run, all) = (now.run, now.run.violations());
+    let first = |promise: Promise| {
+        let is_it = |it: &Violation| it.promise == promise && window.holds(now.time_of(it.at));
         all.iter().position(is_it)
     };
-    let expects_kept = run.scenario().expected_kept().next().is_some();
+    let expects_kept = run.scenario().expect.kept.iter().copied().next().is_some();
     let ends_run = |number: usize| {
         let mut later = run.records()[all[number].at.index()..].iter();
         !later.any(|it| matches!(it.kind, Kind::Invoked { .. }))
     };
-    let counts = |promise: &PromiseId| {
-        let is_beside = *promise == PromiseId::Linearizable
+    let counts = |promise: &Promise| {
+        let is_beside = *promise == Promise::Linearizable
             && is_told(run, index)
             && !first(*promise).is_some_and(ends_run);
         is_about(run, *promise) && !expects_kept && !is_beside
     };
-    let others = PromiseId::all().filter(counts);
+    let others = Promise::all().filter(counts);
     own_promises(run.scenario()).chain(others).find_map(first)
 }
 

@@ -11,7 +11,7 @@ use std::fmt::Write;
 use std::sync::Arc;
 
 use replication::primitives::time::SimTime;
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 
@@ -48,11 +48,11 @@ pub fn film(scenario: &Arc<Scenario>, (width, height): (f64, f64), start: SimTim
     let mut index = SceneIndex::new();
     run.seek(SimTime(u64::MAX));
     let pacing = Pacing::of(run.as_ref());
-    let end = (run.all_violations().iter())
+    let end = (run.violations().iter())
         .map(|violation| moment_of(run.as_ref(), violation))
         .find(|at| *at > start)
         .unwrap_or(SimTime(timeline::length_us(run.as_ref())));
-    let broken = run.all_violations().iter();
+    let broken = run.violations().iter();
     // If several promises are broken at once, the page lights the most telling one, which is the first in this
     // order.
     let focus = broken
@@ -101,7 +101,7 @@ pub fn film(scenario: &Arc<Scenario>, (width, height): (f64, f64), start: SimTim
     }
 }
 
-fn moment_of(run: &dyn Run, violation: &AnyViolation) -> SimTime {
+fn moment_of(run: &dyn Run, violation: &Violation) -> SimTime {
     run.records()[violation.at.index()].at
 }
 

@@ -372,7 +372,7 @@ impl Frames {
     /// Only if the author says nothing, the violation speaks for itself.
     fn about(&self, view: DiagramView) -> Caption {
         let (run, index) = (self.still.run(), &self.still.index);
-        let violation = view.violation.and_then(|it| run.all_violations().get(it));
+        let violation = view.violation.and_then(|it| run.violations().get(it));
         let steps = told_steps(run, index).into_iter();
         let is_whole = view.is_whole(run, index);
         let steps = steps.filter(|(at, _)| is_whole || view.window.holds(at.0));

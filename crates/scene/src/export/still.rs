@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replication::primitives::time::SimTime;
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 
@@ -38,7 +38,7 @@ impl Still {
         let mut run = run::open(Arc::new(scenario), seed);
         run.seek(SimTime(u64::MAX));
         let focus = own_violation(run.as_ref()).filter(|_| at.is_none());
-        let broken = focus.map(|number| run.records()[run.all_violations()[number].at.index()].at);
+        let broken = focus.map(|number| run.records()[run.violations()[number].at.index()].at);
         if let Some(at) = at.or(broken) {
             run.seek(at);
         }
@@ -79,7 +79,7 @@ impl Still {
     pub fn broken_at(&self, story: &Scenario) -> Option<SimTime> {
         let run = self.run();
         let own = own_promises(story).find_map(|promise| first_of(run, promise));
-        let own = own.map(|number| &run.all_violations()[number]);
+        let own = own.map(|number| &run.violations()[number]);
         Some(self.moment_of(own.or_else(|| told_breaks(run).next())?))
     }
 
@@ -90,7 +90,7 @@ impl Still {
     /// Ask while the cursor is at the end. It stays there.
     pub fn key_moment(&mut self) -> SimTime {
         if let Some(number) = own_violation(self.run()) {
-            return self.moment_of(&self.run.all_violations()[number]);
+            return self.moment_of(&self.run.violations()[number]);
         }
         let end = self.run.now();
         let last = last_line_at(self.run(), &self.index).unwrap_or(end);
@@ -109,8 +109,8 @@ impl Still {
         self.run.seek(at);
         self.index.update(self.run.as_ref());
         let run = self.run();
-        let is_here = |violation: &AnyViolation| self.moment_of(violation) == at;
-        let own = own_violation(run).filter(|number| is_here(&run.all_violations()[*number]));
+        let is_here = |violation: &Violation| self.moment_of(violation) == at;
+        let own = own_violation(run).filter(|number| is_here(&run.violations()[*number]));
         let here = told_breaks(run).filter(|violation| is_here(violation));
         let most_telling = here.map(|violation| violation.promise).min();
         self.focus = own.or_else(|| first_of(run, most_telling?));
@@ -121,7 +121,7 @@ impl Still {
         caption(self.run(), &self.index, self.violation())
     }
 
-    fn moment_of(&self, violation: &AnyViolation) -> SimTime {
+    fn moment_of(&self, violation: &Violation) -> SimTime {
         self.run.records()[violation.at.index()].at
     }
 
@@ -136,8 +136,8 @@ impl Still {
     }
 
     /// The violation that is highlighted.
-    pub fn violation(&self) -> Option<&AnyViolation> {
-        self.run.all_violations().get(self.focus?)
+    pub fn violation(&self) -> Option<&Violation> {
+        self.run.violations().get(self.focus?)
     }
 
     /// What a saved diagram shows of a span, or else of the time around the cursor.

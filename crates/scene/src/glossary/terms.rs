@@ -1,6 +1,6 @@
 //! The terms of the field, as this page uses them.
 
-use replication::promise::{GlossaryEntry, PromiseId};
+use replication::promise::{GlossaryEntry, Promise};
 use text::msg;
 
 /// A term of the field.
@@ -20,7 +20,7 @@ pub struct Term {
 
 /// All of them, by name: those below, and the term that each promise declares.
 pub const TERMS: &[Term] = &{
-    let mut terms = [OTHERS[0]; OTHERS.len() + PromiseId::COUNT];
+    let mut terms = [OTHERS[0]; OTHERS.len() + Promise::COUNT];
     let mut known = 0;
     while known < terms.len() {
         let term = match known.checked_sub(OTHERS.len()) {
@@ -32,7 +32,7 @@ pub const TERMS: &[Term] = &{
                     also,
                     means,
                     ..
-                } = PromiseId::ALL[number].term();
+                } = Promise::ALL[number].term();
                 Term {
                     id,
                     name,

@@ -93,7 +93,7 @@ impl Cast {
             },
             compares_logs: shows.logs != Logs::ForSeveralKeys
                 && scenario.goal.is_none()
-                && scenario.first_options().raft_election,
+                && scenario.settings.options.raft_election,
             is_wordy: has_siblings
                 || structure.keys > 1
                 || !names.items.is_empty()

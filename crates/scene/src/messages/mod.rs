@@ -11,7 +11,7 @@ mod ways;
 use replication::primitives::ids::{Held, KeyId, Place, WriteId};
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::run::Run;
 use replication::scenario::Does;
 use replication::trace::{Kind, MessageKind, Record, Seq};
@@ -75,7 +75,7 @@ pub fn flights(
     run: &dyn Run,
     index: &SceneIndex,
     stage: &Stage,
-    focus: Option<&AnyViolation>,
+    focus: Option<&Violation>,
 ) -> Vec<Flight> {
     let moment = Moment::of(run, index);
     let mut shown: Vec<Seq> = moment.in_flight().to_vec();
@@ -100,7 +100,7 @@ pub fn flights_of(
     index: &SceneIndex,
     seqs: &[Seq],
     stage: &Stage,
-    focus: Option<&AnyViolation>,
+    focus: Option<&Violation>,
 ) -> Vec<Flight> {
     flights_among(&Moment::of(run, index), seqs, stage, focus)
 }
@@ -141,7 +141,7 @@ fn flights_among(
     moment: &Moment<'_>,
     seqs: &[Seq],
     stage: &Stage,
-    focus: Option<&AnyViolation>,
+    focus: Option<&Violation>,
 ) -> Vec<Flight> {
     let focus = Focus::on(moment.run, focus);
     let flight = |seq: &Seq| flight(moment, &stage.layout, &focus, *seq);

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use replication::primitives::ids::KeyId;
 use replication::primitives::time::SimTime;
-use replication::promise::{AnyViolation, PromiseId, State};
+use replication::promise::{Promise, State, Violation};
 use replication::run::Run;
 use replication::trace::{Kind, Outcome, Seq};
 use text::{tr, trn};
@@ -48,7 +48,7 @@ impl Caption {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PromiseRow {
     /// Which.
-    pub promise: PromiseId,
+    pub promise: Promise,
     /// Its name on the screen.
     pub title: &'static str,
     /// How it stands.
@@ -82,13 +82,13 @@ enum Subject<'a> {
     /// A line of the narration.
     Line(NarrationLine<'a>),
     /// A violation for which the story has no line, or none that still holds.
-    Harm(&'a AnyViolation),
+    Harm(&'a Violation),
     /// What is going on.
     State,
 }
 
 /// What to say at the cursor: the author's last line. Without one, it says who is harmed, or what is going on.
-pub fn caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> Caption {
+pub fn caption(run: &dyn Run, index: &SceneIndex, focus: Option<&Violation>) -> Caption {
     let names = stage_names(run, index);
     let now = Moment::of(run, index).with_names(&names);
     match subject(&now, index, focus) {
@@ -100,7 +100,7 @@ pub fn caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) 
 }
 
 /// The same above a diagram. That shows the later events too, so before the first one only the author's words are true of it.
-pub fn diagram_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> Caption {
+pub fn diagram_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&Violation>) -> Caption {
     let now = Moment::of(run, index);
     let is_unplayed = now
         .clients()
@@ -119,7 +119,7 @@ pub fn diagram_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViol
 }
 
 /// Whether the [`caption`] introduces the whole story, although the stage has changed since its start.
-pub fn is_introduction(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> bool {
+pub fn is_introduction(run: &dyn Run, index: &SceneIndex, focus: Option<&Violation>) -> bool {
     let now = Moment::of(run, index);
     let is_first = match subject(&now, index, focus) {
         Subject::Story => true,
@@ -137,7 +137,7 @@ fn of_line(say: &str) -> Caption {
     }
 }
 
-fn of_harm(now: &Moment<'_>, violation: &AnyViolation) -> Caption {
+fn of_harm(now: &Moment<'_>, violation: &Violation) -> Caption {
     // After its moment, the state of the copies no longer explains a wrong read.
     let is_past = now.run.records()[violation.at.index()].at < now.run.now()
         && PICTURED.contains(&violation.promise);
@@ -149,14 +149,14 @@ fn of_harm(now: &Moment<'_>, violation: &AnyViolation) -> Caption {
 }
 
 /// Who is harmed, and how, as a headline.
-pub fn harm_headline(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> String {
+pub fn harm_headline(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> String {
     harm_words(&Moment::of(run, index), violation)
 }
 
 /// The title of a violation. Two titles of linearizability name a write by its number, which the stage does not show.
-fn harm_words(now: &Moment<'_>, violation: &AnyViolation) -> String {
+fn harm_words(now: &Moment<'_>, violation: &Violation) -> String {
     let kind = |seq: &Seq| now.run.records()[seq.index()].kind;
-    if violation.promise == PromiseId::Linearizable
+    if violation.promise == Promise::Linearizable
         && let Kind::Saw { op, key, held, .. } = kind(&violation.at)
     {
         let (who, value) = (now.names.client(op.client), now.cited(key, held.value));
@@ -190,7 +190,7 @@ fn stopped(sentence: &str) -> String {
 }
 
 /// The same for one of two runs side by side. Each has little room, so the first and the last line keep only their headline.
-pub fn state_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&AnyViolation>) -> Caption {
+pub fn state_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&Violation>) -> Caption {
     let names = stage_names(run, index);
     let now = Moment::of(run, index).with_names(&names);
     match subject(&now, index, focus) {
@@ -215,9 +215,9 @@ fn untold(now: &Moment<'_>) -> Caption {
 /// One sentence about the promises that a run has tested up to the cursor. A story has only some promises as its subject:
 /// then the sentence is about these.
 pub fn verdict_words(run: &dyn Run) -> String {
-    let state = |promise: &PromiseId| run.verdict_of(*promise).state;
-    let tested = PromiseId::all().filter(|each| state(each) != State::Unknown);
-    let broken = || PromiseId::all().filter(|each| state(each) == State::Broken);
+    let state = |promise: &Promise| run.verdict(*promise).state;
+    let tested = Promise::all().filter(|each| state(each) != State::Unknown);
+    let broken = || Promise::all().filter(|each| state(each) == State::Broken);
     let others = broken().any(|each| !is_about(run, each));
     let broken: Vec<String> = broken()
         .filter(|each| is_about(run, *each))
@@ -253,8 +253,8 @@ pub fn promise_rows(run: &dyn Run, index: &SceneIndex) -> Vec<PromiseRow> {
         tr!(context: "a promise", "kept so far")
     };
     let unsure = unsure_promises(run);
-    let row = |promise: PromiseId| {
-        let verdict = run.verdict_of(promise);
+    let row = |promise: Promise| {
+        let verdict = run.verdict(promise);
         let (checked, violations) = (verdict.checked, verdict.violations);
         let (mark, tone, note) = match verdict.state {
             State::Unknown => (
@@ -306,7 +306,7 @@ pub fn figure_caption(run: &dyn Run, index: &SceneIndex) -> Option<Caption> {
 fn subject<'a>(
     now: &Moment<'a>,
     index: &'a SceneIndex,
-    focus: Option<&'a AnyViolation>,
+    focus: Option<&'a Violation>,
 ) -> Subject<'a> {
     // The visitor has picked a violation that is no part of the story.
     if let Some(violation) = focus.filter(|it| !is_about(now.run, it.promise)) {
@@ -336,7 +336,7 @@ fn subject<'a>(
         return own.map_or(Subject::Harm(violation), Subject::Line);
     }
     let is_newer =
-        |violation: &&AnyViolation| last.is_none_or(|line| line.after <= violation.at.index());
+        |violation: &&Violation| last.is_none_or(|line| line.after <= violation.at.index());
     if let Some(violation) = last_broken(now).filter(is_newer) {
         let at = now.run.records()[violation.at.index()].at;
         // At the end, what was broken last matters more than what the copies have now.
@@ -354,7 +354,7 @@ fn subject<'a>(
 }
 
 /// Whether a line is said at the moment of a violation, and so is about it.
-fn is_with(now: &Moment<'_>, line: &NarrationLine<'_>, violation: &AnyViolation) -> bool {
+fn is_with(now: &Moment<'_>, line: &NarrationLine<'_>, violation: &Violation) -> bool {
     line.after > violation.at.index()
         && now
             .record(violation.at)
@@ -362,7 +362,7 @@ fn is_with(now: &Moment<'_>, line: &NarrationLine<'_>, violation: &AnyViolation)
 }
 
 /// The last promise that was broken up to the cursor. If several break at one moment, this is the first one on the screen.
-fn last_broken<'a>(now: &Moment<'a>) -> Option<&'a AnyViolation> {
+fn last_broken<'a>(now: &Moment<'a>) -> Option<&'a Violation> {
     told_breaks(now.run)
         .filter(|violation| violation.at.index() < now.happened)
         .max_by_key(|violation| (violation.at, Reverse(violation.promise)))

@@ -3,7 +3,7 @@
 //! Every row comes from real runs. The advice comes first.
 //! Changes that helped only by luck come later, and say so. The page and the command show these rows.
 
-use replication::fixes::{ExtraCost, Finding, FixSearch, Price, Standing, Tried, compare_for};
+use replication::fixes::{ExtraCost, Finding, FixSearch, Price, Standing, Tried, compare};
 use replication::measure::Latency;
 use replication::promise::Promise;
 use text::language::{capital, name, sentences, tr_in};
@@ -74,9 +74,9 @@ pub fn fix_rows(search: &FixSearch) -> Vec<FixRow> {
 }
 
 fn row(search: &FixSearch, is_advised: bool, tried: Tried) -> Option<FixRow> {
-    let (promise, finding) = (search.promise_id(), tried.finding);
-    let comparison = compare_for(search.before()?, tried.after, promise);
-    let standing = tried.after.standing(promise);
+    let (promise, finding) = (search.promise(), tried.finding);
+    let comparison = compare(search.before()?, tried.after, promise);
+    let standing = tried.after.of(promise);
     let outage = search
         .outage(tried.number)
         .map(|it| capital(&full_stop(&it)))
@@ -91,7 +91,7 @@ fn row(search: &FixSearch, is_advised: bool, tried: Tried) -> Option<FixRow> {
         Finding::Untested => "–",
     };
     let verdict = match finding {
-        Finding::Broken => broken(search.before()?.standing(promise), standing),
+        Finding::Broken => broken(search.before()?.of(promise), standing),
         Finding::Untested | Finding::Luck => capital(&search.verdict(&tried)),
         _ => tr!(
             "The promise is {kept_or_broken}",

@@ -3,7 +3,7 @@
 
 use replication::fixes::Sample;
 use replication::primitives::ids::{ClientId, Value};
-use replication::promise::{AnyViolation, PromiseId};
+use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::scenario::NarrationEvent;
 use replication::trace::{Action, Kind, Outcome};
@@ -58,8 +58,8 @@ pub fn retell(
 pub fn answer(
     (run, index): (&dyn Run, &SceneIndex),
     (before, its): (&dyn Run, &SceneIndex),
-    violation: &AnyViolation,
-    lit: Option<&AnyViolation>,
+    violation: &Violation,
+    lit: Option<&Violation>,
 ) -> Option<Caption> {
     let (now, before) = (Moment::of(run, index), Moment::of(before, its));
     let is_kept = run.ended().is_some() && first_of(run, violation.promise).is_none();
@@ -79,7 +79,7 @@ pub fn answer(
 }
 
 /// The promises that the run before a change breaks, and the run after it does not.
-pub fn saved(now: &dyn Run, before: &dyn Run) -> Vec<PromiseId> {
+pub fn saved(now: &dyn Run, before: &dyn Run) -> Vec<Promise> {
     let old = first_breaks(before).map(|first| first.promise);
     old.filter(|promise| first_breaks(now).all(|first| first.promise != *promise))
         .collect()
@@ -97,7 +97,7 @@ fn retold(
     let (old, new) = (before.run.scenario(), now.run.scenario());
     // A change during the run is no difference at the start.
     let is_from_start = old.script.len() == new.script.len() && old.settings != new.settings
-        || old.first_options() != new.first_options()
+        || old.settings.options != new.settings.options
         || old.structure != new.structure;
     let start = is_from_start.then(|| {
         let seeds = (now.run.seed(), now.run.seed());
@@ -147,7 +147,7 @@ fn in_common(now: &dyn Run, before: &dyn Run, known: usize) -> usize {
 fn seen(
     now: &Moment<'_>,
     before: &Moment<'_>,
-    violation: &AnyViolation,
+    violation: &Violation,
     by: ChangedBy,
 ) -> Option<Line> {
     let Kind::Saw { op, key, held, .. } = before.record(violation.at)?.kind else {
@@ -155,9 +155,9 @@ fn seen(
     };
     let facts = now.index.op(op)?;
     let (ended, outcome) = facts.ended?;
-    let all = now.run.all_violations();
+    let all = now.run.violations();
     let of_read = || all.iter().filter(|other| now.wrong_read(other) == Some(op));
-    let is_again = |other: &AnyViolation| other.promise == violation.promise && other.at <= ended;
+    let is_again = |other: &Violation| other.promise == violation.promise && other.at <= ended;
     if all.iter().any(is_again) || of_read().any(|other| is_about(now.run, other.promise)) {
         return None;
     }
@@ -204,13 +204,11 @@ fn end(
     by: ChangedBy,
     others: Option<&Sample>,
 ) -> Option<String> {
-    let was_broken =
-        |promise: &PromiseId| first_breaks(before.run).any(|it| it.promise == *promise);
+    let was_broken = |promise: &Promise| first_breaks(before.run).any(|it| it.promise == *promise);
     // A system that was never meant to be linearizable is not, with or without the change.
     let broken = first_breaks(now.run).map(|first| first.promise);
-    let is_news = |promise: &PromiseId| {
-        *promise != PromiseId::Linearizable && now.run.scenario().goal.is_none()
-    };
+    let is_news =
+        |promise: &Promise| *promise != Promise::Linearizable && now.run.scenario().goal.is_none();
     let broken = broken.filter(|promise| is_about(now.run, *promise) || is_news(promise));
     let (still, more): (Vec<_>, Vec<_>) = broken.partition(was_broken);
     let kept = saved(now.run, before.run);
@@ -237,14 +235,14 @@ fn end(
 }
 
 /// Says that a run keeps these promises and, once other runs are made, whether that was luck.
-fn keeps_with_odds(run: &dyn Run, kept: &[PromiseId], others: Option<&Sample>) -> String {
+fn keeps_with_odds(run: &dyn Run, kept: &[Promise], others: Option<&Sample>) -> String {
     // The other runs judge only the standard promises.
-    let Some(others) = others.filter(|_| kept.iter().all(|it| it.standard().is_some())) else {
+    let Some(others) = others.filter(|_| kept.iter().all(|it| it.is_standard())) else {
         return keeps(run, kept);
     };
-    let broken = |promise: PromiseId| promise.standard().map_or(0, |it| others.broken(it));
+    let broken = |promise: Promise| others.broken(promise);
     let (sure, lucky): (Vec<_>, Vec<_>) = kept.iter().partition(|it| broken(**it) == 0);
-    let is_meant = |promise: &&PromiseId| is_about(run, **promise);
+    let is_meant = |promise: &&Promise| is_about(run, **promise);
     let we_ran_it = trn!(
         others.len(),
         "We ran this story {count} more times with other delays",
@@ -278,14 +276,14 @@ fn keeps_with_odds(run: &dyn Run, kept: &[PromiseId], others: Option<&Sample>) -
 }
 
 /// A sentence about some promises. It is empty without promises.
-fn this_run(promises: &[PromiseId], say: fn(String) -> String) -> String {
+fn this_run(promises: &[Promise], say: fn(String) -> String) -> String {
     match promises {
         [] => String::new(),
         promises => say(named(promises)),
     }
 }
 
-fn keeps(run: &dyn Run, promises: &[PromiseId]) -> String {
+fn keeps(run: &dyn Run, promises: &[Promise]) -> String {
     let beyond = beyond_the_model(run.scenario());
     let (unsure, kept): (Vec<_>, Vec<_>) = promises
         .iter()
@@ -296,7 +294,7 @@ fn keeps(run: &dyn Run, promises: &[PromiseId]) -> String {
     ])
 }
 
-fn still_breaks(promises: &[PromiseId]) -> String {
+fn still_breaks(promises: &[Promise]) -> String {
     this_run(promises, |promises| {
         tr!("This run still breaks {promises}.")
     })
@@ -395,7 +393,7 @@ impl Served {
 }
 
 /// The names of promises. If there are many, it names only some.
-fn named(promises: &[PromiseId]) -> String {
+fn named(promises: &[Promise]) -> String {
     let mut names: Vec<String> = promises
         .iter()
         .map(|promise| tr!("“{title}”", title = tr(promise.title())))

@@ -1,7 +1,7 @@
 //! Why a read got an old value.
 
 use replication::primitives::ids::{NodeId, WriteId};
-use replication::promise::{AnyViolation, PromiseId};
+use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::scenario::Names;
 use replication::trace::{Action, Kind, Record, Seq};
@@ -10,7 +10,7 @@ use text::tr;
 use crate::query::story::focus::stale_answers;
 
 /// Why a read got an old value, in words that fit what the copies show at the cursor. `None` if no read did.
-pub fn why_old(run: &dyn Run, names: &Names, violation: &AnyViolation) -> Option<String> {
+pub fn why_old(run: &dyn Run, names: &Names, violation: &Violation) -> Option<String> {
     let answers: Vec<(Seq, NodeId)> = stale_answers(run, violation).collect();
     let &(served, copy) = answers.first()?;
     let missed = missed_write(run, violation, served)?;
@@ -47,16 +47,16 @@ pub fn why_old(run: &dyn Run, names: &Names, violation: &AnyViolation) -> Option
 
 /// Whether a write was acknowledged, and was lost before the cursor.
 fn is_lost(run: &dyn Run, write: WriteId) -> bool {
-    let losses = run.all_violations().iter();
+    let losses = run.violations().iter();
     let losses = losses
-        .filter(|it| it.promise == PromiseId::NoAckedWriteLost && it.at.index() < run.happened());
+        .filter(|it| it.promise == Promise::NoAckedWriteLost && it.at.index() < run.happened());
     losses.flat_map(|it| &it.evidence).any(|seq| {
         matches!(run.records()[seq.index()].kind, Kind::Acknowledged { write: it, .. } if it == write)
     })
 }
 
 /// The newest write in the evidence that the answer with this record should have had.
-fn missed_write(run: &dyn Run, violation: &AnyViolation, served: Seq) -> Option<WriteId> {
+fn missed_write(run: &dyn Run, violation: &Violation, served: Seq) -> Option<WriteId> {
     let kind = |seq: &Seq| run.records()[seq.index()].kind;
     let Kind::Served {
         key: read, held, ..

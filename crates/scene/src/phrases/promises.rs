@@ -2,7 +2,7 @@
 //! what happened.
 
 use replication::primitives::ids::{ClientId, Held, KeyId, NodeId, Value};
-use replication::promise::{AnyViolation, PromiseId, Verdict};
+use replication::promise::{Promise, Verdict, Violation};
 use replication::run::Run;
 use replication::trace::{Action, Kind};
 use replication::warning::{beyond_the_model, is_unsure};
@@ -14,7 +14,7 @@ use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 
 /// Who was harmed, and how.
-pub fn plain_words(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> String {
+pub fn plain_words(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> String {
     let now = Moment::of(run, index);
     let seen = now.record(violation.at).map(|record| record.kind);
     let (
@@ -47,11 +47,11 @@ pub fn plain_words(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) 
 }
 
 /// How often a promise was broken: "2 of 9 reads broke it". The noun follows one number, and the verb the other.
-pub(crate) fn tally(promise: PromiseId, verdict: Verdict) -> String {
+pub(crate) fn tally(promise: Promise, verdict: Verdict) -> String {
     let (n, all) = (verdict.violations, verdict.checked.max(verdict.violations));
     let writes = || trn!(context: "after “2 of”", all, "{all} write", "{all} writes");
     match promise {
-        PromiseId::MonotonicWrites | PromiseId::WritesFollowReads => {
+        Promise::MonotonicWrites | Promise::WritesFollowReads => {
             let arrivals = trn!(context: "after “2 of”", all, "{all} arrival", "{all} arrivals");
             trn!(
                 n,
@@ -59,11 +59,11 @@ pub(crate) fn tally(promise: PromiseId, verdict: Verdict) -> String {
                 "{n} of {arrivals} out of order"
             )
         }
-        PromiseId::NoAckedWriteLost => {
+        Promise::NoAckedWriteLost => {
             let some_writes = writes();
             trn!(n, "{n} of {some_writes} lost", "{n} of {some_writes} lost")
         }
-        PromiseId::WritesResume => {
+        Promise::WritesResume => {
             let some_writes = writes();
             trn!(
                 n,
@@ -71,14 +71,14 @@ pub(crate) fn tally(promise: PromiseId, verdict: Verdict) -> String {
                 "{n} of {some_writes} still refused"
             )
         }
-        PromiseId::NoSilentOverwrite => {
+        Promise::NoSilentOverwrite => {
             trn!(
                 n,
                 "{n} write dropped, and nobody was told",
                 "{n} writes dropped, and nobody was told"
             )
         }
-        PromiseId::OneLeaderAtATime => {
+        Promise::OneLeaderAtATime => {
             let dones = trn!(context: "after “2 of”", all, "{all} “done”", "{all} “done”s");
             trn!(
                 n,
@@ -86,11 +86,11 @@ pub(crate) fn tally(promise: PromiseId, verdict: Verdict) -> String {
                 "{n} of {dones} by a replaced leader"
             )
         }
-        PromiseId::Convergence => {
+        Promise::Convergence => {
             let times = trn!(context: "after “2 of”", all, "{all} time", "{all} times");
             trn!(context: "the copies were different", n, "still different {n} of {times} when all was quiet", "still different {n} of {times} when all was quiet")
         }
-        PromiseId::AtMostOnce => {
+        Promise::AtMostOnce => {
             let retries = trn!(context: "after “2 of”", all, "{all} retry", "{all} retries");
             trn!(
                 n,
@@ -98,7 +98,7 @@ pub(crate) fn tally(promise: PromiseId, verdict: Verdict) -> String {
                 "{n} of {retries} done twice"
             )
         }
-        PromiseId::NoStaleRefill => {
+        Promise::NoStaleRefill => {
             let refills = trn!(context: "after “2 of”", all, "{all} refill", "{all} refills");
             trn!(
                 n,
@@ -108,7 +108,7 @@ pub(crate) fn tally(promise: PromiseId, verdict: Verdict) -> String {
         }
         _ => {
             let reads = match promise {
-                PromiseId::Linearizable | PromiseId::Sequential => {
+                Promise::Linearizable | Promise::Sequential => {
                     trn!(context: "after “2 of”", all, "{all} answer", "{all} answers")
                 }
                 _ => trn!(context: "after “2 of”", all, "{all} read", "{all} reads"),
@@ -134,7 +134,7 @@ fn since(now: &Moment<'_>, copy: NodeId, key: KeyId, answered: Held) -> String {
 /// What a reader had seen before they saw an older value.
 fn seen_before(
     now: &Moment<'_>,
-    violation: &AnyViolation,
+    violation: &Violation,
     reader: ClientId,
     older: Held,
 ) -> Option<Value> {
@@ -148,8 +148,8 @@ fn seen_before(
 }
 
 /// Whose acknowledged write is lost.
-fn lost(now: &Moment<'_>, violation: &AnyViolation) -> Option<String> {
-    if violation.promise != PromiseId::NoAckedWriteLost {
+fn lost(now: &Moment<'_>, violation: &Violation) -> Option<String> {
+    if violation.promise != Promise::NoAckedWriteLost {
         return None;
     }
     let mut records = violation.evidence.iter().filter_map(|seq| now.record(*seq));
@@ -167,14 +167,14 @@ fn lost(now: &Moment<'_>, violation: &AnyViolation) -> Option<String> {
 }
 
 /// The promises that a run has kept up to its cursor, but that the real system can break.
-pub fn unsure_promises(run: &dyn Run) -> Vec<PromiseId> {
+pub fn unsure_promises(run: &dyn Run) -> Vec<Promise> {
     let mut all = beyond_the_model(run.scenario());
-    all.retain(|promise| is_unsure(run.scenario(), *promise, run.verdict_of(*promise).state));
+    all.retain(|promise| is_unsure(run.scenario(), *promise, run.verdict(*promise).state));
     all
 }
 
 /// One sentence about such promises, if there are any.
-pub fn unsure_words(promises: &[PromiseId]) -> Option<String> {
+pub fn unsure_words(promises: &[Promise]) -> Option<String> {
     let titles = Vec::from_iter(
         promises
             .iter()
@@ -203,7 +203,7 @@ mod tests {
 
     #[test]
     fn a_tally_has_the_words_that_its_promise_declares() {
-        for promise in PromiseId::all() {
+        for promise in Promise::all() {
             for (violations, checked) in [(1, 1), (1, 9), (2, 9)] {
                 let [one, many] = promise.counted();
                 let share = format!("{violations} of {}", count(checked.into(), one, many));

@@ -1,7 +1,7 @@
 //! The root cause of a violation in words: the faults that it needs, and what the trace shows about them.
 
 use replication::primitives::ids::{NodeId, Place, WriteId};
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::root_cause::{Dependence, RootCause};
 use replication::run::Run;
 use replication::trace::{Action, Kind, MessageKind, Record};
@@ -27,7 +27,7 @@ pub struct RootCauseWords {
 pub fn root_cause_words(
     run: &dyn Run,
     index: &SceneIndex,
-    violation: &AnyViolation,
+    violation: &Violation,
     cause: &RootCause,
 ) -> RootCauseWords {
     let case = Case {
@@ -68,7 +68,7 @@ pub fn root_cause_words(
 
 struct Case<'a> {
     now: &'a Moment<'a>,
-    violation: &'a AnyViolation,
+    violation: &'a Violation,
     /// The records up to the violation.
     past: &'a [Record],
 }

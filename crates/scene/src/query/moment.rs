@@ -7,7 +7,7 @@ use std::cell::OnceCell;
 use replication::primitives::ids::{
     ClientId, Held, ItemId, KeyId, KeySet, NodeId, OpId, PartitionId, Place, Value, WriteId,
 };
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run::{ClientView, NodeView, Run};
 use replication::scenario::{Names, Options, ProtocolKind, ReadPolicy, Structure};
 use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
@@ -33,9 +33,8 @@ pub(crate) struct Moment<'a> {
     /// What is drawn.
     pub shows: SceneOptions,
     /// As [`SceneIndex::left_out`].
-    pub left_out: &'a [PromiseId],
+    pub left_out: &'a [Promise],
     in_flight: OnceCell<Vec<Seq>>,
-    options: OnceCell<Options>,
 }
 
 impl<'a> Moment<'a> {
@@ -54,7 +53,6 @@ impl<'a> Moment<'a> {
             shows: SceneOptions::of(scenario),
             left_out: &index.left_out,
             in_flight: OnceCell::new(),
-            options: OnceCell::new(),
         }
     }
 
@@ -272,8 +270,7 @@ impl<'a> Moment<'a> {
 
     /// The options in force.
     pub fn options(&self) -> &Options {
-        self.options
-            .get_or_init(|| self.run.scenario().options(self.run.now()))
+        &self.run.settings().options
     }
 
     /// The last change to replicas and links that passes a test.

@@ -19,7 +19,7 @@ pub mod traffic;
 mod wires;
 
 use replication::primitives::ids::Place;
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::run::Run;
 
 use crate::layout::{Cast, Layout};
@@ -51,7 +51,7 @@ pub fn stage(
     index: &SceneIndex,
     width: f64,
     height: f64,
-    selected_violation: Option<&AnyViolation>,
+    selected_violation: Option<&Violation>,
 ) -> Stage {
     let shows = SceneOptions::of(run.scenario());
     stage_with(run, index, (width, height), selected_violation, shows)
@@ -62,7 +62,7 @@ pub fn without_verdicts(
     run: &dyn Run,
     index: &SceneIndex,
     size: (f64, f64),
-    asked: Option<&AnyViolation>,
+    asked: Option<&Violation>,
 ) -> Stage {
     let shows = SceneOptions::of(run.scenario()).with_verdicts(false);
     stage_with(run, index, size, asked, shows)
@@ -74,7 +74,7 @@ struct Context<'a> {
     layout: &'a Layout,
     focus: Focus,
     /// The violation whose victim has a red screen: the one in focus, or else the one that has just happened.
-    violation: Option<&'a AnyViolation>,
+    violation: Option<&'a Violation>,
     /// How long a write took before the visitor's change.
     earlier_wait: Option<&'a EarlierWait>,
     /// The last operation of each client.
@@ -96,7 +96,7 @@ pub(crate) fn stage_with(
     run: &dyn Run,
     index: &SceneIndex,
     (width, height): (f64, f64),
-    selected_violation: Option<&AnyViolation>,
+    selected_violation: Option<&Violation>,
     shows: SceneOptions,
 ) -> Stage {
     let moment = &Moment::of(run, index).showing(shows);

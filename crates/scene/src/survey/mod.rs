@@ -13,7 +13,7 @@ mod table;
 mod tests;
 mod unsure;
 
-use replication::promise::{Promise, PromiseId};
+use replication::promise::Promise;
 use replication::survey::{Period, Survey};
 use text::language::tr_with;
 use text::{msg, tr, trn};
@@ -42,8 +42,8 @@ pub const UNCHECKED: &str = msg!("not checked against a real server");
 pub fn sentences(
     survey: &Survey,
     all: &[&Survey],
-    unjudged: &[PromiseId],
-    unsure: &[PromiseId],
+    unjudged: &[Promise],
+    unsure: &[Promise],
 ) -> Vec<String> {
     let runs = survey.ended.whole;
     if runs == 0 {
@@ -63,7 +63,7 @@ pub fn sentences(
                 promise = tr(stats.promise.title())
             ))
         }
-        None => (survey.promises.len() == Promise::ALL.len()
+        None => (survey.promises.len() == Promise::STANDARD.len()
             && unjudged.is_empty()
             && unsure.is_empty())
         .then(|| {

@@ -1,6 +1,6 @@
 //! Designs at a glance: one number for each design and each question, and what these numbers say together.
 
-use replication::promise::{Promise, PromiseId};
+use replication::promise::Promise;
 use replication::survey::{Period, Proportion, Survey, Timed};
 use text::{msg, tr, trn};
 
@@ -55,7 +55,7 @@ pub struct Score {
 }
 
 /// The scoreboard of these surveys, which have these names. `unsure` has the promises of each that get no tick.
-pub fn scoreboard(surveys: &[&Survey], names: &[&str], unsure: &[Vec<PromiseId>]) -> Scoreboard {
+pub fn scoreboard(surveys: &[&Survey], names: &[&str], unsure: &[Vec<Promise>]) -> Scoreboard {
     let row = |survey: &&Survey| ScoreRow {
         scores: [stale, write, lost, overwritten, outage].map(|score| {
             let score = score(survey);
@@ -72,9 +72,9 @@ pub fn scoreboard(surveys: &[&Survey], names: &[&str], unsure: &[Vec<PromiseId>]
     for (row, unsure) in rows.iter_mut().zip(unsure) {
         let [stale, _, lost, overwritten, _] = &mut row.scores;
         for (score, promise) in [
-            (stale, PromiseId::Linearizable),
-            (lost, PromiseId::NoAckedWriteLost),
-            (overwritten, PromiseId::NoSilentOverwrite),
+            (stale, Promise::Linearizable),
+            (lost, Promise::NoAckedWriteLost),
+            (overwritten, Promise::NoSilentOverwrite),
         ] {
             if score.is_none && unsure.contains(&promise) {
                 *score = Score {

@@ -242,7 +242,7 @@ impl Table<'_> {
                     None => Cell::default(),
                 });
             }
-            Source::Promises => Promise::ALL
+            Source::Promises => Promise::STANDARD
                 .into_iter()
                 .for_each(|it| self.promise(figure, it)),
         }

@@ -98,7 +98,7 @@ impl Alignment {
     /// Where the second run goes faster, the cursor skips some of its microseconds. It must not skip those in which a
     /// promise breaks, because the page highlights a violation only at its exact moment.
     fn with_violations_of(self, second: &dyn Run) -> Self {
-        let violations = second.all_violations().iter();
+        let violations = second.violations().iter();
         let moments = violations.map(|violation| second.records()[violation.at.index()].at);
         let exact = moments.filter(|at| at.0 > 0);
         let mut anchors = self.anchors.clone();

@@ -11,7 +11,7 @@ use std::mem::discriminant;
 
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run::Run;
 use replication::trace::{Kept, Kind, Outcome, Seq};
 use text::tr;
@@ -46,7 +46,7 @@ pub struct Marker {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MarkerKind {
     /// A broken promise.
-    Violation(PromiseId),
+    Violation(Promise),
     /// A replica stopped.
     Crash,
     /// A replica started again.
@@ -94,7 +94,7 @@ pub fn markers(run: &dyn Run, index: &SceneIndex) -> Vec<Marker> {
     let records = run.records();
     let at_us = |seq: Seq| records.get(seq.index()).map(|record| record.at.0);
     let broken = run
-        .all_violations()
+        .violations()
         .iter()
         .enumerate()
         .filter_map(|(i, violation)| {
@@ -126,7 +126,7 @@ pub fn markers(run: &dyn Run, index: &SceneIndex) -> Vec<Marker> {
     let found = thinned_out(found, length_us(run) / MARKERS_SIDE_BY_SIDE);
     let now = Moment::of(run, index);
     let marker = |found: Found| {
-        let violation = found.violation.and_then(|i| run.all_violations().get(i));
+        let violation = found.violation.and_then(|i| run.violations().get(i));
         let words = match violation {
             Some(violation) => violation.title.clone(),
             None => words(&now, found.seq).unwrap_or_default(),

@@ -176,7 +176,7 @@ impl<'a> LaneOp<'a> {
     /// Whether its answer has broken a promise that is shown.
     fn is_broken(&self, source: &StripSource<'_>) -> bool {
         let (run, index) = source.runs[self.run];
-        let (now, records, all) = (Moment::of(run, index), run.records(), run.all_violations());
+        let (now, records, all) = (Moment::of(run, index), run.records(), run.violations());
         let Some(at) = self.facts.ended.map(|(end, _)| records[end.index()].at) else {
             return false;
         };

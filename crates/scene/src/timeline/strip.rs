@@ -8,7 +8,7 @@ use std::ops::Range;
 use replication::primitives::ids::ClientId;
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::run::Run;
 use text::language::tr_in;
 use text::msg;
@@ -53,7 +53,7 @@ pub struct StripSource<'a> {
     /// The last place of the cursor.
     pub end: SimTime,
     /// Whether a violation marks its read.
-    pub is_shown: &'a dyn Fn(&dyn Run, &AnyViolation) -> bool,
+    pub is_shown: &'a dyn Fn(&dyn Run, &Violation) -> bool,
 }
 
 /// The operations around a moment. All places are in pixels.

@@ -183,7 +183,7 @@ fn a_story_s_diagram_has_the_evidence_of_its_own_promise_and_names_only_that() {
         let Some(number) = own_violation(run) else {
             continue;
         };
-        let violation = &run.all_violations()[number];
+        let violation = &run.violations()[number];
         assert_eq!(view.violation, Some(number), "{name}");
         let is_inside =
             |seq: &replication::trace::Seq| view.window.holds(run.records()[seq.index()].at.0);

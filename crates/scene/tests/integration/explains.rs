@@ -219,7 +219,7 @@ fn after(story: &str, promise: Promise) -> Watched {
     watched.run.seek(SimTime(u64::MAX));
     let violation = watched
         .run
-        .all_violations()
+        .violations()
         .iter()
         .find(|it| it.promise == promise);
     let at = watched.run.records()[violation.expect("it is broken").at.index()].at;
@@ -271,7 +271,7 @@ fn each_of_the_three_violations_has_its_own_picture_without_being_in_focus() {
             assert!(!having(shapes, sign).is_empty());
             assert_eq!(having(shapes, promise.name()).len(), 1);
         }
-        let asked = watched.run().all_violations().first();
+        let asked = watched.run().violations().first();
         let exam = without_verdicts(watched.run(), &watched.index, DESK, asked);
         for group in exam.groups() {
             assert!(!has(group.class, "bad"), "{story}");
@@ -286,7 +286,7 @@ fn each_of_the_three_violations_has_its_own_picture_without_being_in_focus() {
 fn of_two_writers_only_the_one_whose_write_was_dropped_is_red() {
     for story in ["the-clock-decides", "highest-version"] {
         let watched = after(story, Promise::NoSilentOverwrite);
-        let mut all = watched.run().all_violations().iter();
+        let mut all = watched.run().violations().iter();
         let dropped = all.find(|it| it.promise == Promise::NoSilentOverwrite);
         let stage = stage(watched.run(), &watched.index, DESK.0, DESK.1, dropped);
         let red = stage

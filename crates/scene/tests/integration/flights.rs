@@ -392,7 +392,7 @@ fn what_belongs_to_the_violation_is_drawn_last() {
     watched.seek_ms(4000);
     let violation = watched
         .run()
-        .all_violations()
+        .violations()
         .first()
         .expect("a stale read")
         .clone();

@@ -37,7 +37,7 @@ fn nothing_lies_on_anything_else(nodes: usize) {
                 watched.seek_ms(ms);
                 let run = watched.run();
                 for (width, height) in SIZES {
-                    let focus = run.all_violations().last();
+                    let focus = run.violations().last();
                     let stage = stage(run, &watched.index, width, height, focus);
                     let at = format!("{} at {ms} ms on {width}x{height}", system.name);
                     let faults = faults(&stage).into_iter();

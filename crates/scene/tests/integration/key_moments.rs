@@ -171,7 +171,7 @@ fn hidden_difference(still: &mut Still) -> Option<String> {
         Kind::Restarted { node } if record.at == said => Some(node),
         _ => None,
     });
-    let wrong = run.all_violations().iter();
+    let wrong = run.violations().iter();
     let wrong = wrong.filter(|it| [said, key].contains(&run.records()[it.at.index()].at));
     let stale = wrong.flat_map(|it| stale_answers(run, it).map(|(_, node)| node));
     let pointed_at: Vec<NodeId> = restarted.chain(stale).collect();

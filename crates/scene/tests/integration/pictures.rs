@@ -12,7 +12,7 @@ use scene::{flights, marks, space_time, stage, svg};
 fn picture(json: &str, ms: u64, (width, height): (f64, f64), expect: ExpectFile) {
     let watched = Watched::new(json).at_ms(ms);
     let run = watched.run();
-    let focus = run.all_violations().last();
+    let focus = run.violations().last();
     let stage = stage(run, &watched.index, width, height, focus);
     let flights = flights(run, &watched.index, &stage, focus);
     let marks = marks(run, &watched.index, &stage);

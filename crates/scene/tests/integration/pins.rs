@@ -37,7 +37,7 @@ fn each_line_is_said_at_its_moment_and_time_waits_there() {
         assert_eq!(caption(watched.run(), &watched.index, None).headline, said);
     }
     watched.seek_ms(600);
-    let lit = watched.run().all_violations().first();
+    let lit = watched.run().violations().first();
     assert_eq!(
         caption(watched.run(), &watched.index, lit).headline,
         "Bob asked the third."

@@ -167,7 +167,7 @@ fn after_a_failover_the_crown_moves_and_what_the_old_leader_has_alone_is_hatched
 #[test]
 fn the_violation_in_focus_shows_its_victim_and_its_cause() {
     let mut watched = Watched::new(STALE_READ).at_ms(4000);
-    let first = watched.run().all_violations().first().cloned();
+    let first = watched.run().violations().first().cloned();
     let violation = first.expect("a stale read");
     let at = watched.run().records()[violation.at.index()].at;
     // The rings, the red wires, and what tags say of copies.

@@ -204,7 +204,7 @@ impl Stripped {
     }
 
     fn at_violation(&self, size: (f64, f64)) -> Strip {
-        let first = self.run.all_violations()[0].at;
+        let first = self.run.violations()[0].at;
         self.around(self.run.records()[first.index()].at, size)
     }
 

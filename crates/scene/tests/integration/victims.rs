@@ -2,14 +2,14 @@
 
 use crate::common::reading::has;
 use crate::common::{Watched, shipped};
-use replication::promise::{AnyViolation, Promise};
+use replication::promise::{Promise, Violation};
 use replication::scenario::Scenario;
 use scene::stage::Actor;
 
 /// The names of the red people and of the red replicas, when a promise is broken for the first time.
-fn red(story: Scenario, promise: Promise) -> Option<(AnyViolation, Vec<String>, Vec<String>)> {
+fn red(story: Scenario, promise: Promise) -> Option<(Violation, Vec<String>, Vec<String>)> {
     let mut watched = Watched::of(story).at_ms(u64::MAX / 1000);
-    let mut all = watched.run().all_violations().iter();
+    let mut all = watched.run().violations().iter();
     let first = all.find(|it| it.promise == promise)?.clone();
     let at = watched.run().records()[first.at.index()].at;
     watched.seek_ms(at.0.div_ceil(1000));
@@ -30,7 +30,13 @@ fn story(name: &str) -> Scenario {
 fn in_every_story_the_red_person_is_the_one_who_suffers() {
     let mut victims = 0;
     for (file, story) in shipped() {
-        for promise in story.expect.broken.clone() {
+        for promise in story
+            .expect
+            .broken
+            .iter()
+            .copied()
+            .filter(|promise| promise.is_standard())
+        {
             let (violation, people, _) = red(story.clone(), promise).expect("it is broken");
             // The monitors begin their words with the person who was harmed, if there is one.
             let words = match promise {

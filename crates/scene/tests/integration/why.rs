@@ -5,7 +5,7 @@ use std::fs;
 
 use expect_test::expect;
 use replication::primitives::time::SimTime;
-use replication::promise::{AnyViolation, PromiseId};
+use replication::promise::{Promise, Violation};
 use replication::root_cause::Reruns;
 use replication::scenario::Scenario;
 use replication::trace::Kind;
@@ -44,7 +44,7 @@ pub fn whole(scenario: Scenario) -> Watched {
 }
 
 /// Calls `check` for the violations of all stories, figures and scripts, and of some busy systems.
-fn for_each(mut check: impl FnMut(&str, &Watched, &AnyViolation, &Walkthrough)) {
+fn for_each(mut check: impl FnMut(&str, &Watched, &Violation, &Walkthrough)) {
     let busy = [false, true].map(|leaderless| common::busy(leaderless, 7, 4));
     let written = [common::MANAGED, common::QUORUM, &busy[0], &busy[1]].map(|json| {
         let scenario = Scenario::from_bytes(json.as_bytes()).expect("a scenario");
@@ -53,9 +53,9 @@ fn for_each(mut check: impl FnMut(&str, &Watched, &AnyViolation, &Walkthrough)) 
     // Some promises are only watched on request.
     let mut watching = shipped();
     watching.retain_mut(|(name, story)| {
-        let own: Vec<PromiseId> = PromiseId::all().filter(|it| it.story() == name).collect();
+        let own: Vec<Promise> = Promise::all().filter(|it| it.story() == name).collect();
         *story = story.with("/watch", serde_json::json!(own)).expect("valid");
-        own.iter().any(|promise| promise.standard().is_none())
+        own.iter().any(|promise| !promise.is_standard())
     });
     let all = [
         shipped(),
@@ -66,8 +66,8 @@ fn for_each(mut check: impl FnMut(&str, &Watched, &AnyViolation, &Walkthrough)) 
     ];
     for (name, scenario) in all.into_iter().flatten() {
         let (watched, mut reruns) = (whole(scenario), Reruns::default());
-        for promise in PromiseId::all() {
-            let cases = watched.run().all_violations().iter();
+        for promise in Promise::all() {
+            let cases = watched.run().violations().iter();
             for violation in cases.filter(|it| it.promise == promise).take(CASES_MAX) {
                 let cause = reruns.root_cause(watched.run(), violation);
                 let told = walkthrough(watched.run(), &watched.index, violation, &cause);
@@ -97,7 +97,7 @@ fn each_violation_has_steps_and_each_step_has_its_mark() {
             .filter(|it| it.shape.class.contains("ordinal"));
         assert!(marks.is_sorted_by_key(|mark| mark.at_us), "{name}");
     });
-    assert_eq!(promises.len(), PromiseId::COUNT);
+    assert_eq!(promises.len(), Promise::COUNT);
 }
 
 #[test]
@@ -188,7 +188,7 @@ fn the_steps_of_some_stories() {
         if chosen.contains(&name.as_str()) {
             let watched = whole(scenario);
             let number = scene::own_violation(watched.run()).expect("it breaks a promise");
-            let violation = &watched.run().all_violations()[number];
+            let violation = &watched.run().violations()[number];
             said += &format!("{name}: {}\n", violation.promise.title());
             let cause = Reruns::default().root_cause(watched.run(), violation);
             for step in walkthrough(watched.run(), &watched.index, violation, &cause).steps {

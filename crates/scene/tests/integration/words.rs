@@ -202,7 +202,7 @@ fn what_is_sent_again_to_a_follower_that_has_stopped_is_not_why_it_lacks_it() {
         .into_iter()
         .find(|(file, _)| file.contains("other-storage-version"));
     let watched = Watched::of(found.expect("a shipped story").1).at_ms(6_000);
-    let violations = watched.run().all_violations();
+    let violations = watched.run().violations();
     assert_eq!(violations.len(), 6);
     for violation in violations {
         let told = "F2 had stopped at 2.679 s";
@@ -363,7 +363,7 @@ fn stepping_forth_and_back_comes_to_the_same_moments() {
 fn a_violation_has_the_words_that_its_story_has_for_it() {
     let said = |scenario: Scenario| {
         let mut watched = Watched::of(scenario).at_ms(4_000);
-        let violation = watched.run().all_violations()[0].clone();
+        let violation = watched.run().violations()[0].clone();
         let at = watched.run().records()[violation.at.index()].at;
         watched.seek_ms(at.0.div_ceil(1000));
         let caption = state_caption(watched.run(), &watched.index, Some(&violation));
@@ -409,7 +409,7 @@ fn there_is_always_a_caption() {
             let runs_on = state.headline.trim_end_matches('.').ends_with(is_digit)
                 && state.text.starts_with(is_digit);
             assert!(!runs_on, "{name} at {ms} ms: {state:?}");
-            let mut broken = watched.run().all_violations().iter();
+            let mut broken = watched.run().violations().iter();
             let is_broken = broken.any(|violation| caption.headline.starts_with(&violation.title));
             assert!(
                 is_state || is_broken || !caption.text.is_empty(),
@@ -428,7 +428,7 @@ fn a_violation_that_is_lit_is_what_is_told_unless_a_line_tells_of_it() {
     let story = |name: &str| shipped().into_iter().find(|(file, _)| file.contains(name));
     let headlines = |name: &str| {
         let mut watched = Watched::of(story(name).expect("a shipped story").1).at_ms(20_000);
-        let lit = watched.run().all_violations().to_vec();
+        let lit = watched.run().violations().to_vec();
         let at_ms = |at: Seq| watched.run().records()[at.index()].at.0 / 1_000 + 1;
         let moments: Vec<u64> = lit.iter().map(|violation| at_ms(violation.at)).collect();
         let mut said = Vec::new();
@@ -690,7 +690,7 @@ fn the_scrubber_marks_what_turned() {
         MarkerKind::Crash,
         MarkerKind::Promotion,
         MarkerKind::Restart,
-        MarkerKind::Violation(Promise::NoAckedWriteLost.into()),
+        MarkerKind::Violation(Promise::NoAckedWriteLost),
     ] {
         assert!(kinds.contains(&kind), "{kinds:?}");
     }
@@ -1055,7 +1055,7 @@ fn backups_are_listed() {
 fn a_copy_that_got_the_new_value_after_its_old_answer_is_said_to_have_it() {
     let file = include_str!("../../../../scenarios/quorum-overlap.json");
     let mut watched = Watched::new(&file.replace("\"seed\": 8", "\"seed\": 6")).at_ms(1_500);
-    let first = watched.run().all_violations()[0].clone();
+    let first = watched.run().violations()[0].clone();
     let at = watched.run().records()[first.at.index()].at;
     watched.run.seek(at);
     watched.index.update(watched.run.as_ref());

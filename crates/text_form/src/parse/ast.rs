@@ -1,7 +1,7 @@
 //! The abstract syntax tree: one [`Statement`] for each line, with its names still unresolved.
 
 use replication::primitives::names::MessageKind;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use serde_json::Value as Json;
 
 use super::keywords::Switch;
@@ -70,7 +70,7 @@ pub(crate) enum Statement {
 /// An assertion that a promise is kept or broken.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Verdict {
-    pub promise: PromiseId,
+    pub promise: Promise,
     pub is_broken: bool,
 }
 

@@ -1,6 +1,6 @@
 //! Turns the furthest failure of the parser into a syntax error, with a guess at what the author meant.
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 
 use super::combinators::{Expected, ParseState, keyword_length, starts_with_keyword};
 use super::keywords::{self, NearMatch};
@@ -121,7 +121,7 @@ impl ParseState {
             .iter()
             .flat_map(|expectation| match expectation {
                 Expected::Keyword(word) => vec![*word],
-                Expected::Promise => PromiseId::all()
+                Expected::Promise => Promise::all()
                     .flat_map(keywords::promise_spellings)
                     .collect(),
                 _ => Vec::new(),
@@ -157,7 +157,7 @@ impl Expected {
             Expected::Value => "a value".to_owned(),
             Expected::Number => "a whole number".to_owned(),
             Expected::Promise => {
-                let titles: Vec<&str> = PromiseId::all().map(PromiseId::title).collect();
+                let titles: Vec<&str> = Promise::all().map(Promise::title).collect();
                 format!("a promise ({})", titles.join(", ").to_lowercase())
             }
             Expected::End => "the end of the line".to_owned(),

@@ -1,6 +1,6 @@
 //! The keywords of the text form, and the tables of settings that they stand for.
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use text::suggestion::typos;
 
 use super::System::{self, Chain, Leaderless, ManyLeaders, OneLeader};
@@ -320,7 +320,7 @@ const PROMISE_TERMS: &[(Keyword, &str)] = &[
 ];
 
 /// All names of a promise: in files, on the page, and in the glossary.
-pub(crate) fn promise_spellings(promise: PromiseId) -> Vec<&'static str> {
+pub(crate) fn promise_spellings(promise: Promise) -> Vec<&'static str> {
     let term = promise.term();
     // The glossary's other synonyms may mean the opposite of the promise.
     let has_same_stem = |word: &&&str| word.get(..5) == term.name.get(..5);

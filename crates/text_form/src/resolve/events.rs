@@ -182,7 +182,7 @@ impl Program {
                 "/expect/kept"
             };
             self.push(list, verdict.promise.name().into(), *span)?;
-            if verdict.promise.standard().is_none() {
+            if !verdict.promise.is_standard() {
                 self.push("/watch", verdict.promise.name().into(), *span)?;
             }
         }

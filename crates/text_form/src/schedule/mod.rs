@@ -30,7 +30,7 @@ mod warnings;
 use std::sync::Arc;
 
 use replication::primitives::time::SimTime;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run::{self, Run};
 use replication::trace::{Kind, MessageKind};
 use serde_json::Value as Json;
@@ -140,7 +140,7 @@ fn schedule_pass(
         }
     }
     let mut run = scheduler.open_run(TRIAL_END_MS)?;
-    scheduler.is_raft = run.scenario().first_options().raft_election;
+    scheduler.is_raft = run.scenario().settings.options.raft_election;
     let (mut now_ms, mut ends) = (0, Vec::new());
     for (index, event) in program.events.iter().enumerate() {
         now_ms = match &event.value {
@@ -334,7 +334,7 @@ impl Scheduler<'_> {
             .expected
             .iter()
             .flat_map(|line| &line.value)
-            .any(|verdict| verdict.value.promise == PromiseId::Convergence)
+            .any(|verdict| verdict.value.promise == Promise::Convergence)
         {
             run.seek(at_ms(end_ms + self.program.wait_ms));
             let rest_records = run
@@ -376,7 +376,13 @@ impl Scheduler<'_> {
                     .error("the run gets too long here. Use fewer events, or shorter waits"));
             }
             let trace = TraceIndex::of(self.program, run.as_ref());
-            let changed_ms = if is_wait && run.scenario().options(at_ms(start_ms)).not_applying != 0
+            let changed_ms = if is_wait
+                && run
+                    .scenario()
+                    .settings_at(at_ms(start_ms))
+                    .options
+                    .not_applying
+                    != 0
             {
                 // The lag of such a follower grows for as long as the wait lasts.
                 until_ms

@@ -14,7 +14,7 @@ use crate::resolve::{Event, Program, ReplicaList};
 
 /// Whether the scenario can have such timers. The default settings of the text form have none.
 pub(super) fn has_protocol_timers(program: &Program, scenario: &Scenario) -> bool {
-    let options = scenario.first_options();
+    let options = &scenario.settings.options;
     program.document.get("preset").is_some()
         || options.catches_up
         || options.no_head_start

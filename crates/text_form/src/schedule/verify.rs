@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replication::primitives::ids::{Change, Held, NodeId};
-use replication::promise::{PromiseId, State};
+use replication::promise::{Promise, State};
 use replication::run;
 use replication::scenario::{Conflicts, Versions};
 use replication::trace::{Action, DetailKind, Kind, Outcome};
@@ -498,7 +498,7 @@ impl<'a> Verifier<'a> {
     fn verify_promises(&self, line: &Spanned<Vec<Spanned<Verdict>>>) -> VerifyResult {
         let promises = &line.value;
         let is_broken = |expected: &Spanned<Verdict>| {
-            let verdict = self.schedule.run.verdict_of(expected.value.promise);
+            let verdict = self.schedule.run.verdict(expected.value.promise);
             (verdict.state == State::Broken || verdict.checked > 0)
                 .then_some(verdict.state == State::Broken)
         };
@@ -508,7 +508,7 @@ impl<'a> Verifier<'a> {
         else {
             return Ok(());
         };
-        let (promise, violations) = (failed.value.promise, self.schedule.run.all_violations());
+        let (promise, violations) = (failed.value.promise, self.schedule.run.violations());
         let name = promise.title();
         let violation = violations
             .iter()
@@ -525,7 +525,7 @@ impl<'a> Verifier<'a> {
                 format!("“{name}” is kept in this run"),
                 Some(self.why_kept(promise)),
             ),
-            (None, _) if promise == PromiseId::Linearizable && self.has_no_registers() => (
+            (None, _) if promise == Promise::Linearizable && self.has_no_registers() => (
                 format!("“{name}” is not judged if values are merged, or kept as siblings"),
                 None,
             ),

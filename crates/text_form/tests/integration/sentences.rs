@@ -1,6 +1,6 @@
 //! Ordinary sentences mean what they say.
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 
 use crate::{of_lines, scenario};
 
@@ -262,7 +262,7 @@ fn each_promise_is_known_by_all_its_names() {
             .unwrap()
             .promise
     };
-    for promise in PromiseId::all() {
+    for promise in Promise::all() {
         let term = promise.term();
         for name in [
             promise.name(),

@@ -106,11 +106,8 @@ fn breaches_of(order: &Order, sources: &Sources) -> Vec<String> {
             ));
         }
     }
-    // The crate's root and `compat` only re-export.
-    let counts = |used: &&Use| {
-        !used.by.is_empty() && !is_within(&used.by, "compat") && !is_within(&used.path, "compat")
-    };
-    for used in sources.uses.iter().filter(counts) {
+    // The crate's root only re-exports.
+    for used in sources.uses.iter().filter(|used| !used.by.is_empty()) {
         let Use { file, line, .. } = used;
         let Some((user_row, user)) = place(order, &used.by) else {
             breaches.push(format!("{file}:{line}: {} is not in the order", used.by));
@@ -384,15 +381,11 @@ mod tests {
 
     const GOOD: &str = "\
 -- lib.rs
-mod compat;
 mod ground;
 mod stage;
 pub mod words;
 pub use ground::Number;
 -- ground.rs
-pub use crate::compat::Word;
--- compat.rs
-pub use crate::words::Word;
 -- stage/mod.rs
 mod types;
 use types::Shape;

@@ -16,7 +16,7 @@ use self::checks::CheckResult;
 pub use self::checks::SKIP_RARE;
 use self::counts::TestCounts;
 pub use self::steps::Tier;
-use self::steps::{REMOVED, RENAMED, STEPS, TestStep};
+use self::steps::{STEPS, TestStep};
 use crate::install::{self, Missing};
 use crate::project::Project;
 use crate::shell::said;
@@ -65,12 +65,6 @@ pub fn run(project: &Project, options: &Options) -> Result<ExitCode, String> {
     }
 
     let wanted = selected(options)?;
-    if options.only.iter().any(|name| name == REMOVED) {
-        println!("the step '{REMOVED}' is gone, and nothing replaces it");
-        if wanted.is_empty() {
-            return Ok(ExitCode::SUCCESS);
-        }
-    }
     fs::create_dir_all(project.logs())
         .map_err(|error| format!("{}: {error}", project.logs().display()))?;
     let missing = install::ensure(project, &tools_of(&with_needs(&wanted)));
@@ -181,17 +175,12 @@ fn selected(options: &Options) -> Result<Vec<&'static TestStep>, String> {
     Ok(STEPS.iter().filter(is_selected).collect())
 }
 
-// Today's names of these steps.
 fn step_names(names: &[String]) -> Result<BTreeSet<&str>, String> {
-    let names = names
-        .iter()
-        .map(String::as_str)
-        .filter(|name| *name != REMOVED);
     names
-        .map(|name| match name {
-            _ if RENAMED.0.contains(&name) => Ok(RENAMED.1),
-            _ if STEPS.iter().any(|step| step.name == name) => Ok(name),
-            _ => Err(format!(
+        .iter()
+        .map(|name| match STEPS.iter().find(|step| step.name == name) {
+            Some(step) => Ok(step.name),
+            None => Err(format!(
                 "there is no step '{name}': see cargo xtask test --list"
             )),
         })
@@ -317,17 +306,8 @@ mod tests {
     fn a_step_brings_along_those_it_needs() {
         assert_eq!(names(&["size"]), ["site", "size"]);
         assert_eq!(names(&["size", "format"]), ["format", "site", "size"]);
-        assert_eq!(
-            names(&["scenarios", "unit", "examples"]),
-            ["build", "crates"]
-        );
+        assert_eq!(names(&["crates"]), ["build", "crates"]);
         assert!(selected(&options(&["nonsense"])).is_err());
-    }
-
-    #[test]
-    fn a_step_that_is_gone_may_still_be_named() {
-        assert!(names(&["english"]).is_empty());
-        assert_eq!(names(&["english", "format"]), ["format"]);
     }
 
     #[test]

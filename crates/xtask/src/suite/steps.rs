@@ -43,12 +43,6 @@ pub enum Tier {
     All,
 }
 
-/// The earlier names of steps, and the step that checks the same now.
-pub const RENAMED: ([&str; 3], &str) = (["scenarios", "unit", "examples"], "crates");
-
-/// A step that is gone. Scripts that name it must not fail.
-pub const REMOVED: &str = "english";
-
 /// All checks, in the order in which they start: those that take seconds, then the two long builds, then the rest.
 pub const STEPS: &[TestStep] = &[
     TestStep {

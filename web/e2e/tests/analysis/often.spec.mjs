@@ -47,7 +47,7 @@ test('a tap on the map moves the sliders, and only other settings renew it', { t
 });
 
 test('in live traffic it is a chart, whose points move the sliders, and which can be saved', async ({ page, axe }) => {
-  await page.goto('./#playground?v=3&whatif=live&mode=leaderless&n=2&w=1&r=1&at=12000&panel=often');
+  await page.goto('./#playground?v=4&whatif=live&mode=leaderless&n=2&w=1&r=1&at=12000&panel=often');
   const point = (/** @type {string} */ name) => page.locator('.rate-chart').getByRole('radio', { name });
   await expect(page.locator('.rate-chart')).toHaveAttribute('aria-busy', 'false', { timeout: 30_000 });
   await axe();

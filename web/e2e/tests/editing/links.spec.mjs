@@ -48,20 +48,16 @@ test('a link of 1.0.0 says that it needs an older edition, and a refused one lea
   await expect(page.getByRole('alert')).toHaveCount(0);
 });
 
-test('the page offers the newest version of the playground without an alert, and the lecture view does not', async ({ page }) => {
-  const old = 'playground?v=2&whatif=live&mode=leaderless&at=12000';
-  await page.goto(`./#${old}&view=lecture`);
-  await expect(page.locator('.lecture.of-live')).toBeVisible();
+test('the page says without an alert that an old link’s run was corrected, and a figure says nothing', async ({ page }) => {
+  const old = 'playground?v=2&whatif=live&mode=leaderless&at=12000&made=5.0000000a';
+  await page.goto(`./#${old}&view=figure`);
+  await page.locator('.app:not(.awaits) [data-stage-ready]').waitFor();
   await expect(page.locator('.error')).toHaveCount(0);
 
   await page.goto('about:blank');
   await page.goto(`./#${old}`);
-  const note = page.getByRole('status').filter({ hasText: 'an older version' });
-  await expect(note).toBeVisible();
+  await expect(page.getByRole('status').filter({ hasText: 'was corrected' })).toBeVisible();
   await expect(page.getByRole('alert')).toHaveCount(0);
-  await note.getByRole('link', { name: 'Open the newest version' }).click();
-  await expect(page).not.toHaveURL(/v=2/);
-  await expect(note).toHaveCount(0);
 });
 
 test('a full stop behind a link belongs to the sentence around it', { tag: '@rare' }, async ({ page }) => {

@@ -208,7 +208,7 @@ test('a picture for an exam does not show what went wrong', async ({ page }) => 
 });
 
 test('of live traffic, Share previews a figure, saves the picture with its cards, and has the run that the command makes of its URL', async ({ page }) => {
-  await page.goto('./#playground?v=3&whatif=live&mode=semi-sync&lag=500&fault=follower-down@11000&seed=9&at=15000');
+  await page.goto('./#playground?v=4&whatif=live&mode=semi-sync&lag=500&fault=follower-down@11000&seed=9&at=15000');
   await expect(page.locator('.cards[aria-busy]')).toHaveAttribute('aria-busy', 'false');
   const { content: picture } = await save(page, 'Picture of the stage (SVG)');
   expect(picture.toString()).toMatch(/Semi-sync · N = 3 · W = 2 · R = 1 · Lag 500 ms · A follower is down.*Consistent prefix/s);

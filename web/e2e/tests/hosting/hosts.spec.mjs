@@ -75,14 +75,6 @@ async function edit(host, name, old, text, mustBeThere = true) {
   await writeFile(join(host.folder, name), before.replaceAll(old, text));
 }
 
-/** Gives a site the service worker of version 1. */
-async function useOldWorker(host, site) {
-  const folder = join(host.folder, site);
-  const files = (await readdir(folder, { recursive: true })).filter((name) => name.includes('.') && name !== 'offline.js' && name.search(UNUSED) !== 0);
-  const constants = `globalThis.SITE_VERSION = '${site}'; globalThis.SITE_FILES = ${JSON.stringify(['./', ...files])};`;
-  await writeFile(join(folder, 'offline.js'), constants + (await readFile(new URL('../../version-1/offline.js', import.meta.url))));
-}
-
 /** Adds a story to a site, and to its list. */
 async function addStory(host, name, title) {
   const story = { version: 1, title, protocol: { kind: 'single_leader', nodes: 2 }, clients: [{ name: 'Zoë', does: [{ write: { a: 1 } }] }] };
@@ -214,28 +206,6 @@ for (const hasWorker of [true, false]) {
   });
 }
 
-test('a visitor with the service worker of version 1 gets the new site, and their open tab goes on', { tag: '@rare' }, async ({ page, hostWith }) => {
-  const host = await hostWith(AWKWARD);
-  const story = `${host.url}a/#split-brain`;
-  await useOldWorker(host, 'a');
-  await visit(page, story);
-  await shows(page, 'Split brain');
-  await takeOver(page);
-  await publish(host, 'a', SECOND);
-  await visit(page, story);
-  await shows(page, 'Split brain');
-  await takeOver(page);
-  await choose(page, 'Judge a history');
-  await judge(page);
-
-  await visit(page, story);
-  await shows(page, 'Split brain', SECOND);
-  await expect.poll(() => page.evaluate(() => caches.keys())).toEqual([`replicascope:${host.url}a/`]);
-  await goOffline(page, host);
-  await visit(page, story);
-  await shows(page, 'Split brain', SECOND);
-});
-
 test('if an update is not complete, the version before it still opens offline', { tag: '@rare' }, async ({ page, hostWith }) => {
   const host = await hostWith({ fallback: 'a/index.html' });
   const story = `${host.url}a/#split-brain`;
@@ -279,11 +249,10 @@ test('stories that a teacher has added open offline, even if they were never ope
   }
 });
 
-test('two sites on one origin both open offline, even beside a site of version 1', { tag: '@rare' }, async ({ page, hostWith }) => {
+test('two sites on one origin both open offline', { tag: '@rare' }, async ({ page, hostWith }) => {
   const host = await hostWith({ maxAge: 3600 });
-  const sites = [['a', FIRST], ['old', FIRST], ['a/b', SECOND]];
+  const sites = [['a', FIRST], ['a/b', SECOND]];
   for (const [site, program] of sites.slice(1)) await publish(host, site, program);
-  await useOldWorker(host, 'old');
   for (const [site, program] of sites) {
     await visit(page, `${host.url}${site}/#split-brain`);
     await takeOver(page);

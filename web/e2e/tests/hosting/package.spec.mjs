@@ -210,7 +210,7 @@ for (const [name, source] of Object.entries(WITH_TEXT)) {
 }
 
 test('the files of the package can be imported by their paths', { tag: '@rare' }, async ({ project }) => {
-  const paths = ['web/replica-scope.js', 'web/replica-scope', 'package.json'];
+  const paths = ['web/replica-scope.js', 'package.json'];
   const stdin = { contents: paths.map((path) => `import 'replicascope/${path}';`).join(''), resolveDir: project };
   const { outputFiles } = await build({ stdin, bundle: true, write: false, logLevel: 'error' });
   expect(outputFiles[0].text).toContain('customElements.define');

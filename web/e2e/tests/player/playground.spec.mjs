@@ -45,7 +45,7 @@ test('the opening rests on its result, with everything in sight', { tag: ['@desk
 
 for (const language of ['en', 'es', 'zh']) {
   test(`in each window, live traffic under a fault is in sight and nothing touches: ${language}`, { tag: language === 'es' ? [] : '@rare' }, async ({ page }) => {
-    await page.goto(`./#playground?v=3&whatif=live&mode=leaderless&w=1&r=3&fault=network-splits&at=14000&lang=${language}`);
+    await page.goto(`./#playground?v=4&whatif=live&mode=leaderless&w=1&r=3&fault=network-splits&at=14000&lang=${language}`);
     await expect(page.locator('.mode-table label > span')).toHaveCount(12, { timeout: 30_000 });
     for (const [width, height] of [[1366, 650], [1920, 1080], [820, 1180], [390, 844]]) {
       await page.setViewportSize({ width, height });
@@ -116,7 +116,7 @@ test('the sidebar follows the cursor past a timed fault, and back', { tag: '@des
 });
 
 test('paused traffic follows a drag and the arrow keys, and a red read opens its replay', { tag: ['@desk', '@firefox'] }, async ({ page }) => {
-  await page.goto('./#playground?v=3&whatif=live&at=15000');
+  await page.goto('./#playground?v=4&whatif=live&at=15000');
   const wrong = page.getByRole('button', { name: 'Watch again: Read your writes' }).last();
   const before = await wrong.boundingBox();
   const y = (await page.locator('.stage [data-place=n1]').boundingBox()).y;
@@ -134,7 +134,7 @@ test('paused traffic follows a drag and the arrow keys, and a red read opens its
 
 test('with reduced motion, live traffic steps and does not scroll, and a violation is spoken', async ({ page }) => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
-  await page.goto('./#playground?v=3&whatif=live&at=13400');
+  await page.goto('./#playground?v=4&whatif=live&at=13400');
   await page.locator('.stage .hop').first().waitFor({ state: 'attached' });
   await page.locator('.play').click();
   const framesOfThreeSteps = await page.locator('.stage .past').evaluate(async (past) => {
@@ -152,7 +152,7 @@ test('with reduced motion, live traffic steps and does not scroll, and a violati
 
 test('on a phone, live traffic is all in sight, and a short drag moves a slider by one', { tag: '@phone' }, async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
-  await page.goto('./#playground?v=3&whatif=live&at=12000');
+  await page.goto('./#playground?v=4&whatif=live&at=12000');
   const copies = slider(page, 'Copies N');
   for (const each of [page.locator('.stage'), page.locator('.what-if')]) await expect(each).toBeInViewport({ ratio: 0.99 });
   const { x, y, width, height } = await copies.boundingBox();

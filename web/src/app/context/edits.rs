@@ -13,7 +13,7 @@ use controls::searches::fixes::{Job, WorkProgress};
 use controls::store::{Comparison, Intent, PageState, SecondRun, SliderId};
 use replication::fixes::{Fix, FixSearch, RealSystem};
 use replication::primitives::time::SimTime;
-use replication::promise::{Promise, PromiseId};
+use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::scenario::presets::presets;
 use serde_json::Value as Json;
@@ -91,7 +91,7 @@ impl AppContext {
         self.reseed(&seed.to_string());
         let first_entry = scenario.script.first();
         match promise {
-            Some(promise) => self.show_first_violation_of(promise.into()),
+            Some(promise) => self.show_first_violation_of(promise),
             None => self.pause_at(first_entry.map_or(SimTime::ZERO, |entry| entry.at)),
         }
     }
@@ -153,13 +153,13 @@ impl AppContext {
     // The search for fixes: changes of settings that prevent a violation. A fix is identified by its index in the search.
 
     /// Starts a search for changes that would keep a promise in the open run.
-    pub fn search_fixes(&self, promise: PromiseId) {
+    pub fn search_fixes(&self, promise: Promise) {
         let state = self.store();
         let mut system = RealSystem::of(&state.scenario);
         if let Some(index) = state.last_preset {
             system = system.preferring(&presets()[index].id);
         }
-        let search = FixSearch::for_promise(&state.scenario, state.seed, promise);
+        let search = FixSearch::new(&state.scenario, state.seed, promise);
         let mut job = Job::new(&state.scenario, state.seed, search.with_system(system));
         job.playground.clone_from(&state.run.playground);
         self.fix_worker.start(job);

@@ -9,13 +9,11 @@ mod transport;
 
 use std::rc::Rc;
 
-use controls::store::{
-    Comparison, Intent, MessageLink, OpenRun, Overlay, PageState, PanelTab, StopReason,
-};
+use controls::store::{Comparison, Intent, OpenRun, Overlay, PageState, PanelTab, StopReason};
 pub use playback::render_scheduler::RenderGroup;
 use playback::speed::Speed;
 use playback::violations::current_violation;
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::run::Run;
 use scene::SceneIndex;
 use text::tr;
@@ -286,11 +284,11 @@ impl AppContext {
     /// Calls `read` with the run, its index and the highlighted violation.
     pub fn with_highlighted<T>(
         &self,
-        read: impl FnOnce(&dyn Run, &SceneIndex, Option<&AnyViolation>) -> T,
+        read: impl FnOnce(&dyn Run, &SceneIndex, Option<&Violation>) -> T,
     ) -> T {
         let highlighted = self.highlighted_violation();
         self.with(|run, scene_index| {
-            let violation = highlighted.and_then(|index| run.all_violations().get(index));
+            let violation = highlighted.and_then(|index| run.violations().get(index));
             read(run, scene_index, violation)
         })
     }
@@ -358,8 +356,7 @@ impl AppContext {
     /// Adds a link to the error message, which opens the editor at this route.
     pub fn add_editor_link(&self, route: &str) {
         let fragment = crate::platform::fragment().moved_to(route);
-        let link = MessageLink::Text(fragment.as_str().into());
-        self.dispatch(Intent::AddErrorLink(link));
+        self.dispatch(Intent::AddErrorLink(fragment.as_str().into()));
     }
 
     /// Rebuilds everything that holds translated text. Call this when the language has changed.

@@ -10,7 +10,7 @@ use playback::lamps::violation_for_lamp;
 use playback::simulation::Simulation;
 use playback::violations::{most_relevant_violation, violation_at_cursor, violation_time};
 use replication::primitives::time::SimTime;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use scene::export::still::Still;
 use scene::{first_of, own_promises, own_violation};
 use yew::Callback;
@@ -45,7 +45,7 @@ impl AppContext {
     }
 
     /// Shows a violation of a promise, after a click on its card. If a story has none, the panel explains the promise.
-    pub fn show_promise(&self, promise: PromiseId) {
+    pub fn show_promise(&self, promise: Promise) {
         self.pause();
         if let Some(playground) = self.store().playground() {
             return self.click(Click::ShowViolation(promise, playground.setup.mode));
@@ -76,7 +76,7 @@ impl AppContext {
     }
 
     /// Pauses at the first violation of a promise. Failing that, at the story's own violation, or else at any.
-    pub fn show_first_violation_of(&self, promise: PromiseId) {
+    pub fn show_first_violation_of(&self, promise: Promise) {
         let find = move |simulation: &Simulation| {
             simulation.with(|run, _| {
                 let first_violation = first_of(run, promise)?;

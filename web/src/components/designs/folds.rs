@@ -1,7 +1,7 @@
 //! What opens below the table: all figures, and what they assume.
 
 use controls::survey::{Lab, Line, control_name, settings};
-use replication::promise::{PromiseId, single_runs_only};
+use replication::promise::{Promise, single_runs_only};
 use replication::survey::Survey;
 use replication::warning::WarningKind;
 use scene::survey::{
@@ -91,7 +91,7 @@ pub fn assumed(lab: &Lab, surveys: &[&Survey], app: &AppContext) -> Html {
 }
 
 /// The results of one design, and what it costs compared with the first.
-fn in_words(line: &Line, first: &Line, surveys: &[&Survey], unsure: &[PromiseId]) -> String {
+fn in_words(line: &Line, first: &Line, surveys: &[&Survey], unsure: &[Promise]) -> String {
     let mut said = sentences(&line.survey, surveys, &[], unsure);
     said.extend(against(&first.survey, &line.survey, line.is_as_long(first)));
     text::language::sentences(&said)

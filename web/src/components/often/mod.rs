@@ -96,12 +96,12 @@ fn OfRuns(props: &AppProps) -> Html {
         let promise = promise.clone();
         Callback::from(move |event: Event| {
             if let Some(place) = platform::changed::<usize>(&event) {
-                promise.set(Promise::ALL[place]);
+                promise.set(Promise::STANDARD[place]);
             }
         })
     };
     let (findings, (made, of), here) = with_map(|map| {
-        let here = Promise::ALL.into_iter();
+        let here = Promise::STANDARD.into_iter();
         let here = here.filter_map(|promise| Some((promise, map.finding_here(promise)?)));
         let broken = here.filter(|(_, it)| matches!(it, FieldFinding::Broken { .. }));
         (
@@ -116,7 +116,7 @@ fn OfRuns(props: &AppProps) -> Html {
             <h2>{ tr!("How many runs break it?") }</h2>
             { caveat }
             <select aria-label={tr!("Promise")} {onchange}>
-                for (place, it) in Promise::ALL.into_iter().enumerate() {
+                for (place, it) in Promise::STANDARD.into_iter().enumerate() {
                     // A list that the visitor has used ignores the attribute, so the chosen option is made anew.
                     <option key={format!("{place}{}", it == *promise)} value={place.to_string()} selected={it == *promise}>{ tr(it.title()) }</option>
                 }
@@ -159,10 +159,11 @@ fn use_subject(app: &AppContext) -> Subject {
 #[hook]
 fn use_promise(app: &AppContext) -> UseStateHandle<Promise> {
     let promise_of = |app: &AppContext, number: usize| {
-        app.with(|run, _| run.all_violations().get(number)?.promise.standard())
+        app.with(|run, _| Some(run.violations().get(number)?.promise))
+            .filter(|promise| promise.is_standard())
     };
     let promise = use_state_eq(|| {
-        let own = scene::own_promises(&app.store().scenario).find_map(|it| it.standard());
+        let own = scene::own_promises(&app.store().scenario).find(|promise| promise.is_standard());
         let told = app
             .current_violation()
             .and_then(|number| promise_of(app, number));

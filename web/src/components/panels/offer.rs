@@ -78,7 +78,7 @@ fn current_harm(
         violation = violation
             .or_else(|| scene::fresh_harm(run, index).and(scene::harm_on_screen(run, index)));
     }
-    let promise = run.all_violations().get(violation?)?.promise;
+    let promise = run.violations().get(violation?)?.promise;
     Some((violation, Harm::Violation(promise)))
 }
 

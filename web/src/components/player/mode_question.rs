@@ -3,7 +3,7 @@
 use controls::edit::playground::Click;
 use playground::Setup;
 use playground::payment::WEAKEST;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use text::language::sentences;
 use text::tr;
 use yew::prelude::*;
@@ -17,7 +17,7 @@ pub struct Props {
     /// The context.
     pub app: AppContext,
     /// The promise of the card.
-    pub promise: PromiseId,
+    pub promise: Promise,
 }
 
 /// Asks whether the mode may change, so that a promise can break. It takes the focus, and gives it back to its card.

@@ -5,7 +5,7 @@
 use std::rc::Rc;
 
 use replication::primitives::time::SimTime;
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::run::Run;
 use scene::Hue;
 use scene::timeline::{Marker, Strip, StripBar, StripLane, StripSource};
@@ -124,7 +124,7 @@ impl StripBasis {
     fn strip(&self, cursor: SimTime) -> Rc<Strip> {
         let (app, simulation) = (&self.app, &self.app.run());
         let end = SimTime(simulation.length_us());
-        let is_shown = |run: &dyn Run, violation: &AnyViolation| {
+        let is_shown = |run: &dyn Run, violation: &Violation| {
             !app.is_exam && (shows_all(app) || scene::is_about(run, violation.promise))
         };
         let strip = simulation.with_pacing(|pacing| {

@@ -101,7 +101,7 @@ pub fn switch(app: &AppContext, then: Callback<()>) -> Html {
 fn steps(app: &AppContext) -> Html {
     let simulation = app.run();
     let at_start = simulation.now() == SimTime::ZERO;
-    let mut broken = simulation.map_runs(|run, _| !run.all_violations().is_empty());
+    let mut broken = simulation.map_runs(|run, _| !run.violations().is_empty());
     html! {
         <>
             <button type="button" class="icon to-start" aria-label={tr!("To the start")} title={tr!("To the start")} aria-disabled={idle(simulation.now() == app.start_time())} onclick={app.callback(AppContext::restart)}>{ "|◂" }</button>

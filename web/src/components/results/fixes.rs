@@ -4,7 +4,7 @@ use controls::fix_list::{FixGroup, InForce};
 use controls::searches::fixes::{Job, WorkProgress};
 use playback::violations::current_or_upcoming_violation;
 use replication::fixes::Finding;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use scene::FixRow;
 use text::{tr, trn};
 use yew::prelude::*;
@@ -22,7 +22,7 @@ pub fn FixesTab(props: &TickProps) -> Html {
     let search = app.with_fix_search(|job| {
         (
             job.is_about(&store.scenario, store.seed),
-            job.work().promise_id(),
+            job.work().promise(),
         )
     });
     let in_force = use_memo((run, search), |_| {
@@ -75,15 +75,10 @@ pub fn FixesTab(props: &TickProps) -> Html {
 }
 
 /// The promise for which a search has to begin, if there is one. `listed` is the list that is about this run.
-fn wanted(
-    app: &AppContext,
-    listed: Option<(InForce, PromiseId)>,
-    is_new: bool,
-) -> Option<PromiseId> {
+fn wanted(app: &AppContext, listed: Option<(InForce, Promise)>, is_new: bool) -> Option<Promise> {
     let (store, lit) = (app.store(), app.highlighted_violation());
-    let promise = app.with(|run, _| {
-        Some(run.all_violations()[current_or_upcoming_violation(run, lit)?].promise)
-    });
+    let promise =
+        app.with(|run, _| Some(run.violations()[current_or_upcoming_violation(run, lit)?].promise));
     let Some((in_force, listed)) = listed else {
         return promise;
     };
@@ -97,7 +92,7 @@ fn wanted(
     promise.filter(|promise| is_chosen && *promise != listed)
 }
 
-fn question(promise: PromiseId) -> Html {
+fn question(promise: Promise) -> Html {
     html! { <h2>{ tr!("What keeps {promise}?", promise = tr(promise.title())) }</h2> }
 }
 

@@ -20,7 +20,7 @@ pub fn on_paper(app: &AppContext) -> Html {
     let view = |row: &PromiseRow| {
         let note = match is_short && row.state == State::Kept && !row.is_unsure {
             true => {
-                let checked = app.with(|run, _| run.verdict_of(row.promise).checked);
+                let checked = app.with(|run, _| run.verdict(row.promise).checked);
                 trn!(
                     checked,
                     "{kept} · {checked} checked",

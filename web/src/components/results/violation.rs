@@ -2,7 +2,7 @@
 
 use playback::cached_run::SimulationProgress;
 use playback::violations::{Adjacent, adjacent_violations, violation_time};
-use replication::promise::{AnyViolation, DETAILS_MAX};
+use replication::promise::{DETAILS_MAX, Violation};
 use replication::root_cause::Reruns;
 use scene::quantity::moment;
 use scene::{RootCauseWords, Walkthrough};
@@ -27,7 +27,7 @@ pub(super) struct ToldCase {
     /// How much of the run was known. A late message may be in the rest.
     known: SimulationProgress,
     since_ms: f64,
-    violation: AnyViolation,
+    violation: Violation,
     walkthrough: Walkthrough,
     cause: RootCauseWords,
     /// They serve all violations of the run.
@@ -60,7 +60,7 @@ impl ToldCase {
             last.filter(|last| (last.generation, last.known) == (store.generation, known));
         let mut reruns = same_run.map(|last| last.reruns).unwrap_or_default();
         Some(app.with(|run, index| {
-            let violation = run.all_violations()[number].clone();
+            let violation = run.violations()[number].clone();
             // Reruns would slow down a slider, and a run that is still being simulated.
             let cause = run.ended().map(|_| reruns.root_cause(run, &violation));
             let cause = cause.unwrap_or_default();
@@ -156,7 +156,7 @@ pub(super) fn cause(case: &ToldCase) -> Html {
 /// The violation with all times and numbers.
 pub(super) fn exactly(app: &AppContext, case: &ToldCase) -> Html {
     let violation = &case.violation;
-    let count = app.with(|run, _| run.verdict_of(violation.promise).violations);
+    let count = app.with(|run, _| run.verdict(violation.promise).violations);
     let content = html! {
         <>
             <p>{ app.with(|run, index| scene::plain_words(run, index, violation)) }</p>

@@ -195,7 +195,7 @@ fn use_repaint(app: &AppContext, painter: &SharedPainter, scene: &Rc<Scene>) {
             if let Some(painter) = painter.borrow_mut().as_mut() {
                 painter.highlighted = inputs
                     .highlighted
-                    .and_then(|violation| run.all_violations().get(violation))
+                    .and_then(|violation| run.violations().get(violation))
                     .cloned();
                 painter.stage = inputs.stage.clone();
                 painter.viewport = inputs.viewport;
@@ -216,7 +216,7 @@ fn scene_at_cursor(app: &AppContext, size: (f64, f64)) -> Scene {
     let selected = app.selected_violation();
     app.with_highlighted(|run, index, highlighted| {
         if app.is_exam {
-            let violation = selected.and_then(|violation| run.all_violations().get(violation));
+            let violation = selected.and_then(|violation| run.violations().get(violation));
             scene::stage::without_verdicts(run, index, size, violation)
         } else {
             scene::stage(run, index, width, height, highlighted)

@@ -316,8 +316,7 @@ fn ClickTargets(props: &ClickTargetsProps) -> Html {
         is_paused.then(|| picture.violations(app.run().now()))
     });
     let violation_target = |(violation, area): (usize, Rect)| {
-        let title =
-            app.with(|run, _| Some(run.all_violations().get(violation)?.promise.title()))?;
+        let title = app.with(|run, _| Some(run.violations().get(violation)?.promise.title()))?;
         let label = tr!("Watch again: {promise}", promise = tr(title));
         let is_tab_stop = false;
         let on_press = app.run_callback(move |app, ()| replay(app, violation));

@@ -214,7 +214,7 @@ fn use_field_events(around: &NodeRef, follow: &Callback<()>) {
 fn verdicts(picture: &AppContext) -> Html {
     let broken: Vec<Html> = picture.with(|run, _| {
         let lamp = |first| {
-            let number = run.all_violations().element_offset(first)?;
+            let number = run.violations().element_offset(first)?;
             Some(html! {
                 <button type="button" class="lamp broken" title="Go to that moment" onclick={picture.run_callback(move |app, _| app.show_violation(number))}>
                     <i aria-hidden="true">{ "✗" }</i><small class="unseen">{ "Broken: " }</small>{ first.promise.title() }
@@ -225,8 +225,7 @@ fn verdicts(picture: &AppContext) -> Html {
     });
     let unsure = picture.with(|run, _| {
         let mut unsure = beyond_the_model(run.scenario());
-        unsure
-            .retain(|promise| is_unsure(run.scenario(), *promise, run.foreseen_of(*promise).state));
+        unsure.retain(|promise| is_unsure(run.scenario(), *promise, run.foreseen(*promise).state));
         unsure
     });
     let is_clean = broken.is_empty() && unsure.is_empty() && picture.run().is_fully_simulated();

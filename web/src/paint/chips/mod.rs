@@ -14,7 +14,7 @@ use std::rc::Rc;
 
 use playback::paint_plan::SpriteId;
 use replication::primitives::ordered::{Ordered, sort_by_key};
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::run::Run;
 use replication::trace::Seq;
 use scene::messages::{FLIGHTS_MAX, looks_version};
@@ -43,7 +43,7 @@ pub struct ChipPainter {
     /// The stage's size, pixel ratio and colour scheme.
     pub viewport: Viewport,
     /// The violation whose messages are highlighted.
-    pub highlighted: Option<AnyViolation>,
+    pub highlighted: Option<Violation>,
     /// Whether chips stay halfway along their curves instead of moving.
     pub reduced_motion: bool,
     svg: SvgLayer,

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use replication::explore::{Answer, Bounds, Found, LeftOut, Limit, Progress, Search, SearchTarget};
 use replication::fixes::RealSystem;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::scenario::{ClientOperation, Does, Promotion, ProtocolKind, Scenario};
 use replication::warning::beyond_the_model;
 use serde::Serialize;
@@ -96,7 +96,7 @@ fn search(
     is_stopped: &dyn Fn() -> bool,
 ) -> Result<Outcome, String> {
     let file = &arguments.file;
-    if (scenario.promises()).any(|it| it.standard().is_none() && it.search().is_none()) {
+    if (scenario.promises()).any(|it| !it.is_standard() && it.search().is_none()) {
         warn_of(
             &shown(file),
             replication::promise::single_runs_only(scenario),
@@ -129,7 +129,10 @@ fn search(
         };
         if let Answer::Broken(found) = search.answer() {
             let is_unexpected = scenario
-                .expected_kept()
+                .expect
+                .kept
+                .iter()
+                .copied()
                 .any(|it| Some(it) == sought.promise())
                 && arguments.changes.is_empty();
             if is_unexpected || !found.is_confirmed {
@@ -180,13 +183,13 @@ fn shown_by_own_run(scenario: &Scenario, arguments: &ExploreArguments) -> String
         &Arc::new(scenario.clone()),
         arguments.bounds(scenario.seed).seed,
     );
-    let is_sought = |promise: &PromiseId| {
+    let is_sought = |promise: &Promise| {
         arguments
             .sought
             .is_none_or(|sought| sought.promise() == Some(*promise))
     };
     let broken = run
-        .all_violations()
+        .violations()
         .iter()
         .map(|violation| violation.promise)
         .find(is_sought);
@@ -205,8 +208,8 @@ fn usual(scenario: &Scenario) -> Vec<SearchTarget> {
     let has_view = scenario.clients.iter().any(|client| {
         matches!(&client.does, Does::Steps(steps) if steps.iter().any(|step| is_view(step.act.deed)))
     });
-    let all = Search::all_promises(scenario).into_iter();
-    all.filter(|it| scenario.watches(*it) && (has_view || *it != PromiseId::ConsistentPrefix))
+    let all = Search::promises(scenario).into_iter();
+    all.filter(|it| scenario.watches(*it) && (has_view || *it != Promise::ConsistentPrefix))
         .map(SearchTarget::from)
         .collect()
 }
@@ -320,7 +323,7 @@ fn entry(search: &Search, sought: SearchTarget) -> Entry {
         Answer::Open => ("open", None),
     };
     Entry {
-        sought: sought.promise().map_or(TWO_LEADERS, PromiseId::name),
+        sought: sought.promise().map_or(TWO_LEADERS, Promise::name),
         answer,
         sentence: search.sentence(),
         unsure: false,

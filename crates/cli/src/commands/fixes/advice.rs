@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replication::fixes::{Finding, FixSearch, RealSystem};
-use replication::promise::{PromiseId, State};
+use replication::promise::{Promise, State};
 use replication::scenario::Scenario;
 use scene::{FixRow, fix_rows};
 
@@ -23,14 +23,13 @@ pub fn advise(
     scenario: &Arc<Scenario>,
     system: &RealSystem,
     seed: u64,
-    asked: Option<PromiseId>,
+    asked: Option<Promise>,
     say: Say<'_>,
 ) -> Result<bool, String> {
     let scenario = &watching(scenario, asked);
     let before = explained_trial(scenario, seed);
-    let mut broken = Vec::from_iter(PromiseId::all().filter(|promise| {
-        before.standing(*promise).state == State::Broken
-            && asked.is_none_or(|asked| asked == *promise)
+    let mut broken = Vec::from_iter(Promise::all().filter(|promise| {
+        before.of(*promise).state == State::Broken && asked.is_none_or(|asked| asked == *promise)
     }));
     broken.sort_by_key(|promise| rank(scenario, *promise));
     let Some((&promise, others)) = broken.split_first() else {
@@ -44,15 +43,11 @@ pub fn advise(
     writeln!(
         text,
         " is broken. {}",
-        before
-            .standing(promise)
-            .first
-            .as_deref()
-            .unwrap_or_default()
+        before.of(promise).first.as_deref().unwrap_or_default()
     );
     say(text)?;
 
-    let mut search = FixSearch::for_promise(scenario, seed, promise).with_system(system.clone());
+    let mut search = FixSearch::new(scenario, seed, promise).with_system(system.clone());
     decide(&mut search);
     let mut text = advice(&search);
     if asked.is_none()
@@ -77,14 +72,17 @@ pub fn advise(
 
 /// What the file expects comes first, in its order. A lost write is the cause of the wrong reads that follow it, and the two widest
 /// promises break together with most others.
-fn rank(scenario: &Scenario, promise: PromiseId) -> (usize, bool, bool) {
+fn rank(scenario: &Scenario, promise: Promise) -> (usize, bool, bool) {
     (
         scenario
-            .expected_broken()
+            .expect
+            .broken
+            .iter()
+            .copied()
             .position(|it| it == promise)
             .unwrap_or(usize::MAX),
-        promise != PromiseId::NoAckedWriteLost,
-        matches!(promise, PromiseId::Causal | PromiseId::Linearizable),
+        promise != Promise::NoAckedWriteLost,
+        matches!(promise, Promise::Causal | Promise::Linearizable),
     )
 }
 

@@ -10,7 +10,7 @@ use replication::fixes::{
     self, Comparison, Finding, Fix, FixSearch, InSystem, RealSystem, Seeds, SiblingPile, Trial,
     price_changes,
 };
-use replication::promise::{Promise, PromiseId, State};
+use replication::promise::{Promise, State};
 use replication::scenario::Scenario;
 use replication::warning::beyond_the_model;
 use scene::{FixRow, fix_rows};
@@ -39,18 +39,18 @@ pub struct Fixes {
     pub caveat: Option<String>,
     /// The promises that the real system can break in a way that the model leaves out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub beyond_the_model: Vec<PromiseId>,
+    pub beyond_the_model: Vec<Promise>,
     /// The run without any fix.
     pub before: Trial,
     /// How each of the promises below fares under other seeds without any change.
-    pub before_seeds: ByPromise<Seeds, PromiseId>,
+    pub before_seeds: ByPromise<Seeds, Promise>,
     /// What was tried, for each broken promise that was asked for. The advice comes first.
-    pub tried: ByPromise<Vec<FixReport>, PromiseId>,
+    pub tried: ByPromise<Vec<FixReport>, Promise>,
     /// Siblings that pile up. That breaks no promise, so it is left out if only one promise was asked for.
     pub siblings: Option<Pile>,
     /// The promise that was asked for, if it was only one.
     #[serde(skip)]
-    asked: Option<PromiseId>,
+    asked: Option<Promise>,
 }
 
 /// A pile of siblings, and its fix.
@@ -115,12 +115,12 @@ impl Fixes {
         scenario: &Arc<Scenario>,
         system: &RealSystem,
         seed: u64,
-        asked: Option<PromiseId>,
+        asked: Option<Promise>,
     ) -> Self {
         let scenario = &watching(scenario, asked);
         let before = explained_trial(scenario, seed);
-        let broken = PromiseId::all().filter(|promise| {
-            before.standing(*promise).state == State::Broken
+        let broken = Promise::all().filter(|promise| {
+            before.of(*promise).state == State::Broken
                 && asked.is_none_or(|asked| asked == *promise)
         });
         let (mut before_seeds, mut tried) = (Vec::new(), Vec::new());
@@ -129,9 +129,9 @@ impl Fixes {
             (spinner(""), Lookahead::new(Runner::default()), 0);
         for promise in broken {
             let search = search.get_or_insert_with(|| {
-                FixSearch::for_promise(scenario, seed, promise).with_system(system.clone())
+                FixSearch::new(scenario, seed, promise).with_system(system.clone())
             });
-            search.turn_to_promise(promise);
+            search.turn_to(promise);
             while let Some(task) = search.next_task() {
                 let (title, settled, of) = (promise.title(), search.settled(), search.of());
                 let so_far = grouped(runs);
@@ -162,10 +162,10 @@ impl Fixes {
 }
 
 /// The same scenario, in which the promise that was asked for is judged.
-fn watching(scenario: &Arc<Scenario>, asked: Option<PromiseId>) -> Arc<Scenario> {
+fn watching(scenario: &Arc<Scenario>, asked: Option<Promise>) -> Arc<Scenario> {
     let unwatched = asked.filter(|asked| !scenario.watches(*asked));
     let changed = unwatched.and_then(|asked| {
-        let watched = scenario.promises().filter(|it| it.standard().is_none());
+        let watched = scenario.promises().filter(|it| !it.is_standard());
         let watched = Vec::from_iter(watched.chain([asked]));
         scenario.with("/watch", json!(watched)).ok()
     });
@@ -186,7 +186,7 @@ pub fn real_system(scenario: &Scenario, text: &str, changes: &[(String, Json)]) 
 fn explained_trial(scenario: &Arc<Scenario>, seed: u64) -> Trial {
     let run = run_to_the_end(scenario, seed);
     let (mut trial, mut explainer) = (Trial::of_run(run.as_ref()), Explainer::of(run.as_ref()));
-    for (standing, promise) in trial.promises.iter_mut().zip(PromiseId::all()) {
+    for (standing, promise) in trial.promises.iter_mut().zip(Promise::all()) {
         standing.first = explainer.first(promise).map(|first| first.sentence);
     }
     trial
@@ -195,7 +195,7 @@ fn explained_trial(scenario: &Arc<Scenario>, seed: u64) -> Trial {
 fn found(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<FixReport> {
     let tried = search.tried().into_iter().zip(fix_rows(search));
     let tried = tried.map(|(tried, row)| {
-        let comparison = fixes::compare_for(before, tried.after, search.promise_id());
+        let comparison = fixes::compare(before, tried.after, search.promise());
         let [now, then] = &tried.prices;
         let other_timing = search.other_timing(tried.number);
         let other_timing = other_timing.zip(tried.fix.applied_to(scenario).ok());
@@ -254,12 +254,12 @@ impl Fixes {
                 text,
                 "\n{} is not broken but {}: there is nothing to fix",
                 promise.title(),
-                state_name(self.before.standing(promise).state)
+                state_name(self.before.of(promise).state)
             ),
         }
         let mut explained: Vec<(&str, &String)> = Vec::new();
         for ((promise, tried), (_, seeds)) in self.tried.0.iter().zip(&self.before_seeds.0) {
-            let standing = self.before.standing(*promise);
+            let standing = self.before.of(*promise);
             writeln!(text);
             text.styled(TITLE, promise.title());
             let tested = tested(standing.checked.into(), standing.violations.into());

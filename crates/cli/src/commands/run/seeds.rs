@@ -7,7 +7,7 @@ use std::sync::Arc;
 use replication::facts::stranded::Stranded;
 use replication::fixes::RealSystem;
 use replication::measure::measure_run;
-use replication::promise::{Promise, PromiseId, State};
+use replication::promise::{Promise, State};
 use replication::run::{End, Run};
 use replication::scenario::Scenario;
 use replication::survey::{Asked, Surveyor};
@@ -25,7 +25,7 @@ pub struct ManySeeds {
     pub scenario: String,
     /// The promises that the real system can break in a way that the model leaves out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub beyond_the_model: Vec<PromiseId>,
+    pub beyond_the_model: Vec<Promise>,
     /// If its preset does not count as measured: why, and what the preset leaves out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caveat: Option<String>,
@@ -111,10 +111,8 @@ pub struct MetricTotals {
     pub rto_ms_max: u64,
     /// How far back losses go in the worst seed (recovery point), in milliseconds.
     pub rpo_ms_max: u64,
-    /// With many leaders: further acknowledged writes that only a failed region had. A survey counts them as lost.
+    /// With many leaders: how many of `acked_writes_lost` never left a region that failed.
     pub acked_writes_stranded: u64,
-    /// The same as `rpo_ms_max`, with these writes.
-    pub rpo_with_stranded_ms_max: u64,
 }
 
 /// How operations ended.
@@ -148,7 +146,7 @@ impl ManySeeds {
         all.beyond_the_model = beyond_the_model(scenario);
         for (promise, tally) in &mut all.promises.0 {
             tally.unsure =
-                tally.kept + tally.at_risk > 0 && all.beyond_the_model.contains(&(*promise).into());
+                tally.kept + tally.at_risk > 0 && all.beyond_the_model.contains(&(*promise));
         }
         all
     }
@@ -193,7 +191,7 @@ impl ManySeeds {
                 in_flight: (end == End::InFlight).into(),
                 first_stopped_seed: limit(end).map(|_| seed),
             },
-            promises: ByPromise(Promise::ALL.map(tally).into()),
+            promises: ByPromise(Promise::STANDARD.map(tally).into()),
             metrics: MetricTotals {
                 operations: OperationTotals {
                     ok: metrics.operations.ok.into(),
@@ -201,15 +199,14 @@ impl ManySeeds {
                     unknown: metrics.operations.unknown.into(),
                     pending: metrics.operations.pending.into(),
                 },
-                acked_writes_lost: metrics.acked_writes_lost.into(),
+                acked_writes_lost: lost.max(metrics.acked_writes_lost.into()),
                 reads: metrics.reads.into(),
                 stale_reads: metrics.stale_reads.into(),
                 seeds_with_stale_reads: (metrics.stale_reads > 0).into(),
                 reads_during_writes_min: metrics.reads_during_writes,
                 rto_ms_max: metrics.rto_ms,
-                rpo_ms_max: metrics.rpo_ms,
+                rpo_ms_max: lost_ms.max(metrics.rpo_ms),
                 acked_writes_stranded: lost.saturating_sub(metrics.acked_writes_lost.into()),
-                rpo_with_stranded_ms_max: lost_ms.max(metrics.rpo_ms),
             },
         }
     }
@@ -252,9 +249,6 @@ impl ManySeeds {
             .min(more.reads_during_writes_min);
         totals.rto_ms_max = totals.rto_ms_max.max(more.rto_ms_max);
         totals.rpo_ms_max = totals.rpo_ms_max.max(more.rpo_ms_max);
-        totals.rpo_with_stranded_ms_max = totals
-            .rpo_with_stranded_ms_max
-            .max(more.rpo_with_stranded_ms_max);
         self
     }
 }
@@ -343,12 +337,12 @@ impl fmt::Display for ManySeeds {
             unknown,
             pending,
         } = totals.operations;
-        let lost = totals.acked_writes_lost + totals.acked_writes_stranded;
+        let lost = totals.acked_writes_lost;
         let stranded = match totals.acked_writes_stranded {
             0 => String::new(),
             stranded => format!(", of which {stranded} never left a region that failed"),
         };
-        let (rpo_ms, rto_ms) = (totals.rpo_with_stranded_ms_max, totals.rto_ms_max);
+        let (rpo_ms, rto_ms) = (totals.rpo_ms_max, totals.rto_ms_max);
         let (stale, reads, seeds) = (
             totals.stale_reads,
             totals.reads,
@@ -402,14 +396,8 @@ mod tests {
             let lost = surveys.iter().map(|it| it.lost_writes.worst.unwrap().value);
             let lost_us = surveys.iter().map(|it| it.lost_us.worst.unwrap().value);
             let totals = ManySeeds::of(&scenario, 0..3).metrics;
-            assert_eq!(
-                totals.acked_writes_lost + totals.acked_writes_stranded,
-                lost.sum::<u64>()
-            );
-            assert_eq!(
-                totals.rpo_with_stranded_ms_max,
-                lost_us.max().unwrap().div_ceil(1000)
-            );
+            assert_eq!(totals.acked_writes_lost, lost.sum::<u64>());
+            assert_eq!(totals.rpo_ms_max, lost_us.max().unwrap().div_ceil(1000));
             assert_eq!(totals.acked_writes_stranded > 0, kind == "multi_leader");
         }
     }

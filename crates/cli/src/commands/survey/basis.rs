@@ -1,13 +1,13 @@
 //! What a reader must know about a scenario to understand the figures of its survey.
 
+use std::collections::BTreeMap;
+
 use replication::fixes::RealSystem;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::warning::beyond_the_model;
 use scene::survey::reads_go_to;
 use serde::{Deserialize, Serialize};
-
-use super::editions::Editions;
 
 /// A part from an earlier release has none of this.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -22,11 +22,10 @@ pub struct Basis {
     pub caveat: Option<String>,
     /// The promises that the real system can break in a way that the model leaves out.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[serde(deserialize_with = "super::story::promises")]
-    pub beyond_the_model: Vec<PromiseId>,
-    /// The earlier editions of its preset that give another scenario.
-    #[serde(default, skip_serializing_if = "Editions::is_empty")]
-    pub older_editions: Editions,
+    pub beyond_the_model: Vec<Promise>,
+    /// Only in parts of 1.4.0 and 1.5.0: the earlier editions of the preset, by the hash of the scenario that each gives.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    older_editions: BTreeMap<String, String>,
 }
 
 impl Basis {
@@ -57,20 +56,7 @@ impl Basis {
             unchecked_times: caveat.is_some(),
             caveat,
             beyond_the_model: beyond_the_model(scenario),
-            older_editions: Editions::new(),
+            older_editions: BTreeMap::new(),
         }
-    }
-
-    /// Adds what another part knows. A part from an earlier release knows less.
-    pub fn merge(&mut self, other: Basis) {
-        if self.reads_go_to.is_empty() {
-            self.reads_go_to = other.reads_go_to;
-        }
-        if self.beyond_the_model.is_empty() {
-            self.beyond_the_model = other.beyond_the_model;
-        }
-        self.older_editions.extend(other.older_editions);
-        self.unchecked_times |= other.unchecked_times;
-        self.caveat = self.caveat.take().or(other.caveat);
     }
 }

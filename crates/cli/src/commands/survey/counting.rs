@@ -5,29 +5,18 @@ use serde::{Deserialize, Serialize};
 
 use super::basis::Basis;
 
-/// Each version of the rules, with a promise whose counts it has changed. Version 1 is that of 1.0.0, 2 of 1.1.0, and 3 of 1.2.0.
-/// 1.3.0 counted by version 5, but recorded 3 or 4 for many scenarios.
-const CHANGES: [(u32, Promise); 6] = [
-    (2, Promise::ReadYourWrites),
-    (2, Promise::MonotonicReads),
-    (3, Promise::MonotonicReads),
-    (3, Promise::NoAckedWriteLost),
-    (4, Promise::NoSilentOverwrite),
-    (5, Promise::ReadYourWrites),
-];
-const VERSION: u32 = CHANGES[CHANGES.len() - 1].0;
-/// Since this version, the recovery point is that of one failure, and a write in flight is not lost.
-const LOSSES_CHANGED: u32 = 3;
+/// It rises when a monitor counts the same runs differently.
+const VERSION: u32 = 5;
 
 /// The rules of one survey.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Counting {
     version: u32,
-    /// The promises that it lacks, because its parts counted them by different rules.
+    /// Only in a sum that a release up to 1.5.0 made: the promises that it lacks, because its parts counted them differently.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub left_out: Vec<Promise>,
-    /// Whether it adds up lost writes that were counted by different rules.
+    left_out: Vec<Promise>,
+    /// Only in such a sum: whether it adds up lost writes that were counted differently.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     mixes_losses: bool,
 }
@@ -49,38 +38,16 @@ impl Counting {
         }
     }
 
-    /// That of the sum of two parts, which were asked for these promises. `has_losses` is whether either has lost a write.
-    pub fn merged(
-        &self,
-        other: &Counting,
-        asked: &[Promise],
-        has_losses: bool,
-    ) -> Result<Self, String> {
-        let (oldest, version) = (
-            self.version.min(other.version),
-            self.version.max(other.version),
-        );
-        if version > VERSION {
+    /// Adds those of another part, which must have counted in the same way.
+    pub fn merge(&mut self, other: &Counting) -> Result<(), String> {
+        let (own, version) = (self.version, other.version);
+        if version != own {
             return Err(format!(
-                "version: {version} is not allowed: at most {VERSION}. Merge with the release that made this part"
+                "version: {version} is not allowed: {own}, as in the first file"
             ));
         }
-        let is_left_out = |promise: &Promise| {
-            let has_changed =
-                (oldest + 1..=version).any(|since| CHANGES.contains(&(since, *promise)));
-            has_changed && asked.contains(promise)
-                || self.left_out.contains(promise)
-                || other.left_out.contains(promise)
-        };
-        let left_out = Promise::ALL.into_iter().filter(is_left_out).collect();
-        let mixes_losses = self.mixes_losses
-            || other.mixes_losses
-            || has_losses && (oldest + 1..=version).contains(&LOSSES_CHANGED);
-        Ok(Counting {
-            version,
-            left_out,
-            mixes_losses,
-        })
+        self.mixes_losses |= other.mixes_losses;
+        Ok(())
     }
 
     /// A warning for each promise that is left out, and for mixed losses.
@@ -93,23 +60,5 @@ impl Counting {
             )
         });
         promises.chain(losses)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn losses_that_were_counted_by_different_rules_keep_their_warning() {
-        for (version, has_losses, warnings) in [(2, true, 1), (2, false, 0), (VERSION, true, 0)] {
-            let part = Counting {
-                version,
-                ..Counting::CURRENT
-            };
-            let sum = part.merged(&Counting::CURRENT, &[], has_losses).unwrap();
-            let sum = Counting::CURRENT.merged(&sum, &[], has_losses).unwrap();
-            assert_eq!(sum.warnings().count(), warnings, "{version} {has_losses}");
-        }
     }
 }

@@ -1,7 +1,7 @@
 //! The JSON document of surveys. It has figures for readers, and counts from which `merge` computes the figures
 //! again.
 
-use replication::survey::Survey;
+use replication::survey::{MergeError, Survey};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
@@ -49,6 +49,24 @@ impl Entry {
         self.counting
             .clone()
             .unwrap_or_else(|| Counting::unnamed(&self.basis))
+    }
+
+    /// The error begins with the field at fault.
+    fn merge(&mut self, other: Entry) -> Result<(), String> {
+        const ADVICE: &str = "Run all parts with one scenario and one release";
+        let mut counting = self.counting();
+        counting
+            .merge(&other.counting())
+            .map_err(|error| format!("counting/{error}. {ADVICE}"))?;
+        self.counting = Some(counting);
+        self.not_shown.merge(other.not_shown);
+        self.counts.merge(&other.counts).map_err(|error| {
+            let refusal = format!("counts/{error}: this file, and those before it");
+            match error {
+                MergeError::Scenario => format!("{refusal}. {ADVICE}"),
+                MergeError::Asked | MergeError::Seed(_) => refusal,
+            }
+        })
     }
 }
 
@@ -103,40 +121,9 @@ impl Document {
                 "surveys: {theirs} are not allowed: {mine}, as in the first file"
             ));
         }
-        for (number, (mine, mut theirs)) in self.surveys.iter_mut().zip(other.surveys).enumerate() {
-            let has_losses = mine
-                .counts
-                .lost_writes
-                .worst
-                .or(theirs.counts.lost_writes.worst)
-                .is_some();
-            let counting =
-                mine.counting()
-                    .merged(&theirs.counting(), &mine.counts.asked.promises, has_losses);
-            let counting =
-                counting.map_err(|error| format!("/surveys/{number}/counting/{error}"))?;
-            for counts in [&mut mine.counts, &mut theirs.counts] {
-                counts
-                    .asked
-                    .promises
-                    .retain(|promise| !counting.left_out.contains(promise));
-                counts
-                    .promises
-                    .retain(|stats| !counting.left_out.contains(&stats.promise));
-            }
-            mine.counting = Some(counting);
-            mine.basis.merge(theirs.basis);
-            mine.not_shown.merge(theirs.not_shown);
-            let merged = mine.counts.merge(&theirs.counts);
-            merged.map_err(|error| {
-                let hashes = [&mine.counts.scenario, &theirs.counts.scenario];
-                let older = hashes.iter().find_map(|it| mine.basis.older_editions.get(*it));
-                let advice = older.map(|preset| {
-                    format!(". One of them ran with an older edition of the preset. To match it, write {preset} in the scenario or option that names it, and run the other again")
-                });
-                let advice = advice.unwrap_or_default();
-                format!("/surveys/{number}/counts/{error}: this file, and those before it{advice}")
-            })?;
+        for (number, (mine, theirs)) in self.surveys.iter_mut().zip(other.surveys).enumerate() {
+            mine.merge(theirs)
+                .map_err(|error| format!("/surveys/{number}/{error}"))?;
         }
         Ok(())
     }

@@ -4,13 +4,11 @@ mod basis;
 mod counting;
 mod csv;
 mod document;
-mod editions;
 mod lengths;
 pub mod precision;
 pub mod progress;
 mod records;
 mod report;
-mod reworded;
 mod story;
 
 use std::ffi::OsString;
@@ -19,7 +17,7 @@ use std::process;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::survey::{Asked, Survey, Surveyor};
 
@@ -55,7 +53,7 @@ pub struct OfFile {
 
 impl OfFile {
     /// The promises that no run has broken, but that the real system can break.
-    fn unsure(&self) -> Vec<PromiseId> {
+    fn unsure(&self) -> Vec<Promise> {
         scene::survey::unsure_in(&self.survey, &self.basis.beyond_the_model)
     }
 
@@ -118,10 +116,6 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
             no_effect::of_changes(&source.scenario, set, also, &each),
         );
     }
-    let editions = originals
-        .iter()
-        .flat_map(|(_, source, _)| editions::of_each_design(source, arguments));
-    let editions = Vec::from_iter(editions);
     let runner = Runner {
         is_stopped: stop_with_ctrl_c(),
         ..Runner::default()
@@ -133,27 +127,18 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
         |_| SurveyProgress::open_ended(),
     );
     let (mut surveys, mut complaints) = (Vec::new(), Vec::new());
-    for (((file, scenario), warnings), mut editions) in
-        scenarios.into_iter().zip(warnings).zip(editions)
-    {
+    for ((file, scenario), warnings) in scenarios.into_iter().zip(warnings) {
         let seeds = seeds.clone();
-        let mut survey = match precision {
+        let survey = match precision {
             Some(precision) => run_until(precision, &runner, &scenario, asked, seeds, progress),
             None => run(&runner, &scenario, asked, seeds, progress),
         };
-        if let Some(released) = reworded::as_released(&scenario) {
-            survey.scenario = Survey::new(&released, asked.clone()).scenario;
-        }
-        editions.remove(&survey.scenario);
         let reached = precision.map(|precision| precision.of(&survey));
         let complaint = reached.as_ref().and_then(Reached::complaint);
         complaints.extend(complaint.map(|complaint| format!("{file}: {complaint}")));
         surveys.push(OfFile {
             counting: Counting::CURRENT,
-            basis: Basis {
-                older_editions: editions,
-                ..Basis::of(&scenario)
-            },
+            basis: Basis::of(&scenario),
             not_shown: NotShown::of(&scenario, &survey, &warnings),
             file,
             survey,

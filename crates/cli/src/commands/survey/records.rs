@@ -1,6 +1,6 @@
 //! The figures of a survey as records, for JSON and CSV.
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::survey::{BUDGETS_US, Estimate, Period, Proportion, Survey};
 use scene::survey::figures::{self, Figure, PERCENTILES, Source};
 use serde::Serialize;
@@ -35,7 +35,7 @@ pub struct FigureRecord {
 }
 
 /// All figures of a survey. If something was not measured or never happened, it has no record.
-pub fn records(survey: &Survey, unsure: &[PromiseId]) -> Vec<FigureRecord> {
+pub fn records(survey: &Survey, unsure: &[Promise]) -> Vec<FigureRecord> {
     let mut all = Vec::new();
     let mut add = |figures: &[Figure], periods: &[Period], region| {
         for figure in figures.iter().filter(|figure| !figure.name.is_empty()) {
@@ -68,8 +68,8 @@ pub fn records(survey: &Survey, unsure: &[PromiseId]) -> Vec<FigureRecord> {
     add(figures::PROMISES, whole, None);
     for record in &mut all {
         let promise = match &*record.figure {
-            "lost_writes_runs" => Some(PromiseId::NoAckedWriteLost),
-            name => name.strip_prefix("broken_").and_then(PromiseId::named),
+            "lost_writes_runs" => Some(Promise::NoAckedWriteLost),
+            name => name.strip_prefix("broken_").and_then(Promise::named),
         };
         record.unsure = promise.is_some_and(|promise| unsure.contains(&promise));
     }

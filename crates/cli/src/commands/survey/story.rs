@@ -1,28 +1,26 @@
 //! What a file is about and its survey does not show. Without this, a calm result would seem to deny the file's story.
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::survey::Survey;
 use replication::warning::{Warning, WarningKind};
-use serde::{Deserialize, Deserializer, Serialize, de};
+use serde::{Deserialize, Serialize};
 
 /// The parts of a file's story that the runs of a survey don't show.
 #[derive(Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NotShown {
     /// Promises that the file watches, and that no survey judges.
-    #[serde(deserialize_with = "promises")]
-    pub unjudged: Vec<PromiseId>,
+    pub unjudged: Vec<Promise>,
     /// Promises that the file expects to be broken, and that no run breaks.
-    #[serde(deserialize_with = "promises")]
-    unbroken: Vec<PromiseId>,
+    unbroken: Vec<Promise>,
     /// The entries of `script` and `deliveries` that had no effect, as JSON pointers.
     without_effect: Vec<String>,
 }
 
 impl NotShown {
     pub fn of(scenario: &Scenario, survey: &Survey, warnings: &[Warning]) -> Self {
-        let is_unbroken = |promise: &PromiseId| {
+        let is_unbroken = |promise: &Promise| {
             survey
                 .promises
                 .iter()
@@ -34,9 +32,15 @@ impl NotShown {
         NotShown {
             unjudged: scenario
                 .promises()
-                .filter(|promise| promise.standard().is_none())
+                .filter(|promise| !promise.is_standard())
                 .collect(),
-            unbroken: scenario.expected_broken().filter(is_unbroken).collect(),
+            unbroken: scenario
+                .expect
+                .broken
+                .iter()
+                .copied()
+                .filter(is_unbroken)
+                .collect(),
             without_effect: ignored.map(|warning| warning.pointer.clone()).collect(),
         }
     }
@@ -47,10 +51,6 @@ impl NotShown {
 
     /// Keeps what the runs of another part don't show either.
     pub fn merge(&mut self, other: NotShown) {
-        // A part from an earlier release names none.
-        if self.unjudged.is_empty() {
-            self.unjudged = other.unjudged;
-        }
         self.unbroken
             .retain(|promise| other.unbroken.contains(promise));
         self.without_effect
@@ -58,7 +58,7 @@ impl NotShown {
     }
 
     pub fn sentences(&self) -> Vec<String> {
-        let titles = |promises: &[PromiseId]| {
+        let titles = |promises: &[Promise]| {
             Vec::from_iter(
                 promises
                     .iter()
@@ -88,15 +88,4 @@ impl NotShown {
             .map(|(start, what, end)| [start, &what, end].concat())
             .collect()
     }
-}
-
-pub fn promises<'de, D: Deserializer<'de>>(list: D) -> Result<Vec<PromiseId>, D::Error> {
-    let named = |name: String| {
-        PromiseId::named(&name)
-            .ok_or_else(|| de::Error::custom(format!("{name:?} is not a promise")))
-    };
-    Vec::<String>::deserialize(list)?
-        .into_iter()
-        .map(named)
-        .collect()
 }

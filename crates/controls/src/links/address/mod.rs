@@ -5,6 +5,7 @@
 
 mod captions;
 mod changes;
+mod migration;
 mod normalize;
 mod notation;
 mod packed;
@@ -20,7 +21,7 @@ use std::fmt;
 
 use ::playground::Playground;
 use replication::primitives::time::SimTime;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::scenario::limits::INTEGER_MAX;
 pub use text::address::Theme;
 use text::address::{Fragment, PLAYGROUND, SharedParts, decoded, encoded, refusal};
@@ -33,7 +34,7 @@ pub(crate) use normalize::repetitions;
 pub(crate) use packed::{pack, unpack};
 pub use print::printed;
 pub(crate) use run::seeded;
-pub use run::{Opened, listed_key_moment, of_run, of_whole_run, open, open_story};
+pub use run::{Opened, RunChange, listed_key_moment, of_run, of_whole_run, open, open_story};
 pub use saved::{SavedStory, in_editor, needs_open_saved, open_saved};
 pub use share::{FigureHeight, ShareTexts, shared};
 pub use unused::inactive_parts;
@@ -48,7 +49,7 @@ const CHANGES_MAX: usize = 200;
 pub struct Address {
     /// Where the story comes from.
     pub story: StorySource,
-    /// The parameters that set up the playground. Without any, its name means the round of 1.0 and 1.1.
+    /// The parameters that set up the playground.
     pub playground: Vec<(&'static str, serde_json::Value)>,
     /// What is changed in it, in this order.
     pub changes: Vec<Patch>,
@@ -67,7 +68,7 @@ pub struct Address {
     /// The knobs of a figure, as JSON pointers, if they are not the story's own. The playground's also have names.
     pub knobs: Option<Vec<String>>,
     /// The lanes of live traffic, if its author has chosen them.
-    pub lanes: Option<Vec<PromiseId>>,
+    pub lanes: Option<Vec<Promise>>,
     /// The modes and the values of menus that a figure offers, with commas between them, if they are not all.
     pub choices: Option<String>,
     /// The author's captions for a figure, one on each line.
@@ -204,15 +205,12 @@ impl Address {
         playground::write(value)
     }
 
-    /// Whether it opens an older version of the playground, and the newest would give another result.
-    pub fn has_outdated_result(&self) -> bool {
-        playground::is_outdated(self)
-    }
-
-    /// Whether it sets up the playground's value. Otherwise it names a story, or the round of 1.0 and 1.1.
+    /// Whether it sets up the playground's value. Otherwise it names a story, or is a diff against the round of 1.0 and 1.1.
     fn sets_up_playground(&self) -> bool {
         let is_named = self.story == StorySource::Named(PLAYGROUND.to_owned());
-        !self.playground.is_empty() || is_named && self.has_named_selection()
+        let is_diff =
+            (!self.changes.is_empty() || self.made.is_some()) && !self.has_named_selection();
+        !self.playground.is_empty() || is_named && !is_diff
     }
 
     /// The playground that it sets up.

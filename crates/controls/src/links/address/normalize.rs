@@ -3,7 +3,7 @@
 //! `/?Mode=Semi sync&amp;lag=1.5s` becomes `#playground?mode=semi-sync&lag=1500`. What the app writes itself stays as it is,
 //! and so does anything unknown, which the parser then reports.
 
-use ::playground::{PlaygroundScene, Version};
+use ::playground::PlaygroundScene;
 use serde_json::Value as Json;
 use text::address::{Fragment, PLACES, PLAYGROUND, Page, SHARED_PARTS, decoded, encoded, refusal};
 
@@ -81,8 +81,7 @@ pub fn normalize(query: &str, fragment: &Fragment) -> (String, Fragment) {
     let sets_up_playground =
         |parts: &[&str]| has(parts, &playground::PARTS) || has(parts, &["lanes"]);
     let is_version = |part: &&str| {
-        let is_named = |version: &Version| parameter(part) == format!("v={}", version.number);
-        Version::ALL.iter().any(is_named)
+        (1..=playground::FORMAT).any(|format| parameter(part) == format!("v={format}"))
     };
     if sets_up_playground(&moved)
         && !has(&parts, &["v"])

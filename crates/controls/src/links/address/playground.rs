@@ -3,7 +3,7 @@
 use playground::live::ROUND_MS_MAX;
 use playground::{
     ACTIONS_MAX, Action, Activity, Extra, ExtraSource, ExtraStatus, INJECTIONS_MAX, Injection,
-    Mode, Parameter, Playground, PlaygroundScene, Setup, Situation, TimedAction, Version,
+    Mode, Parameter, Playground, PlaygroundScene, Setup, Situation, TimedAction,
 };
 use replication::fixes::Fix;
 use replication::primitives::ids::{ClientId, OpId};
@@ -13,10 +13,13 @@ use replication::scenario::{Trigger, limits};
 use serde_json::{Map, Value as Json, json};
 use text::address::{PLAYGROUND, refusal};
 
+use super::migration::migrated;
 use super::run::with_valid;
 use super::{Address, CHANGES_MAX, Patch, StorySource, name_of, notation, one_of};
 use crate::editing::reshape::REGIONS;
 
+/// The parameter `v` of new links. All formats open the same simulation.
+pub(super) const FORMAT: u32 = 4;
 /// The parameters, in the order in which they are read.
 pub(super) const PARTS: [&str; 13] = [
     "v", "whatif", "fault", "arranged", "preset", "n", "mode", "w", "r", "lag", "fix", "with", "do",
@@ -59,7 +62,7 @@ pub(super) fn write(value: &Playground) -> Address {
         }
     };
     let parts = [
-        ("v", Some(json!(value.version.number))),
+        ("v", Some(json!(FORMAT))),
         ("mode", Some(json!(name_of(&setup.mode, &MODES)))),
         ("n", number(setup.n, usual.setup.n)),
         ("w", number(setup.w, implied.w)),
@@ -137,11 +140,6 @@ pub(super) fn read(address: &Address, problems: &mut Vec<String>) -> Playground 
     if (has("fault") || address.lanes.is_some()) && !has("whatif") {
         value = value.in_scene(PlaygroundScene::Live);
     }
-    // Without `v`, a seed or a time names a run that somebody has seen in the first release that had these parameters.
-    if address.seed.is_some() || address.at.is_some() {
-        let is_of_third = has("fault") || has("arranged") || address.has_named_selection();
-        value.version = numbered(if is_of_third { 3 } else { 1 });
-    }
     let names_mode = address
         .playground
         .iter()
@@ -157,11 +155,8 @@ pub(super) fn read(address: &Address, problems: &mut Vec<String>) -> Playground 
                 return value;
             }
         }
-        // The first version had no live traffic.
-        if value.version == Version::FIRST && value.activity() == Activity::Live {
-            value.version = Version::SECOND;
-        }
     }
+    let value = migrated(address, value);
     if address.changes.is_empty() {
         return value;
     }
@@ -176,10 +171,6 @@ pub(super) fn read(address: &Address, problems: &mut Vec<String>) -> Playground 
             .map_err(|why| why.to_string())
     };
     with_valid("set", &address.changes, problems, &apply).unwrap_or(value)
-}
-
-fn numbered(version: u32) -> Version {
-    Version::ALL[version as usize - 1]
 }
 
 fn take(value: &mut Playground, name: &str, item: &Json, names_mode: bool) -> Result<(), String> {
@@ -202,12 +193,8 @@ fn take(value: &mut Playground, name: &str, item: &Json, names_mode: bool) -> Re
         return Err(format!("at most {CHANGES_MAX} changes are allowed"));
     }
     match (name, setup.mode) {
-        ("v", _) => value.version = numbered(whole(1, Version::NEWEST.number)?),
-        ("whatif", _) => {
-            let version = value.version;
-            *value = value.in_scene(one_of(text, &PlaygroundScene::NAMED)?);
-            value.version = version;
-        }
+        ("v", _) => _ = whole(1, FORMAT)?,
+        ("whatif", _) => *value = value.in_scene(one_of(text, &PlaygroundScene::NAMED)?),
         ("fault", _) => value.injections.push(read_injection(value, text)?),
         ("arranged", _) => {
             if value.activity() == Activity::Live || value.situation() != Situation::NothingFails {
@@ -218,12 +205,7 @@ fn take(value: &mut Playground, name: &str, item: &Json, names_mode: bool) -> Re
             value.is_arranged = whole(0, 1)? == 1;
         }
         ("preset", _) => {
-            let pinned = value
-                .version
-                .preset_edition
-                .and_then(|edition| Preset::named(&format!("{text}@{edition}")).ok());
-            *value = pinned
-                .map_or_else(|| Preset::named(text), Ok)
+            *value = Preset::named(text)
                 .and_then(|preset| value.with_preset(&preset))
                 .map_err(|why| why.message)?
         }
@@ -317,14 +299,15 @@ fn in_some_mode(
 
 /// Whether an action names a node or a region that only some settings have. A link keeps it after these have changed.
 fn names_optional_place(entry: &Json) -> bool {
-    const NODES: [&str; 4] = ["proxy", "manager", "manager 2", "manager 3"];
+    names_any(entry, &["proxy", "manager", "manager 2", "manager 3"]) || names_any(entry, &REGIONS)
+}
+
+/// Whether one of these names stands anywhere in an action.
+pub(super) fn names_any(entry: &Json, names: &[&str]) -> bool {
     match entry {
-        Json::Object(fields) => fields.values().any(names_optional_place),
-        Json::Array(items) => items.iter().any(names_optional_place),
-        name => NODES
-            .iter()
-            .chain(&REGIONS)
-            .any(|optional| name == optional),
+        Json::Object(fields) => fields.values().any(|field| names_any(field, names)),
+        Json::Array(items) => items.iter().any(|item| names_any(item, names)),
+        text => names.iter().any(|name| text == name),
     }
 }
 
@@ -423,21 +406,6 @@ fn read_injection(value: &Playground, text: &str) -> Result<Injection, String> {
             )
         })?;
     Ok(Injection { situation, from_ms })
-}
-
-/// Whether an address opens an older version of the playground, and the newest would give another result.
-pub(super) fn is_outdated(address: &Address) -> bool {
-    if address.playground.is_empty() {
-        return false;
-    }
-    let value = read(address, &mut Vec::new());
-    if value.version == Version::NEWEST {
-        return false;
-    }
-    let mut newest = address.clone();
-    newest.playground.retain(|(name, _)| *name != "v");
-    newest.playground.push(("v", json!(Version::NEWEST.number)));
-    value.has_other_result_than(&read(&newest, &mut Vec::new()))
 }
 
 pub(super) fn write_action(value: &Playground, timed: &TimedAction) -> Json {

@@ -13,7 +13,7 @@ use replication::run::ENGINE;
 use replication::scenario::{Scenario, ScenarioError};
 use replication::trace::{Record, fingerprint};
 use serde_json::{Value as Json, json};
-use text::address::refusal;
+use text::address::{PLAYGROUND, refusal};
 use text::tr;
 
 use super::changes::between;
@@ -189,12 +189,7 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
     });
     let mut warnings = captions::warnings(&captions, &scenario);
     if activity.is_some() {
-        warnings.extend(unused::parameters(
-            address,
-            playground.as_ref(),
-            &scenario,
-            &selection,
-        ));
+        warnings.extend(unused::parameters(address, &scenario, &selection));
     }
     Ok(Opened {
         warnings,
@@ -376,10 +371,14 @@ fn from_story(story: StorySource, written: &str, run: &Json) -> Option<Address> 
     if let Some(knobs) = &knobs {
         read = read.with(KNOBS, knobs.clone()).ok()?;
     }
-    let changes = match read.document == *run {
+    let mut changes = match read.document == *run {
         true => Vec::new(),
         false => between(&without_narration(&read).ok()?.document, run)?,
     };
+    if changes.is_empty() && story == StorySource::Named(PLAYGROUND.to_owned()) {
+        // Only a diff opens the round of 1.0 and 1.1.
+        changes.push(("/title".to_owned(), run["title"].clone()));
+    }
     Some(Address {
         story: match story {
             StorySource::Text(text) => StorySource::of_text(&text),
@@ -413,14 +412,35 @@ impl Made {
     }
 
     /// Why a run is not the one that the maker of the link saw, if it isn't.
-    pub fn differs(self, records: &[Record]) -> Option<String> {
-        let now = Made::of(records);
-        (self.seen != now.seen).then(|| match self.engine == ENGINE {
-            true => tr!("The story has changed since this link was made, so the run is not the same.").to_owned(),
-            false => tr!(
-"This link was made with version {old} of the simulation. In version {ENGINE}, the run comes out differently.",
-old = self.engine
-),
-        })
+    pub fn differs(self, records: &[Record]) -> Option<RunChange> {
+        let change = if self.engine < ENGINE {
+            RunChange::Corrected
+        } else {
+            RunChange::Edited
+        };
+        (self.seen != Made::of(records).seen).then_some(change)
+    }
+}
+
+/// Why a link no longer gives the run that its maker saw.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RunChange {
+    /// The simulation was corrected. That is nobody's mistake.
+    Corrected,
+    /// Somebody has changed the story or the link.
+    Edited,
+}
+
+impl RunChange {
+    /// What to tell the visitor.
+    pub fn message(self) -> &'static str {
+        match self {
+            RunChange::Corrected => tr!(
+                "The simulation was corrected after this link was made. You see the corrected run."
+            ),
+            RunChange::Edited => {
+                tr!("The story has changed since this link was made, so the run is not the same.")
+            }
+        }
     }
 }

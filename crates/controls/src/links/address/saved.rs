@@ -1,26 +1,15 @@
 //! Opens a story that somebody has saved or published, perhaps with an earlier release.
 
-use std::sync::Arc;
-
-use replication::run;
-use replication::scenario::Scenario;
-use replication::scenario::presets::{NEWEST_EDITION, Preset, without_edition};
-use replication::trace::fingerprint;
+use replication::scenario::presets::{NEWEST_EDITION, without_edition};
 use text::address::Page;
 use text::language::in_english;
 use text::tr;
 use text_form::{Truth, best_edition, edition_of, preset_of, with_edition};
 
-use super::{Address, LinkedMoment, Opened, Patch, StorySource, open_story};
-use crate::editing::presets::holds;
-use crate::store::Comparison;
+use super::{Address, LinkedMoment, Opened, StorySource, open_story};
 use crate::writing;
 
-/// The edition of an address that records none: that of 1.1.0, the last release that made such addresses.
-const UNRECORDED_EDITION: u32 = 5;
 const PRESET: &str = "/preset";
-/// Longer runs take too long to compare before the page opens, so they count as different.
-const COMPARED_EVENTS_MAX: u32 = 50_000;
 
 /// A story that was opened.
 pub struct SavedStory {
@@ -28,7 +17,7 @@ pub struct SavedStory {
     pub opened: Opened,
     /// The text that they come from. If an older edition was chosen, it names that.
     pub text: String,
-    /// That edition, as `mongodb@4`, if the newest one gives another run.
+    /// That edition, as `mongodb@4`, if the newest one refuses the story.
     pub older_preset: Option<String>,
     /// What looks like a mistake in the text.
     pub question: Option<String>,
@@ -63,49 +52,18 @@ pub fn needs_open_saved(address: &Address, text: &str) -> bool {
         || changes.any(|(pointer, _)| pointer == PRESET)
 }
 
-/// Opens the run of an address, with the first edition in which all of its story is true. If there is none, it plays with
-/// a notice.
+/// Opens the run of an address. A preset without an edition is the newest, unless only an older one accepts the story and makes
+/// its events true.
 ///
 /// # Errors
-/// Why the first edition refuses it, if all do.
+/// Why the newest edition refuses it, if all do.
 pub fn open_saved(address: &Address, text: &str) -> Result<SavedStory, String> {
-    let first = InEdition::of(address, text, UNRECORDED_EDITION);
-    let other = |edition| {
-        let other = InEdition::of(address, text, edition);
-        (other.older_preset != first.older_preset).then(|| other.open().ok())?
+    let newest = InEdition::of(address, text, NEWEST_EDITION).open();
+    let older = |edition| {
+        let older = InEdition::of(address, text, edition);
+        older.older_preset.is_some().then(|| older.open().ok())?
     };
-    let mut story = best_edition(text, first.open(), Truth::True, other)?;
-    if story.older_preset.is_some()
-        && let Ok((newest, _)) = InEdition::of(address, text, NEWEST_EDITION).open()
-        && fingerprints(&story.opened)
-            .is_some_and(|older| Some(older) == fingerprints(&newest.opened))
-    {
-        // Exercises, puzzles and surveys also have other runs, which must stay as they were.
-        let scenario = &story.opened.scenario;
-        if scenario.goal.is_none() && !scenario.is_puzzle() && address.often.is_none() {
-            return Ok(newest);
-        }
-        story.older_preset = None;
-    }
-    Ok(story)
-}
-
-/// The fingerprints of the one or two runs that an address shows.
-fn fingerprints(opened: &Opened) -> Option<Vec<String>> {
-    let beside = match &opened.beside {
-        Some(Comparison::With(rival)) => Some(&rival.scenario),
-        _ => None,
-    };
-    let of = |scenario: &Arc<Scenario>| {
-        let mut run = run::open(Arc::clone(scenario), scenario.seed);
-        run.look_ahead(COMPARED_EVENTS_MAX);
-        run.ended().map(|_| fingerprint(run.records()))
-    };
-    [&opened.scenario]
-        .into_iter()
-        .chain(beside)
-        .map(of)
-        .collect()
+    best_edition(text, newest, Truth::FalseVerdict, older)
 }
 
 /// The address at which Write shows a text.
@@ -121,18 +79,6 @@ pub fn in_editor(text: &str) -> String {
     )
 }
 
-/// Whether a preset has been corrected since this edition of it. Most presets stay the same from one edition to the next.
-fn is_outdated(edition: &str) -> bool {
-    let [Ok(then), Ok(today)] = [edition, without_edition(edition)].map(Preset::named) else {
-        return true;
-    };
-    let then = then.fields();
-    // For `holds`, 2 of 3 copies are a majority. But a story may have other copies.
-    let is_changed =
-        |(pointer, value): &Patch| then.pointer(pointer).is_some_and(|old| old != value);
-    !holds(&today, &then) || today.changes.iter().any(is_changed)
-}
-
 /// An address and its story, in which each bare name of a preset stands for one edition.
 struct InEdition {
     address: Address,
@@ -146,7 +92,6 @@ impl InEdition {
         if edition != NEWEST_EDITION {
             if let Some(pinned) = with_edition(&text, edition)
                 && let Some(name) = preset_of(&pinned)
-                && is_outdated(&name)
             {
                 (older_preset, text) = (Some(name), pinned);
             }
@@ -155,9 +100,7 @@ impl InEdition {
                 .iter_mut()
                 .chain(address.beside.iter_mut().flatten());
             for (_, name) in changes.filter(|(pointer, _)| pointer == PRESET) {
-                if let Some(pinned) = name.as_str().and_then(|name| edition_of(name, edition))
-                    && is_outdated(&pinned)
-                {
+                if let Some(pinned) = name.as_str().and_then(|name| edition_of(name, edition)) {
                     (*name, older_preset) = (pinned.as_str().into(), Some(pinned));
                 }
             }

@@ -1,7 +1,7 @@
 //! The parameters `knobs`, `choices` and `lanes` in the playground, as `knobs=mode&choices=async,sync&lanes=read-your-writes`.
 
 use playground::{Activity, Control, Mode, Playground, Selection, Setup};
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::scenario::{Scenario, fields, limits};
 use text::address::refusal;
 
@@ -12,10 +12,10 @@ use crate::knobs::{Board, narrow, story_knobs};
 
 /// The names of [`Control::USUAL`], which are those of the parameters that they set.
 pub(super) const CONTROLS: [&str; 6] = ["mode", "n", "w", "r", "lag", "whatif"];
-pub(super) const LANES: [(&str, PromiseId); 3] = [
-    ("read-your-writes", PromiseId::ReadYourWrites),
-    ("monotonic-reads", PromiseId::MonotonicReads),
-    ("consistent-prefix", PromiseId::ConsistentPrefix),
+pub(super) const LANES: [(&str, Promise); 3] = [
+    ("read-your-writes", Promise::ReadYourWrites),
+    ("monotonic-reads", Promise::MonotonicReads),
+    ("consistent-prefix", Promise::ConsistentPrefix),
 ];
 
 impl Address {
@@ -42,7 +42,7 @@ impl Address {
         }
     }
 
-    /// Whether it chooses lanes or controls by name, which no link of an earlier version of the playground does.
+    /// Whether it chooses lanes or controls by name, which no link of 1.0 or 1.1 does.
     pub(super) fn has_named_selection(&self) -> bool {
         let mut knobs = self.knobs.iter().flatten();
         self.lanes.is_some() || knobs.any(|knob| CONTROLS.contains(&knob.as_str()))
@@ -145,11 +145,11 @@ fn has_knob(pointer: &str, round: &Scenario) -> bool {
     })
 }
 
-pub(super) fn read_lanes(names: &str) -> Result<Vec<PromiseId>, String> {
+pub(super) fn read_lanes(names: &str) -> Result<Vec<Promise>, String> {
     let names = names.split(',').filter(|name| !name.is_empty());
     names.map(|name| one_of(name, &LANES)).collect()
 }
 
-pub(super) fn write_lanes(lanes: &[PromiseId]) -> String {
+pub(super) fn write_lanes(lanes: &[Promise]) -> String {
     Vec::from_iter(lanes.iter().map(|lane| name_of(lane, &LANES))).join(",")
 }

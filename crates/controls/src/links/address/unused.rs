@@ -4,11 +4,11 @@ use std::cell::LazyCell;
 
 use playback::episode::trigger_time;
 use playground::{
-    Activity, Control, Extra, ExtraStatus, Playground, Round, Selection, TimedAction, Version,
+    Activity, Control, Extra, ExtraStatus, Playground, Round, Selection, TimedAction,
 };
 use replication::run::Run;
 use replication::scenario::Scenario;
-use serde_json::{Value as Json, json};
+use serde_json::Value as Json;
 use text::address::refusal;
 use text::language::in_english;
 
@@ -18,20 +18,13 @@ use super::{Address, Patch, notation, written_change};
 use crate::knobs::setting_name;
 use crate::store::RunPicture;
 
-/// A warning for each parameter that leaves no trace in the playground. `value` is `None` for a legacy round.
+/// A warning for each parameter that leaves no trace in the playground.
 pub(super) fn parameters(
     address: &Address,
-    value: Option<&Playground>,
     round: &Scenario,
     selection: &Selection,
 ) -> Vec<String> {
     let mut warnings = Vec::new();
-    if address.playground.contains(&("v", json!(1)))
-        && value.is_some_and(|value| value.version == Version::SECOND)
-    {
-        let why = "version 1 has no live traffic, so version 2 opens; allowed are 2 and later";
-        warnings.push(refusal("v", "1", why));
-    }
     let unknown = selection
         .menu_choices
         .iter()

@@ -1,6 +1,5 @@
 //! What the page does with an address: which page or run it opens, and whether that plays.
 
-use playground::Playground;
 use text::address::{Fragment, PLAYGROUND, Page, SHARED_PARTS, SitePlace, refusal};
 
 use super::address::{Address, Opened, StorySource, normalize, open, repetitions};
@@ -65,15 +64,10 @@ impl Visit {
         }
     }
 
-    /// The address of its run, unless it opens a page. The playground's name alone means its newest version.
+    /// The address of its run, unless it opens a page.
     pub fn address(&self) -> Option<Address> {
         match &self.target {
             VisitTarget::Page(_) => None,
-            VisitTarget::Run(run) if is_opening(&self.fragment) => Some(Address {
-                theme: run.theme,
-                language: run.language.clone(),
-                ..Address::of_playground(&Playground::default())
-            }),
             VisitTarget::Run(run) => Some(Address::clone(run)),
         }
     }

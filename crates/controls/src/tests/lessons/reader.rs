@@ -105,7 +105,7 @@ impl<'a> Reader<'a> {
     /// The words on the stage.
     pub fn stage(&self) -> Vec<String> {
         self.store.run.with(|run, index| {
-            let focus = violation_at_cursor(run).map(|number| &run.all_violations()[number]);
+            let focus = violation_at_cursor(run).map(|number| &run.violations()[number]);
             let stage = scene::stage(run, index, PHONE.0, PHONE.1, focus);
             texts_of(&scene::svg(
                 &stage,
@@ -135,7 +135,7 @@ impl<'a> Reader<'a> {
 
     pub fn caption(&self) -> String {
         self.store.run.with(|run, index| {
-            let lit = violation_at_cursor(run).map(|number| &run.all_violations()[number]);
+            let lit = violation_at_cursor(run).map(|number| &run.violations()[number]);
             let caption = scene::caption(run, index, lit);
             format!("{} {}", caption.headline, caption.text)
         })
@@ -184,7 +184,7 @@ impl<'a> Reader<'a> {
                     .flat_map(|person| last_operation(run, person)),
             );
             let broken = scenario.promises().filter(|promise| {
-                scene::is_about(run, *promise) && run.verdict_of(*promise).state == State::Broken
+                scene::is_about(run, *promise) && run.verdict(*promise).state == State::Broken
             });
             let broken = Vec::from_iter(broken.map(|promise| format!("broken {}", promise.name())));
             facts.extend(broken.is_empty().then(|| "nothing broken".to_owned()));

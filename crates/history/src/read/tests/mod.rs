@@ -247,7 +247,7 @@ fn no_bytes_make_it_panic() {
             Ok(history) => {
                 taken += 1;
                 let report = judge(&history, Budget { steps: 100_000 });
-                for (_, verdict) in report.entries() {
+                for (_, verdict) in report.verdicts() {
                     assert!(!matches!(verdict, Verdict::No(lines) if lines.is_empty()));
                 }
             }
@@ -954,7 +954,7 @@ fn values_have_the_decimal_mark_of_their_table() {
         let text = format!("session;op;key;value;invoke;return\n{rows}");
         let history = crate::read(text.as_bytes()).unwrap();
         let report = crate::judge(&history, crate::Budget::default());
-        (report.entries()[0].1.word(), history.doubts().len())
+        (report.linearizable.word(), history.doubts().len())
     };
     for (written, read, expected) in [
         ("1,5", "1,50", ("yes", 1)),
@@ -995,7 +995,7 @@ fn a_column_with_the_name_itself_counts_wherever_it_stands() {
     let history = crate::read(table.as_bytes()).unwrap();
     assert_eq!(history.sessions, ["A", "C", "B"]);
     let report = crate::judge(&history, crate::Budget::default());
-    assert_eq!(report.entries()[0].1.word(), "no");
+    assert_eq!(report.linearizable.word(), "no");
     assert_eq!(history.doubts(), [""; 0]);
     // Beside `op`, a `type` may say that an operation has failed.
     let table = "session,op,key,value,invoke,return,type\nA,write,x,1,0,1,fail";
@@ -1018,7 +1018,7 @@ fn blanks_after_a_quote_mean_nothing() {
     let history = crate::read(table.as_bytes()).unwrap();
     assert_eq!(history.sessions, ["A"]);
     let report = crate::judge(&history, crate::Budget::default());
-    assert_eq!(report.entries()[0].1.word(), "yes");
+    assert_eq!(report.linearizable.word(), "yes");
 }
 
 #[test]

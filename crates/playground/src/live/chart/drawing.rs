@@ -1,6 +1,6 @@
 //! A chart as shapes, with its settings and its method, so that it can stand alone on a slide.
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use scene::export::wrap::wrap;
 use scene::picture::geometry::{Point, Rect, path};
 use scene::picture::label::{Label, TextAnchor};
@@ -92,8 +92,8 @@ fn title(measure: Measure) -> &'static str {
     match measure {
         Measure::Stale => tr!("Reads that miss a saved write"),
         Measure::Lane(lane) => match PICTURED[lane] {
-            PromiseId::ReadYourWrites => tr!("Alice’s reads that miss her own write"),
-            PromiseId::MonotonicReads => tr!("Reads that go back in time"),
+            Promise::ReadYourWrites => tr!("Alice’s reads that miss her own write"),
+            Promise::MonotonicReads => tr!("Reads that go back in time"),
             _ => tr!("Reads that show an answer before its question"),
         },
     }

@@ -126,7 +126,7 @@ impl TaleRun {
 
     /// The step in which the promise of this name first breaks, if it does.
     pub fn broken(&self, promise: &str) -> Option<usize> {
-        let mut violations = self.run.all_violations().iter();
+        let mut violations = self.run.violations().iter();
         let first = violations.find(|it| it.promise.name() == promise)?;
         Some(self.step_at(self.run.records()[first.at.index()].at))
     }

@@ -303,11 +303,6 @@ impl Client {
         self.begin_due_operations(ctx);
     }
 
-    /// An answer arrives. It is ignored if its operation is over.
-    pub fn on_reply(&mut self, from: NodeId, reply: Reply, ctx: &mut ClientCtx<'_>) {
-        self.on_reply_with(from, reply, &[], ctx);
-    }
-
     /// An answer arrives together with [returned](crate::trace::DetailKind::Returned) values.
     pub(crate) fn on_reply_with(
         &mut self,

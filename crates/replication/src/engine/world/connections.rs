@@ -12,7 +12,7 @@ const DRAIN_US: u64 = 1_000;
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// Tells all nodes that a node's process has crashed or restarted, unless a cut keeps that from them.
     pub(super) fn tell_of_process(&mut self, from: NodeId, is_open: bool, cause: Seq) {
-        if !self.world.options.notice_crashes {
+        if !self.world.settings.options.notice_crashes {
             return;
         }
         for to in (0..self.world.nodes.len() as u8).map(NodeId) {

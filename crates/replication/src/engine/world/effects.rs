@@ -30,8 +30,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             structure: &world.scenario.structure,
             settings: &world.settings,
             chance: &mut world.rng,
-            waits: Waits::new(world.now, &world.streams, &world.faults)
-                .with_options(&world.options),
+            waits: Waits::new(world.now, &world.streams, &world.faults),
             effects: &mut world.scratch.effects,
         };
         handle(replica, &mut ctx);

@@ -104,7 +104,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             Intervention::Delay { which, by_us } => self.delay_message(which, *by_us),
             Intervention::Restore { node, as_of } => self.restore(*node, *as_of),
             Intervention::Promote { node, forced } => {
-                let (to, forced) = (*node, *forced || self.world.options.forces_promote);
+                let (to, forced) = (*node, *forced || self.world.settings.options.forces_promote);
                 self.cause = Some(self.record(Kind::Ordered { node: to, forced }));
                 let ordered = self.world.nodes[index(to)].replica.as_ref();
                 let logs = ordered.map(|replica| replica.view(&self.world.settings).logs);
@@ -123,7 +123,6 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             }
             Intervention::Set(settings) => {
                 self.world.settings = Arc::new(settings.as_ref().clone());
-                self.world.options = self.world.scenario.options(self.world.now);
                 self.world.mind_rest();
                 self.cause = Some(self.record(Kind::Changed { script: entry }));
                 self.plan_backup();
@@ -230,7 +229,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let crashed = self.record(Kind::Crashed { node, disk_lost });
         self.tell_of_process(node, false, crashed);
         let is_replica = node.0 < self.world.scenario.structure.nodes;
-        if !disk_lost && is_replica && !self.world.options.crash_keeps_cache {
+        if !disk_lost && is_replica && !self.world.settings.options.crash_keeps_cache {
             self.lose_cache(node, crashed);
         }
         for event in waiting {
@@ -323,7 +322,7 @@ impl<R: Replica> World<R> {
     fn mind_rest(&mut self) {
         let (structure, slow_us) = (&self.scenario.structure, self.faults.slowest_us());
         self.quiescence
-            .configure(&self.settings, &self.options, structure, slow_us);
+            .configure(&self.settings, structure, slow_us);
     }
 
     /// The leader of the first partition. If several running replicas believe that they lead, it is the one with the

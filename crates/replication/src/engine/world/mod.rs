@@ -37,7 +37,7 @@ use crate::primitives::rng::Rng;
 use crate::primitives::time::SimTime;
 use crate::protocol::streams::Streams;
 use crate::protocol::{Disk, Effect, Replica, Reply, Request};
-use crate::scenario::{Options, Scenario, Settings, Structure, Target, Trigger};
+use crate::scenario::{Scenario, Settings, Structure, Target, Trigger};
 use crate::trace::{Detail, DetailKind, Kind, MessageKind, Record, Seq, Sink};
 use crate::view::End;
 
@@ -46,7 +46,6 @@ use crate::view::End;
 pub struct World<R: Replica> {
     scenario: Arc<Scenario>,
     settings: Arc<Settings>,
-    options: Options,
     rng: Rng,
     now: SimTime,
     queue: Queue<Event<R>>,
@@ -115,19 +114,17 @@ impl<R: Replica> PartialEq for Scratch<R> {
 #[derive(Clone, Debug)]
 pub(crate) struct Fresh {
     settings: Arc<Settings>,
-    options: Options,
     quiescence: QuiescenceDetector,
 }
 
 impl Fresh {
     /// Computes the start for a scenario.
     pub fn of(scenario: &Scenario) -> Self {
-        let (settings, options) = (&scenario.settings, scenario.first_options());
+        let settings = &scenario.settings;
         let mut quiescence = QuiescenceDetector::new(0);
-        quiescence.configure(settings, &options, &scenario.structure, 0);
+        quiescence.configure(settings, &scenario.structure, 0);
         Fresh {
             settings: Arc::new(settings.clone()),
-            options,
             quiescence,
         }
     }
@@ -307,13 +304,11 @@ impl<R: Replica> World<R> {
             .collect();
         let Fresh {
             settings,
-            options,
             quiescence,
         } = Fresh::of(&scenario);
         let clients = equipped(clients, &scenario);
         World {
             settings,
-            options,
             rng: Rng::new(seed),
             now: SimTime::ZERO,
             queue: Queue::new(),
@@ -348,7 +343,6 @@ impl<R: Replica> World<R> {
         let World {
             scenario,
             settings: in_force,
-            options,
             rng,
             now,
             queue,
@@ -377,7 +371,7 @@ impl<R: Replica> World<R> {
         if !Arc::ptr_eq(in_force, &fresh.settings) {
             in_force.clone_from(&fresh.settings);
         }
-        options.clone_from(&fresh.options);
+
         rng.reseed(seed);
         *now = SimTime::ZERO;
         queue.clear();

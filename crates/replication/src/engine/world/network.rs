@@ -217,8 +217,22 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         op: Option<OpId>,
     ) -> Flight {
         let draw = self.luck(message, from, to, topic);
-        let mut flight_us =
-            self.way_us(from, to, message, draw) + self.far_us(from, to, message, op);
+        let mut flight_us = self.way_us(from, to, message, draw);
+        if self.world.settings.options.near_replica
+            && self.world.proxy_of_clients().is_some()
+            && let Some(op) = op
+            && let (Place::Client(_), Place::Node(replica))
+            | (Place::Node(replica), Place::Client(_)) = (from, to)
+        {
+            let leg_us = if self.near_replica(op) == Some(replica) {
+                0
+            } else {
+                flight_us
+            };
+            // The client's own link is as slow as for any request.
+            flight_us = self.way_us(from, to, MessageKind::Write, draw) + leg_us;
+        }
+        flight_us += self.far_us(from, to, message, op);
         let world = &mut *self.world;
         let network = &world.settings.network;
         if message == MessageKind::Snapshot {
@@ -253,6 +267,22 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             flight_us: arrives.since_us(world.now),
             lost: lost.then_some(cut),
         }
+    }
+
+    /// The replica that is near to the client of a request. `None` if it can reach none.
+    fn near_replica(&mut self, op: OpId) -> Option<NodeId> {
+        let world = &mut *self.world;
+        let draw = world
+            .rng
+            .draw(DrawAddress::choice(ClientChoice::Near, op, PartitionId(0)));
+        let is_reachable = |node: &NodeId| {
+            world.nodes[index(*node)].replica.is_some()
+                && !world
+                    .faults
+                    .is_cut(Place::Client(op.client), Place::Node(*node))
+        };
+        let reachable = || world.scenario.structure.replicas().filter(is_reachable);
+        reachable().nth(draw.pick(reachable().count().max(1)))
     }
 
     /// Draws what happens to this message alone: whether it is lost, duplicated or reordered.
@@ -365,7 +395,7 @@ impl Way {
 impl<R: Replica> World<R> {
     /// If clients coordinate: the proxy that does this work for them.
     pub(super) fn proxy_of_clients(&self) -> Option<Place> {
-        let is_theirs = R::MAY_HAVE_PROXY && self.options.clients_coordinate;
+        let is_theirs = R::MAY_HAVE_PROXY && self.settings.options.clients_coordinate;
         is_theirs.then_some(Place::Node(NodeId(self.scenario.structure.nodes)))
     }
 

@@ -24,6 +24,7 @@ impl<R: Replica> World<R> {
         let is_plain = IS_USED
             && is_sure(network)
             && network.wan_us == 0
+            && !scenario.settings.options.near_replica
             && scenario.structure.regions <= 1
             && scenario.deliveries.is_empty();
         let mut world = World::new(scenario, 0);

@@ -5,7 +5,7 @@ use crate::engine::client::Client;
 use crate::primitives::ids::{ClientId, NodeId, Place};
 use crate::primitives::ordered::{Ordered, sort_by_key};
 use crate::primitives::time::{LocalTime, SimTime};
-use crate::protocol::{Message, Replica, TimerSeen};
+use crate::protocol::{Message, Replica, TimerSeen, view_of};
 use crate::scenario::Settings;
 use crate::trace::Seq;
 use crate::view::{BackupView, ClientView, LinkView, NodeView, TimerKind, TimerView, UnsentView};
@@ -32,10 +32,12 @@ impl<R: Replica> World<R> {
         let view = |(i, node): (usize, &Node<R>)| {
             let id = NodeId(i as u8);
             let view = match &node.replica {
-                Some(replica) => replica.view_with(&self.settings, &self.options),
+                Some(replica) => view_of(replica, &self.settings),
                 // A replica that is down is shown as it would restart from its disk.
-                None => R::recover(id, structure, &self.settings, &node.disk)
-                    .view_with(&self.settings, &self.options),
+                None => view_of(
+                    &R::recover(id, structure, &self.settings, &node.disk),
+                    &self.settings,
+                ),
             };
             NodeView {
                 up: node.replica.is_some(),

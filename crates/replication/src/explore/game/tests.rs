@@ -37,7 +37,7 @@ fn sentence(game: &Game) -> String {
 }
 
 fn is_broken(game: &Game, run: &dyn Run) -> bool {
-    run.verdict_of(game.puzzle().promise).state == State::Broken
+    run.verdict(game.puzzle().promise).state == State::Broken
 }
 
 #[test]

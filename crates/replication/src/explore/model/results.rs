@@ -4,7 +4,7 @@ use super::{Model, Slot};
 use crate::explore::network::EMPTY_NETWORK;
 use crate::explore::results::{FinalValue, ReadResult};
 use crate::primitives::ids::ClientId;
-use crate::protocol::Replica;
+use crate::protocol::{Replica, view_of};
 use crate::view::NodeView;
 
 impl<R: Replica> Model<R> {
@@ -50,10 +50,7 @@ impl<R: Replica> Model<R> {
     /// The view of a node, or `None` if it is down.
     fn view(&self, node_state: u32) -> Option<NodeView> {
         let replica = self.node_states.get(node_state).replica.as_ref()?;
-        Some(replica.view_with(
-            &self.environment.scenario.settings,
-            &self.environment.options,
-        ))
+        Some(view_of(replica, &self.environment.scenario.settings))
     }
 }
 

@@ -4,7 +4,8 @@ use std::assert_matches;
 
 use serde_json::{Value as Json, json};
 
-use super::super::{Answer, Bounds, FaultBounds, Search, Sought};
+use super::super::{Answer, Bounds, FaultBounds, Search, SearchTarget};
+use super::single_key_promises;
 use crate::primitives::rng::{DrawAddress, Rng};
 use crate::promise::Promise;
 use crate::scenario::{ProtocolKind, Scenario};
@@ -51,7 +52,7 @@ fn protocol(dice: &mut Dice) -> Json {
 }
 
 /// A scenario with one to three regions, and a search in it with timers.
-fn question(number: u64) -> (Scenario, Sought, Bounds) {
+fn question(number: u64) -> (Scenario, SearchTarget, Bounds) {
     let mut dice = Dice {
         rng: Rng::new(number),
         drawn: 0,
@@ -80,15 +81,15 @@ fn question(number: u64) -> (Scenario, Sought, Bounds) {
         "clients": [{ "name": "Alice", "region": "West", "does": steps }],
     });
     let scenario = Scenario::from_document(document).unwrap();
-    let promises = Search::promises(&scenario);
+    let promises = single_key_promises(&scenario);
     let sought = match scenario.structure.kind {
         ProtocolKind::SingleLeader => dice.one_of(&[
             Promise::NoAckedWriteLost.into(),
             Promise::NoAckedWriteLost.into(),
             Promise::ReadYourWrites.into(),
-            Sought::TwoLeaders,
+            SearchTarget::TwoLeaders,
         ]),
-        _ => dice.one_of(promises).into(),
+        _ => dice.one_of(&promises).into(),
     };
     let faults = FaultBounds {
         crashes: dice.one_of(&[0, 1, 1]),

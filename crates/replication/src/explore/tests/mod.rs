@@ -2,7 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
-use super::{Answer, Bounds, FaultBounds, Limit, Search, SearchTarget, Sought};
+use super::{Answer, Bounds, FaultBounds, Limit, Search, SearchTarget};
 use crate::promise::Promise;
 use crate::protocol::defect::Defect;
 use crate::scenario::Scenario;
@@ -55,6 +55,13 @@ fn elections(elections: u8) -> Bounds {
 }
 
 /// Searches to the end. If the search finds a run, the ordinary monitors must confirm it.
+/// The promises that a search in this scenario supports, and that one key can break.
+fn single_key_promises(scenario: &Scenario) -> Vec<Promise> {
+    let mut promises = Search::promises(scenario);
+    promises.retain(|promise| super::history::SINGLE_KEY_PROMISES.contains(promise));
+    promises
+}
+
 fn search(scenario: &Scenario, sought: impl Into<SearchTarget>, bounds: Bounds) -> Search {
     let mut search = Search::new(scenario, sought, bounds).unwrap();
     while !search.advance(1_000).is_over {}
@@ -74,18 +81,6 @@ fn shortest(search: &Search) -> Option<u32> {
         Answer::Open if search.progress().is_over => None,
         other => panic!("{other:?}"),
     }
-}
-
-#[test]
-fn advancing_on_several_cores_needs_no_thread() {
-    let scenario = leaderless(2, 2, "off");
-    let mut several = Search::new(&scenario, Promise::Linearizable, Bounds::default()).unwrap();
-    while !several
-        .advance_on(2, |_, _| panic!("a thread"), 700)
-        .is_over
-    {}
-    let one = search(&scenario, Promise::Linearizable, Bounds::default());
-    assert_eq!(several.answer(), one.answer());
 }
 
 #[test]
@@ -163,19 +158,29 @@ fn with_fencing_two_leaders_never_serve_at_once() {
         ..Bounds::default()
     };
     let leases = scenario(json!({ "lease_ms": 5, "clock_error_ms": 1 }));
-    assert!(shortest(&search(&scenario(json!(false)), Sought::TwoLeaders, bounds)).is_some());
-    assert_eq!(shortest(&search(&leases, Sought::TwoLeaders, bounds)), None);
+    assert!(
+        shortest(&search(
+            &scenario(json!(false)),
+            SearchTarget::TwoLeaders,
+            bounds
+        ))
+        .is_some()
+    );
+    assert_eq!(
+        shortest(&search(&leases, SearchTarget::TwoLeaders, bounds)),
+        None
+    );
     assert!(is_caught(
         leases,
         Defect::FencingForgotten,
-        Sought::TwoLeaders,
+        SearchTarget::TwoLeaders,
         bounds
     ));
 }
 
 /// Whether the search finds a defect in a protocol. The scenario that it writes runs the protocol without the
 /// defect, so it is not confirmed.
-fn is_caught(mut scenario: Scenario, defect: Defect, sought: Sought, bounds: Bounds) -> bool {
+fn is_caught(mut scenario: Scenario, defect: Defect, sought: SearchTarget, bounds: Bounds) -> bool {
     scenario.structure.defect = Some(defect);
     let mut search = Search::new(&scenario, sought, bounds).unwrap();
     while !search.advance(1_000).is_over {}

@@ -4,7 +4,7 @@ use serde_json::{Value as Json, json};
 
 use super::{search, shortest};
 use crate::explore::{Bounds, Search};
-use crate::promise::PromiseId::{self, ConsistentPrefix, ReadYourWrites, Sequential};
+use crate::promise::Promise::{self, ConsistentPrefix, ReadYourWrites, Sequential};
 use crate::scenario::Scenario;
 
 fn scenario(protocol: Json, policy: &str, does: [Json; 2]) -> Scenario {
@@ -19,7 +19,7 @@ fn logs(partitions: u8) -> Json {
     json!({ "kind": "single_leader", "nodes": 2, "partitions": partitions })
 }
 
-fn can_break(scenario: &Scenario, promise: PromiseId) -> bool {
+fn can_break(scenario: &Scenario, promise: Promise) -> bool {
     shortest(&search(scenario, promise, Bounds::default())).is_some()
 }
 

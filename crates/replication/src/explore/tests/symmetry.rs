@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use serde_json::{Value as Json, json};
 use trials::{Random, exceeds, try_all};
 
-use super::{elections, leaderless, one_leader, write_and_two_reads};
+use super::{elections, leaderless, one_leader, single_key_promises, write_and_two_reads};
 use crate::explore::bfs::Bfs;
-use crate::explore::{Answer, Bounds, FaultBounds, Search, Sought, Space};
+use crate::explore::{Answer, Bounds, FaultBounds, Search, SearchTarget, Space};
 use crate::promise::Promise;
 use crate::protocol::Replica;
 use crate::protocol::leaderless::Leaderless;
@@ -131,9 +131,9 @@ fn a_representative_stands_for_its_whole_orbit() {
             states: MOST,
             ..Bounds::default()
         };
-        let promises = Search::promises(&scenario).iter().copied();
-        let promises = promises.map(Sought::Broken);
-        for sought in promises.chain(elects.then_some(Sought::TwoLeaders)) {
+        let promises = single_key_promises(&scenario).into_iter();
+        let promises = promises.map(SearchTarget::Broken);
+        for sought in promises.chain(elects.then_some(SearchTarget::TwoLeaders)) {
             let mut search = Search::new(&scenario, sought, bounds).unwrap();
             while !search.advance(1_000).is_over {}
             let found = match search.answer() {
@@ -163,7 +163,7 @@ fn a_representative_stands_for_its_whole_orbit() {
 
 /// How many states each visited one stands for, on average.
 fn mean_orbit_size<R: Replica>(scenario: &Scenario, promise: Promise, bounds: Bounds) -> f64 {
-    let mut search = Bfs::<R>::new(scenario, Sought::Broken(promise), bounds);
+    let mut search = Bfs::<R>::new(scenario, SearchTarget::Broken(promise), bounds);
     search.advance(u32::MAX);
     f64::from(search.progress().states) / search.representatives.len() as f64
 }

@@ -170,7 +170,7 @@ impl Grader {
             // That flaw is the worse one, but the solution can be luck as well.
             Grade::Unavailable => {
                 let case = self.judge.add(Arc::clone(solution));
-                let mut harms = self.goal.keep.iter().map(|promise| Some((*promise).into()));
+                let mut harms = self.goal.keep.iter().map(|promise| Some(*promise));
                 let (timing, ..) =
                     harms.find_map(|it| self.judge.judgement(case, it).recurrence())?;
                 Some(Refutation::of_timing(timing, solution))
@@ -223,10 +223,7 @@ impl Grader {
         scenario: &Arc<Scenario>,
         promise: Option<Promise>,
     ) -> Pending<Option<GoalFailure>> {
-        let (case, harm): (_, Harm) = (
-            self.judge.add(Arc::clone(scenario)),
-            promise.map(Into::into),
-        );
+        let (case, harm): (_, Harm) = (self.judge.add(Arc::clone(scenario)), promise);
         // An allowance of stale reads is meant for the story's own times.
         let needs_trials = harm.is_some()
             || self.goal.stale_reads == Some(0) && !overlap::proves(scenario, &self.goal);

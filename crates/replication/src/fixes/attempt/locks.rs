@@ -38,7 +38,7 @@ const OVERRULED: [(&str, &str); 4] = [
 ///
 /// For each field, the nearest listed pointer around it decides. If a pointer is both locked and open, it is locked.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub struct Locks {
     locked: Vec<String>,
     open: Vec<String>,
@@ -101,7 +101,7 @@ impl Locks {
         }
         let mut locked = self.among(&changed);
         // With a real system's timeouts, the page makes a run longer, so that its failover fits.
-        if exercise.first_options().long_timeouts && tried.limits.time > exercise.limits.time {
+        if exercise.settings.options.long_timeouts && tried.limits.time > exercise.limits.time {
             locked.retain(|pointer| pointer != "/limits/time_ms");
         }
         // A default that is written out is no change. Neither is a setting of a mode that is not in use.
@@ -149,7 +149,7 @@ impl Locks {
 }
 
 /// The fields where two values differ, as deep inside as they can be named. `pointer` is the JSON pointer of both.
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub fn differences(before: &Json, after: &Json, pointer: &str) -> Vec<String> {
     // `true` and `null` stand for an object with its defaults, or for none.
     let may_be_object = |it: &Json| it.is_object() || it.is_null() || *it == true;

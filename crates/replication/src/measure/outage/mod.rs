@@ -23,9 +23,12 @@ use crate::primitives::time::SimTime;
 use crate::protocol::routing;
 use crate::scenario::{
     Ack, AckWhen, Backlog, Intervention, MemberWait, Options, Promotion, ProtocolKind, Quorum,
-    Scenario, Settings, Structure, fields,
+    Scenario, Settings, Structure,
 };
 use crate::trace::{Kind, Record};
+
+/// What is assumed of records whose scenario is not known.
+static DEFAULT_OPTIONS: Options = Options::DEFAULT;
 
 /// A time in which, from some region, writes to some key would not have been accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -153,16 +156,7 @@ impl Outages {
                 let counts_standbys =
                     settings.is_some_and(|settings| matches!(settings.ack, Ack::Standbys { .. }));
                 let is_first = record.at == SimTime::ZERO;
-                let is_set =
-                    settings.is_some_and(|settings| matches!(settings.ack, Ack::InSync { .. }));
-                let has_members = settings.is_some_and(|settings| settings.ack == Ack::Quorum)
-                    && scenario.is_some_and(|scenario| {
-                        fields::WAITS_FOR_MEMBERS.get(&scenario.document) != MemberWait::Majority
-                    });
-                // Reading the options takes time, and most runs have only their first leader.
-                let options = scenario.filter(|_| !is_first || is_set || has_members);
-                let options =
-                    options.map_or(Options::DEFAULT, |scenario| scenario.options(record.at));
+                let options = settings.map_or(&DEFAULT_OPTIONS, |settings| &settings.options);
                 let waits = fencing.is_some() || options.backlog == Backlog::AppliedFirst;
                 self.partitions = self.partitions.max(partition.0 + 1);
                 self.resign(node, Some(partition));
@@ -240,7 +234,7 @@ impl Outages {
             }
             Kind::Restarted { node } => {
                 self.down &= !node.bit();
-                if scenario.is_some_and(|scenario| self.keeps_offline(scenario, record.at)) {
+                if scenario.is_some_and(|scenario| self.keeps_offline(scenario)) {
                     self.offline |= node.bit();
                 }
             }
@@ -255,8 +249,9 @@ impl Outages {
                     let leaders = self.leaders.iter_mut();
                     leaders.for_each(|lead| lead.fallen_back = false);
                 }
-                let options =
-                    scenario.map_or(Options::DEFAULT, |scenario| scenario.options(record.at));
+                let options = scenario.map_or(&DEFAULT_OPTIONS, |scenario| {
+                    &self.settings(scenario).options
+                });
                 self.stalled &= options.not_applying;
                 for lead in &mut self.leaders {
                     lead.is_alone = options.ack_leader_alone;
@@ -282,13 +277,9 @@ impl Outages {
     }
 
     /// Whether a replica that restarts now is offline until its group admits it.
-    fn keeps_offline(&self, scenario: &Scenario, at: SimTime) -> bool {
-        // Reading all options takes time.
-        let is_on = match self.changed {
-            None => fields::REJOIN_NEEDS_MAJORITY.get(&scenario.document),
-            Some(_) => scenario.options(at).rejoin_needs_majority,
-        };
-        is_on && scenario.structure.promotion == Promotion::Majority
+    fn keeps_offline(&self, scenario: &Scenario) -> bool {
+        self.settings(scenario).options.rejoin_needs_majority
+            && scenario.structure.promotion == Promotion::Majority
     }
 
     /// The current settings.

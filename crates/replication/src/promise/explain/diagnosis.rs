@@ -6,12 +6,12 @@ use text::language::sentences;
 use super::evidence::in_order;
 use super::guard::FailedGuard;
 use crate::primitives::ids::{KeyId, NodeId, Version};
-use crate::promise::{AnyViolation, Case};
+use crate::promise::{Case, Violation};
 use crate::scenario::{ReadPolicy, Scenario};
 use crate::trace::{Action, Kind, Record, Seq};
 
 /// Gives a violation its causes. If a guard should have prevented it, the explanation also says why that failed.
-pub(crate) fn diagnose(violation: &mut AnyViolation, case: &Case<'_>) {
+pub(crate) fn diagnose(violation: &mut Violation, case: &Case<'_>) {
     let evidence = Vec::from_iter(
         violation
             .evidence
@@ -167,7 +167,7 @@ pub(super) fn tolerated_lag_us(scenario: &Scenario) -> u64 {
             evict_us,
             ..
         } => silence_us + report_us + evict_us,
-        _ if scenario.first_options().refuses_stale_reads => silence_us,
+        _ if scenario.settings.options.refuses_stale_reads => silence_us,
         _ => 0,
     }
 }

@@ -5,9 +5,8 @@ use text::tr;
 use super::diagnosis::Causes;
 use super::words;
 use crate::primitives::ids::NodeId;
-use crate::primitives::time::SimTime;
-use crate::promise::{AnyViolation, Case, PromiseId};
-use crate::scenario::{Ack, Intervention, ProtocolKind, QuorumScope, Scenario, Settings};
+use crate::promise::{Case, Promise, Violation};
+use crate::scenario::{Ack, ProtocolKind, QuorumScope};
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
 /// A guard that has failed, with the record that shows it.
@@ -34,14 +33,10 @@ pub(super) enum FailedGuard {
 }
 
 impl FailedGuard {
-    pub fn all(
-        case: &Case<'_>,
-        violation: &AnyViolation,
-        evidence: &[&Record],
-    ) -> Vec<FailedGuard> {
+    pub fn all(case: &Case<'_>, violation: &Violation, evidence: &[&Record]) -> Vec<FailedGuard> {
         type Guard = fn(&Case<'_>, &[&Record]) -> Option<FailedGuard>;
         let guards: &[Guard] = match violation.promise {
-            PromiseId::NoAckedWriteLost => &[lone_acknowledgement, unclean_election],
+            Promise::NoAckedWriteLost => &[lone_acknowledgement, unclean_election],
             _ if violation.causes.defeat_quorums() => &[],
             _ => &[no_overlap],
         };
@@ -105,9 +100,10 @@ fn lone_acknowledgement(case: &Case<'_>, evidence: &[&Record]) -> Option<FailedG
             return None;
         };
         let last = case.record(case.index.awaited_set(partition, done.seq)?)?;
-        let waits =
-            || case.scenario.structure.nodes > 1 && !case.scenario.first_options().ack_leader_alone;
-        match (last.kind, settings_at(case.scenario, done.at).ack) {
+        let waits = || {
+            case.scenario.structure.nodes > 1 && !case.scenario.settings.options.ack_leader_alone
+        };
+        match (last.kind, case.scenario.settings_at(done.at).ack) {
             (Kind::InSync { members, .. }, Ack::InSync { .. })
                 if members == leader.bit() && waits() =>
             {
@@ -132,7 +128,7 @@ fn unclean_election(case: &Case<'_>, evidence: &[&Record]) -> Option<FailedGuard
         let Kind::Promoted { node: leader, partition, .. } = promoted.kind else { return None };
         let set = case.index.awaited_set(partition, promoted.seq)?;
         let is_outside = matches!(case.record(set)?.kind, Kind::InSync { members, .. } if members & leader.bit() == 0);
-        let is_allowed = matches!(settings_at(case.scenario, promoted.at).ack, Ack::InSync { unclean: true, .. });
+        let is_allowed = matches!(case.scenario.settings_at(promoted.at).ack, Ack::InSync { unclean: true, .. });
         (is_outside && is_allowed).then_some(FailedGuard::UncleanElection { leader, set })
     })
 }
@@ -158,21 +154,9 @@ fn no_overlap(case: &Case<'_>, evidence: &[&Record]) -> Option<FailedGuard> {
         let written = invocation(write)?;
         let is_missed = matches!(written.kind, Kind::Invoked { action: Action::Write { key: of, .. }, .. } if of == key)
             && !held.version.is_some_and(|it| it.covers(&version));
-        let [then, now] = [written, asked].map(|it| settings_at(scenario, it.at));
+        let [then, now] = [written, asked].map(|it| scenario.settings_at(it.at));
         let (w, r) = (scenario.own_quorum(write).unwrap_or(then.w), scenario.own_quorum(read).unwrap_or(now.r));
         let counts_copies = [then.write_quorum, now.read_quorum] == [QuorumScope::All; 2];
         (is_missed && counts_copies && w + r <= scenario.structure.copies).then_some(FailedGuard::NoOverlap { w, r })
     })
-}
-
-fn settings_at(scenario: &Scenario, at: SimTime) -> &Settings {
-    let last = scenario
-        .script
-        .iter()
-        .rev()
-        .find_map(|entry| match &entry.does {
-            Intervention::Set(settings) if entry.at <= at => Some(settings.as_ref()),
-            _ => None,
-        });
-    last.unwrap_or(&scenario.settings)
 }

@@ -6,5 +6,5 @@ pub(crate) mod diagnosis;
 pub(crate) mod evidence;
 mod guard;
 mod obstacle;
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub mod words;

@@ -15,7 +15,7 @@ use crate::primitives::ordered::Ordered;
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
 use crate::promise::explain::evidence::in_order;
 use crate::promise::explain::words;
-use crate::promise::{AnyViolation, Case, Monitor, PromiseId, RecordFilter};
+use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::{ProtocolKind, Scenario};
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
@@ -160,7 +160,7 @@ impl AtMostOnce {
     }
 }
 
-impl Monitor<AnyViolation> for AtMostOnce {
+impl Monitor for AtMostOnce {
     type Finding = Finding;
     const HEARS: RecordFilter = RecordFilter::CLIENTS.and(RecordFilter::DISKS);
 
@@ -212,7 +212,7 @@ impl Monitor<AnyViolation> for AtMostOnce {
         finding.tries.map(|sent| sent.write).to_vec()
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> AnyViolation {
+    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
         let [first, again] = finding.tries;
         let mut evidence = finding.promotions.clone();
         evidence.extend([first.invoked, again.invoked]);
@@ -223,28 +223,24 @@ impl Monitor<AnyViolation> for AtMostOnce {
             Some(Kind::Appended { node, .. }) => case.names().node(node),
             _ => tr!("the leader"),
         };
-        AnyViolation {
-            causes: Default::default(),
-            writes: Self::writes(finding),
-            promise: PromiseId::AtMostOnce,
-            at: finding.at,
-            evidence: in_order(evidence),
-            title: tr!("{who}’s change was done twice"),
-            sentence: tr!(
+        Violation::new(
+            Promise::AtMostOnce,
+            finding.at,
+            in_order(evidence),
+            tr!("{who}’s change was done twice"),
+            tr!(
                 "{who} wrote {write}, got no answer, and sent it again as {second_write} at {time}. At {later_time} {leader} had both in its log.",
                 write = case.write_in_words(first.write, first.invoked),
                 second_write = words::chip(again.write),
                 time = words::moment(case.at(again.invoked)),
                 later_time = words::moment(case.at(finding.at))
             ),
-        }
+        )
     }
 }
 
 #[rustfmt::skip]
 impl Declared for AtMostOnce {
-    type Violation = AnyViolation;
-
     const PROMISE: Declaration = Declaration {
         title: msg!("At most once"),
         meaning: msg!("A write that is sent again is done only once."),
@@ -285,7 +281,7 @@ mod tests {
     use crate::promise::tests::histories::*;
     use crate::run::{self, Run};
 
-    const PROMISE: PromiseId = PromiseId::AtMostOnce;
+    const PROMISE: Promise = Promise::AtMostOnce;
     const PARTITION: PartitionId = PartitionId(0);
 
     fn watching(scenario: Scenario) -> HistoryBuilder {
@@ -423,18 +419,11 @@ mod tests {
             let run = payments(false, seed);
             let sum = &Trial::of_run(run.as_ref()).truth[0].values[0];
             let twice = sum.matches('2').count() as u32;
-            assert_eq!(
-                run.verdict_of(PROMISE).violations,
-                twice,
-                "seed {seed}: {sum}"
-            );
-            let own = run
-                .all_violations()
-                .iter()
-                .filter(|it| it.promise == PROMISE);
+            assert_eq!(run.verdict(PROMISE).violations, twice, "seed {seed}: {sum}");
+            let own = run.violations().iter().filter(|it| it.promise == PROMISE);
             assert_sound(&Vec::from_iter(own.cloned()), run.records(), run.scenario());
             twice_in_all += twice;
-            let keyed = payments(true, seed).verdict_of(PROMISE);
+            let keyed = payments(true, seed).verdict(PROMISE);
             assert_eq!(keyed.violations, 0, "seed {seed}");
             retries_with_keys += keyed.checked;
         }

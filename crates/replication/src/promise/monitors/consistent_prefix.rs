@@ -333,13 +333,13 @@ impl Monitor for ConsistentPrefix {
             );
             evidence.extend(chain);
         }
-        Violation {
-            promise: Promise::ConsistentPrefix,
+        Violation::new(
+            Promise::ConsistentPrefix,
             at,
-            evidence: in_order(evidence),
+            in_order(evidence),
             title,
             sentence,
-        }
+        )
     }
 }
 
@@ -390,8 +390,6 @@ fn told_known(case: &Case<'_>, chain: &[Seq], later: WriteId, earlier: WriteId) 
 
 #[rustfmt::skip]
 impl Declared for ConsistentPrefix {
-    type Violation = Violation;
-
     const PROMISE: Declaration = Declaration {
         title: msg!("Consistent prefix"),
         meaning: msg!("No read shows a change without the changes before it."),

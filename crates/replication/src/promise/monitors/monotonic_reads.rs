@@ -180,20 +180,18 @@ impl Monitor for MonotonicReads {
                 clause = answer.describe(case)
             );
         }
-        Violation {
-            promise: Promise::MonotonicReads,
-            at: shown.last,
-            evidence: in_order(evidence),
+        Violation::new(
+            Promise::MonotonicReads,
+            shown.last,
+            in_order(evidence),
             title,
             sentence,
-        }
+        )
     }
 }
 
 #[rustfmt::skip]
 impl Declared for MonotonicReads {
-    type Violation = Violation;
-
     const PROMISE: Declaration = Declaration {
         title: msg!("Monotonic reads"),
         meaning: msg!("You never see an older value than before."),

@@ -155,20 +155,18 @@ impl Monitor for MonotonicWrites {
                         .describe_finding(case, finding, earlier, &mut evidence),
             );
         }
-        Violation {
-            promise: Promise::MonotonicWrites,
-            at: finding.at,
-            evidence: in_order(evidence),
+        Violation::new(
+            Promise::MonotonicWrites,
+            finding.at,
+            in_order(evidence),
             title,
             sentence,
-        }
+        )
     }
 }
 
 #[rustfmt::skip]
 impl Declared for MonotonicWrites {
-    type Violation = Violation;
-
     const PROMISE: Declaration = Declaration {
         title: msg!("Monotonic writes"),
         meaning: msg!("No replica has your second write without your first."),

@@ -15,7 +15,7 @@ use crate::promise::explain::evidence::in_order;
 use crate::promise::explain::words;
 use crate::promise::read_value::{self, Shown};
 use crate::promise::sessions::Sessions;
-use crate::promise::{AnyViolation, Case, Monitor, PromiseId, RecordFilter};
+use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
@@ -81,7 +81,7 @@ impl NoStaleRefill {
     }
 }
 
-impl Monitor<AnyViolation> for NoStaleRefill {
+impl Monitor for NoStaleRefill {
     type Finding = Finding;
     const HEARS: RecordFilter = RecordFilter::CLIENTS;
 
@@ -132,7 +132,7 @@ impl Monitor<AnyViolation> for NoStaleRefill {
         self.checked
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> AnyViolation {
+    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
         let (read, missed, refill) = (finding.read, finding.missed, finding.refill);
         let mut evidence = vec![missed.invoked, missed.ended, refill.invoked, refill.ended];
         evidence.extend(read.seqs());
@@ -155,22 +155,18 @@ impl Monitor<AnyViolation> for NoStaleRefill {
                 done_time = words::moment(case.at(missed.ended))
             );
         }
-        AnyViolation {
-            causes: Default::default(),
-            writes: Vec::new(),
-            promise: PromiseId::NoStaleRefill,
-            at: refill.ended,
-            evidence: in_order(evidence),
+        Violation::new(
+            Promise::NoStaleRefill,
+            refill.ended,
+            in_order(evidence),
             title,
             sentence,
-        }
+        )
     }
 }
 
 #[rustfmt::skip]
 impl Declared for NoStaleRefill {
-    type Violation = AnyViolation;
-
     const PROMISE: Declaration = Declaration {
         title: msg!("No stale refill"),
         meaning: msg!("A cache is not filled with a value that was already replaced."),

@@ -145,20 +145,18 @@ impl Monitor for OneLeaderAtATime {
                 ),
             ]);
         }
-        Violation {
-            promise: Promise::OneLeaderAtATime,
-            at: lower.acknowledged,
-            evidence: in_order(evidence),
-            title: tr!("Two leaders said “done”").to_owned(),
+        Violation::new(
+            Promise::OneLeaderAtATime,
+            lower.acknowledged,
+            in_order(evidence),
+            tr!("Two leaders said “done”").to_owned(),
             sentence,
-        }
+        )
     }
 }
 
 #[rustfmt::skip]
 impl Declared for OneLeaderAtATime {
-    type Violation = Violation;
-
     const PROMISE: Declaration = Declaration {
         title: msg!("One leader at a time"),
         meaning: msg!("Only one leader says “done”."),

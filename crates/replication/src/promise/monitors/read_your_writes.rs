@@ -226,20 +226,18 @@ impl Monitor for ReadYourWrites {
                 clause = answer.describe(case)
             );
         }
-        Violation {
-            promise: Promise::ReadYourWrites,
-            at: shown.last,
-            evidence: in_order(evidence),
+        Violation::new(
+            Promise::ReadYourWrites,
+            shown.last,
+            in_order(evidence),
             title,
             sentence,
-        }
+        )
     }
 }
 
 #[rustfmt::skip]
 impl Declared for ReadYourWrites {
-    type Violation = Violation;
-
     const PROMISE: Declaration = Declaration {
         title: msg!("Read your writes"),
         meaning: msg!("You see your own writes, or newer ones."),

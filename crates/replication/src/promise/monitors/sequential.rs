@@ -17,7 +17,7 @@ use crate::promise::declaration::{
 };
 use crate::promise::explain::words;
 use crate::promise::handovers::Handovers;
-use crate::promise::{AnyViolation, Case, Monitor, PromiseId, RecordFilter};
+use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record};
 
@@ -89,7 +89,7 @@ impl Sequential {
     }
 }
 
-impl Monitor<AnyViolation> for Sequential {
+impl Monitor for Sequential {
     /// Records that no order explains. The last one is the answer.
     type Finding = Vec<Record>;
     const HEARS: RecordFilter = RecordFilter::CLIENTS;
@@ -129,7 +129,7 @@ impl Monitor<AnyViolation> for Sequential {
         self.has_given_up
     }
 
-    fn explain(&self, told: &Vec<Record>, case: &Case<'_>) -> AnyViolation {
+    fn explain(&self, told: &Vec<Record>, case: &Case<'_>) -> Violation {
         let (mut needed, mut states_left) = (told.clone(), STATES_MAX);
         let answer = told[told.len() - 1];
         for place in (0..told.len() - 1).rev() {
@@ -179,15 +179,13 @@ impl Monitor<AnyViolation> for Sequential {
             }
         }
         said.push(tr!("In any order that keeps each client’s own, one of these answers would be different.").to_owned());
-        AnyViolation {
-            causes: Default::default(),
-            writes: Vec::new(),
-            promise: PromiseId::Sequential,
-            at: answer.seq,
-            evidence: needed.iter().map(|record| record.seq).collect(),
-            title: tr!("No single order explains the answers").to_owned(),
-            sentence: sentences(&said),
-        }
+        Violation::new(
+            Promise::Sequential,
+            answer.seq,
+            needed.iter().map(|record| record.seq).collect(),
+            tr!("No single order explains the answers").to_owned(),
+            sentences(&said),
+        )
     }
 }
 
@@ -328,8 +326,6 @@ fn can_finish(
 
 #[rustfmt::skip]
 impl Declared for Sequential {
-    type Violation = AnyViolation;
-
     const PROMISE: Declaration = Declaration {
         title: msg!("Sequential"),
         meaning: msg!("One order of all operations explains every answer."),
@@ -371,7 +367,7 @@ mod tests {
     use crate::promise::tests::histories::*;
     use crate::run::{self, Run};
 
-    const PROMISE: PromiseId = PromiseId::Sequential;
+    const PROMISE: Promise = Promise::Sequential;
 
     fn ended(document: Json, seed: u64) -> Box<dyn Run> {
         let mut run = run::open(
@@ -394,10 +390,7 @@ mod tests {
             { "name": "Ann", "does": [{ "write": { "x": 1 } }, { "read": ["y"] }] },
             { "name": "Bob", "does": [{ "write": { "y": 1 } }, { "read": ["x"] }] }]);
         let run = ended(primary_backup("sticky", clients.clone()), 3);
-        let mut own = run
-            .all_violations()
-            .iter()
-            .filter(|it| it.promise == PROMISE);
+        let mut own = run.violations().iter().filter(|it| it.promise == PROMISE);
         let violation = own.next().expect("broken");
         assert!(
             violation
@@ -408,7 +401,7 @@ mod tests {
         assert_eq!(violation.evidence.len(), 6);
         assert_eq!(
             ended(primary_backup("leader", clients), 0)
-                .verdict_of(PROMISE)
+                .verdict(PROMISE)
                 .state,
             State::Kept
         );
@@ -430,7 +423,7 @@ mod tests {
 
     /// Compares the verdict with that of the judge of histories, and returns it.
     fn compared(run: &dyn Run) -> State {
-        let state = run.verdict_of(PROMISE).state;
+        let state = run.verdict(PROMISE).state;
         let exported = crate::history::history(run.scenario(), run.records());
         if state != State::Unknown && exported.left_out.is_empty() {
             let history = ::history::read(exported.text.as_bytes()).expect("a history");
@@ -448,10 +441,7 @@ mod tests {
                 exported.text
             );
         }
-        let own = run
-            .all_violations()
-            .iter()
-            .filter(|it| it.promise == PROMISE);
+        let own = run.violations().iter().filter(|it| it.promise == PROMISE);
         assert_sound(
             &Vec::from_iter(own.take(1).cloned()),
             run.records(),

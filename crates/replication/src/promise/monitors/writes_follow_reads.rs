@@ -119,20 +119,18 @@ impl Monitor for WritesFollowReads {
                         .describe_finding(case, finding, earlier, &mut evidence)
             );
         }
-        Violation {
-            promise: Promise::WritesFollowReads,
-            at: finding.at,
-            evidence: in_order(evidence),
+        Violation::new(
+            Promise::WritesFollowReads,
+            finding.at,
+            in_order(evidence),
             title,
             sentence,
-        }
+        )
     }
 }
 
 #[rustfmt::skip]
 impl Declared for WritesFollowReads {
-    type Violation = Violation;
-
     const PROMISE: Declaration = Declaration {
         title: msg!("Writes follow reads"),
         meaning: msg!("A change always comes after what its writer had read."),

@@ -17,7 +17,7 @@ use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
 use crate::promise::explain::evidence::in_order;
 use crate::promise::explain::words;
 use crate::promise::sessions::Sessions;
-use crate::promise::{AnyViolation, Case, Monitor, PromiseId, RecordFilter};
+use crate::promise::{Case, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
@@ -71,7 +71,7 @@ impl WritesResume {
     }
 }
 
-impl Monitor<AnyViolation> for WritesResume {
+impl Monitor for WritesResume {
     type Finding = Finding;
     const HEARS: RecordFilter = RecordFilter::CLIENTS.and(RecordFilter::DISKS);
 
@@ -140,7 +140,7 @@ impl Monitor<AnyViolation> for WritesResume {
         self.checked
     }
 
-    fn explain(&self, finding: &Finding, case: &Case<'_>) -> AnyViolation {
+    fn explain(&self, finding: &Finding, case: &Case<'_>) -> Violation {
         let (first, last, names) = (finding.first, finding.last, case.names());
         let mut evidence = vec![finding.promoted, first.invoked, first.ended];
         evidence.extend([last.invoked, last.ended]);
@@ -165,15 +165,13 @@ impl Monitor<AnyViolation> for WritesResume {
                 "{client}’s write {write} was refused at {time}, and {later_write} was still refused at {later_time}."
             ),
         };
-        AnyViolation {
-            causes: Default::default(),
-            writes: Vec::new(),
-            promise: PromiseId::WritesResume,
-            at: last.ended,
-            evidence: in_order(evidence),
-            title: tr!("{client} still can’t write"),
-            sentence: sentences(&[promoted, refused]),
-        }
+        Violation::new(
+            Promise::WritesResume,
+            last.ended,
+            in_order(evidence),
+            tr!("{client} still can’t write"),
+            sentences(&[promoted, refused]),
+        )
     }
 }
 
@@ -192,8 +190,6 @@ fn refuser(case: &Case<'_>, ended: Seq) -> Option<(NodeId, [Seq; 2])> {
 
 #[rustfmt::skip]
 impl Declared for WritesResume {
-    type Violation = AnyViolation;
-
     const PROMISE: Declaration = Declaration {
         title: msg!("Writes resume"),
         meaning: msg!("After a failover, your writes soon work again."),

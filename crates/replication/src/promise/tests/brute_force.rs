@@ -111,7 +111,7 @@ fn watching_piece_by_piece_equals_watching_at_once() {
                 continue;
             }
             by_piece.observe(&trace[..length], &scenario);
-            for promise in Promise::ALL {
+            for promise in Promise::STANDARD {
                 // A later verdict about this moment must equal the verdict that is known now.
                 let now = by_piece.verdict(promise, length);
                 assert_eq!(

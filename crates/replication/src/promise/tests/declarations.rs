@@ -6,22 +6,22 @@ use std::sync::Arc;
 use expect_test::expect_file;
 use serde_json::{Value as Json, json};
 
-use crate::fixes::candidates_for;
+use crate::fixes::candidates;
 use crate::primitives::time::SimTime;
 use crate::promise::tests::soundness::assert_sound;
-use crate::promise::{Promise, PromiseId, State, Verdict, single_runs_only};
+use crate::promise::{Promise, State, Verdict, single_runs_only};
 use crate::run::{self, Run};
 use crate::scenario::Scenario;
 use crate::trace::fingerprint;
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 
-fn story(promise: PromiseId) -> Scenario {
+fn story(promise: Promise) -> Scenario {
     let file = format!("{ROOT}/scenarios/{}.json", promise.story());
     Scenario::from_bytes(&std::fs::read(file).expect("a shipped story")).expect("valid")
 }
 
-fn watching(promise: PromiseId) -> Scenario {
+fn watching(promise: Promise) -> Scenario {
     story(promise)
         .with("/watch", json!([promise]))
         .expect("valid")
@@ -33,27 +33,27 @@ fn ended(scenario: &Scenario) -> Box<dyn Run> {
     run
 }
 
-fn extra() -> impl Iterator<Item = PromiseId> {
-    PromiseId::all().filter(|promise| promise.standard().is_none())
+fn extra() -> impl Iterator<Item = Promise> {
+    Promise::all().filter(|promise| !promise.is_standard())
 }
 
 #[test]
 fn its_story_breaks_it_with_exact_evidence_and_a_fix_keeps_it() {
-    for promise in PromiseId::all() {
+    for promise in Promise::all() {
         let scenario = watching(promise);
         let run = ended(&scenario);
-        assert_eq!(run.verdict_of(promise).state, State::Broken, "{promise:?}");
-        let mut own = run.all_violations().iter();
+        assert_eq!(run.verdict(promise).state, State::Broken, "{promise:?}");
+        let mut own = run.violations().iter();
         let first = own.find(|violation| violation.promise == promise);
         assert_sound(
             &[first.expect("explained").clone()],
             run.records(),
             &scenario,
         );
-        let mut fixes = candidates_for(&scenario, promise).into_iter();
+        let mut fixes = candidates(&scenario, promise).into_iter();
         let is_kept = fixes.any(|fix| {
             let fixed = ended(&fix.applied_to(&scenario).expect("it fits"));
-            fixed.verdict_of(promise).state == State::Kept
+            fixed.verdict(promise).state == State::Kept
         });
         assert!(is_kept, "{promise:?}");
     }
@@ -64,11 +64,15 @@ fn an_extra_promise_is_off_until_it_is_watched_and_changes_nothing_else() {
     for promise in extra() {
         let off = story(promise).with_all([("/watch", json!([])), ("/expect", json!({}))]);
         let (off, on) = (ended(&off.expect("valid")), ended(&watching(promise)));
-        assert_eq!(off.verdict_of(promise), Verdict::UNKNOWN);
-        assert_eq!(off.scenario().promises().count(), Promise::ALL.len());
-        assert_eq!(off.all_violations().len(), off.violations().len());
+        assert_eq!(off.verdict(promise), Verdict::UNKNOWN);
+        assert_eq!(off.scenario().promises().count(), Promise::STANDARD.len());
+
         assert_eq!(fingerprint(off.records()), fingerprint(on.records()));
-        assert_eq!(off.violations(), on.violations());
+        let standard = on
+            .violations()
+            .iter()
+            .filter(|violation| violation.promise.is_standard());
+        assert!(off.violations().iter().eq(standard));
         assert!(single_runs_only(off.scenario()).is_none());
         assert!(single_runs_only(on.scenario()).is_some());
     }
@@ -76,7 +80,7 @@ fn an_extra_promise_is_off_until_it_is_watched_and_changes_nothing_else() {
 
 #[test]
 fn a_scenario_can_expect_only_what_it_watches() {
-    for promise in PromiseId::all() {
+    for promise in Promise::all() {
         let expecting = |watch: Json| {
             story(promise).with_all([
                 ("/watch", watch),
@@ -84,10 +88,9 @@ fn a_scenario_can_expect_only_what_it_watches() {
             ])
         };
         let scenario = expecting(json!([promise])).expect("valid");
-        assert_eq!(Vec::from_iter(scenario.expected_broken()), [promise]);
-        assert_eq!(scenario.expected_kept().count(), 0);
-        assert_eq!(scenario.expect.broken, promise.standard().as_slice());
-        assert_eq!(expecting(json!([])).is_ok(), promise.standard().is_some());
+        assert_eq!(scenario.expect.broken, [promise]);
+        assert_eq!(scenario.expect.kept, []);
+        assert_eq!(expecting(json!([])).is_ok(), promise.is_standard());
         assert!(expecting(json!([promise, promise])).is_err());
         assert!(expecting(json!([promise, "no_such_promise"])).is_err());
         assert!(expecting(json!(promise)).is_err());
@@ -98,7 +101,7 @@ fn a_scenario_can_expect_only_what_it_watches() {
 fn each_declared_fix_exists() {
     let data: Json = serde_json::from_str(include_str!("../../../fixes.json")).expect("JSON");
     let known = data["fixes"].as_array().expect("a list");
-    for (id, _) in PromiseId::all().flat_map(PromiseId::fixes) {
+    for (id, _) in Promise::all().flat_map(Promise::fixes) {
         assert!(known.iter().any(|fix| fix["id"] == *id), "{id}");
     }
 }
@@ -106,24 +109,28 @@ fn each_declared_fix_exists() {
 #[test]
 fn of_the_extra_promises_only_sequential_has_a_search() {
     let searched = extra().filter(|promise| promise.search().is_some());
-    assert_eq!(Vec::from_iter(searched), [PromiseId::Sequential]);
+    assert_eq!(Vec::from_iter(searched), [Promise::Sequential]);
 }
 
 #[test]
 fn the_reference_is_written_from_the_declarations() {
     let mut page = INTRODUCTION.to_owned();
-    for promise in PromiseId::all() {
+    for promise in Promise::all() {
         let (name, title, meaning) = (promise.name(), promise.title(), promise.meaning());
         let anchor = title.to_lowercase().replace(' ', "-");
-        let checked = promise.standard().map_or("if in `watch`", |_| "always");
+        let checked = if promise.is_standard() {
+            "always"
+        } else {
+            "if in `watch`"
+        };
         page += &format!("| `{name}` | [{title}](#{anchor}) | {meaning} | {checked} |\n");
     }
     page += RULES;
-    page.extend(PromiseId::all().map(section));
+    page.extend(Promise::all().map(section));
     expect_file![Path::new(ROOT).join("docs/reference/promises.md")].assert_eq(&page);
 }
 
-fn section(promise: PromiseId) -> String {
+fn section(promise: Promise) -> String {
     let mut text = format!("\n## {}\n\n{}\n\n", promise.title(), promise.term().means);
     text.extend(promise.details().iter().map(|it| format!("- {it}\n")));
     text += &format!("\n**Tested by:** {}\n", promise.tested_by());

@@ -336,11 +336,11 @@ struct Stood {
     tested: bool,
 }
 
-fn watched(scenario: &Scenario) -> [Stood; Promise::ALL.len()] {
-    let mut all = [Stood::default(); Promise::ALL.len()];
+fn watched(scenario: &Scenario) -> [Stood; Promise::STANDARD.len()] {
+    let mut all = [Stood::default(); Promise::STANDARD.len()];
     for seed in 0..SEEDS {
         let (records, watch) = run(scenario, seed);
-        for promise in Promise::ALL {
+        for promise in Promise::STANDARD {
             let verdict = watch.verdict(promise, records.len());
             let stood = &mut all[promise as usize];
             stood.broken += verdict.violations;
@@ -398,7 +398,7 @@ fn every_defect_is_caught_by_the_monitor_of_the_promise_that_it_breaks_and_by_no
 #[test]
 fn there_is_a_defect_for_each_promise() {
     let variants = variants();
-    for promise in Promise::ALL {
+    for promise in Promise::STANDARD {
         let caught = |variant: &Variant| variant.caught.contains(&promise);
         assert!(variants.iter().any(caught), "{promise:?}");
     }
@@ -410,7 +410,7 @@ fn what_a_defect_breaks_is_proved_and_told_like_anything_else() {
         let scenario = variant.with_the_defect();
         for seed in 0..2 {
             let (records, watch) = run(&scenario, seed);
-            for promise in Promise::ALL {
+            for promise in Promise::STANDARD {
                 let of_it = watch.violations().iter();
                 let of_it = of_it.filter(|violation| violation.promise == promise);
                 let some: Vec<_> = of_it.take(LOOKED_AT).cloned().collect();

@@ -7,7 +7,7 @@ use crate::primitives::ids::{
     Version, WriteId,
 };
 use crate::primitives::time::SimTime;
-use crate::promise::{AnyViolation, PromiseId, Verdict, Watch};
+use crate::promise::{Promise, Verdict, Violation, Watch};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Carries, Kind, MessageKind, Outcome, Record, Seq};
 
@@ -450,17 +450,16 @@ impl HistoryBuilder {
     }
 
     /// How a promise stands at the end of the history.
-    pub fn verdict(&self, promise: impl Into<PromiseId>) -> Verdict {
-        self.watched().verdict_of(promise.into(), self.trace.len())
+    pub fn verdict(&self, promise: Promise) -> Verdict {
+        self.watched().verdict(promise, self.trace.len())
     }
 
     /// The only violation of a promise. Also checks everything that every violation must satisfy.
-    pub fn violation(&self, promise: impl Into<PromiseId>) -> AnyViolation {
-        let promise: PromiseId = promise.into();
+    pub fn violation(&self, promise: Promise) -> Violation {
         let watch = self.watched();
-        assert_sound(watch.all_violations(), &self.trace, &self.scenario);
+        assert_sound(watch.violations(), &self.trace, &self.scenario);
         let mut of_promise = watch
-            .all_violations()
+            .violations()
             .iter()
             .filter(|violation| violation.promise == promise);
         let violation = of_promise.next().expect("a violation").clone();

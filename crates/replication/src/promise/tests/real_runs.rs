@@ -410,7 +410,7 @@ fn every_violation_of_a_run_is_proved_by_its_evidence_and_told_from_it() {
     ];
     for (group, (scenarios, expected)) in groups.iter().enumerate() {
         let found = assert_all_sound(scenarios);
-        for (promise, found) in Promise::ALL.into_iter().zip(found) {
+        for (promise, found) in Promise::STANDARD.into_iter().zip(found) {
             assert!(
                 !expected.contains(&promise) || trials::exceeds(found, 3),
                 "group {group}, {promise:?}: {found}"
@@ -448,13 +448,13 @@ fn what_was_dropped_or_held_up_is_told_as_the_cause() {
 }
 
 /// Checks all violations and returns how many there were of each promise.
-fn assert_all_sound(scenarios: &[Scenario]) -> [u32; Promise::ALL.len()] {
-    let mut found = [0; Promise::ALL.len()];
+fn assert_all_sound(scenarios: &[Scenario]) -> [u32; Promise::STANDARD.len()] {
+    let mut found = [0; Promise::STANDARD.len()];
     for (number, scenario) in trials::sweep(scenarios.iter().enumerate()) {
         let trace = trace_of(scenario, number as u64);
         let mut watch = Watch::new(scenario);
         watch.observe(&trace, scenario);
-        for promise in Promise::ALL {
+        for promise in Promise::STANDARD {
             let mut violations = watch.violations().to_vec();
             violations.retain(|violation| violation.promise == promise);
             violations.truncate(LOOKED_AT);
@@ -488,7 +488,7 @@ fn the_verdict_of_a_moment_does_not_depend_on_what_came_after() {
                 continue;
             }
             by_piece.observe(&trace[..happened], scenario);
-            for promise in Promise::ALL {
+            for promise in Promise::STANDARD {
                 assert_eq!(
                     by_piece.verdict(promise, happened),
                     at_once.verdict(promise, happened)
@@ -901,7 +901,7 @@ fn a_quorum_on_a_lossy_network_keeps_every_promise_at_its_leader() {
         let trace = trace_of(&scenario, seed);
         let mut watch = Watch::new(&scenario);
         watch.observe(&trace, &scenario);
-        for promise in Promise::ALL {
+        for promise in Promise::STANDARD {
             let verdict = watch.verdict(promise, trace.len());
             let found = watch.violations().iter();
             let found: Vec<_> = found.filter(|found| found.promise == promise).collect();

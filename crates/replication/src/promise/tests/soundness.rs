@@ -2,7 +2,7 @@
 
 use crate::primitives::ids::{Change, KeyId, NodeId, OpId, Place, Value, WriteId};
 use crate::promise::explain::words;
-use crate::promise::{AnyViolation, Promise, Watch};
+use crate::promise::{Promise, Violation, Watch};
 use crate::scenario::{Intervention, Scenario};
 use crate::trace::{Action, Kind, Record};
 
@@ -10,12 +10,12 @@ use crate::trace::{Action, Kind, Record};
 /// same violation, including its cause. If any one record is missing, it must not. And the sentence may say
 /// only what the evidence shows.
 pub fn assert_sound(
-    violations: &[impl Clone + Into<AnyViolation>],
+    violations: &[impl Clone + Into<Violation>],
     trace: &[Record],
     scenario: &Scenario,
 ) {
     for violation in violations {
-        let violation: &AnyViolation = &violation.clone().into();
+        let violation: &Violation = &violation.clone().into();
         let evidence: Vec<Record> = violation
             .evidence
             .iter()
@@ -35,10 +35,10 @@ pub fn assert_sound(
 /// Why evidence is not exact, or `None` if it is.
 pub fn flaw(
     evidence: &[Record],
-    violation: &(impl Clone + Into<AnyViolation>),
+    violation: &(impl Clone + Into<Violation>),
     scenario: &Scenario,
 ) -> Option<String> {
-    let violation: &AnyViolation = &violation.clone().into();
+    let violation: &Violation = &violation.clone().into();
     if evidence.iter().any(|record| record.seq > violation.at) {
         return Some("something came later".to_owned());
     }
@@ -78,12 +78,12 @@ fn without(place: usize, evidence: &[Record]) -> Vec<Record> {
 /// What a new monitor finds at the same record if it gets only these records.
 fn found_again(
     records: &[Record],
-    violation: &AnyViolation,
+    violation: &Violation,
     scenario: &Scenario,
-) -> Option<AnyViolation> {
+) -> Option<Violation> {
     let mut watch = Watch::new(scenario);
     watch.observe(records, scenario);
-    let mut found = watch.all_violations().iter();
+    let mut found = watch.violations().iter();
     found
         .find(|found| (found.promise, found.at) == (violation.promise, violation.at))
         .cloned()
@@ -97,7 +97,7 @@ pub fn is_one_answer(one: &Record, other: &Record) -> bool {
 
 /// Checks that every name and number in the title and the sentence occurs in the evidence. A time may also be
 /// the difference of two times.
-fn assert_told_from(evidence: &[Record], violation: &AnyViolation, scenario: &Scenario) {
+fn assert_told_from(evidence: &[Record], violation: &Violation, scenario: &Scenario) {
     let mut known = Known::of(evidence, scenario);
     if violation.promise == Promise::BoundedStaleness {
         known.budgets(scenario);
@@ -354,7 +354,7 @@ mod tests {
         let violation = history.violation(Promise::ReadYourWrites);
         let flaw_of = |seqs: &[crate::trace::Seq]| {
             let evidence: Vec<Record> = seqs.iter().map(|seq| history.trace[seq.index()]).collect();
-            let violation = AnyViolation {
+            let violation = Violation {
                 evidence: seqs.to_vec(),
                 ..violation.clone()
             };

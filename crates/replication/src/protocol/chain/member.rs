@@ -224,7 +224,12 @@ impl Member {
         let mut unshown = self.log.range(self.applied as usize..self.log.len());
         let before: Value = match unshown.rfind(|entry| entry.key == key) {
             Some(entry) => entry.value,
-            None => (ctx.options().or_first(key, self.shown[usize::from(key.0)])).value,
+            None => {
+                (ctx.settings
+                    .options
+                    .or_first(key, self.shown[usize::from(key.0)]))
+                .value
+            }
         };
         drop(unshown);
         let entry = Entry {
@@ -252,7 +257,10 @@ impl Member {
         let node = self.id;
         let mut items = Items::new();
         for key in keys.iter() {
-            let held = ctx.options().or_first(key, self.shown[usize::from(key.0)]);
+            let held = ctx
+                .settings
+                .options
+                .or_first(key, self.shown[usize::from(key.0)]);
             items.push((key, node, held));
             ctx.note(Kind::Served {
                 node,

@@ -103,7 +103,7 @@ impl Leaderless {
                 let tenth = LocalTime(ctx.now.0 / TIED_WITHIN_US);
                 Stamps::default().next(NodeId(0), tenth)
             }
-            Versions::Timestamps if ctx.options().last_to_arrive => {
+            Versions::Timestamps if ctx.settings.options.last_to_arrive => {
                 self.stamps.by_arrival(self.id, ctx.now)
             }
             Versions::Timestamps => self.stamps.next(self.id, ctx.now),
@@ -115,7 +115,7 @@ impl Leaderless {
                 }
                 Version::Dotted {
                     dot: self.next_dot(key, &seen),
-                    seen: match ctx.options().blind_writes {
+                    seen: match ctx.settings.options.blind_writes {
                         true => Default::default(),
                         false => seen,
                     },
@@ -231,7 +231,9 @@ impl Leaderless {
             });
             ctx.reply(op.client, Reply::Done { op, version });
             let lost_upto = self.made[usize::from(under_way.key.0)].lost_upto;
-            if ctx.options().return_siblings && under_way.has_all_that_its_writer_lacks(lost_upto) {
+            if ctx.settings.options.return_siblings
+                && under_way.has_all_that_its_writer_lacks(lost_upto)
+            {
                 let values = under_way.versions.to_vec();
                 self.details.push(DetailKind::Returned { node, op, values });
             }
@@ -313,7 +315,7 @@ impl Leaderless {
     /// A node in the region from which an operation is coordinated.
     pub(super) fn stands_at(&self, op: OpId, ctx: &Ctx<'_, Self>) -> NodeId {
         let structure = ctx.structure;
-        match ctx.options().clients_coordinate {
+        match ctx.settings.options.clients_coordinate {
             true => structure.leader_of(structure.region_of(Place::Client(op.client))),
             false => self.id,
         }

@@ -39,7 +39,7 @@ impl FailureDetector {
 impl Leaderless {
     /// Whether it keeps track of a node's health.
     pub(super) fn watches(&self, node: NodeId, ctx: &Ctx<'_, Self>) -> bool {
-        node != self.id && !(self.is_proxy && ctx.options().clients_coordinate)
+        node != self.id && !(self.is_proxy && ctx.settings.options.clients_coordinate)
     }
 
     /// A replica has left an operation unanswered.

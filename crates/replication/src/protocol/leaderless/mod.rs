@@ -489,7 +489,7 @@ impl Leaderless {
                 held: if self.disk.forgotten.contains(key) {
                     Held::default()
                 } else {
-                    ctx.options().or_first(key, Held::default())
+                    ctx.settings.options.or_first(key, Held::default())
                 },
             });
         }

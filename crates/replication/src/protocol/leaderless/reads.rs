@@ -550,7 +550,7 @@ impl Leaderless {
             }
             if let (true, Some((from, _))) = (of.newest.is_empty(), of.responses.first()) {
                 let (from, held) = of.forgotten.unwrap_or((*from, Held::default()));
-                items.push((key, from, ctx.options().or_first(key, held)));
+                items.push((key, from, ctx.settings.options.or_first(key, held)));
             }
         }
         let upto = Position::default();

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use serde_json::{Value as Json, json};
 
 use crate::primitives::ids::{Held, KeyId, OpId, Version, WriteId};
-use crate::primitives::names::Promise;
 use crate::primitives::ordered::Ordered;
+use crate::primitives::promise::Promise;
 use crate::primitives::time::SimTime;
 use crate::promise::State;
 use crate::run::{self, Run};

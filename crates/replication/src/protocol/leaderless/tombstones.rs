@@ -34,12 +34,12 @@ impl Leaderless {
         if held.is_empty()
             && ctx.settings.tombstone_expires_us.is_some()
             && ctx.structure.versions == Versions::Timestamps
-            && ctx.options().first_value(key) != Value::Absent
+            && ctx.settings.options.first_value(key) != Value::Absent
             && !self.disk.is_replacement
             && !self.disk.forgotten.contains(key)
             && ctx.structure.copies_of(key).any(|copy| copy == self.id)
         {
-            return copied(&[ctx.options().or_first(key, Held::default())]);
+            return copied(&[ctx.settings.options.or_first(key, Held::default())]);
         }
         copied(held)
     }

@@ -4,7 +4,6 @@
 
 use std::sync::Arc;
 
-pub use crate::compat::protocol_multi_leader_disk::*;
 use crate::primitives::ids::{NodeId, OpId};
 use crate::primitives::rng::Topic;
 use crate::primitives::time::LocalTime;

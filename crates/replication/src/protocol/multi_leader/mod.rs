@@ -47,22 +47,22 @@ use crate::protocol::multi_leader::wire::{
 use crate::protocol::single_leader::total_order::OneOrder;
 use crate::protocol::single_leader::{self, SingleLeader};
 use crate::protocol::{Ctx, Disk, Items, KnownLeader, Replica, Reply, Request, Terms};
-use crate::scenario::{Conflicts, Options, Settings, Structure, Winner};
+use crate::scenario::{Conflicts, Settings, Structure, Winner};
 use crate::trace::{Action, DetailKind, Kind};
 use crate::view::{NodeView, Role, Waiting};
 
 mod causal;
 mod certified;
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub mod disk;
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub mod peers;
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub mod state;
 #[cfg(test)]
 mod tests;
 mod versions;
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub mod wire;
 
 /// A replica of a system with many leaders: a region's leader, or a follower.
@@ -189,7 +189,7 @@ impl Replica for MultiLeader {
         if let Some(certified) = &mut self.certified {
             return certified.on_start(ctx);
         }
-        if ctx.options().causal_delivery {
+        if ctx.settings.options.causal_delivery {
             self.causal = Some(Box::new(CausalDelivery::of(&self.store.log)));
         }
         if !self.rejoining {
@@ -384,11 +384,13 @@ impl Replica for MultiLeader {
             .for_each(|peer| peer.assert_invariants(length));
     }
 
-    fn view(&self, _: &Settings) -> NodeView {
+    fn view(&self, settings: &Settings) -> NodeView {
         if let Some(certified) = &self.certified {
             return certified.view(self.leads());
         }
         let keys = self.keys();
+        let held =
+            |(id, key): (u8, &KeyState)| key.held_over(settings.options.first_value(KeyId(id)))[0];
         let siblings = |(i, key): (usize, &KeyState)| {
             let rest: Vec<Held> = key.held().into_iter().skip(1).collect();
             rest.into_iter().map(move |held| (KeyId(i as u8), held))
@@ -411,22 +413,11 @@ impl Replica for MultiLeader {
                 Role::Follower
             },
             logs: Vec::new(),
-            held: keys.iter().map(KeyState::first).collect(),
+            held: (0..).zip(keys).map(held).collect(),
             siblings: keys.iter().enumerate().flat_map(siblings).collect(),
             hints: Vec::new(),
             waiting: waiting.collect(),
         }
-    }
-
-    fn view_with(&self, settings: &Settings, options: &Options) -> NodeView {
-        let mut view = self.view(settings);
-        for ((key, held), first) in (0..).zip(&mut view.held).zip(&options.first_values) {
-            *held = match self.certified {
-                Some(_) => options.or_first(KeyId(key), *held),
-                None => self.keys()[usize::from(key)].held_over(*first)[0],
-            };
-        }
-        view
     }
 }
 
@@ -498,7 +489,7 @@ impl MultiLeader {
         on_its_way.for_each(|update| {
             before.take(update, conflicts);
         });
-        let held = ctx.options().or_first(key, before.first());
+        let held = ctx.settings.options.or_first(key, before.first());
         // Siblings: what the client has seen. Otherwise a leader edits what it has.
         let seen = match conflicts {
             Conflicts::Siblings => terms.context(),
@@ -528,7 +519,7 @@ impl MultiLeader {
             }
             _ => Payload::Put(edit.applied_to(held.value)),
         };
-        let winner = ctx.options().winner;
+        let winner = ctx.settings.options.winner;
         // A key that has a revision with a hash goes on with them, since no other revision would be higher.
         let is_hashed = held.version.and_then(Version::revision_hash).is_some();
         let version = match (conflicts, payload) {
@@ -601,7 +592,7 @@ impl MultiLeader {
         let node = self.id;
         acknowledge_write(node, op, (update.write, update.version), ctx);
         if ctx.structure.conflicts == Conflicts::Siblings
-            && ctx.options().return_siblings
+            && ctx.settings.options.return_siblings
             && !update.context().covers_before(update.dot)
         {
             let is_own = |held: &Held| matches!(held.version, Some(Version::Dotted { dot, .. }) if dot.node == node);
@@ -614,7 +605,7 @@ impl MultiLeader {
     fn read(&self, op: OpId, partition: PartitionId, keys: KeySet, ctx: &mut Ctx<'_, Self>) {
         let mut items = Items::new();
         for key in keys.iter() {
-            let first = ctx.options().first_value(key);
+            let first = ctx.settings.options.first_value(key);
             for held in self.keys()[usize::from(key.0)].held_over(first) {
                 items.push((key, self.id, held));
                 ctx.note(Kind::Served {

@@ -19,7 +19,6 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-pub use crate::compat::protocol_multi_leader_state::*;
 use crate::primitives::ids::{Held, ItemId, Value, Vector, Version, WriteId};
 use crate::protocol::multi_leader::wire::{Payload, Update};
 use crate::scenario::Conflicts;

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-pub use crate::compat::protocol_multi_leader_wire::*;
 use crate::primitives::ids::{Dot, ItemId, KeyId, NodeId, OpId, Value, Vector, Version, WriteId};
 use crate::primitives::ordered::Ordered;
 use crate::primitives::rng::Topic;

@@ -109,7 +109,7 @@ impl Group {
             }
         }
         // If members acknowledge to all, each applies an entry only once it is final.
-        let may_apply = !ctx.options().acks_to_all;
+        let may_apply = !ctx.settings.options.acks_to_all;
         if self.role == Role::Leader {
             if may_apply {
                 self.work_off_backlog();
@@ -211,7 +211,8 @@ impl Group {
 
     /// Whether it has stopped applying. It notices that at the first entry up to `limit` that it should show.
     fn update_stall(&mut self, limit: u32, ctx: GroupCtx<'_, '_>) -> bool {
-        let is_stalled = ctx.options().not_applying & self.id.bit() != 0 && self.can_stall(ctx);
+        let is_stalled =
+            ctx.settings.options.not_applying & self.id.bit() != 0 && self.can_stall(ctx);
         if is_stalled != self.follower.stalled_on_disk {
             self.follower.stalled_on_disk = is_stalled;
             ctx.persist(self.change(WhatChanged::StalledAt(is_stalled.then_some(self.applied))));
@@ -310,9 +311,10 @@ impl Group {
         let Change::Call(function) = change else {
             let mut before = self.tip[usize::from(key.0)];
             // The key has nothing yet, or was erased.
-            if let (Value::Absent, Some(first)) =
-                (before, ctx.options().first_values.get(usize::from(key.0)))
-            {
+            if let (Value::Absent, Some(first)) = (
+                before,
+                ctx.settings.options.first_values.get(usize::from(key.0)),
+            ) {
                 let mut earlier = self.log.range(0..self.evaluated as usize);
                 if !earlier.any(|entry| entry.row.is_some_and(|row| row.key == key)) {
                     before = *first;

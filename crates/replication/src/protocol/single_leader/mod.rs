@@ -48,7 +48,6 @@ mod tests;
 pub mod total_order;
 mod wire;
 
-pub use crate::compat::protocol_single_leader::*;
 use disk::{DiskLog, WhatChanged};
 pub use disk::{LogChange, Logs};
 pub(crate) use elections::election::{vote_wait_max_us, vote_wait_us};
@@ -684,7 +683,7 @@ impl Group {
     }
 
     fn start(&mut self, ctx: GroupCtx<'_, '_>) {
-        self.minds_silence = ctx.options().minds_silence();
+        self.minds_silence = ctx.settings.options.minds_silence();
         if self.role == Role::Leader {
             let (node, partition, epoch) = (self.id, self.partition, self.epoch);
             ctx.note(Kind::Promoted {
@@ -859,7 +858,7 @@ impl Group {
         }
         self.epoch = epoch;
         self.candidate.votes.clear();
-        self.candidate.has_vote_left = ctx.options().raft_election;
+        self.candidate.has_vote_left = ctx.settings.options.raft_election;
         ctx.persist(self.change(WhatChanged::Epoch(epoch)));
         if self.role == Role::Leader {
             self.step_down(ctx);
@@ -878,7 +877,7 @@ impl Group {
         if self.leading.on_disk {
             ctx.persist(self.change(WhatChanged::Leads(false)));
         }
-        if ctx.options().refuses_waiting_reads {
+        if ctx.settings.options.refuses_waiting_reads {
             for read in self.leading.reads.iter().filter(|read| read.by_leader) {
                 self.not_leader(read.op, self.nobody_known(), ctx);
             }

@@ -50,7 +50,7 @@ impl Read {
 
 /// Whether a leader appends a no-op for each read that it confirms.
 pub(super) fn confirms_by_write(ctx: GroupCtx<'_, '_>) -> bool {
-    ctx.options().confirms_by_write && ctx.settings.leader_reads == LeaderReads::Confirmed
+    ctx.settings.options.confirms_by_write && ctx.settings.leader_reads == LeaderReads::Confirmed
 }
 
 impl Group {
@@ -66,12 +66,12 @@ impl Group {
                 return self.not_leader(read.op, self.nobody_known(), ctx);
             }
         }
-        if !leads && ctx.options().refuses_stale_reads && self.is_disconnected(ctx) {
+        if !leads && ctx.settings.options.refuses_stale_reads && self.is_disconnected(ctx) {
             let (op, partition) = (read.op, self.partition);
             return ctx.reply(op.client, Reply::TooStale { op, partition });
         }
         let is_confirmed = ctx.settings.leader_reads == LeaderReads::Confirmed
-            && (read.by_leader || ctx.options().followers_confirm);
+            && (read.by_leader || ctx.settings.options.followers_confirm);
         if is_confirmed && leads {
             // A round of heartbeats that began before the read would prove nothing.
             self.leading.beats_for_reads += 1;
@@ -115,7 +115,7 @@ impl Group {
         if self.must_wait(&read, ctx.settings) {
             return self.leading.reads.push(read);
         }
-        if read.round > 0 && ctx.options().followers_confirm {
+        if read.round > 0 && ctx.settings.options.followers_confirm {
             // A follower may have shown a committed entry that the leader does not show yet.
             read.read_index = self.position(match ctx.settings.visible {
                 Visible::OnCommit => self.committed,
@@ -188,7 +188,9 @@ impl Group {
                 (
                     key,
                     node,
-                    ctx.options().or_first(key, self.shown[usize::from(key.0)]),
+                    ctx.settings
+                        .options
+                        .or_first(key, self.shown[usize::from(key.0)]),
                 )
             })
             .map(|item| match defect::is(ctx.structure, Defect::ViewTorn) {

@@ -170,7 +170,7 @@ impl OneOrder {
 
     /// It starts, for the first time or again.
     pub fn on_start(&mut self, ctx: GroupCtx<'_, '_>) {
-        self.shared = ctx.options().acks_to_all.then(Box::default);
+        self.shared = ctx.settings.options.acks_to_all.then(Box::default);
         self.log.start(ctx);
     }
 

@@ -17,9 +17,8 @@
 //! The words of a knob and of a change are marked with `msg!`, and the page translates them. The label of an option has
 //! the context "option of a setting", and the words for "off" have "value of a setting".
 //!
-//! A new option goes into `options.rs`, which also makes its field of [`Options`]. The other files have the fields
-//! behind [`Settings`](super::Settings) and [`Structure`](super::Structure), which can't grow. Rules across fields
-//! are in `read/`.
+//! A new option goes into `options.rs`, which also makes its field of [`Options`]. The other files declare the fields that
+//! `read/` combines into the rest of [`Settings`](super::Settings) and into [`Structure`](super::Structure).
 //!
 //! Each use has a table of its own. So a program that only reads scenarios has no texts of knobs or of the reference.
 
@@ -72,9 +71,8 @@ macro_rules! options {
             $(, default: $default)? $(, needs: $need)? $(, knob: $knob)? $(, change: $change)? $(, swarm: $draw)?;
         )*}
 
-        /// More settings. Programs may build [`Settings`](crate::scenario::Settings) field by field, so it can't get
-        /// another field. This type can. [`Scenario::options`](crate::scenario::Scenario::options) gives those in
-        /// force at a moment. Some count only beside another setting: see [`Field::need`].
+        /// The part of [`Settings`](crate::scenario::Settings) that is generated from declarations. Some options count only
+        /// beside another setting: see [`Field::need`].
         #[derive(Clone, Debug, PartialEq)]
         #[non_exhaustive]
         pub struct Options {

@@ -7,8 +7,8 @@ use super::declaration::*;
 use super::field::FieldForm::{
     Any, Choice, Either, Flag, Like, List, Map, Named, Null, Object, Text, Whole,
 };
-use crate::primitives::names::{MessageKind, Promise};
-use crate::primitives::promise_id::PromiseId;
+use crate::primitives::names::MessageKind;
+use crate::primitives::promise::Promise;
 use crate::scenario::read::{self, shown_as, systems};
 
 const INTEGER: FieldForm = Whole(-(limits::INTEGER_MAX as f64), limits::INTEGER_MAX as f64);
@@ -22,13 +22,13 @@ const PLACE: FieldForm = Text(1, limits::NAME_CHARS + 3);
 const PLACES: FieldForm = Either(&[PLACE, List(1, limits::PLACES, &PLACE)]);
 const PROMISES: FieldForm = List(
     0,
-    PromiseId::ALL.len(),
-    &Named(|| PromiseId::all().map(|it| it.name().to_owned()).collect()),
+    Promise::ALL.len(),
+    &Named(|| Promise::all().map(|it| it.name().to_owned()).collect()),
 );
 const STANDARD_PROMISES: FieldForm = List(
     0,
-    Promise::ALL.len(),
-    &Named(|| Promise::ALL.map(|it| it.name().to_owned()).into()),
+    Promise::STANDARD.len(),
+    &Named(|| Promise::STANDARD.map(|it| it.name().to_owned()).into()),
 );
 const BY_MS: FieldForm = Either(&[
     Whole(-limits::SKEW_MS as f64, limits::SKEW_MS as f64),
@@ -438,7 +438,7 @@ objects! {
 
     PUZZLE = "/puzzle" {
         /// Promise to break. `explore` must support it.
-        "break": form(Named(|| PromiseId::all().map(|it| it.name().to_owned()).collect())).required();
+        "break": form(Named(|| Promise::all().map(|it| it.name().to_owned()).collect())).required();
         /// Crashes allowed. A replica can restart at any later time.
         "crashes": whole(limits::PUZZLE_FAULTS).or(0);
         /// Cuts of a log stream allowed; each drops its first message. Other messages can simply be left undelivered.

@@ -1,11 +1,11 @@
 //! The settings of [`Options`]. A new option is declared here.
 //!
-//! A declaration begins with the name of its field in `Options`. Its default leaves all runs as they are. A plain knob
-//! shows up by itself, in a fold of the panel. A protocol reads the option with `ctx.options()`.
+//! A declaration begins with the name of its field in `Options`. A plain knob shows up by itself, in a fold of the panel.
+//! A protocol reads the option from `ctx.settings.options`.
 
 use super::declaration::*;
 use super::protocol::ONE_LOG;
-use super::{ACK_MODE, CONFLICTS, FLUSH_MS, LEADER_READS, PROMOTION, VERSIONS};
+use super::{ACK_MODE, CONFLICTS, COORDINATOR, FLUSH_MS, LEADER_READS, PROMOTION, VERSIONS};
 use crate::primitives::ids::{Held, KeyId, Value};
 use crate::scenario::{Backlog, MemberWait, RestartedLeader};
 
@@ -360,6 +360,13 @@ options! {
                 it.")),
         change: [msg!("a write shows as soon as it arrives"), msg!("a write waits for what it depends on")],
         swarm: EACH.in_percent(80);
+
+    /// Every message between a client and a replica takes `client_ms`. For each request, one reachable replica, chosen at
+    /// random, is only that far away. The [legs](#protocollegs) add to the way to all others.
+    near_replica, NEAR_REPLICA: bool = "/protocol/near_replica", flag(false).only(NONE),
+        needs: is(COORDINATOR, &["client"]),
+        knob: no_knob("The playground turns it on, so that all of its modes have one network."),
+        swarm: EACH.in_percent(50);
 
     /// Each replica keeps the last write to arrive, so replicas can diverge permanently. Reads and repairs still prefer
     /// the later timestamp.

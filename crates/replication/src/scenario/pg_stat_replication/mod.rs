@@ -41,7 +41,7 @@ pub const QUERY: &str = "SELECT application_name, client_addr, write_lag, flush_
 pub const BYTES_MAX: usize = 100_000;
 
 /// Why a row has no lags, and what to do.
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub const EMPTY: &str =
     msg!("PostgreSQL shows a lag only while there are writes, and only to members of pg_monitor");
 
@@ -300,7 +300,7 @@ impl StandbyLag {
 ///
 /// # Errors
 /// If it is no such number. The text says what is allowed.
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub fn round_trip_us(ms: &str) -> Result<u64, &'static str> {
     let ms = ms.trim().trim_end_matches("ms").trim_end();
     let us = interval::scaled(ms, 1000).filter(|us| *us <= LAG_US_MAX);

@@ -9,7 +9,7 @@ use super::reader::{At, Object, Read, ScenarioError, listed};
 use super::reads;
 use super::settings::known_key;
 use crate::primitives::ids::{ClientId, KeyId, OpId, Value};
-use crate::primitives::promise_id::PromiseId;
+use crate::primitives::promise::Promise;
 use crate::scenario::fields::{self, objects};
 use crate::scenario::{
     ClientOperation, Does, Handover, Intervention, Pool, ProtocolKind, ReadPolicy, Scenario, Step,
@@ -70,7 +70,7 @@ impl Scenario {
     }
 
     /// Every `read_policy` that a client or one of its reads has.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn own_read_policies(&self, client: ClientId) -> Vec<ReadPolicy> {
         let steps = self.step_ops().filter(|op| op.client == client);
         let steps = steps.map(|op| step_field(self, op, "read_policy"));
@@ -240,7 +240,7 @@ pub(super) fn finish(scenario: &mut Scenario) -> Read<()> {
         }
         if let Some(at) = client_field(scenario, client, "pool") {
             pool(scenario, &at)?;
-            promises = vec![PromiseId::WritesResume.name()];
+            promises = vec![Promise::WritesResume.name()];
         }
     }
     let (mut handovers, mut has_refill) = (Vec::new(), false);
@@ -259,7 +259,7 @@ pub(super) fn finish(scenario: &mut Scenario) -> Read<()> {
     }
     check_script(scenario)?;
     check_circles(scenario, &handovers)?;
-    promises.extend(has_refill.then(|| PromiseId::NoStaleRefill.name()));
+    promises.extend(has_refill.then(|| Promise::NoStaleRefill.name()));
     if !promises.is_empty() && scenario.document.get("watch").is_none() {
         scenario.document["watch"] = promises.into();
     }

@@ -48,7 +48,7 @@ pub(crate) fn read(root: &Object<'_>, names: &Names) -> Read<Vec<Delivery>> {
 impl Delivery {
     /// Each message that these records send, with the entry of `deliveries` that names it and leaves its arrival as it is.
     /// The records are those of a run, from its start.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn of_each_sent(records: &[Record]) -> impl Iterator<Item = (Seq, Delivery)> {
         let mut counted: Ordered<(Place, Place, MessageKind), u32> = Ordered::default();
         records.iter().filter_map(move |record| {

@@ -11,7 +11,7 @@ use crate::scenario::fields::{self, KIND};
 use crate::scenario::limits;
 use crate::scenario::presets::named_quorum;
 use crate::scenario::{
-    Ack, AckWhen, Conflicts, Fencing, LeaderReads, NetworkSettings, NodeList, Promotion,
+    Ack, AckWhen, Conflicts, Fencing, LeaderReads, NetworkSettings, NodeList, Options, Promotion,
     ProtocolKind, QuorumScope, ReadPolicy, Settings, Sloppy, Structure, Token, Topology, Visible,
     WritePolicy,
 };
@@ -112,6 +112,7 @@ pub(crate) fn read(
         backups: None,
         client_timeout_us: fields::CLIENT_TIMEOUT_MS.get(document),
         rates: Vec::new(),
+        options: Options::of(document),
     };
     heartbeat(document, &mut settings)?;
     match kind {
@@ -199,7 +200,7 @@ fn single_leader(document: &Json, nodes: u8, settings: &mut Settings) -> Read<()
         _ => Visible::OnAck,
     });
     settings.fencing = fencing(document, settings.heartbeat_us)?;
-    not_applying(document, nodes)?;
+    settings.options.not_applying = not_applying(document, nodes)?;
     if let Some(at) = fields::UPGRADED.place(document) {
         for node in replicas(document, &at, nodes, 0)? {
             settings.upgraded |= node.bit();
@@ -209,7 +210,7 @@ fn single_leader(document: &Json, nodes: u8, settings: &mut Settings) -> Read<()
 }
 
 /// Reads which replicas have stopped applying, as bits.
-pub(crate) fn not_applying(document: &Json, nodes: u8) -> Read<u16> {
+fn not_applying(document: &Json, nodes: u8) -> Read<u16> {
     let Some(at) = fields::NOT_APPLYING.place(document) else {
         return Ok(0);
     };

@@ -33,11 +33,11 @@ use text::language::in_english;
 
 use super::fields::objects;
 use super::{
-    Expect, Goal, Limits, Names, Narration, NarrationEvent, ProtocolKind, Scenario, Structure,
-    Versions,
+    Expect, Goal, Intervention, Limits, Names, Narration, NarrationEvent, Options, ProtocolKind,
+    Scenario, Structure, Versions,
 };
 use super::{limits, pointer};
-use crate::primitives::names::Promise;
+use crate::primitives::promise::Promise;
 use crate::primitives::time::SimTime;
 use clients::Mentioned;
 use reader::{At, Object, Read};
@@ -264,9 +264,26 @@ fn read(document: Json) -> Read<Scenario> {
         names,
         document,
     };
+    complete_options(&mut scenario);
     applications::finish(&mut scenario)?;
     pins::finish(&mut scenario)?;
     Ok(scenario)
+}
+
+/// Gives all options the keys' first values. Options change once at a moment, so each `set` has those of the moment's last one.
+fn complete_options(scenario: &mut Scenario) {
+    let first_values = pins::first_values::by_key(scenario);
+    let mut later: Option<(SimTime, &Options)> = None;
+    for entry in scenario.script.iter_mut().rev() {
+        if let Intervention::Set(settings) = &mut entry.does {
+            match later {
+                Some((at, options)) if at == entry.at => settings.options.clone_from(options),
+                _ => settings.options.first_values.clone_from(&first_values),
+            }
+            later = Some((entry.at, &settings.options));
+        }
+    }
+    scenario.settings.options.first_values = first_values;
 }
 
 fn limits(root: &Object<'_>, structure: &Structure) -> Read<Limits> {
@@ -329,10 +346,9 @@ fn narration(root: &Object<'_>) -> Read<Vec<Narration>> {
         .collect()
 }
 
-/// The promises that a story expects a verdict on or mentions.
+/// The standard promises that a story expects a verdict on or mentions.
 fn about(narration: &[Narration], expect: &Expect) -> Vec<Promise> {
-    let expected = expect.broken.iter().chain(&expect.kept).copied();
-    let mut about: Vec<Promise> = expected.collect();
+    let mut about = expect.standard_promises();
     if narration.is_empty() || about.is_empty() {
         return Vec::new();
     }
@@ -373,14 +389,16 @@ const PLAIN_EVENTS: [(&str, NarrationEvent); 24] = [
 /// The names of all events that a line of narration can wait for.
 pub(super) fn narration_events() -> Vec<String> {
     let plain = PLAIN_EVENTS.iter().map(|(name, _)| (*name).to_owned());
-    let broken = Promise::ALL.iter();
+    let broken = Promise::STANDARD.iter();
     let broken = broken.map(|promise| format!("broken:{}", promise.name()));
     plain.chain(broken).collect()
 }
 
 fn narration_event(at: &At<'_>) -> Read<NarrationEvent> {
     let broken = at.as_str().and_then(|text| text.strip_prefix("broken:"));
-    if let Some(promise) = broken.and_then(Promise::named) {
+    if let Some(promise) = broken.and_then(Promise::named)
+        && promise.is_standard()
+    {
         return Ok(NarrationEvent::Broken(promise));
     }
     let event = PLAIN_EVENTS

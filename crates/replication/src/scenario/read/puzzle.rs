@@ -1,17 +1,17 @@
 //! Reads `puzzle`. [`Scenario`] has no field for it, so it stays in the document.
 
 use super::reader::{At, Object, Read};
-use crate::primitives::promise_id::PromiseId;
+use crate::primitives::promise::Promise;
 use crate::scenario::fields::objects;
 use crate::scenario::{Scenario, limits};
 
 /// A promise that the visitor has to break by choosing the order of events, and the faults that they may use.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub struct Puzzle {
     /// The promise.
-    pub promise: PromiseId,
+    pub promise: Promise,
     /// How many crashes there can be.
     pub crashes: u8,
     /// How often the wire of a log can be cut, which loses its first message.
@@ -37,13 +37,13 @@ pub struct PuzzleReason {
 
 impl Scenario {
     /// Whether it is a puzzle.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn is_puzzle(&self) -> bool {
         self.document["puzzle"].is_object()
     }
 
     /// Its puzzle, if it is one.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn puzzle(&self) -> Option<Puzzle> {
         read(&At::root(&self.document).object(objects::ROOT).ok()?).ok()?
     }
@@ -57,7 +57,7 @@ pub(super) fn read(root: &Object<'_>) -> Read<Option<Puzzle>> {
     if root.unless_null("goal").is_some() {
         return Err(at.refuse("either a puzzle or a goal"));
     }
-    let promises: Vec<_> = PromiseId::all().map(|it| (it.name(), it)).collect();
+    let promises: Vec<_> = Promise::all().map(|it| (it.name(), it)).collect();
     let faults = |name| object.or(name, 0, |at| Ok(at.whole(limits::PUZZLE_FAULTS)? as u8));
     let why = object.or("why", "", |at| at.text(limits::TITLE_CHARS));
     Ok(Some(Puzzle {

@@ -155,6 +155,15 @@ pub(crate) fn put(document: &mut Json, pointer: &str, value: Json) -> Read<()> {
     if pointer == "/reads/policy" {
         super::pins::yield_to_policy(document, &value);
     }
+    let has_near_replica = fields::NEAR_REPLICA.written(document) == Some(&Json::Bool(true));
+    if pointer == fields::VERSIONS.pointer
+        && value != "timestamps"
+        && has_near_replica
+        && fields::clients_coordinate(document)
+    {
+        // Clients can't number the writes of version vectors. The near replica can, and waits stay the same.
+        pointer::put(document, fields::COORDINATOR.pointer, "node".into())?;
+    }
     match pointer {
         "/preset" => put_system(document, value),
         _ => pointer::put(document, pointer, value),

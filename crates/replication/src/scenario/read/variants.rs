@@ -26,7 +26,7 @@ impl Scenario {
     }
 
     /// Whether the diagram shows the vector clock of each event.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn shows_clocks(&self) -> bool {
         self.document.get("show_clocks") == Some(&Json::Bool(true))
     }
@@ -92,7 +92,7 @@ fn stays(document: &Json, parts: &Json) -> Read<()> {
 }
 
 /// The settings of one leader that a chain does not have.
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub fn not_for_a_chain() -> impl Iterator<Item = &'static Field> {
     let allowed = [fields::CHAIN.pointer, fields::MANAGER_REGION.pointer];
     fields::settings().filter(move |field| {

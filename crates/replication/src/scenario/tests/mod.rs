@@ -7,7 +7,8 @@ use serde_json::{Value as Json, json};
 use super::*;
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::{Change, Function, ItemId, ItemSet, NodeId, Places, RegionId, Value};
-use crate::primitives::names::{MessageKind, Promise};
+use crate::primitives::names::MessageKind;
+use crate::primitives::promise::Promise;
 
 mod fields;
 mod refusals;
@@ -531,7 +532,7 @@ fn a_refusal_names_the_field_the_value_and_what_is_allowed() {
 #[test]
 fn a_refusal_of_an_event_lists_all_there_are() {
     let error = refused(changed(one_leader(), "/narration/0/on", json!("crash")));
-    let promises = Promise::ALL.map(|promise| format!("broken:{}", promise.name()));
+    let promises = Promise::STANDARD.map(|promise| format!("broken:{}", promise.name()));
     let expected = format!(
         "/narration/0/on: \"crash\" is not allowed: start, acknowledged, crashed, restarted, promoted, \
          fell_back, discarded, conflict, hinted, handed_off, lease_lost, restored, paused, resumed, cut, \

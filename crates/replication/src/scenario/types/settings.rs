@@ -5,6 +5,7 @@ use super::{
     ReadsSentTo, Repair, ReplacedLeader, Sloppy, Stream, Token, Visible, WritePolicy,
 };
 use crate::primitives::delay::Delay;
+use crate::scenario::Options;
 
 /// The settings that a run starts with. Its script can change them.
 #[derive(Clone, Debug, PartialEq)]
@@ -81,6 +82,8 @@ pub struct Settings {
     pub client_timeout_us: u64,
     /// For each client, how often it writes and reads; zeros for one with a list of its own.
     pub rates: Vec<Rates>,
+    /// The rules in which real systems differ.
+    pub options: Options,
 }
 
 /// How backups are made.

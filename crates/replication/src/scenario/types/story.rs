@@ -7,7 +7,7 @@ use text::language::name;
 use text::tr;
 
 use crate::primitives::ids::{ClientId, KeyId, NodeId, Place, TextId, Value};
-use crate::primitives::names::Promise;
+use crate::primitives::promise::Promise;
 
 /// What to say on a model event.
 #[derive(Clone, Debug, PartialEq)]
@@ -80,6 +80,14 @@ pub struct Expect {
     pub broken: Vec<Promise>,
     /// Each of these is kept, and was tested.
     pub kept: Vec<Promise>,
+}
+
+impl Expect {
+    /// The standard promises that it has a verdict on, the broken ones first.
+    pub fn standard_promises(&self) -> Vec<Promise> {
+        let all = self.broken.iter().chain(&self.kept).copied();
+        all.filter(|promise| promise.is_standard()).collect()
+    }
 }
 
 /// What visitors are asked to reach by changing settings.

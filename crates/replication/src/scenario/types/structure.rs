@@ -74,11 +74,6 @@ impl Structure {
         self.kind == ProtocolKind::SingleLeader || self.conflicts == Conflicts::Refuse
     }
 
-    /// The first node that is no replica, if there is one.
-    pub fn extra(&self) -> Option<NodeId> {
-        self.extras().next()
-    }
-
     /// The nodes that are no replicas: the proxy, or the managers.
     pub fn extras(&self) -> impl Iterator<Item = NodeId> + use<> {
         self.managers().chain(self.proxy())

@@ -68,7 +68,7 @@ fn it_counts_what_ordinary_runs_give() {
                 .map(|point| point.missed)
                 .sum();
             // The curve is about lag, so it follows the store's order. The promise also breaks if a clock makes that order wrong.
-            let late = run.all_violations().iter().filter(|it| {
+            let late = run.violations().iter().filter(|it| {
                 it.promise == Promise::ReadYourWrites && !it.causes.intersects(Causes::CLOCK)
             });
             assert_eq!(own, late.count() as u64, "{about}");

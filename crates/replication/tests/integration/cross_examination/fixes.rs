@@ -3,8 +3,8 @@
 use std::iter::repeat;
 use std::sync::Arc;
 
-use replication::fixes::{Fix, RealSystem, Support, candidates_for, trial};
-use replication::promise::{PromiseId, State};
+use replication::fixes::{Fix, RealSystem, Support, candidates, trial};
+use replication::promise::{Promise, State};
 use replication::protocol::write_wait::write_quorum;
 use replication::scenario::presets::presets;
 use replication::scenario::{Ack, ProtocolKind, Scenario};
@@ -13,8 +13,8 @@ use serde_json::{Value as Json, json};
 use super::{assert_none, shipped, small, small_ones};
 
 /// Each fix that one of the promises offers, once.
-fn offered(scenario: &Scenario, promises: &[PromiseId]) -> Vec<Fix> {
-    let mut all = Vec::from_iter(promises.iter().flat_map(|it| candidates_for(scenario, *it)));
+fn offered(scenario: &Scenario, promises: &[Promise]) -> Vec<Fix> {
+    let mut all = Vec::from_iter(promises.iter().flat_map(|it| candidates(scenario, *it)));
     all.sort_by(|one, other| one.id.cmp(&other.id));
     all.dedup_by(|one, other| one.id == other.id);
     all
@@ -35,7 +35,7 @@ fn leaves(json: &Json, pointer: &str, all: &mut Vec<(String, Json)>) {
 fn examine(
     name: &str,
     scenario: &Scenario,
-    promises: &[PromiseId],
+    promises: &[Promise],
     wrong: &mut Vec<String>,
 ) -> usize {
     let fixes = offered(scenario, promises);
@@ -75,7 +75,7 @@ fn in_system(preset: &str) -> Scenario {
 #[ignore = "slow"]
 fn a_fix_changes_only_what_it_names() {
     let (mut wrong, mut fixes) = (Vec::new(), 0);
-    let all = Vec::from_iter(PromiseId::all());
+    let all = Vec::from_iter(Promise::all());
     for (name, scenario) in shipped() {
         fixes += examine(&name, &scenario, &all, &mut wrong);
     }
@@ -119,12 +119,8 @@ fn a_real_setting_has_one_verdict_and_is_not_in_force_already() {
                     .with("/limits/time_ms", json!(4_000))
                     .expect("valid"),
             );
-            let breaks = |seed| {
-                trial(&changed, seed)
-                    .standing(PromiseId::ReadYourWrites)
-                    .state
-                    == State::Broken
-            };
+            let breaks =
+                |seed| trial(&changed, seed).of(Promise::ReadYourWrites).state == State::Broken;
             let is_broken = (0..20).any(breaks);
             for (_, other, was_broken) in advice.iter().filter(|(same, ..)| *same == how) {
                 compared += 1;

@@ -23,13 +23,8 @@ fn decided(story: &Arc<Scenario>, promise: Promise) -> FixSearch {
 
 fn contradictions(name: &str, story: &Arc<Scenario>, promise: Promise) -> Vec<String> {
     let search = decided(story, promise);
-    let offered = first_advice(
-        story,
-        story.seed,
-        promise.into(),
-        sample(story, 0..1).events(),
-    )
-    .map(|it| it.id);
+    let offered =
+        first_advice(story, story.seed, promise, sample(story, 0..1).events()).map(|it| it.id);
     let changes = [
         ("/goal", json!({ "keep": [promise], "seeds": 1 })),
         ("/knobs", json!([])),

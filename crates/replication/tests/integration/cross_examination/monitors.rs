@@ -3,7 +3,7 @@
 use std::assert_matches;
 use std::sync::Arc;
 
-use replication::promise::{PromiseId, State};
+use replication::promise::{Promise, State};
 use replication::scenario::Scenario;
 use replication::trace::{Action, Kind, Outcome};
 use serde_json::json;
@@ -54,12 +54,12 @@ fn a_client_that_is_alone_reads_its_last_write_and_reads_of_nothing_test_nothing
         }
         let reads_again = reads > 1 && has_seen;
         assert_eq!(
-            run.verdict_of(PromiseId::ReadYourWrites).state == State::Broken,
+            run.verdict(Promise::ReadYourWrites).state == State::Broken,
             misses,
             "number {number}"
         );
         assert_eq!(
-            run.verdict_of(PromiseId::MonotonicReads).checked > 0,
+            run.verdict(Promise::MonotonicReads).checked > 0,
             reads_again,
             "number {number}"
         );

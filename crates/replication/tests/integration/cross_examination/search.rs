@@ -7,7 +7,7 @@ use std::sync::Arc;
 use replication::explore::game::{Game, Outlook};
 use replication::explore::{Answer, Bounds, FaultBounds, Got, LeftOut, OutcomeSearch, Search};
 use replication::primitives::ids::{KeyId, OpId, Value};
-use replication::promise::{PromiseId, State};
+use replication::promise::{Promise, State};
 use replication::run::{NodeView, Run};
 use replication::scenario::presets::presets;
 use replication::scenario::{Ack, ProtocolKind, ReadPolicy, Scenario};
@@ -121,10 +121,9 @@ impl Held {
             seed: scenario.seed,
             ..Bounds::default()
         };
-        let promises = Search::all_promises(scenario);
-        let is_watched = |it: &PromiseId| promises.contains(it) || scenario.watches(*it);
-        let extra =
-            Vec::from_iter(PromiseId::all().filter(|it| it.standard().is_none() && is_watched(it)));
+        let promises = Search::promises(scenario);
+        let is_watched = |it: &Promise| promises.contains(it) || scenario.watches(*it);
+        let extra = Vec::from_iter(Promise::all().filter(|it| !it.is_standard() && is_watched(it)));
         let watching = scenario
             .with("/watch", json!(extra))
             .expect("they can be watched");
@@ -150,7 +149,7 @@ impl Held {
 
     fn promise(
         &mut self,
-        promise: PromiseId,
+        promise: Promise,
         mut search: Search,
         runs: &[Box<dyn Run>],
     ) -> Option<String> {
@@ -164,7 +163,7 @@ impl Held {
             }
             Answer::Never | Answer::Untested => {
                 self.never += 1;
-                let breaks = |run: &&dyn Run| run.verdict_of(promise).state == State::Broken;
+                let breaks = |run: &&dyn Run| run.verdict(promise).state == State::Broken;
                 let run = runs.iter().map(AsRef::as_ref).find(breaks)?;
                 Some(format!(
                     "seed {} breaks {name}, which never happens",
@@ -312,8 +311,7 @@ fn no_search_denies_what_its_file_shows() {
             ..Bounds::default()
         };
         let run = whole(&scenario, scenario.seed);
-        for promise in
-            PromiseId::all().filter(|promise| run.verdict_of(*promise).state == State::Broken)
+        for promise in Promise::all().filter(|promise| run.verdict(*promise).state == State::Broken)
         {
             let Ok(mut search) = Search::after_own_run(&scenario, promise.into(), bounds) else {
                 continue;
@@ -343,7 +341,7 @@ fn no_seed_does_what_a_puzzle_calls_impossible() {
             ];
             for level in [Arc::new(level.with_all(rough).expect("valid")), level] {
                 let breaks = |seed: &u64| {
-                    whole(&level, *seed).verdict_of(game.puzzle().promise).state == State::Broken
+                    whole(&level, *seed).verdict(game.puzzle().promise).state == State::Broken
                 };
                 assert_eq!((0..200).find(breaks), None, "{name}");
             }
@@ -365,7 +363,7 @@ fn sync(when: &str) -> Scenario {
 #[test]
 fn a_follower_that_has_a_write_may_not_show_it_yet() {
     let answer = |when| {
-        let search = Search::new(&sync(when), PromiseId::ReadYourWrites, Bounds::default());
+        let search = Search::new(&sync(when), Promise::ReadYourWrites, Bounds::default());
         let mut search = search.expect("it is small");
         while !search.advance(STATES).is_over {}
         (search.answer(), search.sentence())

@@ -31,7 +31,7 @@ fn compare(name: &str, scenario: &Arc<Scenario>, seeds: u64) -> (Option<String>,
         .iter()
         .map(|run| u64::from(measure_run(run.as_ref()).stale_reads))
         .sum();
-    let broken = Promise::ALL.into_iter().map(|it| of_runs(it)[0]).sum();
+    let broken = Promise::STANDARD.into_iter().map(|it| of_runs(it)[0]).sum();
     // The less a survey is asked, the sooner it ends a run.
     let one = Asked {
         promises: vec![Promise::ReadYourWrites],

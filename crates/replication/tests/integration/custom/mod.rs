@@ -170,14 +170,14 @@ fn a_write_that_loses_to_an_earlier_one_is_not_called_safe() {
 fn nothing_is_kept_if_a_write_gets_two_versions() {
     let scenario = busy().with("/network/duplicate_percent", json!(20));
     let report = primary_backup(Bug::Nothing, &scenario.unwrap());
-    assert_withheld(&report, &Promise::ALL, "two versions");
+    assert_withheld(&report, &Promise::STANDARD, "two versions");
 }
 
 #[test]
 fn nothing_is_kept_if_a_run_ends_early() {
     let scenario = busy().with("/limits/records", json!(200));
     let report = primary_backup(Bug::Nothing, &scenario.unwrap());
-    assert_withheld(&report, &Promise::ALL, "ended early");
+    assert_withheld(&report, &Promise::STANDARD, "ended early");
 }
 
 #[test]
@@ -208,7 +208,7 @@ fn a_session_says_that_notes_are_missing_and_relies_on_none() {
     assert_eq!(session.missing_notes(), None);
     session.seek(SimTime(10_000_000));
     assert!(session.missing_notes().unwrap().contains("`Stored`"));
-    let kept = Promise::ALL
+    let kept = Promise::STANDARD
         .into_iter()
         .filter(|promise| session.verdict(*promise).state == Kept);
     assert_eq!(Vec::from_iter(kept), [ReadYourWrites, Causal, Linearizable]);
@@ -223,7 +223,7 @@ fn nothing_is_kept_if_replies_say_too_little() {
         (lazy::EMPTY_ANSWER, "did not fit"),
     ] {
         let report = check_replica::<lazy::Lazy>(&short(second, json!([])), [1]);
-        assert_withheld(&report, &Promise::ALL, problem);
+        assert_withheld(&report, &Promise::STANDARD, problem);
     }
 }
 

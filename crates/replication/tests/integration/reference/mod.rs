@@ -10,7 +10,6 @@ mod validator;
 use std::collections::{BTreeMap, BTreeSet};
 
 use expect_test::expect_file;
-use replication::primitives::time::SimTime;
 use replication::scenario::fields::{self, Control, Field, FieldDoc, FieldForm};
 use replication::scenario::{ProtocolKind, Scenario};
 use serde_json::{Value as Json, json};
@@ -248,15 +247,11 @@ fn to_write_a_default_is_the_same_as_to_leave_it_out() {
     let examples = examples();
     let read = |document| {
         let scenario = Scenario::from_document(document).ok()?;
-        let options = scenario.options(SimTime::ZERO);
         let document = Json::Null;
-        Some((
-            Scenario {
-                document,
-                ..scenario
-            },
-            options,
-        ))
+        Some(Scenario {
+            document,
+            ..scenario
+        })
     };
     let mut compared = 0;
     for row in fields::reference().filter(|row| row.default.is_empty()) {

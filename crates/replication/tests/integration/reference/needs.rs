@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run;
 use replication::scenario::Scenario;
 use replication::scenario::fields::{self, Field, FieldForm};
@@ -61,7 +61,7 @@ fn idle_changes(field: &Field, scenario: &Scenario) -> Vec<Scenario> {
 fn outcome(scenario: &Scenario) -> String {
     let mut run = run::open(Arc::new(scenario.clone()), scenario.seed);
     run.look_ahead(EVENTS);
-    let verdicts = Vec::from_iter(PromiseId::all().map(|promise| run.foreseen_of(promise)));
+    let verdicts = Vec::from_iter(Promise::all().map(|promise| run.foreseen(promise)));
     format!("{} {verdicts:?}", fingerprint(run.records()))
 }
 

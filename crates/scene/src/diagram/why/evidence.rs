@@ -1,7 +1,7 @@
 //! Questions about the evidence of a violation: which write was missed, and which messages should have brought it.
 
 use replication::primitives::ids::{Change, KeyId, NodeId, OpId, Place, Value, WriteId};
-use replication::promise::{AnyViolation, PromiseId};
+use replication::promise::{Promise, Violation};
 use replication::scenario::ShownAs;
 use replication::trace::{Action, Kind, Record, Seq};
 use text::tr;
@@ -17,7 +17,7 @@ const RECORDS_MAX: usize = 20_000;
 /// The evidence of a violation.
 pub(in crate::diagram) struct Exhibits<'a> {
     pub now: &'a Moment<'a>,
-    pub violation: &'a AnyViolation,
+    pub violation: &'a Violation,
     pub focus: Focus,
     /// Its records, in order.
     pub records: Vec<&'a Record>,
@@ -37,7 +37,7 @@ pub(in crate::diagram) enum Delivery {
 }
 
 impl<'a> Exhibits<'a> {
-    pub fn of(now: &'a Moment<'a>, violation: &'a AnyViolation) -> Self {
+    pub fn of(now: &'a Moment<'a>, violation: &'a Violation) -> Self {
         let records = violation.evidence.iter().filter_map(|seq| now.record(*seq));
         let records: Vec<&Record> = records.collect();
         let writes = records.iter().filter_map(|record| match record.kind {
@@ -60,7 +60,7 @@ impl<'a> Exhibits<'a> {
     }
 
     fn find_missed(&self) -> Option<WriteId> {
-        if self.violation.promise == PromiseId::NoAckedWriteLost {
+        if self.violation.promise == Promise::NoAckedWriteLost {
             return self.focus.lost;
         }
         let mut writes = self.writes.iter();
@@ -79,7 +79,7 @@ impl<'a> Exhibits<'a> {
     pub fn lacking(&self) -> impl Iterator<Item = (NodeId, &'a Record)> {
         let is_of_order = matches!(
             self.violation.promise,
-            PromiseId::MonotonicWrites | PromiseId::WritesFollowReads
+            Promise::MonotonicWrites | Promise::WritesFollowReads
         );
         self.records.iter().filter_map(move |record| {
             let node = match record.kind {
@@ -90,7 +90,7 @@ impl<'a> Exhibits<'a> {
                     node
                 }
                 Kind::Acknowledged { node, .. }
-                    if self.violation.promise == PromiseId::NoSilentOverwrite =>
+                    if self.violation.promise == Promise::NoSilentOverwrite =>
                 {
                     node
                 }
@@ -214,8 +214,7 @@ impl<'a> Exhibits<'a> {
             return now.number(write);
         };
         // If a write counts twice, the change matters, and not its result.
-        let shows_result =
-            !now.has_many_leaders() && self.violation.promise != PromiseId::AtMostOnce;
+        let shows_result = !now.has_many_leaders() && self.violation.promise != Promise::AtMostOnce;
         let key = now.names.key(facts.key);
         match (facts.change, facts.value.filter(|_| shows_result)) {
             (Change::Set(Value::Absent), _) => tr!("the deletion of {key}"),

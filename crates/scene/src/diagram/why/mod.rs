@@ -6,7 +6,7 @@ mod evidence;
 mod sketch;
 mod steps;
 
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::root_cause::RootCause;
 use replication::run::Run;
 use replication::trace::Kind;
@@ -39,7 +39,7 @@ pub struct WalkthroughStep {
 pub fn walkthrough(
     run: &dyn Run,
     index: &SceneIndex,
-    violation: &AnyViolation,
+    violation: &Violation,
     cause: &RootCause,
 ) -> Walkthrough {
     let (now, mut violation) = (Moment::of(run, index), violation.clone());

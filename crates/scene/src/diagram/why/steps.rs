@@ -2,7 +2,7 @@
 
 use replication::primitives::ids::{Change, NodeId, Place, Value, WriteId};
 use replication::primitives::ordered::sort_by_key;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::trace::{Action, Kept, Kind, Outcome, Record, Seq};
 use text::{tr, trn};
 
@@ -290,7 +290,7 @@ fn stored(exhibits: &Exhibits<'_>, record: &Record, node: NodeId, write: WriteId
         Kind::Stored { write: it, .. } if it != write => Some(it),
         _ => None,
     });
-    let there = there.filter(|_| exhibits.violation.promise == PromiseId::NoSilentOverwrite);
+    let there = there.filter(|_| exhibits.violation.promise == Promise::NoSilentOverwrite);
     // A replica that answers without a write has either lost it since, or does not show it yet.
     let mut later = (exhibits.records.iter()).filter(|it| it.seq > record.seq);
     let next = later.find(|it| place(exhibits.now, it) == Some(Place::Node(node)));

@@ -89,7 +89,7 @@ pub fn protocol_words(kind: ProtocolKind) -> &'static str {
 }
 
 fn winner(scenario: &Scenario) -> Winner {
-    scenario.first_options().winner
+    scenario.settings.options.winner
 }
 
 fn structure_words(before: &Scenario, after: &Scenario) -> String {

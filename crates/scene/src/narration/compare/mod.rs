@@ -7,7 +7,7 @@ mod verdict;
 
 use replication::fixes::Trial;
 use replication::measure::{Metrics, measure_run};
-use replication::promise::{Promise, PromiseId, State};
+use replication::promise::{Promise, State};
 use replication::run::Run;
 use replication::trace::{Kind, Record, fingerprint};
 use text::language::{is_translating, name, reworded, sentences};
@@ -71,7 +71,7 @@ pub struct RunSummary {
     /// Promises, price and truth.
     pub trial: Trial,
     /// The promises that it has kept, but that the real system can break.
-    pub unsure: Vec<PromiseId>,
+    pub unsure: Vec<Promise>,
     /// More measurements.
     pub metrics: Metrics,
     /// How the run ended; `None` if that is not known.
@@ -361,7 +361,7 @@ fn is_about_the_same(one: &Record, other: &Record) -> bool {
 /// The results of two runs: first the promises, then the measurements, then the true values at the end.
 pub fn outcome_rows(left: &RunSummary, right: &RunSummary) -> Vec<OutcomeRow> {
     let mut rows = Vec::new();
-    for promise in Promise::ALL {
+    for promise in Promise::STANDARD {
         let (one, other) = (left.trial.of(promise), right.trial.of(promise));
         let broken = (one.state == State::Broken, other.state == State::Broken);
         if broken.0 || broken.1 || one.state != other.state {
@@ -448,7 +448,7 @@ fn standing(run: &RunSummary, promise: Promise) -> String {
     let standing = run.trial.of(promise);
     let (checked, violations) = (standing.checked, standing.violations);
     match standing.state {
-        _ if run.unsure.contains(&promise.into()) => format!("? {}", tr!("unsure")),
+        _ if run.unsure.contains(&promise) => format!("? {}", tr!("unsure")),
         State::Unknown => tr!(context: "a promise", "– not tested").to_owned(),
         State::Kept => {
             trn!(context: "a promise", checked, "✓ kept, {checked} checked", "✓ kept, {checked} checked")

@@ -119,7 +119,8 @@ impl TraceIndex {
         }
         let structure = &run.scenario().structure;
         if self.last.is_none() {
-            self.first_values = run.scenario().first_options().first_values;
+            self.first_values
+                .clone_from(&run.scenario().settings.options.first_values);
         }
         let manner = Manner {
             kind: structure.kind,

@@ -123,7 +123,7 @@ impl CopyWrites {
         };
         let key = usize::from(facts.key.0);
         let MergedKey { base, changes } = grown(&mut self.merged, key).get_or_insert_with(|| {
-            let first_values = now.run.scenario().first_options().first_values;
+            let first_values = &now.run.scenario().settings.options.first_values;
             MergedKey {
                 base: first_values.get(key).copied().unwrap_or_default(),
                 changes: KeyState::default(),

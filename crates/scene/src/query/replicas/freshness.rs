@@ -1,7 +1,7 @@
 //! Which acknowledged writes a value misses, and which ones are lost.
 
 use replication::primitives::ids::{Held, KeyId, WriteId, covers};
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::trace::{Kind, Record};
 
 use crate::query::moment::Moment;
@@ -20,12 +20,12 @@ impl<'a> Moment<'a> {
 
     /// The acknowledged writes that are lost so far, each with the record of its loss. The newest comes first.
     pub fn losses(&self) -> impl Iterator<Item = (&'a Record, WriteId)> {
-        let all = self.run.all_violations();
+        let all = self.run.violations();
         let past = &all[..all.partition_point(|it| it.at.index() < self.happened)];
         let losses = past.iter().rev().filter(|violation| {
             matches!(
                 violation.promise,
-                PromiseId::NoAckedWriteLost | PromiseId::NoSilentOverwrite
+                Promise::NoAckedWriteLost | Promise::NoSilentOverwrite
             )
         });
         losses.filter_map(|it| Some((self.record(it.at)?, *it.writes.first()?)))

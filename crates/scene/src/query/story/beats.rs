@@ -2,9 +2,9 @@
 
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
-use replication::promise::{AnyViolation, Promise, PromiseId};
+use replication::promise::{Promise, Violation};
 use replication::run::Run;
-use replication::scenario::{Expect, Narration, NarrationEvent, Scenario, StepTrigger};
+use replication::scenario::{Narration, NarrationEvent, Scenario, StepTrigger};
 use replication::trace::{Kind, Seq};
 use text::language;
 
@@ -211,30 +211,29 @@ pub fn beats_of_both(
 }
 
 /// The first violation of each promise, as far as the run is known, in order.
-pub fn first_breaks(run: &dyn Run) -> impl Iterator<Item = &AnyViolation> {
-    let mut broken = [false; PromiseId::COUNT];
-    let is_first = move |violation: &&AnyViolation| {
+pub fn first_breaks(run: &dyn Run) -> impl Iterator<Item = &Violation> {
+    let mut broken = [false; Promise::COUNT];
+    let is_first = move |violation: &&Violation| {
         !std::mem::replace(&mut broken[violation.promise.number()], true)
     };
-    run.all_violations().iter().filter(is_first)
+    run.violations().iter().filter(is_first)
 }
 
 /// The same, but only for the promises that the story is about. Stronger promises may be broken there, too, and that
 /// is no surprise: a photo may be a little old.
-pub fn told_breaks(run: &dyn Run) -> impl Iterator<Item = &AnyViolation> {
+pub fn told_breaks(run: &dyn Run) -> impl Iterator<Item = &Violation> {
     first_breaks(run).filter(|violation| is_about(run, violation.promise))
 }
 
 /// The first violation of a promise, as far as the run is known.
-pub fn first_of(run: &dyn Run, promise: PromiseId) -> Option<usize> {
-    let mut violations = run.all_violations().iter();
+pub fn first_of(run: &dyn Run, promise: Promise) -> Option<usize> {
+    let mut violations = run.violations().iter();
     violations.position(|violation| violation.promise == promise)
 }
 
 /// The promises that a story is told for, the most important first.
-pub fn own_promises(story: &Scenario) -> impl Iterator<Item = PromiseId> {
-    let about = story.about.iter().map(|promise| PromiseId::from(*promise));
-    story.expected_broken().chain(about)
+pub fn own_promises(story: &Scenario) -> impl Iterator<Item = Promise> {
+    story.expect.broken.iter().chain(&story.about).copied()
 }
 
 /// The violation that a story is told for: the first one of its most important promise that breaks.
@@ -244,16 +243,16 @@ pub fn own_violation(run: &dyn Run) -> Option<usize> {
 
 /// Whether a run is about a promise: its story mentions it or expects a verdict on it. Without a story, a run is about all
 /// promises. Only these turn the picture red, because a story does not blame a system for a promise that it never made.
-pub fn is_about(run: &dyn Run, promise: PromiseId) -> bool {
+pub fn is_about(run: &dyn Run, promise: Promise) -> bool {
     let scenario = run.scenario();
-    let Some(promise) = promise.standard() else {
+    if !promise.is_standard() {
         return scenario.watches(promise);
-    };
+    }
     if let Some(goal) = &scenario.goal {
         return goal.keep.contains(&promise) || scenario.expect.broken.contains(&promise);
     }
     if let Some(promises) = SceneOptions::of(scenario).promises {
-        return promises.contains(&promise.into());
+        return promises.contains(&promise);
     }
     let subjects = subjects_of(scenario);
     subjects.is_empty() || subjects.contains(&promise)
@@ -261,10 +260,8 @@ pub fn is_about(run: &dyn Run, promise: PromiseId) -> bool {
 
 /// The promises that the author of a story has named, also if only its steps have lines.
 pub fn subjects_of(story: &Scenario) -> Vec<Promise> {
-    let Expect { broken, kept, .. } = &story.expect;
-    let has_verdicts = !broken.is_empty() || !kept.is_empty();
-    if story.about.is_empty() && has_verdicts && story.is_narrated() {
-        [&broken[..], kept].concat()
+    if story.about.is_empty() && story.is_narrated() {
+        story.expect.standard_promises()
     } else {
         story.about.clone()
     }
@@ -290,7 +287,7 @@ pub(crate) fn set_off(now: &Moment<'_>, event: NarrationEvent, number: usize) ->
         NarrationEvent::Start => Some(0),
         NarrationEvent::End => None,
         NarrationEvent::Broken(promise) => {
-            let violations = now.run.all_violations();
+            let violations = now.run.violations();
             let mut broken = violations
                 .iter()
                 .filter(|violation| violation.promise == promise);

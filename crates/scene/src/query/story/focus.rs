@@ -1,7 +1,7 @@
 //! The replicas, clients and messages that are part of the selected violation.
 
 use replication::primitives::ids::{ClientId, NodeId, OpId, Place, WriteId};
-use replication::promise::{AnyViolation, PromiseId};
+use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::scenario::ProtocolKind;
 use replication::trace::{Action, Kind, Seq};
@@ -19,7 +19,7 @@ pub(crate) struct Focus {
 }
 
 impl Focus {
-    pub fn on(run: &dyn Run, violation: Option<&AnyViolation>) -> Focus {
+    pub fn on(run: &dyn Run, violation: Option<&Violation>) -> Focus {
         let Some(violation) = violation else {
             return Focus::default();
         };
@@ -56,7 +56,7 @@ impl Focus {
         let kinds = || violation.evidence.iter().filter_map(|seq| kind(*seq));
         let is_loss = matches!(
             violation.promise,
-            PromiseId::NoSilentOverwrite | PromiseId::NoAckedWriteLost
+            Promise::NoSilentOverwrite | Promise::NoAckedWriteLost
         );
         focus.lost = violation.writes.first().copied().filter(|_| is_loss);
         // If a new leader lacks the write, other replicas may still have it.
@@ -64,7 +64,7 @@ impl Focus {
             kind(violation.at),
             Some(Kind::Promoted { .. } | Kind::Acknowledged { .. })
         );
-        if violation.promise == PromiseId::NoAckedWriteLost && !is_of_leader {
+        if violation.promise == Promise::NoAckedWriteLost && !is_of_leader {
             focus.nodes.extend(losers(run, violation, focus.lost));
         }
         // Of two writers in a conflict, only the one whose write was dropped is harmed.
@@ -104,10 +104,7 @@ impl Focus {
 
 /// The replicas that gave a wrong read its old value, each with the record of its answer. If several answered, those that
 /// had enough are not included.
-pub fn stale_answers(
-    run: &dyn Run,
-    violation: &AnyViolation,
-) -> impl Iterator<Item = (Seq, NodeId)> {
+pub fn stale_answers(run: &dyn Run, violation: &Violation) -> impl Iterator<Item = (Seq, NodeId)> {
     let kind = |seq: Seq| run.records().get(seq.index()).map(|record| &record.kind);
     let wrong = kind(violation.at);
     violation
@@ -122,7 +119,7 @@ pub fn stale_answers(
 }
 
 /// The copies that lack what the others have, when everything is at rest.
-fn left_behind(run: &dyn Run, violation: &AnyViolation) -> Vec<NodeId> {
+fn left_behind(run: &dyn Run, violation: &Violation) -> Vec<NodeId> {
     let structure = &run.scenario().structure;
     let mut nodes: Vec<NodeId> = structure.replicas().collect();
     for seq in &violation.evidence {
@@ -143,7 +140,7 @@ fn left_behind(run: &dyn Run, violation: &AnyViolation) -> Vec<NodeId> {
 }
 
 /// The replicas that once had a write which no disk has any more.
-fn losers(run: &dyn Run, violation: &AnyViolation, lost: Option<WriteId>) -> Vec<NodeId> {
+fn losers(run: &dyn Run, violation: &Violation, lost: Option<WriteId>) -> Vec<NodeId> {
     let mut nodes = Vec::new();
     for record in run.records().iter().take(violation.at.index()) {
         let (node, write) = match record.kind {

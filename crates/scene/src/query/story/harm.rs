@@ -1,7 +1,7 @@
 //! Who is harmed at the cursor. The stage and the caption both ask here, so a red screen always has its headline.
 
 use replication::primitives::ids::OpId;
-use replication::promise::{AnyViolation, PromiseId};
+use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::trace::{Action, Kind, Seq};
 
@@ -11,10 +11,10 @@ use crate::query::moment::Moment;
 use crate::query::story::beats::{SAID_WITHIN_US, is_about, is_turn, lines, told_breaks};
 
 /// The promises that have a picture of their own on a person's screen, the most telling first.
-pub const PICTURED: [PromiseId; 3] = [
-    PromiseId::ReadYourWrites,
-    PromiseId::MonotonicReads,
-    PromiseId::ConsistentPrefix,
+pub const PICTURED: [Promise; 3] = [
+    Promise::ReadYourWrites,
+    Promise::MonotonicReads,
+    Promise::ConsistentPrefix,
 ];
 
 /// The newest wrong read that somebody's screen shows, by its place among the run's violations. It stays there until that
@@ -24,10 +24,10 @@ pub fn harm_on_screen(run: &dyn Run, index: &SceneIndex) -> Option<usize> {
 }
 
 /// The same, as long as it is the last thing worth telling. So long its screen is red, unless another violation is lit.
-pub fn fresh_harm<'a>(run: &'a dyn Run, index: &'a SceneIndex) -> Option<&'a AnyViolation> {
+pub fn fresh_harm<'a>(run: &'a dyn Run, index: &'a SceneIndex) -> Option<&'a Violation> {
     // Otherwise each screen is red for its own read, and the headline stays.
     let now = Some(Moment::of(run, index)).filter(|now| now.shows.subject == Subject::Requests)?;
-    let violation = &run.all_violations()[now.harm_on_screen()?];
+    let violation = &run.violations()[now.harm_on_screen()?];
     let at = now.record(violation.at)?.at;
     let is_since = |seq: Seq| seq.index() < now.happened && run.records()[seq.index()].at > at;
 
@@ -53,7 +53,7 @@ impl Moment<'_> {
             return None;
         };
         let ended = self.index.op(op)?.ended;
-        let all = self.run.all_violations();
+        let all = self.run.violations();
         let first = all.partition_point(|violation| violation.at < invoked);
         let during = (first..).zip(&all[first..]).take_while(|(_, violation)| {
             violation.at.index() < self.happened && ended.is_none_or(|(end, _)| violation.at <= end)
@@ -71,7 +71,7 @@ impl Moment<'_> {
     }
 
     /// The read whose answer is this violation, if it is of that kind.
-    pub fn wrong_read(&self, violation: &AnyViolation) -> Option<OpId> {
+    pub fn wrong_read(&self, violation: &Violation) -> Option<OpId> {
         match self.record(violation.at)?.kind {
             Kind::Saw { op, .. } => Some(op),
             _ => None,

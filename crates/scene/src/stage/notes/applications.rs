@@ -1,7 +1,7 @@
 //! What applications do: a hand-over on its way, a read with its own routing, a pool, and a stale value stored again.
 
 use replication::primitives::ids::{ClientId, OpId, PartitionId, Place};
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::scenario::ReadPolicy;
 use replication::trace::{Action, Kind, MessageKind};
 use text::tr;
@@ -183,9 +183,9 @@ fn pool(now: &Moment<'_>, client: ClientId) -> Option<Note> {
 
 /// A stale value that the client has stored, until a later write replaces it.
 fn stale_refill(now: &Moment<'_>, client: ClientId) -> Option<Note> {
-    let violations = now.run.all_violations().iter().rev();
+    let violations = now.run.violations().iter().rev();
     let mut so_far = violations
-        .filter(|it| it.promise == PromiseId::NoStaleRefill && it.at.index() < now.happened);
+        .filter(|it| it.promise == Promise::NoStaleRefill && it.at.index() < now.happened);
     let write = so_far.find_map(|violation| match now.record(violation.at)?.kind {
         Kind::Ended { op, .. } if op.client == client => now.write_of(op),
         _ => None,

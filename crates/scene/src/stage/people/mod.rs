@@ -6,7 +6,7 @@ pub(super) mod waits;
 pub(super) mod wrong_read;
 
 use replication::primitives::ids::Place;
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::run::ClientView;
 use replication::scenario::ReadPolicy;
 use replication::trace::{Action, Outcome};
@@ -93,7 +93,7 @@ pub(super) fn draw_figure(pen: &mut Pen<'_>, at: Point, r: f64) {
 }
 
 /// What a screen reader says of a victim.
-pub(super) fn with_broken_promise(aria: &str, violation: &AnyViolation) -> String {
+pub(super) fn with_broken_promise(aria: &str, violation: &Violation) -> String {
     let more = tr!(
         ", broken promise: {title}",
         title = tr(violation.promise.title())

@@ -4,7 +4,7 @@
 //! while the headline is about it, and grey after that.
 
 use replication::primitives::ids::{Held, KeyId, KeySet, Value, WriteId};
-use replication::promise::AnyViolation;
+use replication::promise::Violation;
 use replication::run::ClientView;
 use replication::trace::{Action, Outcome};
 use text::tr;
@@ -27,10 +27,7 @@ const KEYS_MAX: usize = 6;
 pub(in crate::stage) type Shown = (String, Option<WriteId>);
 
 /// The violation for which an operation is red.
-pub(in crate::stage) fn harm<'a>(
-    context: &Context<'a>,
-    last: &Exchange,
-) -> Option<&'a AnyViolation> {
+pub(in crate::stage) fn harm<'a>(context: &Context<'a>, last: &Exchange) -> Option<&'a Violation> {
     let now = context.now;
     let violation = context.violation.filter(|_| now.shows.verdicts)?;
     let is_its = match last.write() {
@@ -66,7 +63,7 @@ pub(in crate::stage) fn draw(
     context: &Context<'_>,
     pen: &mut Pen<'_>,
     client: &ClientView,
-    harm: Option<&AnyViolation>,
+    harm: Option<&Violation>,
 ) {
     let (now, m) = (context.now, pen.m);
     let at = context.layout.people[usize::from(client.id.0)].screen;
@@ -81,7 +78,7 @@ pub(in crate::stage) fn draw(
     let earlier = now
         .harm_of(last.invoked)
         .filter(|_| context.now.shows.verdicts);
-    let harm = harm.or(earlier.map(|number| &now.run.all_violations()[number]));
+    let harm = harm.or(earlier.map(|number| &now.run.violations()[number]));
     let is_cramped = at.w < 11.0 * m.small && now.structure.keys > 1;
     let inside = at.inset(if is_cramped { 0.1 } else { 0.7 } * m.gap, 0.5 * m.gap);
     let head = Rect {
@@ -109,7 +106,7 @@ struct PersonScreen<'a> {
     /// The client's last operation.
     last: Exchange,
     /// The violation that this operation is the victim of, and the class of the words about that.
-    harm: Option<&'a AnyViolation>,
+    harm: Option<&'a Violation>,
     harm_tone: &'static str,
     /// Whether the copies that took part have changed since.
     is_outdated: bool,

@@ -1,7 +1,7 @@
 //! What makes a read wrong, in the terms of a person's screen.
 
 use replication::primitives::ids::{KeyId, OpId};
-use replication::promise::{AnyViolation, PromiseId};
+use replication::promise::{Promise, Violation};
 use replication::trace::{Action, Kind};
 
 use super::screen::{Shown, shown};
@@ -30,7 +30,7 @@ impl WrongRead {
         }
     }
 
-    pub fn of(now: &Moment<'_>, violation: &AnyViolation, read: OpId) -> Option<WrongRead> {
+    pub fn of(now: &Moment<'_>, violation: &Violation, read: OpId) -> Option<WrongRead> {
         let Kind::Saw {
             key, held: last, ..
         } = now.record(violation.at)?.kind
@@ -40,7 +40,7 @@ impl WrongRead {
         let mut evidence = violation.evidence.iter().filter_map(|seq| now.record(*seq));
         let pictured = evidence.find_map(|record| match (violation.promise, record.kind) {
             (
-                PromiseId::ReadYourWrites,
+                Promise::ReadYourWrites,
                 Kind::Invoked {
                     op,
                     action: Action::Write { write, .. },
@@ -48,11 +48,11 @@ impl WrongRead {
             ) if op.client == read.client => {
                 Some(WrongRead::OwnWrite(key, (now.written(write), Some(write))))
             }
-            (PromiseId::MonotonicReads, Kind::Saw { op, held, .. }) if op != read => {
+            (Promise::MonotonicReads, Kind::Saw { op, held, .. }) if op != read => {
                 Some(WrongRead::WentBack(key, shown(now, key, held)))
             }
             (
-                PromiseId::ConsistentPrefix,
+                Promise::ConsistentPrefix,
                 Kind::Saw {
                     op,
                     key: other,

@@ -63,7 +63,7 @@ pub(in crate::stage) fn are_shown(moment: &Moment<'_>) -> bool {
         Logs::ForSeveralKeys => moment.structure.keys > 1,
         _ => {
             scenario.goal.is_none()
-                && scenario.first_options().raft_election
+                && scenario.settings.options.raft_election
                 && has_leader_failed(moment)
         }
     };

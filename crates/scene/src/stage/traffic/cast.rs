@@ -1,7 +1,7 @@
 //! Which people and keys are drawn: those that the promises of a figure need.
 
 use replication::primitives::ids::{ClientId, KeyId, WriteId};
-use replication::promise::{AnyViolation, PromiseId};
+use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::trace::Kind;
 
@@ -28,8 +28,8 @@ pub(super) struct Cast {
 
 impl Cast {
     pub fn of(now: &Moment<'_>) -> Cast {
-        let has_all = !now.left_out.contains(&PromiseId::ConsistentPrefix);
-        let has_reader = has_all || !now.left_out.contains(&PromiseId::MonotonicReads);
+        let has_all = !now.left_out.contains(&Promise::ConsistentPrefix);
+        let has_reader = has_all || !now.left_out.contains(&Promise::MonotonicReads);
         let is_needed = |client: ClientId| match client {
             _ if usize::from(client.0) >= now.run.scenario().clients.len() => false,
             BOB => has_all,
@@ -67,7 +67,7 @@ impl Cast {
     }
 
     /// Whether the victim of a violation and its key are drawn, and the figure has its promise.
-    pub fn has_violation(self, now: &Moment<'_>, violation: &AnyViolation) -> bool {
+    pub fn has_violation(self, now: &Moment<'_>, violation: &Violation) -> bool {
         let has_victim = match now.record(violation.at).map(|record| record.kind) {
             Some(Kind::Saw { op, key, .. }) => self.has_person(op.client) && self.has_key(key),
             _ => (violation.writes.first()).is_some_and(|write| self.has_write(now, *write)),
@@ -77,7 +77,7 @@ impl Cast {
 }
 
 /// Whether the picture of live traffic has the victim of a violation, its key and its promise.
-pub fn is_drawn(run: &dyn Run, index: &SceneIndex, violation: &AnyViolation) -> bool {
+pub fn is_drawn(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> bool {
     let now = &Moment::of(run, index);
     Cast::of(now).has_violation(now, violation)
 }

@@ -253,7 +253,7 @@ fn draw_losses(context: &Context<'_>, sheet: &mut Sheet<'_>) {
         .iter()
         .filter(|harm| matches!(harm.kind, HarmKind::Loss(_)))
     {
-        let record = now.record(now.run.all_violations()[harm.violation].at);
+        let record = now.record(now.run.violations()[harm.violation].at);
         if let Some(
             Kind::Crashed { node, .. }
             | Kind::Discarded { node, .. }

@@ -2,7 +2,7 @@
 
 use replication::primitives::ids::{ClientId, KeyId, OpId, WriteId};
 use replication::primitives::time::SimTime;
-use replication::promise::{AnyViolation, PromiseId};
+use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::trace::{Action, Kind};
 use text::tr;
@@ -22,7 +22,7 @@ pub struct Harm {
     /// The index of its violation.
     pub violation: usize,
     /// The promise that it breaks.
-    pub promise: PromiseId,
+    pub promise: Promise,
     /// When it happened.
     pub at: SimTime,
     /// Who is harmed.
@@ -86,8 +86,8 @@ pub fn next_news(run: &dyn Run, index: &SceneIndex) -> Option<SimTime> {
 }
 
 pub(super) fn next_news_us(now: &Moment<'_>) -> Option<u64> {
-    let (records, all) = (now.run.records(), now.run.all_violations());
-    let at_us = |violation: &AnyViolation| records[violation.at.index()].at.0;
+    let (records, all) = (now.run.records(), now.run.violations());
+    let at_us = |violation: &Violation| records[violation.at.index()].at.0;
     let first_after = |delay_us: u64| {
         let past = all.partition_point(|violation| at_us(violation) + delay_us <= now.now_us);
         let next = all[past..]
@@ -106,25 +106,25 @@ pub(super) fn next_news_us(now: &Moment<'_>) -> Option<u64> {
 
 /// The violations from a moment on and up to the cursor, the oldest first.
 pub(super) fn since(now: &Moment<'_>, from_us: u64) -> Vec<Harm> {
-    let (records, all) = (now.run.records(), now.run.all_violations());
+    let (records, all) = (now.run.records(), now.run.violations());
     let first = all.partition_point(|violation| records[violation.at.index()].at.0 < from_us);
     let end = all.partition_point(|violation| violation.at.index() < now.happened);
     (first..end).filter_map(|index| harm(now, index)).collect()
 }
 
-fn is_shown(promise: PromiseId) -> bool {
+fn is_shown(promise: Promise) -> bool {
     PICTURED.contains(&promise) || is_loss(promise)
 }
 
-fn is_loss(promise: PromiseId) -> bool {
+fn is_loss(promise: Promise) -> bool {
     matches!(
         promise,
-        PromiseId::NoAckedWriteLost | PromiseId::NoSilentOverwrite
+        Promise::NoAckedWriteLost | Promise::NoSilentOverwrite
     )
 }
 
 fn harm(now: &Moment<'_>, index: usize) -> Option<Harm> {
-    let violation = now.run.all_violations().get(index).filter(|violation| {
+    let violation = now.run.violations().get(index).filter(|violation| {
         now.shows.verdicts
             && violation.at.index() < now.happened
             && is_shown(violation.promise)
@@ -151,7 +151,7 @@ fn harm(now: &Moment<'_>, index: usize) -> Option<Harm> {
     })
 }
 
-fn wrong_read(now: &Moment<'_>, violation: &AnyViolation) -> Option<(ClientId, String, HarmKind)> {
+fn wrong_read(now: &Moment<'_>, violation: &Violation) -> Option<(ClientId, String, HarmKind)> {
     let op = now.wrong_read(violation)?;
     let wrong = WrongRead::of(now, violation, op)?;
     let key = wrong.key();

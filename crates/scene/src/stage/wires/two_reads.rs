@@ -1,7 +1,7 @@
 //! A violation of monotonic reads takes two reads. Each has its wire, with a tag that says which came first.
 
 use replication::primitives::ids::{NodeId, Place};
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::trace::Kind;
 use text::tr;
 
@@ -26,7 +26,7 @@ pub(in crate::stage) fn ways(context: &Context<'_>) -> Option<[ReadWay; 2]> {
     let now = context.now;
     let violation = context
         .violation
-        .filter(|violation| violation.promise == PromiseId::MonotonicReads)?;
+        .filter(|violation| violation.promise == Promise::MonotonicReads)?;
     let wrong = now.wrong_read(violation)?;
     let last = context.last[usize::from(wrong.client.0)]?;
     if screen::harm(context, &last).is_none() || context.changes.is_gone(&last) {

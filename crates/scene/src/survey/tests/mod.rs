@@ -425,7 +425,7 @@ fn the_headline_says_only_what_the_runs_have_shown() {
     assert!(said(&[&fresh, &fresh]).starts_with("All of these"));
     assert!(said(&[&fresh, &unread]).contains("too few reads"));
     assert!(said(&[&fresh, &unmade]).starts_with("Making"));
-    let unsure = scoreboard(&[&fresh], &["a"], &[vec![Promise::Linearizable.into()]]);
+    let unsure = scoreboard(&[&fresh], &["a"], &[vec![Promise::Linearizable]]);
     assert!(unsure.headline.starts_with("Unsure") && !unsure.rows[0].scores[0].is_none);
     let board = scoreboard(&[&stale, &fresh], &["a", "b"], &[]);
     // Their writes are equally fast.

@@ -15,8 +15,18 @@ const STAGE: (f64, f64) = (440.0, 320.0);
 ///
 /// The promise is the first one that the scenario expects to be broken, or else kept. The entry may name another of those.
 pub fn facts(scenario: &Scenario, entry: &Json) -> Result<Json, String> {
-    let broken = scenario.expected_broken().map(|promise| (promise, true));
-    let kept = scenario.expected_kept().map(|promise| (promise, false));
+    let broken = scenario
+        .expect
+        .broken
+        .iter()
+        .copied()
+        .map(|promise| (promise, true));
+    let kept = scenario
+        .expect
+        .kept
+        .iter()
+        .copied()
+        .map(|promise| (promise, false));
     let named = entry["promise"].as_str();
     let mut expected = broken.chain(kept);
     let found = expected.find(|(promise, _)| named.is_none_or(|name| name == promise.name()));

@@ -1,6 +1,6 @@
 //! The rules for declarations, which apply to the whole figure: its system, settings, initial values and verdicts.
 
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use winnow::Parser;
 use winnow::combinator::{alt, opt, peek, preceded, repeat, separated, separated_pair, terminated};
 use winnow::error::EmptyError;
@@ -286,7 +286,7 @@ pub(super) fn expect(input: &mut Input<'_>) -> ParseResult<Statement> {
     }
 }
 
-fn promise(input: &mut Input<'_>) -> ParseResult<PromiseId> {
+fn promise(input: &mut Input<'_>) -> ParseResult<Promise> {
     let quoted = input.first().filter(|token| token.kind == Kind::Quoted);
     let as_word = quoted.map(|token| Token {
         kind: Kind::Word,
@@ -297,7 +297,7 @@ fn promise(input: &mut Input<'_>) -> ParseResult<PromiseId> {
     } else {
         input.input
     };
-    let matches = PromiseId::all().filter_map(|promise| {
+    let matches = Promise::all().filter_map(|promise| {
         Some((
             keyword_length(tokens, &promise_spellings(promise))?,
             promise,

@@ -2,7 +2,7 @@
 
 use replication::primitives::ids::{KeyId, NodeId, Place, Value, WriteId};
 use replication::primitives::time::SimTime;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::trace::MessageKind;
 
 /// Why the run contradicts a line.
@@ -63,7 +63,7 @@ pub enum Cause {
     /// This replica has taken over, with every acknowledged write.
     CompleteSuccessor(NodeId),
     /// The promise is tested at these times only, one for each line.
-    Tested(PromiseId, Vec<SimTime>),
+    Tested(Promise, Vec<SimTime>),
 }
 
 /// The replicas that an operation waits for.

@@ -253,7 +253,7 @@ impl Verifier<'_> {
                 let awaited = |connected| {
                     awaited_followers(
                         settings.ack,
-                        &scenario.options(by),
+                        &scenario.settings_at(by).options,
                         structure,
                         LeaderState {
                             connected,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use replication::guarantees::is_guaranteed;
 use replication::primitives::ids::ClientId;
-use replication::promise::PromiseId;
+use replication::promise::Promise;
 use replication::run;
 use replication::trace::{Action, Kind, Outcome};
 
@@ -12,19 +12,19 @@ use super::Cause;
 use crate::schedule::verify::Verifier;
 
 /// The promises that hold if no read is stale.
-const ABOUT_READS: [PromiseId; 7] = [
-    PromiseId::ReadYourWrites,
-    PromiseId::MonotonicReads,
-    PromiseId::ConsistentPrefix,
-    PromiseId::Causal,
-    PromiseId::Linearizable,
-    PromiseId::BoundedStaleness,
-    PromiseId::Sequential,
+const ABOUT_READS: [Promise; 7] = [
+    Promise::ReadYourWrites,
+    Promise::MonotonicReads,
+    Promise::ConsistentPrefix,
+    Promise::Causal,
+    Promise::Linearizable,
+    Promise::BoundedStaleness,
+    Promise::Sequential,
 ];
 
 impl Verifier<'_> {
     /// Why a promise holds that the run has tested.
-    pub fn why_kept(&self, promise: PromiseId) -> Cause {
+    pub fn why_kept(&self, promise: Promise) -> Cause {
         let scenario = self.schedule.run.scenario();
         let mut clients = (0..self.program.symbols.clients.len() as u8).map(ClientId);
         let cause = match promise {
@@ -32,7 +32,7 @@ impl Verifier<'_> {
                 Some(Cause::Guaranteed)
             }
             _ if ABOUT_READS.contains(&promise) => self.fresh_reads(),
-            PromiseId::NoAckedWriteLost => self.complete_successor(),
+            Promise::NoAckedWriteLost => self.complete_successor(),
             _ => None,
         };
         cause.unwrap_or_else(|| {
@@ -41,7 +41,7 @@ impl Verifier<'_> {
             times.push(self.schedule.run.now());
             times.retain(|at| {
                 run.seek(*at);
-                let before = std::mem::replace(&mut checked, run.verdict_of(promise).checked);
+                let before = std::mem::replace(&mut checked, run.verdict(promise).checked);
                 checked > before
             });
             Cause::Tested(promise, times)

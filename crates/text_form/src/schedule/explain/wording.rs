@@ -118,7 +118,7 @@ impl Verifier<'_> {
             ),
             Cause::Write(write, replica, fate) => self.describe_fate(*write, name(replica), fate),
             Cause::Violated(index) => {
-                let sentence = &self.schedule.run.all_violations()[*index].sentence;
+                let sentence = &self.schedule.run.violations()[*index].sentence;
                 sentence.trim_end_matches('.').to_owned()
             }
             Cause::Guaranteed => {

@@ -64,7 +64,7 @@ fn each_cause_is_true_and_has_its_words() {
 fn a_broken_promise_gets_the_explanation_of_its_violation() {
     let lines = "leader A followers B; Ann writes x = 1 reaching nobody; Ann reads x from B";
     let run = crate::played(&crate::of_lines(lines), 1);
-    let sentence = &run.all_violations()[0].sentence;
+    let sentence = &run.violations()[0].sentence;
     assert_eq!(
         error_of(&format!("{lines}; expect kept read_your_writes")) + ".",
         format!("line 4: “Read your writes” is broken in line 3: {sentence}")

@@ -136,7 +136,7 @@ pub fn with_another_line(text: &str, random: &mut Random) -> String {
     let (replica, other) = (one(replicas, random), one(replicas, random));
     let (client, key) = (one(&names.clients, random), one(&names.keys, random));
     let (value, outcome) = (*one(&values(&lines), random), one(&OUTCOMES, random));
-    let promise = one(replication::promise::PromiseId::ALL, random).name();
+    let promise = one(&replication::promise::Promise::ALL, random).name();
     let add = format!("{client} adds 5 to total with id a");
     let new = [
         format!("{replica} crashes"),

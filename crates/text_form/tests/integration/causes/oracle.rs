@@ -170,10 +170,10 @@ impl Line<'_> {
                         && held.write == Some(*old))
             }
             Cause::Write(write, replica, fate) => self.is_fate(*write, *replica, fate),
-            Cause::Violated(index) => self.run.all_violations()[*index].promise == self.promise(),
+            Cause::Violated(index) => self.run.violations()[*index].promise == self.promise(),
             Cause::Guaranteed => (0..5).all(|seed| {
                 let jittery = self.figure.scenario.with("/network/jitter", 1.into()).expect("a valid setting");
-                played(&jittery, seed).verdict_of(self.promise()).state != State::Broken
+                played(&jittery, seed).verdict(self.promise()).state != State::Broken
             }),
             Cause::FreshReads(write, replica, at) => {
                 let is_fresh = |record: &Record| {
@@ -191,7 +191,7 @@ impl Line<'_> {
                         && any!(records, Kind::Ended { op, outcome: Outcome::Written { .. } } if op == self.invocation(write).0))
             }
             Cause::Tested(promise, times) => {
-                let checked = |at| self.run_at(at).verdict_of(self.promise()).checked;
+                let checked = |at| self.run_at(at).verdict(self.promise()).checked;
                 let counts = Vec::from_iter([0].into_iter().chain(times.iter().map(|at| checked(*at))));
                 *promise == self.promise() && !times.is_empty() && counts.is_sorted_by(|one, next| one < next)
                     && counts.last() == Some(&checked(self.run.now()))
@@ -684,13 +684,13 @@ impl Line<'_> {
         found.expect("a write")
     }
 
-    fn promise(&self) -> replication::promise::PromiseId {
+    fn promise(&self) -> replication::promise::Promise {
         let alone = text_form::read_playable(&format!(
             "leader A\nAnn reads x\nexpect kept {}",
             self.marked
         ))
         .expect("a promise");
-        replication::promise::PromiseId::named(
+        replication::promise::Promise::named(
             alone.scenario.document["expect"]["kept"][0]
                 .as_str()
                 .expect("a name"),

@@ -414,13 +414,13 @@ impl Monitor for BoundedStaleness {
         let mut evidence = vec![read, look.seq];
         evidence.extend(missing.iter().flat_map(|acked| [acked.invoked, acked.seq]));
         evidence.extend(lacking.evidence().chain(shown.seqs()));
-        Violation {
-            promise: Promise::BoundedStaleness,
-            at: shown.last,
-            evidence: in_order(evidence),
-            title: tr!("{reader} read a value of “{key}” that was too old"),
-            sentence: words::full_stop(&clause),
-        }
+        Violation::new(
+            Promise::BoundedStaleness,
+            shown.last,
+            in_order(evidence),
+            tr!("{reader} read a value of “{key}” that was too old"),
+            words::full_stop(&clause),
+        )
     }
 }
 
@@ -432,8 +432,6 @@ fn names_path(scenario: &Scenario, path: u8) -> &str {
 
 #[rustfmt::skip]
 impl Declared for BoundedStaleness {
-    type Violation = Violation;
-
     const PROMISE: Declaration = Declaration {
         title: msg!("Bounded staleness"),
         meaning: msg!("No read is older than allowed."),

@@ -223,13 +223,13 @@ impl Monitor for Causal {
                 words::full_stop(&then),
             ]);
         }
-        Violation {
-            promise: Promise::Causal,
-            at: shown.last,
-            evidence: in_order(evidence),
+        Violation::new(
+            Promise::Causal,
+            shown.last,
+            in_order(evidence),
             title,
             sentence,
-        }
+        )
     }
 }
 
@@ -339,8 +339,6 @@ fn describe_causal_chain(steps: &[Step], case: &Case<'_>) -> String {
 
 #[rustfmt::skip]
 impl Declared for Causal {
-    type Violation = Violation;
-
     const PROMISE: Declaration = Declaration {
         title: msg!("Causal convergent"),
         meaning: msg!("If you see a change, you also see all that came before it."),

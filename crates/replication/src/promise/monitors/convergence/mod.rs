@@ -97,7 +97,7 @@ impl Convergence {
     /// A monitor that has seen nothing yet.
     pub fn new(scenario: &Scenario) -> Self {
         let structure = &scenario.structure;
-        let by_arrival = scenario.first_options().last_to_arrive;
+        let by_arrival = scenario.settings.options.last_to_arrive;
         let repairs = |settings: &Settings| {
             structure.kind != ProtocolKind::Leaderless
                 || by_arrival
@@ -317,13 +317,13 @@ impl Monitor for Convergence {
                 cause = cause.clause,
             );
         }
-        Violation {
-            promise: Promise::Convergence,
-            at: *rested,
-            evidence: in_order(evidence),
+        Violation::new(
+            Promise::Convergence,
+            *rested,
+            in_order(evidence),
             title,
             sentence,
-        }
+        )
     }
 }
 
@@ -451,8 +451,6 @@ const LOOK_BACK: usize = 4_000;
 
 #[rustfmt::skip]
 impl Declared for Convergence {
-    type Violation = Violation;
-
     const PROMISE: Declaration = Declaration {
         title: msg!("Convergence"),
         meaning: msg!("When nothing new happens, all copies become equal."),

@@ -31,7 +31,6 @@ pub(in crate::promise) use monitor::Linearizable;
 use text::msg;
 
 use crate::primitives::ids::KeyId;
-use crate::promise::Violation;
 use crate::promise::declaration::SearchRequest::{Read, Write};
 use crate::promise::declaration::{
     Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass, WRONG_ANSWER,
@@ -99,8 +98,6 @@ pub fn linearizable(trace: &[Record], key: KeyId) -> Judgement {
 
 #[rustfmt::skip]
 impl Declared for Linearizable {
-    type Violation = Violation;
-
     const PROMISE: Declaration = Declaration {
         title: msg!("Linearizable"),
         meaning: msg!("All copies together act like one copy."),

@@ -462,13 +462,13 @@ impl Monitor for Linearizable {
                 }
             }
         }
-        Violation {
-            promise: Promise::Linearizable,
-            at: finding.at,
-            evidence: in_order(evidence),
+        Violation::new(
+            Promise::Linearizable,
+            finding.at,
+            in_order(evidence),
             title,
             sentence,
-        }
+        )
     }
 }
 

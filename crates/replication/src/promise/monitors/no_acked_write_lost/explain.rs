@@ -90,17 +90,17 @@ pub(super) fn violation(case: &Case<'_>, finding: &Finding, gaps: &[Gap]) -> Vio
         told.extend(older.map(|older| lost.an_older_value(case, older, &mut evidence)));
         sentence = sentences(&told);
     }
-    Violation {
-        promise: Promise::NoAckedWriteLost,
+    Violation::new(
+        Promise::NoAckedWriteLost,
         at,
-        evidence: in_order(evidence),
-        title: match promoted {
+        in_order(evidence),
+        match promoted {
             Some(_) => tr!("“Done”, but the new leader does not have it"),
             None => tr!("“Done”, but no disk has it"),
         }
         .to_owned(),
         sentence,
-    }
+    )
 }
 
 /// What became of the message that had the write during a gap. The write is lost from the record `lost` on.

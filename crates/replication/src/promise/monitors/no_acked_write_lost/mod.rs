@@ -312,8 +312,6 @@ impl Monitor for NoAckedWriteLost {
 
 #[rustfmt::skip]
 impl Declared for NoAckedWriteLost {
-    type Violation = Violation;
-
     const PROMISE: Declaration = Declaration {
         title: msg!("Acknowledged writes survive"),
         meaning: msg!("What was “done” is never lost."),

@@ -65,16 +65,16 @@ lost_write = words::chip(lost.write),
 kept_write = words::chip(kept.write),
 why = why(&lost, &kept),
 ));
-    Violation {
-        promise: Promise::NoSilentOverwrite,
-        at: finding.at,
-        evidence: in_order(evidence),
-        title: tr!(
+    Violation::new(
+        Promise::NoSilentOverwrite,
+        finding.at,
+        in_order(evidence),
+        tr!(
             "{writer}’s change was dropped, and nobody was told",
             writer = lost.writer
         ),
-        sentence: sentences(&told),
-    }
+        sentences(&told),
+    )
 }
 
 /// The rule by which the other write was kept.

@@ -534,8 +534,6 @@ impl Monitor for NoSilentOverwrite {
 
 #[rustfmt::skip]
 impl Declared for NoSilentOverwrite {
-    type Violation = Violation;
-
     const PROMISE: Declaration = Declaration {
         title: msg!("Conflicting writes survive"),
         meaning: msg!("No change is dropped without a message."),

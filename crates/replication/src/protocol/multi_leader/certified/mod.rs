@@ -265,7 +265,7 @@ impl Certified {
     fn is_retried(&self, open: Open, ctx: MemberCtx<'_, '_>) -> bool {
         let has_lost =
             |placed: Placed| placed.against.is_some() && self.order.stands(placed.at) == Some(true);
-        ctx.options().retries_conflicts
+        ctx.settings.options.retries_conflicts
             && open.refused_attempts == 0
             && open.placed.is_some_and(has_lost)
     }
@@ -284,7 +284,7 @@ impl Certified {
         open.is_asked = true;
         let (wish, attempt) = (open.wish, open.attempts);
         // Between two members, each write takes one round trip anyway.
-        if is_first && ctx.options().no_head_start && self.order.members() > 2 {
+        if is_first && ctx.settings.options.no_head_start && self.order.members() > 2 {
             return ctx.set_timer(Timer::Certify(wish.op), shortest_trip_us(ctx));
         }
         ctx.set_timer(Timer::Certify(wish.op), ctx.settings.failure_timeout_us);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde_json::{Value as Json, json};
 
 use crate::primitives::ids::{KeyId, Value};
-use crate::primitives::names::Promise;
+use crate::primitives::promise::Promise;
 use crate::primitives::time::SimTime;
 use crate::promise::State;
 use crate::promise::monitors::linearizable::{Judgement, linearizable};

@@ -11,7 +11,7 @@ use crate::view::Role;
 /// How long a replaced leader goes on. 0 if it steps down at once.
 fn delay_us(ctx: GroupCtx<'_, '_>) -> u64 {
     match ctx.structure.promotion {
-        Promotion::Reachable => ctx.options().demotion_us,
+        Promotion::Reachable => ctx.settings.options.demotion_us,
         _ => 0,
     }
     .min(ctx.settings.failure_timeout_us)
@@ -33,7 +33,7 @@ impl Group {
     /// After a restart: whether it leads again without asking anybody.
     pub(crate) fn starts_as_leader(&self, ctx: GroupCtx<'_, '_>) -> bool {
         let has_led = self.follower.was_appointed && self.role != Role::Leader;
-        let options = ctx.options();
+        let options = &ctx.settings.options;
         // A leader that needs answers from others would get none, and refuse writes.
         let needs_nobody = !options.steps_down && !options.leader_lock;
         let overwrites = options.restarted_leader == RestartedLeader::Overwrites;

@@ -14,7 +14,7 @@ use crate::protocol::single_leader::replication::in_sync::{Agreed, InSync};
 use crate::protocol::single_leader::{
     Body, Candidacy, Group, GroupCtx, Leading, Progress, Timer, WhatChanged,
 };
-use crate::scenario::{Options, Promotion, Settings, Structure};
+use crate::scenario::{Promotion, Settings, Structure};
 use crate::trace::{DetailKind, Kind};
 use crate::view::Role;
 
@@ -24,9 +24,8 @@ pub(crate) fn vote_wait_us(
     winner: NodeId,
     structure: &Structure,
     settings: &Settings,
-    options: &Options,
 ) -> Option<u64> {
-    (options.waits_for_votes && !options.raft_election).then(|| {
+    (settings.options.waits_for_votes && !settings.options.raft_election).then(|| {
         let network = &settings.network;
         3 * (network.slow_round_trip_us(Place::Node(winner), structure)
             + settings.disk.seldom_more_us())
@@ -40,7 +39,7 @@ pub(crate) fn vote_wait_max_us(settings: &Settings) -> u64 {
 
 impl Group {
     fn vote_wait_us(&self, ctx: GroupCtx<'_, '_>) -> Option<u64> {
-        vote_wait_us(self.id, ctx.structure, ctx.settings, ctx.options())
+        vote_wait_us(self.id, ctx.structure, ctx.settings)
     }
 
     pub(crate) fn start_election(&mut self, ctx: GroupCtx<'_, '_>) {
@@ -70,7 +69,7 @@ impl Group {
 
     /// The end of its log, if voters have to compare it with theirs.
     pub(crate) fn last_for_voters(&self, ctx: GroupCtx<'_, '_>) -> Option<Position> {
-        (ctx.options().raft_election || self.inherits_leader(ctx)).then(|| self.last())
+        (ctx.settings.options.raft_election || self.inherits_leader(ctx)).then(|| self.last())
     }
 
     /// Whether a candidate has named a log that is older than this one. The later epoch decides, and then the length.
@@ -95,7 +94,8 @@ impl Group {
         self.observe_epoch(epoch, ctx);
         if self.is_ahead_of(last) {
             let inherits_leader = self.inherits_leader(ctx);
-            if let Some(last) = last.filter(|_| ctx.options().catches_up || inherits_leader) {
+            if let Some(last) = last.filter(|_| ctx.settings.options.catches_up || inherits_leader)
+            {
                 self.offer_rest(candidate, last, ctx);
             }
             if !inherits_leader {
@@ -161,7 +161,7 @@ impl Group {
         debug_assert!(voter.0 < ctx.structure.nodes, "only replicas vote");
         self.candidate.votes.insert(voter, last);
         self.candidate.in_sync = self.candidate.in_sync.max(in_sync);
-        let catches_up = ctx.options().catches_up && ctx.options().raft_election
+        let catches_up = ctx.settings.options.catches_up && ctx.settings.options.raft_election
             || self.inherits_leader(ctx) && wait_us.is_none();
         if catches_up && self.chosen(ctx).is_some() {
             return self.wait_for_rest(ctx);
@@ -205,7 +205,7 @@ impl Group {
     fn chosen(&self, ctx: GroupCtx<'_, '_>) -> Option<NodeId> {
         let Candidacy { votes, in_sync, .. } = &self.candidate;
         // In Raft the winner leads, so its own vote must be among them. That is later than others if its disk is slow.
-        let misses_own = ctx.options().raft_election && !votes.contains(self.id);
+        let misses_own = ctx.settings.options.raft_election && !votes.contains(self.id);
         if votes.len() < ctx.structure.majority() || misses_own {
             return None;
         }

@@ -49,7 +49,8 @@ impl Group {
             );
             self.follower.successor = Some((to, self.epoch));
             match ctx
-                .options()
+                .settings
+                .options
                 .switchover_us
                 .min(ctx.settings.failure_timeout_us / 4)
             {
@@ -70,7 +71,7 @@ mod tests {
 
     use serde_json::{Value as Json, json};
 
-    use crate::primitives::names::Promise;
+    use crate::primitives::promise::Promise;
     use crate::primitives::time::SimTime;
     use crate::promise::State;
     use crate::run::{self, Run};

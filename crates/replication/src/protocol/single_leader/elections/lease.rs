@@ -46,7 +46,7 @@ impl Lease {
     /// The lease of a leader that is promoted now.
     pub(crate) fn of_new_leader(ctx: GroupCtx<'_, '_>) -> Self {
         let Some(fencing) = ctx.settings.fencing else {
-            let state = match ctx.options().backlog {
+            let state = match ctx.settings.options.backlog {
                 Backlog::AppliedFirst => State::Waiting,
                 _ => State::Held,
             };

@@ -87,7 +87,7 @@ impl Watch {
             Body::Inspected { round: 0, .. } if self.is_content_with(from) => self.ask(ctx),
             // Nobody holds the lock, as far as it knows, and the last holder is there again.
             Body::Inspected { round: 0, .. }
-                if ctx.options().leader_lock
+                if ctx.settings.options.leader_lock
                     && epoch >= self.epoch
                     && self.leader.is_none_or(|leader| leader == from) =>
             {
@@ -110,7 +110,7 @@ impl Watch {
                     let by = Some((from, pulse));
                     let (partition, what) = (self.partition, WhatChanged::InSync { asked, by });
                     ctx.persist(LogChange { partition, what });
-                } else if in_sync.is_some() || ctx.options().leader_lock {
+                } else if in_sync.is_some() || ctx.settings.options.leader_lock {
                     self.send(from, Body::Alive(pulse, self.in_sync), ctx);
                 }
             }
@@ -156,7 +156,8 @@ impl Watch {
     pub(crate) fn on_closed(&mut self, node: NodeId, ctx: GroupCtx<'_, '_>) {
         if self.is_content_with(node) {
             let wait_us = ctx
-                .options()
+                .settings
+                .options
                 .crash_timeout_us
                 .min(ctx.settings.failure_timeout_us);
             ctx.set_timer(Timer::Silence(self.partition), wait_us);
@@ -261,7 +262,7 @@ impl Watch {
 
     /// The next leader, of those that have answered. `heard` is their highest epoch.
     fn best(&self, heard: u32, ctx: GroupCtx<'_, '_>) -> Option<NodeId> {
-        let rule = ctx.options().restarted_leader;
+        let rule = ctx.settings.options.restarted_leader;
         let last = self
             .leader
             .filter(|_| rule != RestartedLeader::Waits && heard <= self.epoch);

@@ -95,7 +95,7 @@ impl Watch {
         // them for ever.
         let draw = ctx.draw(DrawAddress::election(self.id, self.partition, self.round));
         let mut spread_us = patience_us / 3;
-        if ctx.options().leader_lock && ctx.options().lock_retry_us > 0 {
+        if ctx.settings.options.leader_lock && ctx.settings.options.lock_retry_us > 0 {
             // Patroni tries to take the lock in each loop, however long its ttl is.
             spread_us = spread_us.min(ctx.settings.heartbeat_us);
         }
@@ -163,7 +163,7 @@ mod tests {
 
     use serde_json::{Value as Json, json};
 
-    use crate::primitives::names::Promise;
+    use crate::primitives::promise::Promise;
     use crate::primitives::time::SimTime;
     use crate::promise::State;
     use crate::run::{self, Run};

@@ -10,7 +10,7 @@ use crate::scenario::Promotion;
 use crate::view::Role;
 
 fn shares_leader(ctx: GroupCtx<'_, '_>) -> bool {
-    ctx.options().shares_leader && ctx.structure.promotion == Promotion::Majority
+    ctx.settings.options.shares_leader && ctx.structure.promotion == Promotion::Majority
 }
 
 impl Group {

@@ -51,7 +51,7 @@ impl Group {
             self.ask_for_lock(ctx);
         } else if !self.may_stand(ctx) {
             self.wait_for_leader(ctx);
-        } else if ctx.options().pre_vote {
+        } else if ctx.settings.options.pre_vote {
             self.ask_for_pre_votes(ctx);
         } else {
             self.start_election(ctx);
@@ -60,16 +60,16 @@ impl Group {
 
     /// Sets a timer for when it has to step down, unless a majority answers. Returns whether that is now.
     pub(crate) fn watch_majority(&mut self, ctx: GroupCtx<'_, '_>) -> bool {
-        let has_lock = ctx.options().leader_lock && ctx.structure.managers > 0;
+        let has_lock = ctx.settings.options.leader_lock && ctx.structure.managers > 0;
         if has_lock != self.leading.lock.is_some() {
             (self.leading.lock, self.leading.counts_since) = (has_lock.then(Box::default), None);
         }
-        if !ctx.options().steps_down && !has_lock {
+        if !ctx.settings.options.steps_down && !has_lock {
             self.leading.counts_since = None;
             return false;
         }
         if let Some(lock) = &mut self.leading.lock {
-            lock.retry_us = ctx.options().lock_retry_us;
+            lock.retry_us = ctx.settings.options.lock_retry_us;
         }
         self.leading.counts_since.get_or_insert(ctx.now);
         self.notice_pause(ctx);
@@ -112,7 +112,7 @@ impl Group {
 
     /// Whether it has restarted, and has to join a group that exists before it may take part in choosing a leader.
     fn is_outside(&self, ctx: GroupCtx<'_, '_>) -> bool {
-        ctx.options().needs_bootstrap
+        ctx.settings.options.needs_bootstrap
             && self.follower.catching_up
             && self.epoch == self.epoch_at_restart
     }
@@ -167,7 +167,7 @@ impl Group {
             self.settle(ctx);
         } else if self.leader == Some(node) {
             let timeout_us = ctx.settings.failure_timeout_us;
-            let wait_us = ctx.options().crash_timeout_us.min(timeout_us);
+            let wait_us = ctx.settings.options.crash_timeout_us.min(timeout_us);
             // For a pre-vote, and for the in-sync set if it leads next, the silence is over by then.
             let silent_us = (timeout_us - wait_us) as i64;
             self.follower.heard = Some(LocalTime(ctx.now.0 - silent_us));
@@ -179,12 +179,14 @@ impl Group {
     pub(crate) fn announce_restart(&mut self, ctx: GroupCtx<'_, '_>) {
         let (node, partition, epoch) = (self.id, self.partition, self.epoch);
         if self.role != Role::Leader {
-            if ctx.options().restarted_leader != RestartedLeader::Waits {
+            if ctx.settings.options.restarted_leader != RestartedLeader::Waits {
                 for manager in ctx.structure.managers() {
                     self.report_log_position(manager, 0, ctx);
                 }
             }
-        } else if ctx.options().backlog == Backlog::AppliedFirst && self.leading.lease.is_held() {
+        } else if ctx.settings.options.backlog == Backlog::AppliedFirst
+            && self.leading.lease.is_held()
+        {
             // With this option, each later leader says when it serves.
             ctx.note(Kind::Serving {
                 node,

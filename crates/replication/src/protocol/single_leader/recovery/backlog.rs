@@ -11,7 +11,7 @@ impl Group {
     /// Deals with its backlog just before it leads. Returns how many entries it has to apply, or 0 if none.
     pub(crate) fn take_stock(&mut self, ctx: GroupCtx<'_, '_>) -> u32 {
         if self.follower.stalled {
-            match ctx.options().backlog {
+            match ctx.settings.options.backlog {
                 Backlog::Instant => {}
                 Backlog::ServedStale => return self.persisted,
                 Backlog::Discarded => self.ready = self.applied,
@@ -21,7 +21,7 @@ impl Group {
                 }
             }
         }
-        match ctx.options().backlog {
+        match ctx.settings.options.backlog {
             Backlog::AppliedFirst | Backlog::ServedStale if self.ready < self.persisted => {
                 self.persisted
             }
@@ -36,7 +36,7 @@ impl Group {
     /// Whether a stall holds it back. A promotion ends one, unless the new leader serves beside its backlog.
     pub(crate) fn can_stall(&self, ctx: GroupCtx<'_, '_>) -> bool {
         self.role != Role::Leader
-            || self.leading.backlog > 0 && ctx.options().backlog == Backlog::ServedStale
+            || self.leading.backlog > 0 && ctx.settings.options.backlog == Backlog::ServedStale
     }
 
     /// The settings have changed, which may end its stall.
@@ -47,7 +47,7 @@ impl Group {
 
     /// Whether it may not serve yet because of its backlog.
     pub(crate) fn waits_for_backlog(&self, ctx: GroupCtx<'_, '_>) -> bool {
-        self.leading.backlog > 0 && ctx.options().backlog == Backlog::AppliedFirst
+        self.leading.backlog > 0 && ctx.settings.options.backlog == Backlog::AppliedFirst
     }
 
     /// A leader can show what is on its disk, unless a backlog comes first.

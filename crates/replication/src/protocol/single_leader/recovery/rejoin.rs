@@ -24,7 +24,7 @@ pub(crate) enum Membership {
 
 /// Whether these rules apply.
 pub(crate) fn needs_majority(ctx: GroupCtx<'_, '_>) -> bool {
-    ctx.options().rejoin_needs_majority && ctx.structure.promotion == Promotion::Majority
+    ctx.settings.options.rejoin_needs_majority && ctx.structure.promotion == Promotion::Majority
 }
 
 impl Group {

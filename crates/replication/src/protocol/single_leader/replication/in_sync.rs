@@ -168,7 +168,7 @@ impl Group {
         if members != asked.members && asked.epoch == self.epoch {
             return;
         }
-        let acked = match ctx.options().ack_leader_alone {
+        let acked = match ctx.settings.options.ack_leader_alone {
             true => self.committed,
             false => self.leading.acked,
         };
@@ -250,7 +250,7 @@ mod tests {
 
     use serde_json::{Value as Json, json};
 
-    use crate::primitives::names::Promise;
+    use crate::primitives::promise::Promise;
     use crate::primitives::time::SimTime;
     use crate::promise::State;
     use crate::run::{self, Run};

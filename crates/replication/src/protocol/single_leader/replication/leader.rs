@@ -46,7 +46,7 @@ impl Group {
         {
             return ctx.reply(op.client, Reply::Refused { op });
         }
-        if ctx.options().row_locks && self.is_locked(key) {
+        if ctx.settings.options.row_locks && self.is_locked(key) {
             return self.leading.blocked.push(row);
         }
         row.value = self.value_of(key, change, op, ctx);
@@ -191,7 +191,7 @@ impl Group {
         let confirmed = self.confirmed_heartbeat(ctx);
         let answer = for_read
             || rejoin::needs_majority(ctx)
-            || ctx.options().steps_down
+            || ctx.settings.options.steps_down
             || members::patience_us(ctx).is_some()
             || settings.fencing.is_some()
             || settings.leader_reads != LeaderReads::Local
@@ -243,7 +243,8 @@ impl Group {
         }
         self.hear_from(follower, ctx);
         self.stream(follower, ctx);
-        if is_late && ctx.options().repeats_commits && ctx.options().announce_commits {
+        if is_late && ctx.settings.options.repeats_commits && ctx.settings.options.announce_commits
+        {
             self.announce_commit(follower.bit(), ctx);
         }
         self.settle(ctx);
@@ -264,7 +265,7 @@ impl Group {
         let held = match ctx.settings.ack {
             // Nothing is left to commit.
             _ if self.committed >= self.length() => self.committed,
-            Ack::InSync { .. } if ctx.options().ack_high_watermark => {
+            Ack::InSync { .. } if ctx.settings.options.ack_high_watermark => {
                 self.high_watermark(ctx.settings)
             }
             _ => self.reached_by_majority(persisted, i64::from(self.persisted)) as u32,
@@ -313,7 +314,7 @@ impl Group {
         self.apply(ctx);
         self.trim(ctx);
         self.answer_waiting(ctx);
-        if commits && ctx.options().announce_commits {
+        if commits && ctx.settings.options.announce_commits {
             self.announce_commit(u16::MAX, ctx);
         }
         self.go_on_handing_over(ctx);
@@ -340,7 +341,7 @@ impl Group {
                             || counted && self.members_show(index, ctx))
                 }
                 Ack::SemiSync { .. } => counted || index <= self.leading.timed_out,
-                Ack::InSync { .. } if ctx.options().ack_leader_alone => true,
+                Ack::InSync { .. } if ctx.settings.options.ack_leader_alone => true,
                 Ack::InSync { .. } => counted && self.leading.agreed.seek_agreement(),
                 _ => counted,
             }
@@ -516,7 +517,7 @@ impl Group {
             && self.may_fall_back(ctx.structure)
         {
             match self.leading.pending.front() {
-                Some(oldest) if ctx.options().ack_each_write => {
+                Some(oldest) if ctx.settings.options.ack_each_write => {
                     self.leading.timed_out = oldest.index
                 }
                 _ => self.leading.fallen_back = true,

@@ -9,7 +9,7 @@ use crate::trace::Kind;
 
 /// How long a commit waits for a silent member; `None` if any majority is enough.
 pub(crate) fn patience_us(ctx: GroupCtx<'_, '_>) -> Option<u64> {
-    match (ctx.settings.ack, ctx.options().waits_for_members) {
+    match (ctx.settings.ack, ctx.settings.options.waits_for_members) {
         (Ack::Quorum, MemberWait::Briefly) => Some(2 * ctx.settings.heartbeat_us),
         (Ack::Quorum, MemberWait::UntilExpelled) => Some(ctx.settings.failure_timeout_us),
         _ => None,
@@ -52,7 +52,7 @@ impl Group {
     /// Whether all other members have applied an entry, or no write waits for that.
     pub(crate) fn members_show(&self, index: u32, ctx: GroupCtx<'_, '_>) -> bool {
         let mut all = ctx.structure.replicas().zip(&self.leading.progress);
-        !ctx.options().ack_all_members
+        !ctx.settings.options.ack_all_members
             || all.all(|(of, progress)| {
                 of == self.id || !progress.connected || progress.counted(AckWhen::Applied) >= index
             })

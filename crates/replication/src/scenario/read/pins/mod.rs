@@ -1,6 +1,6 @@
 //! Reads what pins a figure: the names of replicas, first values, `ask`, `via`, `say`, and clients that coordinate.
 //!
-//! The released types can't hold these fields, so they stay in the document. They are checked once, and the methods of
+//! These fields stay in the document. They are checked once, and the methods of
 //! [`Scenario`] in this folder read them again.
 
 pub(crate) mod first_values;
@@ -43,21 +43,39 @@ impl Scenario {
     }
 
     /// The lines in `say`: those of the clients' steps, then those of the script.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn step_lines(&self) -> Vec<StepLine<'_>> {
         steps::lines(self)
     }
 
     /// Whether it has any line, in `narration` or in a `say`.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn is_narrated(&self) -> bool {
         !self.narration.is_empty() || !self.step_lines().is_empty()
     }
 
     /// Sets each `say` to `null`. All entries of the script stay, so the run is the same.
-    #[cfg_attr(not(feature = "internals"), doc(hidden))]
+    #[doc(hidden)]
     pub fn remove_step_lines(&mut self) {
         steps::remove_lines(&mut self.document);
+    }
+
+    /// Its document without the fields that only hold words for people. No run depends on them.
+    pub(crate) fn document_without_texts(&self) -> Json {
+        const TEXTS: [&str; 6] = [
+            "title",
+            "story",
+            "chapter",
+            "language",
+            "narration",
+            "puzzle",
+        ];
+        let mut document = self.document.clone();
+        if let Some(fields) = document.as_object_mut() {
+            fields.retain(|name, _| !TEXTS.contains(&name.as_str()));
+        }
+        steps::edit_all(&mut document, |entry| drop(entry.shift_remove("say")));
+        document
     }
 }
 
@@ -71,7 +89,7 @@ pub(super) fn finish(scenario: &mut Scenario) -> Read<()> {
     }
     steps::check(scenario)?;
     if scenario.narration.is_empty() && scenario.is_narrated() {
-        scenario.about = [&*scenario.expect.broken, &scenario.expect.kept].concat();
+        scenario.about = scenario.expect.standard_promises();
     }
     if scenario.clients_coordinate() {
         scenario.names.nodes.push("the client".to_owned());

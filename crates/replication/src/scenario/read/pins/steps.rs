@@ -18,7 +18,7 @@ pub(crate) struct Route {
 /// A line of narration that a step or an entry of the script has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub struct StepLine<'a> {
     /// When it is said.
     pub cue: StepTrigger,
@@ -29,7 +29,7 @@ pub struct StepLine<'a> {
 /// What a [`StepLine`] waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-#[cfg_attr(not(feature = "internals"), doc(hidden))]
+#[doc(hidden)]
 pub enum StepTrigger {
     /// An operation ends.
     Ended(OpId),
@@ -91,7 +91,7 @@ impl Scenario {
 }
 
 /// Changes each step of each client, and each entry of the script.
-fn edit_all(document: &mut Json, edit: fn(&mut Map<String, Json>)) {
+pub(super) fn edit_all(document: &mut Json, edit: fn(&mut Map<String, Json>)) {
     fn entries(list: Option<&mut Json>) -> impl Iterator<Item = &mut Json> {
         list.and_then(Json::as_array_mut).into_iter().flatten()
     }

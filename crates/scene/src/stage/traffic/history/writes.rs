@@ -113,16 +113,29 @@ impl Writes {
             Kind::Invoked {
                 op,
                 action: Action::Write { write, key, .. },
-            } => self.all.push(Write {
-                id: write,
-                op,
-                key,
-                begin_us: at_us,
-                end: None,
-                progress: Timeline::default(),
-                is_acknowledged: false,
-                collector: None,
-            }),
+            } => {
+                self.all.push(Write {
+                    id: write,
+                    op,
+                    key,
+                    begin_us: at_us,
+                    end: None,
+                    progress: Timeline::default(),
+                    is_acknowledged: false,
+                    collector: None,
+                });
+                // A client that coordinates sends no request. The records name a proxy in its place.
+                if let Some(proxy) = now.structure.proxy()
+                    && now.options().clients_coordinate
+                {
+                    self.collect(
+                        now,
+                        self.all.len() - 1,
+                        at_us,
+                        Collector::Coordinator(proxy, key),
+                    );
+                }
+            }
             Kind::Ended { op, outcome } => {
                 let index = self.index_of(now.write_of(op)?)?;
                 self.all[index].end = Some((at_us, outcome));
@@ -315,20 +328,19 @@ impl Writes {
 
     /// The writes that wait for this message, by their indexes. An acknowledgement of a log covers all earlier entries.
     fn confirmed_by(&self, now: &Moment<'_>, message: &Message) -> Vec<usize> {
-        let (Place::Node(copy), Place::Node(to), carries) =
-            (message.from, message.to, message.carries)
-        else {
+        let (Place::Node(copy), carries) = (message.from, message.carries) else {
             return Vec::new();
         };
         let is_confirmed = |write: &Write| match (message.kind, write.collector) {
             (MessageKind::Ack, Some(Collector::Leader(leader, partition, entry))) => {
-                (leader, Some(partition)) == (to, carries.partition)
+                (Place::Node(leader), Some(partition)) == (message.to, carries.partition)
                     && carries
                         .upto
                         .is_some_and(|upto| upto.index >= entry.index && upto >= entry)
             }
             (MessageKind::Stored | MessageKind::Hinted, Some(Collector::Coordinator(node, _))) => {
-                (node, Some(write.op)) == (to, carries.op)
+                Some(write.op) == carries.op
+                    && [Place::Node(node), Place::Client(write.op.client)].contains(&message.to)
             }
             _ => false,
         };
