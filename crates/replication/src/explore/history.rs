@@ -66,7 +66,7 @@ struct Operation {
     action: Action,
     /// The operations that ended before it began, as a bit set.
     predecessors: u32,
-    saw: SmallVec<[(KeyId, Held); 1]>,
+    saw: SmallVec<(KeyId, Held), 1>,
     outcome: Option<Outcome>,
 }
 

@@ -14,7 +14,7 @@ use crate::trace::{Kind, Record, Seq};
 #[derive(Debug)]
 pub struct Registers {
     /// By node and key: one version or all siblings, in the order of their writes.
-    held: Vec<SmallVec<[Stored; 1]>>,
+    held: Vec<SmallVec<Stored, 1>>,
     /// By node and key. Empty unless values may be merged.
     merged: Vec<Merged>,
     keys: Vec<Key>,

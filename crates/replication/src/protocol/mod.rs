@@ -345,7 +345,7 @@ pub struct KnownLeader {
 }
 
 /// What a read returns: for each key, which replica had which value. Siblings follow each other.
-pub type Items = SmallVec<[(KeyId, NodeId, Held); 1]>;
+pub type Items = SmallVec<(KeyId, NodeId, Held), 1>;
 
 /// What a replica answers a client.
 #[derive(Clone, Debug, PartialEq)]
@@ -401,10 +401,10 @@ pub enum Reply {
         /// The question's number.
         number: u32,
         /// By partition.
-        leaders: SmallVec<[KnownLeader; 2]>,
+        leaders: SmallVec<KnownLeader, 2>,
         /// How far the answering replica is behind, by partition. 0 if it leads. Empty unless the system has one
         /// leader.
-        lags: SmallVec<[Lag; 2]>,
+        lags: SmallVec<Lag, 2>,
     },
 }
 

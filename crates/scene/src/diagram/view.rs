@@ -176,7 +176,7 @@ fn most_telling(now: &Moment<'_>, index: &SceneIndex, window: Window) -> Option<
         let is_it = |it: &Violation| it.promise == promise && window.holds(now.time_of(it.at));
         all.iter().position(is_it)
     };
-    let expects_kept = run.scenario().expect.kept.iter().copied().next().is_some();
+    let expects_kept = !run.scenario().expect.kept.is_empty();
     let ends_run = |number: usize| {
         let mut later = run.records()[all[number].at.index()..].iter();
         !later.any(|it| matches!(it.kind, Kind::Invoked { .. }))

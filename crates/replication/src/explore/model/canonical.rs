@@ -21,9 +21,9 @@ impl<R: Replica> Model<R> {
         if permutations == 1 {
             return 1;
         }
-        let original: SmallVec<[u32; 32]> = SmallVec::from_slice(state);
+        let original: SmallVec<u32, 32> = SmallVec::from(&*state);
         // Each candidate is a permutation, with the value that it gives the current slot.
-        let mut candidates: SmallVec<[(u32, u8); 24]> = (0..permutations as u8)
+        let mut candidates: SmallVec<(u32, u8), 24> = (0..permutations as u8)
             .map(|permutation| (0, permutation))
             .collect();
         // No permutation changes the time or the counters.

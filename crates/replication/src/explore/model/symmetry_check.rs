@@ -156,7 +156,7 @@ impl<R: Replica> Model<R> {
                 (Place::Node(_), Place::Node(_))
             )
         };
-        let mut unmatched: SmallVec<[u32; 8]> = self.sent_pool[image.sent.range()].into();
+        let mut unmatched: SmallVec<u32, 8> = self.sent_pool[image.sent.range()].into();
         for &message in &self.sent_pool[original.sent.range()] {
             let envelope = self.envelope(message);
             let receiver = self.permute_process(envelope.to, permutation);

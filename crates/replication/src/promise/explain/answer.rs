@@ -1,6 +1,6 @@
 //! Explains why a read was answered without a write, in records and in words.
 
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 use text::tr;
 
 use crate::primitives::ids::{Held, NodeId, Version};
@@ -165,9 +165,9 @@ impl Answer {
 /// The replicas that an answer came from, each with the reason why it missed a write.
 #[derive(Clone, Debug)]
 pub(crate) struct Lacking {
-    replicas: SmallVec<[(Look, Cause); 3]>,
+    replicas: SmallVec<(Look, Cause), 3>,
     /// Records which prove that their responses had arrived when the answer was made.
-    routes: SmallVec<[Seq; 4]>,
+    routes: SmallVec<Seq, 4>,
     /// The invocation of the write. The search for causes starts there.
     invoked: Option<Seq>,
 }
@@ -187,7 +187,7 @@ impl Lacking {
     /// One replica at one moment.
     pub fn at(case: &Case<'_>, look: Look, missing: Missing) -> Self {
         Lacking {
-            replicas: smallvec![(look, Cause::of(case, look.node, missing, look.served))],
+            replicas: SmallVec::from([(look, Cause::of(case, look.node, missing, look.served))]),
             routes: SmallVec::new(),
             invoked: case.index.invoked(missing.write),
         }

@@ -152,7 +152,7 @@ impl<'a> Case<'a> {
     ///
     /// With one leader, this is the replica that answered. In a leaderless system, these are all replicas
     /// whose responses had arrived when the coordinator answered.
-    pub(crate) fn looks(&self, shown: Shown) -> (SmallVec<[Look; 3]>, SmallVec<[Seq; 4]>) {
+    pub(crate) fn looks(&self, shown: Shown) -> (SmallVec<Look, 3>, SmallVec<Seq, 4>) {
         let (mut looks, mut routes) = (SmallVec::new(), SmallVec::new());
         let Some(saw) = self.record(shown.last) else {
             return (looks, routes);
@@ -169,7 +169,7 @@ impl<'a> Case<'a> {
         // The responses that had arrived.
         let mut heard: Vec<Response> = Vec::new();
         // Each look, with the records of its response if the value shown does not prove it.
-        let mut found: SmallVec<[(Look, Option<[Seq; 2]>); 3]> = SmallVec::new();
+        let mut found: SmallVec<(Look, Option<[Seq; 2]>), 3> = SmallVec::new();
         // Whether everything that the last of them served was shown to the client.
         let mut all_shown = true;
         for record in self.back_from(answer.map_or(saw.seq, |answer| answer.sent)) {

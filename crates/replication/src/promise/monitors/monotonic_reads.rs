@@ -43,7 +43,7 @@ clone_in_place!(MonotonicReads: keys, sessions, seen, checked);
 
 /// What a session saw of a key: the versions that no other seen version supersedes, each with the record in
 /// which the session saw it.
-pub(crate) type Seen = SmallVec<[(Version, Seq); 1]>;
+pub(crate) type Seen = SmallVec<(Version, Seq), 1>;
 
 /// The reads of one key by one session.
 #[derive(Clone, Debug, Default)]

@@ -9,13 +9,8 @@ use crate::trace::{Action, Kind, Record};
 /// Checks that the evidence of each violation is exact. A monitor that gets only the evidence must find the
 /// same violation, including its cause. If any one record is missing, it must not. And the sentence may say
 /// only what the evidence shows.
-pub fn assert_sound(
-    violations: &[impl Clone + Into<Violation>],
-    trace: &[Record],
-    scenario: &Scenario,
-) {
+pub fn assert_sound(violations: &[Violation], trace: &[Record], scenario: &Scenario) {
     for violation in violations {
-        let violation: &Violation = &violation.clone().into();
         let evidence: Vec<Record> = violation
             .evidence
             .iter()
@@ -33,20 +28,11 @@ pub fn assert_sound(
 }
 
 /// Why evidence is not exact, or `None` if it is.
-pub fn flaw(
-    evidence: &[Record],
-    violation: &(impl Clone + Into<Violation>),
-    scenario: &Scenario,
-) -> Option<String> {
-    let violation: &Violation = &violation.clone().into();
+pub fn flaw(evidence: &[Record], violation: &Violation, scenario: &Scenario) -> Option<String> {
     if evidence.iter().any(|record| record.seq > violation.at) {
         return Some("something came later".to_owned());
     }
     let mut again = found_again(evidence, violation, scenario);
-    // A plain `Violation` does not name its writes.
-    if let Some(again) = again.as_mut().filter(|_| violation.writes.is_empty()) {
-        again.writes.clear();
-    }
     // Whether a leader had been replaced is looked up outside the evidence.
     if let Some(again) = &mut again {
         again.causes = violation.causes;

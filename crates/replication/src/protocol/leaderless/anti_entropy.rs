@@ -36,7 +36,7 @@ impl Leaderless {
         let others = ctx.structure.replicas().filter(|node| {
             *node != self.id && shared(self.id, *node, ctx.structure).next().is_some()
         });
-        let others: SmallVec<[NodeId; NODES_MAX]> = others.collect();
+        let others: SmallVec<NodeId, NODES_MAX> = others.collect();
         if others.is_empty() {
             return;
         }

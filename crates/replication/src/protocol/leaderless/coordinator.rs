@@ -32,7 +32,7 @@ pub(super) struct WriteUnderWay {
     acked: u16,
     is_done: bool,
     /// For each copy, the node that was asked to store the write. Empty until the write is sent.
-    places: SmallVec<[(NodeId, NodeId); 3]>,
+    places: SmallVec<(NodeId, NodeId), 3>,
 }
 
 impl WriteUnderWay {
@@ -71,7 +71,7 @@ impl WriteUnderWay {
     }
 
     /// The copies that lack it as far as is known, and the nodes that were asked to store it.
-    fn lacking(&self) -> SmallVec<[(NodeId, NodeId); 3]> {
+    fn lacking(&self) -> SmallVec<(NodeId, NodeId), 3> {
         let lacks = |(home, _): &(NodeId, NodeId)| self.acked & home.bit() == 0;
         self.places.iter().copied().filter(lacks).collect()
     }
@@ -133,7 +133,7 @@ impl Leaderless {
             key,
             write,
             version,
-            versions: Siblings::from_buf([held]),
+            versions: Siblings::from([held]),
             need,
             acked: 0,
             is_done: false,
@@ -169,7 +169,7 @@ impl Leaderless {
             return;
         };
         let (key, sent) = (under_way.key, under_way.sent(op));
-        let mut places = SmallVec::<[(NodeId, NodeId); 3]>::new();
+        let mut places = SmallVec::<(NodeId, NodeId), 3>::new();
         let mut used = copies_of(key, ctx.structure);
         for home in ctx.structure.copies_of(key) {
             let stand_in = match self.detector.is_doubted(home) && ctx.settings.sloppy.is_some() {
@@ -186,7 +186,7 @@ impl Leaderless {
             "a write quorum counts distinct nodes"
         );
         if let Some(under_way) = self.writes.get_mut(op) {
-            under_way.places = SmallVec::from_slice(&places);
+            under_way.places = places.clone();
         }
         if ctx.settings.sloppy.is_some() {
             ctx.set_timer(Timer::Replace(op), ctx.settings.doubt_after_us);

@@ -222,7 +222,7 @@ mod tests {
             op,
             key: KeyId(random.below(2) as u8),
             write: WriteId(1),
-            versions: Siblings::from_slice(&[held]),
+            versions: Siblings::from(&[held]),
             since: LocalTime(random.below(20).into()),
         }
     }

@@ -40,9 +40,9 @@ struct KeyUnderWay {
     /// The nodes that were asked, as bits.
     asked: u16,
     /// What each node had, in the order of arrival. Only responses that came before there were enough count.
-    responses: SmallVec<[(NodeId, Siblings); 3]>,
+    responses: SmallVec<(NodeId, Siblings), 3>,
     /// The versions to return, and the node that had each of them. None of them covers another.
-    newest: SmallVec<[(NodeId, Held); 1]>,
+    newest: SmallVec<(NodeId, Held), 1>,
     /// If there is no version to return: the last deletion that one of the nodes has forgotten.
     forgotten: Option<(NodeId, Held)>,
     /// The nodes that have these versions, as bits.
@@ -227,7 +227,7 @@ impl Leaderless {
         let Some(read) = waiting.filter(|read| read.phase == Phase::Asks) else {
             return;
         };
-        let mut more: SmallVec<[(NodeId, KeyId); 2]> = SmallVec::new();
+        let mut more: SmallVec<(NodeId, KeyId), 2> = SmallVec::new();
         for of in read.keys.iter_mut().filter(|of| !of.has_enough()) {
             let (asked, need) = (of.asked, &of.need);
             let may_help = |copy: &NodeId| asked & copy.bit() == 0 && need.counts(copy.bit(), 0);
@@ -250,7 +250,7 @@ impl Leaderless {
         r: u8,
         key: KeyId,
         ctx: &Ctx<'_, Self>,
-    ) -> SmallVec<[NodeId; NODES_MAX]> {
+    ) -> SmallVec<NodeId, NODES_MAX> {
         let mut copies: Vec<NodeId> = ctx.structure.copies_of(key).collect();
         sort_by_key(&mut copies, |copy| match named & copy.bit() {
             0 => (
@@ -264,13 +264,8 @@ impl Leaderless {
     }
 
     /// The nodes that a read asks, unless it names them.
-    fn asked(
-        &self,
-        op: OpId,
-        key: KeyId,
-        ctx: &mut Ctx<'_, Self>,
-    ) -> SmallVec<[NodeId; NODES_MAX]> {
-        let mut copies: SmallVec<[NodeId; NODES_MAX]> = ctx.structure.copies_of(key).collect();
+    fn asked(&self, op: OpId, key: KeyId, ctx: &mut Ctx<'_, Self>) -> SmallVec<NodeId, NODES_MAX> {
+        let mut copies: SmallVec<NodeId, NODES_MAX> = ctx.structure.copies_of(key).collect();
         let some = ctx.settings.reads_sent_to == ReadsSentTo::R;
         if some {
             // It asks itself first, if it is a copy. The order of the others is drawn for this read.
@@ -296,7 +291,7 @@ impl Leaderless {
         let is_gone = |copy: &NodeId| self.detector.is_doubted(*copy);
         if copies.iter().any(is_gone) && (some || ctx.settings.sloppy.is_some()) {
             let mut used = copies_of(key, ctx.structure);
-            let mut gone: SmallVec<[NodeId; NODES_MAX]> =
+            let mut gone: SmallVec<NodeId, NODES_MAX> =
                 copies.iter().copied().filter(is_gone).collect();
             if ctx.settings.sloppy.is_some() {
                 for copy in &mut gone {
@@ -400,7 +395,7 @@ impl Leaderless {
         };
         read.phase = Phase::Repairs;
         let repair = read.repair;
-        let mut lacking: SmallVec<[(NodeId, KeyId, Siblings); 4]> = SmallVec::new();
+        let mut lacking: SmallVec<(NodeId, KeyId, Siblings), 4> = SmallVec::new();
         for of in &mut read.keys {
             let (found, copies) = (of.found(), copies_of(of.key, ctx.structure));
             if found.is_empty() {
@@ -491,7 +486,7 @@ impl Leaderless {
         let copies = copies_of(key, ctx.structure);
         let need = usize::from(of.need.need());
         let attempt = (of.responses.len() - need.min(of.responses.len())) as u32;
-        let mut lacking: SmallVec<[NodeId; 3]> = SmallVec::new();
+        let mut lacking: SmallVec<NodeId, 3> = SmallVec::new();
         for (from, versions) in &mut of.responses {
             if copies & from.bit() != 0 && !has_all(versions, &all) {
                 lacking.push(*from);
@@ -608,7 +603,7 @@ impl Leaderless {
         }
         let waits = |of: &&KeyUnderWay| !of.has_enough();
         let silent = |of: &KeyUnderWay| (of.key, of.asked, of.silent());
-        let silent: SmallVec<[_; 2]> = read.keys.iter().filter(waits).map(silent).collect();
+        let silent: SmallVec<_, 2> = read.keys.iter().filter(waits).map(silent).collect();
         let mut is_asked = false;
         for (key, mut asked, silent) in silent {
             for node in ctx

@@ -12,14 +12,14 @@ use crate::scenario::Structure;
 use crate::trace::Kind;
 
 /// Versions of one key, none of which covers another. With timestamps there is at most one.
-pub(super) type Siblings = SmallVec<[Held; 1]>;
+pub(super) type Siblings = SmallVec<Held, 1>;
 
 /// A copy of these versions. Nearly always there is one, and a known length is quicker to copy.
 #[inline]
 pub(super) fn copied(versions: &[Held]) -> Siblings {
     match *versions {
-        [only] => Siblings::from_buf([only]),
-        _ => Siblings::from_slice(versions),
+        [only] => Siblings::from([only]),
+        _ => Siblings::from(versions),
     }
 }
 
@@ -324,7 +324,7 @@ pub(super) fn tombstone_gone(node: NodeId, key: KeyId, deleted: &Held) -> Option
 #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
 pub(super) fn take_in(held: &mut Siblings, came: Held) -> bool {
     match held.as_mut_slice() {
-        [] => *held = Siblings::from_buf([came]),
+        [] => *held = Siblings::from([came]),
         all if has(all, &came) => return false,
         [only] if covers(came.version, only.version) => *only = came,
         _ => add_sibling(held, came),

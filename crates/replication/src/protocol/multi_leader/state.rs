@@ -32,7 +32,7 @@ pub struct KeyState {
     /// What their writers had seen.
     pub seen: Vector,
     /// The winner, or all writes that no other writer had seen, in order.
-    heads: SmallVec<[Arc<Update>; 1]>,
+    heads: SmallVec<Arc<Update>, 1>,
     /// Edit wins: all writes that no other writer had seen. The winner is one of them.
     leaves: Vec<Arc<Update>>,
     merged: Merged,
@@ -68,7 +68,7 @@ pub struct UpdateEffect {
     /// Whether it is part of what the key now holds.
     pub newest: bool,
     /// The writes in conflict with it, and which of the two is kept.
-    pub conflicts: SmallVec<[(WriteId, Kept); 2]>,
+    pub conflicts: SmallVec<(WriteId, Kept), 2>,
 }
 
 impl KeyState {
@@ -217,15 +217,16 @@ impl KeyState {
     }
 
     /// What a read shows: all siblings in order, and always at least one item.
-    pub fn held(&self) -> SmallVec<[Held; 1]> {
+    pub fn held(&self) -> SmallVec<Held, 1> {
         self.held_over(Value::Absent)
     }
 
     /// The same for a key that had this value before its first write.
-    pub(super) fn held_over(&self, first: Value) -> SmallVec<[Held; 1]> {
+    pub(super) fn held_over(&self, first: Value) -> SmallVec<Held, 1> {
         let value = match &self.merged {
             Merged::Register => {
-                let mut held: SmallVec<_> = self.heads.iter().map(|head| as_held(head)).collect();
+                let mut held: SmallVec<_, 1> =
+                    self.heads.iter().map(|head| as_held(head)).collect();
                 if held.is_empty() {
                     held.push(Held {
                         value: first,

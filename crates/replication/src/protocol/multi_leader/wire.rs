@@ -75,7 +75,7 @@ pub enum Payload {
 }
 
 /// Updates that are sent, or persisted, together.
-pub type Batch = SmallVec<[Arc<Update>; 1]>;
+pub type Batch = SmallVec<Arc<Update>, 1>;
 
 /// How many updates of each stream a replica has. These are always the first ones of the stream.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -45,7 +45,7 @@ pub struct LogChange {
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum WhatChanged {
-    Append(SmallVec<[Entry; 1]>),
+    Append(SmallVec<Entry, 1>),
     Truncate(u32),
     Epoch(u32),
     /// An epoch that was promised to a candidate. On a manager's disk, also an epoch that was given to a new leader.
@@ -65,7 +65,7 @@ pub(super) enum WhatChanged {
         by: Option<(NodeId, Pulse)>,
     },
     /// The values that this replica computed for statements, by index.
-    Evaluated(SmallVec<[(u32, Value); 1]>),
+    Evaluated(SmallVec<(u32, Value), 1>),
     /// The beginning of the log, as its leader has it. `there` says how many of these entries the replica already
     /// had.
     Snapshot {

@@ -69,7 +69,7 @@ impl Entry {
 
 /// In memory and on disk.
 impl Group {
-    pub(super) fn take(&mut self, entries: SmallVec<[Entry; 1]>, ctx: GroupCtx<'_, '_>) {
+    pub(super) fn take(&mut self, entries: SmallVec<Entry, 1>, ctx: GroupCtx<'_, '_>) {
         debug_assert!(
             entries
                 .first()
@@ -254,7 +254,7 @@ impl Group {
 impl Group {
     /// Evaluates statements up to an index. Rows that came with their values are taken as they are.
     pub(super) fn evaluate(&mut self, upto: u32, ctx: GroupCtx<'_, '_>) {
-        let mut own: SmallVec<[(u32, Value); 1]> = SmallVec::new();
+        let mut own: SmallVec<(u32, Value), 1> = SmallVec::new();
         while self.evaluated < upto {
             let at = self.evaluated as usize;
             let Entry { position, row, .. } = self.log[at];

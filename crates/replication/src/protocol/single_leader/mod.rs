@@ -380,17 +380,17 @@ impl Replica for SingleLeader {
                 }
             }
             Request::Ask { client, number } => {
-                let (leaders, lags): (SmallVec<[KnownLeader; 2]>, SmallVec<[Lag; 2]>) =
-                    match &self.part {
-                        Part::Replica(groups) => groups
-                            .iter()
-                            .map(|group| (group.known_leader(), group.lag(ctx)))
-                            .unzip(),
-                        Part::Manager(watches) => watches
-                            .iter()
-                            .map(|watch| (watch.known_leader(), Lag::default()))
-                            .unzip(),
-                    };
+                let (leaders, lags): (SmallVec<KnownLeader, 2>, SmallVec<Lag, 2>) = match &self.part
+                {
+                    Part::Replica(groups) => groups
+                        .iter()
+                        .map(|group| (group.known_leader(), group.lag(ctx)))
+                        .unzip(),
+                    Part::Manager(watches) => watches
+                        .iter()
+                        .map(|watch| (watch.known_leader(), Lag::default()))
+                        .unzip(),
+                };
                 ctx.reply(
                     client,
                     Reply::Told {

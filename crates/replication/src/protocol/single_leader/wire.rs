@@ -25,7 +25,7 @@ pub(super) enum Body {
     /// These come after `previous`.
     Append {
         previous: Position,
-        entries: SmallVec<[Entry; 1]>,
+        entries: SmallVec<Entry, 1>,
         committed: u32,
         attempt: u32,
         /// Whether reads append no-ops. Then each needs a topic of its own, or all would have the same delay.

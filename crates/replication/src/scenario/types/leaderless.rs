@@ -47,13 +47,13 @@ pub enum QuorumScope {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Quorum {
     /// Groups of nodes, as bits, and how many answers each group needs.
-    groups: SmallVec<[(u16, u8); 1]>,
+    groups: SmallVec<(u16, u8), 1>,
 }
 
 impl Quorum {
     /// Any nodes, as many as this.
     pub fn any(need: u8) -> Self {
-        let groups = SmallVec::from_buf([(u16::MAX, need)]);
+        let groups = SmallVec::from([(u16::MAX, need)]);
         Quorum { groups }
     }
 

@@ -104,7 +104,7 @@ pub(crate) struct Finding {
     look: Looked,
     shown: Shown,
     /// One write that is too old to be missing, or one write more than may be missing.
-    missing: SmallVec<[Acked; 1]>,
+    missing: SmallVec<Acked, 1>,
 }
 
 impl BoundedStaleness {
@@ -218,7 +218,7 @@ impl BoundedStaleness {
         }
         self.checked += 1;
         let answer = Answer::of(what);
-        let mut missing: SmallVec<[Acked; 1]> = SmallVec::new();
+        let mut missing: SmallVec<Acked, 1> = SmallVec::new();
         if !answer.has_all(&acked[..old]) {
             missing.extend(answer.lacks(&acked[..old]).next());
         } else if let Some(entries) = entries.filter(|_| too_many && !answer.has_all(acked)) {

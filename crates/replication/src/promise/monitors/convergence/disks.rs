@@ -23,7 +23,7 @@ pub(super) struct Apart {
     pub write: WriteId,
     pub version: Version,
     /// The records in which replicas stored it.
-    pub held: SmallVec<[Seq; 3]>,
+    pub held: SmallVec<Seq, 3>,
     /// The replicas that miss it, as bits.
     pub lacking: u16,
     /// Whether the records prove which replicas miss it.

@@ -287,7 +287,7 @@ impl Lost {
 
     /// The records which prove that a disk held the write from this record on. Leaves out the replica that
     /// acknowledged it, and the leader.
-    fn held_elsewhere(self, case: &Case<'_>, from: Seq, leader: NodeId) -> SmallVec<[Seq; 4]> {
+    fn held_elsewhere(self, case: &Case<'_>, from: Seq, leader: NodeId) -> SmallVec<Seq, 4> {
         let said = self.said.map(|said| said.node);
         let nodes = case.scenario.structure.replicas();
         let mut others = nodes

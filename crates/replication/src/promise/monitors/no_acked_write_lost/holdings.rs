@@ -32,10 +32,10 @@ pub(super) fn of_node(
     node: NodeId,
     missing: Missing,
     (from, upto): (Option<Seq>, Seq),
-) -> SmallVec<[Holding; 2]> {
+) -> SmallVec<Holding, 2> {
     let from = from.or(case.index.invoked(missing.write)).unwrap_or(Seq(0));
     let partition = case.scenario.partition_of(missing.key);
-    let mut holdings: SmallVec<[Holding; 2]> = SmallVec::new();
+    let mut holdings: SmallVec<Holding, 2> = SmallVec::new();
     let mut restored: Option<&Record> = None;
     for record in case.of_replica(node, partition, from, Seq(upto.0 + 1)) {
         let (seq, is_itself) = (record.seq, is_of(missing, record));
@@ -110,7 +110,7 @@ pub(super) fn cover(
     span: (Seq, Seq),
     first: Option<Holding>,
     last: Option<NodeId>,
-) -> SmallVec<[Holding; 2]> {
+) -> SmallVec<Holding, 2> {
     // With timestamps, a write that supersedes this one may have been made earlier. So if the first search
     // fails, the second looks at the whole run.
     let mut chain = [None, Some(Seq(0))]
@@ -129,7 +129,7 @@ pub(super) fn cover_since(
     (from, upto): (Seq, Seq),
     first: Option<Holding>,
     last: Option<NodeId>,
-) -> Option<SmallVec<[Holding; 2]>> {
+) -> Option<SmallVec<Holding, 2>> {
     // If the chain shows that a disk was wiped, only the records from there on can show that it holds the write.
     let of_node = |node, chain: &[Holding]| {
         let mut own = chain.iter().rev().filter(|holding| holding.node == node);
@@ -137,7 +137,7 @@ pub(super) fn cover_since(
         let from = wipe.map(|wipe| Seq(wipe.0 - 1)).or(since);
         of_node(case, node, missing, (from, upto))
     };
-    let mut chain: SmallVec<[Holding; 2]> = first.into_iter().collect();
+    let mut chain: SmallVec<Holding, 2> = first.into_iter().collect();
     let mut covered = first.map_or(from, |first| lasts(&first).max(from));
     // Most often, the last disk alone held the write all the time.
     let mut others = last.map_or_else(SmallVec::new, |last| of_node(last, &chain));
@@ -184,7 +184,7 @@ fn lasts(holding: &Holding) -> Seq {
 
 /// If a disk lost everything, it does not matter how it held the write. So several times on that disk become
 /// one.
-fn without_detours(case: &Case<'_>, chain: &mut SmallVec<[Holding; 2]>) {
+fn without_detours(case: &Case<'_>, chain: &mut SmallVec<Holding, 2>) {
     let mut place = 0;
     while place < chain.len() {
         let node = chain[place].node;

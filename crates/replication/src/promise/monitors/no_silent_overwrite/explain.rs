@@ -183,7 +183,7 @@ fn overlapped(
 
 /// If the writer of `lost` had seen `kept`, or a write that superseded it: the record of that, the beginning
 /// of the operation that it belongs to, and the beginning of the write that was seen.
-fn sight(lost: &Side<'_>, kept: &Side<'_>, case: &Case<'_>) -> SmallVec<[Seq; 3]> {
+fn sight(lost: &Side<'_>, kept: &Side<'_>, case: &Case<'_>) -> SmallVec<Seq, 3> {
     let Some(Kind::Invoked {
         op: own,
         action: Action::Write { key: of_key, .. },

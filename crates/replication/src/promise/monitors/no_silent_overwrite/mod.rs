@@ -60,9 +60,9 @@ pub(crate) struct NoSilentOverwrite {
     /// By write, from #1.
     writes: Vec<Option<Written>>,
     /// By write, from #1, if versions have one order: the sessions that know of it, and since which record.
-    seen: Vec<SmallVec<[(ClientId, Seq); 2]>>,
+    seen: Vec<SmallVec<(ClientId, Seq), 2>>,
     /// By node and key: the write on the disk, or all siblings.
-    disks: Vec<SmallVec<[(WriteId, Seq); 1]>>,
+    disks: Vec<SmallVec<(WriteId, Seq), 1>>,
     /// By key: the dots that the writers of acknowledged writes had seen.
     replaced: Vec<Vector>,
     /// Meetings of writes that are not both acknowledged yet.
@@ -230,7 +230,7 @@ impl NoSilentOverwrite {
 
     /// A version reaches a disk, or finds a newer one there. It meets the versions that it replaces, or the
     /// one that is newer.
-    fn store(&mut self, node: NodeId, key: KeyId, record: &Record) -> SmallVec<[Meeting; 1]> {
+    fn store(&mut self, node: NodeId, key: KeyId, record: &Record) -> SmallVec<Meeting, 1> {
         let mut met = SmallVec::new();
         let Kind::Stored {
             version,
@@ -247,7 +247,7 @@ impl NoSilentOverwrite {
         let at = usize::from(node.0) * self.keys + usize::from(key.0);
         let mut disk = std::mem::take(&mut self.disks[at]);
         let came = record.seq;
-        disk.retain(|&mut (other, there)| {
+        disk.retain(|&(other, there)| {
             let Some(held) = self.written(other).and_then(|written| written.version) else {
                 return false;
             };

@@ -100,7 +100,7 @@ struct OfKey {
     /// The index in `Session::earlier` of the last write to this key.
     last: Option<u32>,
     /// The known versions that no other known version supersedes.
-    newest: SmallVec<[Version; 1]>,
+    newest: SmallVec<Version, 1>,
 }
 
 /// A write that must come before a session's later ones.
@@ -407,7 +407,7 @@ impl WriteOrder {
         // The order matters here. First come the writes in a wrong place of the store's order: each is one
         // violation, on whatever replicas it is. Then come the losses of disks, because everything else is
         // judged by what the disks still have. Last come the writes that have just arrived.
-        let mut losses: SmallVec<[Loss; 2]> = SmallVec::new();
+        let mut losses: SmallVec<Loss, 2> = SmallVec::new();
         for one in &pending {
             match *one {
                 PendingCheck::Discarded { node, key, at } => {
@@ -568,7 +568,7 @@ impl WriteOrder {
         key: KeyId,
         at: Seq,
         is_log: bool,
-        losses: &mut SmallVec<[Loss; 2]>,
+        losses: &mut SmallVec<Loss, 2>,
     ) {
         for (client, session) in self.sessions.iter().enumerate() {
             let pair = client * self.nodes + usize::from(node.0);

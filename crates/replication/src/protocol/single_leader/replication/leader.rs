@@ -405,7 +405,7 @@ impl Group {
     /// The highest value that a majority of the replicas has reached. The leader's own value is `own`.
     pub(crate) fn reached_by_majority(&self, of: impl Fn(&Progress) -> i64, own: i64) -> i64 {
         let progress = self.leading.progress.iter().enumerate();
-        let mut reached: SmallVec<[i64; NODES_MAX]> = progress
+        let mut reached: SmallVec<i64, NODES_MAX> = progress
             .map(|(node, progress)| {
                 if node == usize::from(self.id.0) {
                     own

@@ -38,7 +38,7 @@ impl Group {
             let previous = self.position(progress.next - 1);
             let until = sendable.max(previous.index) as usize;
             let rest = self.log.range(previous.index as usize..until);
-            let entries: SmallVec<[Entry; 1]> = rest.take(BATCH).copied().collect();
+            let entries: SmallVec<Entry, 1> = rest.take(BATCH).copied().collect();
             let (committed, attempt) = (self.committed, progress.attempt);
             let progress = &mut self.leading.progress[usize::from(follower.0)];
             progress.next += entries.len() as u32;
