@@ -155,7 +155,7 @@ impl Job {
     }
 
     /// The playground of the search, with the fix of this number or without any.
-    pub fn playground_with(&self, number: Option<usize>) -> Option<Playground> {
+    pub(crate) fn playground_with(&self, number: Option<usize>) -> Option<Playground> {
         let plain = self.playground.as_ref()?.with_replayable_actions();
         match number {
             Some(number) => plain.with_fix(self.work().fix(number)).ok(),

@@ -106,9 +106,7 @@ mod warnings;
 
 pub use json::{Decimal, Scalar};
 pub use proof::picture::{Bar, Picture, picture, short_picture};
-pub use read::{
-    FILE_BYTES_MAX, KEYS_MAX, LINES_MAX, ParseError, SESSIONS_MAX, Unused, lines, read, read_owned,
-};
+pub use read::{FILE_BYTES_MAX, KEYS_MAX, LINES_MAX, ParseError, Unused, lines, read, read_owned};
 pub use report::{
     Assessment, Budget, Consistency, Judge, PROMISES, Report, Verdict, judge, judge_one_primary,
 };

@@ -13,7 +13,7 @@ pub const STUDENTS_MAX: usize = 1_000;
 /// The most questions of one kind for a student.
 pub const EACH_MAX: usize = 5;
 /// The most questions of all students together.
-pub const QUESTIONS_MAX: usize = 4_000;
+pub(crate) const QUESTIONS_MAX: usize = 4_000;
 /// Moodle allows 255 characters for the name of a category.
 const TITLE_CHARS_MAX: usize = 100;
 /// The seeds of a class's questions are below this, so that a teacher can type them.

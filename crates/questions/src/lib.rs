@@ -34,7 +34,7 @@ mod version;
 
 pub use address::{QuestionAddress, QuestionSeries};
 pub use chapter::{LessonChapter, Paragraph};
-pub use class::{ClassPlan, EACH_MAX, QUESTIONS_MAX, STUDENTS_MAX, Variant, numbered};
+pub use class::{ClassPlan, EACH_MAX, STUDENTS_MAX, Variant, numbered};
 pub use drawing::Illustration;
 pub use kinds::Facts;
 pub use kinds::notation::textbook_history;

@@ -19,7 +19,7 @@ pub struct Faults {
 
 impl Faults {
     /// From now on, no message that is sent from `from` to `to` arrives.
-    pub fn cut(&mut self, from: Places, to: Places) {
+    pub(crate) fn cut(&mut self, from: Places, to: Places) {
         for place in from.iter() {
             let cut = self.cut.or_insert(place, Places::default());
             cut.nodes |= to.nodes;
@@ -43,7 +43,7 @@ impl Faults {
     }
 
     /// Links from `from` to `to` work again, at their usual speed.
-    pub fn heal(&mut self, from: Places, to: Places) {
+    pub(crate) fn heal(&mut self, from: Places, to: Places) {
         for place in from.iter() {
             if let Some(cut) = self.cut.get_mut(place) {
                 cut.nodes &= !to.nodes;
@@ -78,13 +78,13 @@ impl Faults {
     }
 
     /// Whether this link is cut.
-    pub fn is_cut(&self, from: Place, to: Place) -> bool {
+    pub(crate) fn is_cut(&self, from: Place, to: Place) -> bool {
         !self.cut.is_empty() && self.cut.get(from).is_some_and(|cut| cut.contains(to))
     }
 
     /// How much longer a message takes on this link, in microseconds.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub fn slow_us(&self, from: Place, to: Place) -> u64 {
+    pub(crate) fn slow_us(&self, from: Place, to: Place) -> u64 {
         if self.slow.is_empty() {
             return 0;
         }
@@ -92,13 +92,13 @@ impl Faults {
     }
 
     /// How much longer a message takes on the slowest link, in microseconds.
-    pub fn slowest_us(&self) -> u64 {
+    pub(crate) fn slowest_us(&self) -> u64 {
         let slow = self.slow.iter().map(|(_, by_us)| *by_us);
         slow.max().unwrap_or(0)
     }
 
     /// All cut or slow links, one entry for each direction.
-    pub fn links(&self) -> Vec<LinkView> {
+    pub(crate) fn links(&self) -> Vec<LinkView> {
         let cut = self.cut.iter().flat_map(|(from, cut)| {
             cut.iter().map(move |to| LinkView {
                 from,

@@ -51,7 +51,7 @@ pub use narration::reading_time::reading_ms;
 pub use narration::text_alternative::{text_alternative, true_values};
 pub use options::SceneOptions;
 pub use phrases::events::{event_words, foremost_event, log_words};
-pub use phrases::promises::{plain_words, unsure_promises, unsure_words};
+pub use phrases::promises::{plain_words, unsure_promises};
 pub use phrases::root_cause::{RootCauseWords, root_cause_words};
 pub use phrases::settings::{
     ack_when_words, ack_words, leader_reads_words, quorum_words, reads_words, with_amount,

@@ -158,7 +158,7 @@ impl SceneOptions {
 
     /// The same with or without [`Self::verdicts`]. An exam has none.
     #[must_use]
-    pub fn with_verdicts(self, verdicts: bool) -> Self {
+    pub(crate) fn with_verdicts(self, verdicts: bool) -> Self {
         SceneOptions { verdicts, ..self }
     }
 }

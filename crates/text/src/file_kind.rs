@@ -38,7 +38,7 @@ const WORKBOOK: &str = "an Excel workbook or another office document";
 const OFFICE: [&[u8]; 4] = [b"[Content_Types]", b"mimetype", b"docProps/", b"_rels/"];
 
 /// The kind of a file that is no text; `None` if it may be a text.
-pub fn no_text(bytes: &[u8]) -> Option<NoText> {
+pub(crate) fn no_text(bytes: &[u8]) -> Option<NoText> {
     let (first, kind, is_packed) = KINDS.iter().find(|(first, ..)| bytes.starts_with(first))?;
     let start = &bytes[..bytes.len().min(100)];
     let has = |name: &&[u8]| start.windows(name.len()).any(|part| part == *name);

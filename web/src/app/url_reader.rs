@@ -177,7 +177,11 @@ impl PendingRun {
                 match open_saved(&pending.address, &text) {
                     Ok(story) => {
                         let mut warnings = pending.visible_warnings(story.edition_notice());
-                        warnings.extend(story.question);
+                        if story.is_corrected {
+                            warnings.extend(pending.visible_warnings(story.question));
+                        } else {
+                            warnings.extend(story.question);
+                        }
                         let notice = (!warnings.is_empty()).then(|| {
                             let url = pending.visit.fragment.moved_to(&editor_url(&story.text));
                             LinkNotice {

@@ -72,7 +72,10 @@ fn change_from_cursor(state: &PageState, changes: &[(String, Json)]) -> Result<E
 ///
 /// # Errors
 /// If the scenario rejects the change.
-pub fn with_change(scenario: &Scenario, change: &KnobChange) -> Result<Scenario, ScenarioError> {
+pub(crate) fn with_change(
+    scenario: &Scenario,
+    change: &KnobChange,
+) -> Result<Scenario, ScenarioError> {
     match change {
         // `Renew` is a `Set` of settings that can't change within a run.
         KnobChange::Set(changes) | KnobChange::Renew(changes) => with_values(scenario, changes),
@@ -112,7 +115,7 @@ fn dragged(state: &PageState, mut edit: Edit, drag: Option<SliderId>) -> Edit {
 }
 
 /// Runs a scenario with other settings under the current seed, and keeps the current event on the screen.
-pub fn adjust(state: &PageState, scenario: Scenario) -> Edit {
+pub(crate) fn adjust(state: &PageState, scenario: Scenario) -> Edit {
     holding_event(state, restart(state, scenario, state.seed), None)
 }
 

@@ -15,7 +15,7 @@ use text::language::in_english;
 use text::{tr, trn};
 
 /// How much longer a message takes on a slow link, in milliseconds.
-pub const SLOW_MS: u64 = 300;
+pub(crate) const SLOW_MS: u64 = 300;
 /// How long a message is delayed, in milliseconds.
 pub const DELAY_MS: u64 = 200;
 /// How many messages of a link get commands of their own.

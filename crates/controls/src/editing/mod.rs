@@ -5,4 +5,4 @@ pub mod lints;
 pub mod one_click;
 pub mod presets;
 pub mod requests;
-pub mod reshape;
+pub(crate) mod reshape;

@@ -19,7 +19,7 @@ pub fn holds(preset: &Preset, document: &Json) -> bool {
 }
 
 /// Whether a preset can be applied within a run. If not, it needs a new run.
-pub fn fits_in_run(preset: &Preset, scenario: &Scenario) -> bool {
+pub(crate) fn fits_in_run(preset: &Preset, scenario: &Scenario) -> bool {
     let changed = preset.applied_to(scenario);
     changed.is_ok_and(|changed| {
         changed.structure == scenario.structure
@@ -36,7 +36,7 @@ const NODES_IN_REGION: u64 = 3;
 ///
 /// # Errors
 /// If the scenario has something that does not fit the new kind.
-pub fn on_its_kind(preset: &Preset, scenario: &Scenario) -> Result<Scenario, ScenarioError> {
+pub(crate) fn on_its_kind(preset: &Preset, scenario: &Scenario) -> Result<Scenario, ScenarioError> {
     let mut scenario = scenario.clone();
     let kind = kind_named(&preset.kind);
     if scenario.structure.kind != kind || scenario.is_chain() {

@@ -6,7 +6,7 @@ use text::tr;
 use super::{Board, all, groups};
 
 /// How the second scenario differs from the first. A setting without words of its own is named as its knob is.
-pub fn change_name(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> String {
+pub(crate) fn change_name(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> String {
     let words = || scene::describe_change(before, after, seeds);
     if scene::is_named(before, after, seeds) {
         return words();

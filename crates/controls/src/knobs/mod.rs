@@ -24,12 +24,13 @@ mod stream;
 use replication::scenario::ProtocolKind;
 use text::msg;
 
-pub use change_name::{change_name, setting_name};
+pub(crate) use change_name::change_name;
+pub use change_name::setting_name;
 pub use lines::{KnobGroup, KnobLine, groups};
 pub use locked::{open_presets, with_locks};
 pub use parts::{
-    Board, Choice, ChoiceOptions, Knob, KnobChange, List, ListEntry, Locked, NoteKind, Slider,
-    SliderStop, Switch, Words,
+    Board, Choice, Knob, KnobChange, List, ListEntry, Locked, NoteKind, Slider, SliderStop, Switch,
+    Words,
 };
 
 /// All knobs in their groups, in the order of the screen.

@@ -45,7 +45,7 @@ impl KnobChange {
 }
 
 /// The options of a choice: the value, its text, and what it means in a sentence. They are English, unlike other words of knobs.
-pub type ChoiceOptions = &'static [(&'static str, &'static str, &'static str)];
+pub(crate) type ChoiceOptions = &'static [(&'static str, &'static str, &'static str)];
 
 /// The text of an option, as it is shown.
 pub(super) fn option_words(words: &str) -> &str {

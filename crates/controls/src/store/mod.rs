@@ -225,13 +225,13 @@ impl PageState {
     }
 
     /// How far live traffic has come. During a replay, the cursor is elsewhere.
-    pub fn traffic_time(&self) -> SimTime {
+    pub(crate) fn traffic_time(&self) -> SimTime {
         self.replay
             .map_or_else(|| self.run.now(), |replay| replay.resume_at)
     }
 
     /// Whether live traffic plays, or will resume by itself after the replay.
-    pub fn is_traffic_running(&self) -> bool {
+    pub(crate) fn is_traffic_running(&self) -> bool {
         self.can_pause() && self.replay.is_none_or(|replay| replay.resumes)
     }
 

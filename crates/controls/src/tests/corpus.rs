@@ -20,8 +20,13 @@ use crate::links::visit::run_of;
 use crate::storage::drafts;
 use crate::store::PageState;
 
-/// The stories that are false since a preset was corrected. All others run with the edition that they name, or else the newest.
-const NEED_THEIR_EDITION: &[&str] = &["1.0.0 no catch-up", "1.0.0 no catch-up, as a verdict"];
+/// The stories with an event that is false since their preset was corrected. All others run with the edition that they name, or
+/// else with the newest.
+const NEED_THEIR_EDITION: &[&str] = &[
+    "1.0.0 cassandra-local-quorum: stale read",
+    "1.0.0 no catch-up",
+    "1.1.0 cassandra-local-quorum: stale read",
+];
 
 pub(super) fn of_link(link: &str) -> Address {
     let fragment = Fragment::of_hash(link.split_once('#').unwrap().1);
@@ -109,7 +114,7 @@ fn addresses(story: &Published) -> Vec<Address> {
 #[test]
 #[ignore = "slow"]
 fn each_story_opens_and_gives_its_run_under_its_edition() {
-    let mut older = Vec::new();
+    let (mut older, mut corrected) = (Vec::new(), Vec::new());
     // Most texts are the same in several releases, and reading one takes many runs.
     let mut known = BTreeMap::new();
     let mut open = |story: &Published, address: &Address, text: &str| {
@@ -124,6 +129,9 @@ fn each_story_opens_and_gives_its_run_under_its_edition() {
         for address in addresses(&story) {
             let mut saved = open(&story, &address, text_of(&address));
             older.extend(saved.edition_notice().map(|_| story.label()));
+            if saved.is_corrected {
+                corrected.push(story.label());
+            }
             if let Some(text) = text_form::with_edition(text_of(&address), story.edition) {
                 saved = open(&story, &address, &text);
             }
@@ -136,6 +144,7 @@ fn each_story_opens_and_gives_its_run_under_its_edition() {
         }
     }
     assert_eq!(older, NEED_THEIR_EDITION);
+    assert_eq!(corrected, ["1.0.0 no catch-up, as a verdict"]);
 }
 
 #[test]

@@ -24,7 +24,7 @@ use crate::store::{Intent, PageState};
 pub const FRAME_MS: f64 = 50.0;
 
 /// The state after the page's player has applied a transition.
-pub fn play_transition(transition: Transition) -> PageState {
+pub(crate) fn play_transition(transition: Transition) -> PageState {
     transition.simulate(&|| 0.0);
     let (state, target) = (transition.state, transition.cursor);
     let cursor = target.find(&state.run).expect("the run is simulated");
@@ -96,7 +96,7 @@ impl Visitor {
     }
 
     /// Opens the next round of live traffic, if the cursor is at the end of this one. Returns whether it has.
-    pub fn follow_round(&mut self) -> bool {
+    pub(crate) fn follow_round(&mut self) -> bool {
         let next = next_round(&self.store).map(play_transition);
         next.map(|next| self.store = next).is_some()
     }
@@ -138,7 +138,7 @@ impl Visitor {
             .with(|run, index| playground::offer(Some(&self.value()), run, index, harm))
     }
 
-    pub fn offered_fix(&self, promise: Promise) -> Fix {
+    pub(crate) fn offered_fix(&self, promise: Promise) -> Fix {
         let remedy = self.offer(Harm::Violation(promise));
         let Some(Remedy::Fix(fix)) = remedy else {
             panic!("{remedy:?} is offered")

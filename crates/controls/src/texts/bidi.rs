@@ -15,7 +15,7 @@ const BEGIN: char = '\u{2068}';
 const END: char = '\u{2069}';
 
 /// The scenario for a run on the screen. If nothing in it is written from right to left, it is the same.
-pub fn for_screen(scenario: Arc<Scenario>) -> Arc<Scenario> {
+pub(crate) fn for_screen(scenario: Arc<Scenario>) -> Arc<Scenario> {
     let mut names = scenario.names.clone();
     let all = [
         &mut names.nodes,
@@ -41,7 +41,7 @@ pub fn for_screen(scenario: Arc<Scenario>) -> Arc<Scenario> {
 }
 
 /// An entry for the script with the names as the scenario's document has them.
-pub fn as_written(entry: &Json) -> Json {
+pub(crate) fn as_written(entry: &Json) -> Json {
     let text = |text: &str| {
         let inner = text.strip_prefix(BEGIN);
         let inner = inner.and_then(|text| text.strip_suffix(END));

@@ -68,7 +68,7 @@ impl History {
     }
 
     /// Whether an operation adds its value to the end of a text or a list. Its action is [`Action::Write`](crate::Action::Write).
-    pub fn is_append(&self, operation: &Operation) -> bool {
+    pub(crate) fn is_append(&self, operation: &Operation) -> bool {
         self.unused.form.is_append(operation)
     }
 

@@ -32,7 +32,7 @@ pub const FILE_BYTES_MAX: usize = 256_000_000;
 /// The largest number of operations.
 pub const LINES_MAX: usize = 2_000_000;
 /// The largest number of sessions.
-pub const SESSIONS_MAX: usize = 10_000;
+pub(crate) const SESSIONS_MAX: usize = 10_000;
 /// The largest number of keys, those of the first line included.
 pub const KEYS_MAX: usize = 10_000;
 

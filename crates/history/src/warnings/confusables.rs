@@ -6,7 +6,7 @@ use crate::{History, Scalar};
 
 impl History {
     /// A sentence about two names of sessions, or of keys, that look alike.
-    pub fn alike(&self) -> Option<String> {
+    pub(crate) fn alike(&self) -> Option<String> {
         alike("sessions", &self.sessions).or_else(|| alike("keys", &self.keys))
     }
 }

@@ -178,7 +178,7 @@ impl CachedRun {
     }
 
     /// Drops the cached markers, so that the next call of [`markers`](Self::markers) returns a new `Rc`.
-    pub fn invalidate_markers(&mut self) {
+    pub(crate) fn invalidate_markers(&mut self) {
         self.markers = RefCell::default();
     }
 
@@ -191,7 +191,7 @@ impl CachedRun {
     ///
     /// A story pauses at the first violation of each promise, and a playground round of release 1.0 or 1.1 at every violation.
     /// Episodes and live traffic play through.
-    pub fn next_violation_stop(&self, after: SimTime) -> Option<SimTime> {
+    pub(crate) fn next_violation_stop(&self, after: SimTime) -> Option<SimTime> {
         let run = self.run.as_ref();
         if is_legacy_round(run.scenario()) {
             let violations = run.violations();
@@ -208,7 +208,7 @@ impl CachedRun {
     }
 
     /// The time of the next line of narration in the simulated part of the run.
-    pub fn next_narration(&self, after: SimTime) -> Option<SimTime> {
+    pub(crate) fn next_narration(&self, after: SimTime) -> Option<SimTime> {
         scene::told_lines(self.run.as_ref(), &self.index)
             .into_iter()
             .map(|(at, _)| at)

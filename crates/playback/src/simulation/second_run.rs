@@ -77,7 +77,7 @@ impl Simulation {
     }
 
     /// The earliest cursor time at which the second run has reached `second_run_time`.
-    pub fn to_cursor_time(&self, second_run_time: SimTime) -> SimTime {
+    pub(crate) fn to_cursor_time(&self, second_run_time: SimTime) -> SimTime {
         match &*self.alignment.borrow() {
             Some(alignment) => alignment.cursor(second_run_time),
             None => second_run_time,

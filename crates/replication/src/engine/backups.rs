@@ -13,7 +13,7 @@ use crate::view::BackupView;
 
 /// The copies that are kept.
 #[derive(Clone, Debug, PartialEq)]
-pub struct BackupStore<D> {
+pub(crate) struct BackupStore<D> {
     kept: Vec<Backup<D>>,
     taken: u16,
 }

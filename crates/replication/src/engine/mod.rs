@@ -1,11 +1,11 @@
 //! The simulated world: replicas, clients, the network between them, and the queue that orders all events.
 
 #[doc(hidden)]
-pub mod backups;
+pub(crate) mod backups;
 #[doc(hidden)]
 pub mod client;
 #[doc(hidden)]
-pub mod queue;
+pub(crate) mod queue;
 #[doc(hidden)]
-pub mod quiescence;
+pub(crate) mod quiescence;
 pub mod world;

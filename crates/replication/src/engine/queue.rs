@@ -13,7 +13,7 @@ use crate::primitives::time::SimTime;
 /// It sorts small keys; the events themselves stay where they are. Most events come before nearly all others, and then a
 /// sorted list is faster than a heap.
 #[derive(Clone, Debug)]
-pub struct Queue<E> {
+pub(crate) struct Queue<E> {
     /// The key that was put in last. It is sorted in with the next one, so that nothing waits while its time is computed.
     newest: Option<Key<E>>,
     /// Sorted, with the earliest last. No key in `later` is earlier than that one.
@@ -171,14 +171,15 @@ impl<E> Queue<E> {
     }
 
     /// When the next event comes.
-    pub fn next_at(&self) -> Option<SimTime> {
+    pub(crate) fn next_at(&self) -> Option<SimTime> {
         self.newest_if_next()
             .or(self.soon.last().copied())
             .map(Key::at)
     }
 
     /// Takes the next event out.
-    pub fn pop(&mut self) -> Option<(SimTime, E)> {
+    #[cfg(test)]
+    fn pop(&mut self) -> Option<(SimTime, E)> {
         let (at, slot) = self.pop_if(|_| true)?;
         Some((at, slot.take()?))
     }

@@ -27,7 +27,7 @@ use crate::trace::{Kind, MessageKind};
 
 /// Whether the cluster is at rest, or since when nothing has changed.
 #[derive(Clone, Debug, PartialEq)]
-pub struct QuiescenceDetector {
+pub(crate) struct QuiescenceDetector {
     /// When something last changed, or will change for certain.
     last_activity: SimTime,
     settle_us: u64,
@@ -54,7 +54,7 @@ impl QuiescenceDetector {
     }
 
     /// Sets the settling time.
-    pub fn set_settle_time(&mut self, settle_us: u64) {
+    pub(crate) fn set_settle_time(&mut self, settle_us: u64) {
         (self.settle_us, self.after_fault_us) = (settle_us, settle_us);
     }
 
@@ -75,7 +75,7 @@ impl QuiescenceDetector {
 
     /// Counts open operations, and starts the settling time again if the record changes anything.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub fn on_record(&mut self, at: SimTime, kind: &Kind) {
+    pub(crate) fn on_record(&mut self, at: SimTime, kind: &Kind) {
         match kind {
             Kind::Invoked { .. } => self.open_operations += 1,
             Kind::Ended { .. } => self.open_operations = self.open_operations.saturating_sub(1),
@@ -98,14 +98,14 @@ impl QuiescenceDetector {
     }
 
     /// A message is on the wire until the given time.
-    pub fn mark_in_flight(&mut self, message: MessageKind, until: SimTime) {
+    pub(crate) fn mark_in_flight(&mut self, message: MessageKind, until: SimTime) {
         if carries_data(message) {
             self.mark_activity(until);
         }
     }
 
     /// Starts the settling time again. `at` may be in the future, such as the end of a disk write.
-    pub fn mark_activity(&mut self, at: SimTime) {
+    pub(crate) fn mark_activity(&mut self, at: SimTime) {
         self.last_activity = self.last_activity.max(at);
     }
 
@@ -125,7 +125,7 @@ impl QuiescenceDetector {
     }
 
     /// Notes that the rest was recorded. Returns since when nothing has changed.
-    pub fn mark_reported(&mut self, now: SimTime) -> SimTime {
+    pub(crate) fn mark_reported(&mut self, now: SimTime) -> SimTime {
         self.is_reported = true;
         self.last_activity.min(now)
     }
@@ -198,7 +198,7 @@ fn carries_data(message: MessageKind) -> bool {
 }
 
 /// The settling time, in microseconds. `slow_us` is the delay that the slowest link adds.
-pub fn settle_us(settings: &Settings, structure: &Structure, slow_us: u64) -> u64 {
+pub(crate) fn settle_us(settings: &Settings, structure: &Structure, slow_us: u64) -> u64 {
     let timers_us = (settings.heartbeat_us, settings.failure_timeout_us);
     settle_with_us(timers_us, settings, structure, slow_us)
 }

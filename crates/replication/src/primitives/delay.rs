@@ -39,10 +39,10 @@ pub enum Delay {
 
 impl Delay {
     /// No message takes longer than this: an hour of simulated time.
-    pub const MAX_US: u64 = 3_600_000_000;
+    pub(crate) const MAX_US: u64 = 3_600_000_000;
 
     /// The delay at this draw, in microseconds.
-    pub fn at(&self, draw: u64) -> u64 {
+    pub(crate) fn at(&self, draw: u64) -> u64 {
         self.at_by(draw, &mut Sigmas::default())
     }
 
@@ -95,13 +95,13 @@ impl Delay {
         !matches!(self, Delay::LogNormal { median_ms, p99_over_p50 } if *median_ms > 0.0 && *p99_over_p50 > 1.0)
     }
 
-    /// The delay at this [slowness](super::jitter), in microseconds. A steady
-    /// log-normal delay is always at its median.
-    pub fn at_slowness(&self, slowness: f64) -> u64 {
+    #[cfg(test)]
+    pub(crate) fn at_slowness(&self, slowness: f64) -> u64 {
         self.at_slowness_by(slowness, &mut Sigmas::default())
     }
 
-    /// The same, and quicker if it is called often.
+    /// The delay at this [slowness](super::jitter), in microseconds. A steady
+    /// log-normal delay is always at its median.
     pub(super) fn at_slowness_by(&self, slowness: f64, sigmas: &mut Sigmas) -> u64 {
         let ms = match self {
             Delay::LogNormal { median_ms, .. } if self.is_steady() => *median_ms,
@@ -116,7 +116,7 @@ impl Delay {
 
     /// The 99.9th percentile of the delay, in microseconds. For a mixture, the highest of its
     /// parts.
-    pub fn seldom_more_us(&self) -> u64 {
+    pub(crate) fn seldom_more_us(&self) -> u64 {
         match self {
             Delay::Mix(parts) => {
                 let parts = parts.iter().map(|(_, delay)| delay.seldom_more_us());

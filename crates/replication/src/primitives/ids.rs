@@ -140,10 +140,10 @@ pub struct ItemSet(pub u32);
 
 impl ItemSet {
     /// The largest number of different items in a scenario.
-    pub const LIMIT: usize = 32;
+    pub(crate) const LIMIT: usize = 32;
 
     /// Whether `item` is in the set.
-    pub fn contains(self, item: ItemId) -> bool {
+    pub(crate) fn contains(self, item: ItemId) -> bool {
         self.0 & (1 << item.0) != 0
     }
 
@@ -153,7 +153,7 @@ impl ItemSet {
     }
 
     /// The set without `item`.
-    pub fn without(self, item: ItemId) -> Self {
+    pub(crate) fn without(self, item: ItemId) -> Self {
         ItemSet(self.0 & !(1 << item.0))
     }
 
@@ -276,10 +276,10 @@ pub struct Vector(pub [u16; Vector::NODES]);
 
 impl Vector {
     /// The largest number of nodes, plus a proxy.
-    pub const NODES: usize = 13;
+    pub(crate) const NODES: usize = 13;
 
     /// Whether the vector covers a write.
-    pub fn covers(&self, dot: Dot) -> bool {
+    pub(crate) fn covers(&self, dot: Dot) -> bool {
         self.0[usize::from(dot.node.0)] >= dot.counter
     }
 
@@ -290,20 +290,20 @@ impl Vector {
     }
 
     /// Covers a write, and all earlier writes of the same node.
-    pub fn cover(&mut self, dot: Dot) {
+    pub(crate) fn cover(&mut self, dot: Dot) {
         let counter = &mut self.0[usize::from(dot.node.0)];
         *counter = (*counter).max(dot.counter);
     }
 
     /// Covers everything that `other` covers.
-    pub fn join(&mut self, other: &Vector) {
+    pub(crate) fn join(&mut self, other: &Vector) {
         for (mine, theirs) in self.0.iter_mut().zip(other.0) {
             *mine = (*mine).max(theirs);
         }
     }
 
     /// Whether the vector covers everything that `other` covers.
-    pub fn covers_all(&self, other: &Vector) -> bool {
+    pub(crate) fn covers_all(&self, other: &Vector) -> bool {
         self.0
             .iter()
             .zip(other.0)
@@ -449,9 +449,6 @@ impl Held {
 pub struct KeySet(pub u32);
 
 impl KeySet {
-    /// The largest number of keys in a scenario.
-    pub const LIMIT: usize = 32;
-
     /// Whether `key` is in the set.
     pub fn contains(self, key: KeyId) -> bool {
         self.0 & (1 << key.0) != 0

@@ -15,9 +15,9 @@ use super::rng::{DrawAddress, Rng};
 use super::time::SimTime;
 
 /// How long a link keeps its speed, in microseconds, roughly.
-pub const LINK_CHANGES_US: u64 = 5_000_000;
+pub(crate) const LINK_CHANGES_US: u64 = 5_000_000;
 /// How long a disk keeps its speed, in microseconds, roughly.
-pub const DISK_CHANGES_US: u64 = 100_000;
+pub(crate) const DISK_CHANGES_US: u64 = 100_000;
 
 /// The spell that was last asked for at a place. This is derived data, like the cache of [`Rng`].
 #[derive(Clone, Copy, Debug)]
@@ -43,7 +43,7 @@ const CACHED_SPELLS: usize = 128;
 impl Rng {
     /// The slowness at a place, where each spell lasts `changes_us`.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub fn slowness(&mut self, place: DrawAddress, at: SimTime, changes_us: u64) -> f64 {
+    pub(crate) fn slowness(&mut self, place: DrawAddress, at: SimTime, changes_us: u64) -> f64 {
         let number = (at.0 / changes_us) as u32;
         let [from, to] = self.spell(place.numbered(number));
         let way = (at.0 % changes_us) as f64 / changes_us as f64;
@@ -54,7 +54,7 @@ impl Rng {
 
     /// How long something with this delay takes at the slowness of a place, in microseconds.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub fn delay_us(
+    pub(crate) fn delay_us(
         &mut self,
         delay: &Delay,
         place: DrawAddress,
@@ -108,7 +108,7 @@ impl Rng {
     }
 
     /// How long a spell at this place still goes on, in microseconds; 0 if there is none now.
-    pub fn left_us(&mut self, place: DrawAddress, at: SimTime, spells: Spells) -> u64 {
+    pub(crate) fn left_us(&mut self, place: DrawAddress, at: SimTime, spells: Spells) -> u64 {
         let Spells { lasts_us, every_us } = spells;
         // One begins in each period, at any moment in it. So the last one may have begun in the period before.
         let now = at.0 + every_us;

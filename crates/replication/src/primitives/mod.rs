@@ -11,6 +11,6 @@ pub mod names;
 #[doc(hidden)]
 pub mod ordered;
 pub(crate) mod promise;
-pub mod rng;
+pub(crate) mod rng;
 pub(crate) mod shared;
 pub mod time;

@@ -77,7 +77,7 @@ impl DrawAddress {
     }
 
     /// What a client does or chooses at random.
-    pub fn choice(choice: ClientChoice, op: OpId, partition: PartitionId) -> Self {
+    pub(crate) fn choice(choice: ClientChoice, op: OpId, partition: PartitionId) -> Self {
         let stream = (CHOICE | choice as u64) << PURPOSE_SHIFT
             | u64::from(op.client.0) << FROM_SHIFT
             | u64::from(partition.0) << PARTITION_SHIFT;
@@ -88,7 +88,7 @@ impl DrawAddress {
     }
 
     /// The result of a function that a replica evaluates for an operation.
-    pub fn evaluation(node: NodeId, op: OpId) -> Self {
+    pub(crate) fn evaluation(node: NodeId, op: OpId) -> Self {
         let stream = EVALUATION << PURPOSE_SHIFT
             | u64::from(node.0) << FROM_SHIFT
             | u64::from(op.client.0) << TO_SHIFT;
@@ -99,7 +99,7 @@ impl DrawAddress {
     }
 
     /// The [slowness](super::jitter) of the link from one place to another. Each partition's stream has its own.
-    pub fn link(from: Place, to: Place, partition: PartitionId) -> Self {
+    pub(crate) fn link(from: Place, to: Place, partition: PartitionId) -> Self {
         let stream = LINK << PURPOSE_SHIFT
             | place_code(from) << FROM_SHIFT
             | place_code(to) << TO_SHIFT
@@ -108,7 +108,7 @@ impl DrawAddress {
     }
 
     /// When the lag of a stream is longer than usual.
-    pub fn spikes(from: NodeId, to: NodeId, partition: PartitionId) -> Self {
+    pub(crate) fn spikes(from: NodeId, to: NodeId, partition: PartitionId) -> Self {
         let stream = SPIKES << PURPOSE_SHIFT
             | u64::from(from.0) << FROM_SHIFT
             | u64::from(to.0) << TO_SHIFT
@@ -117,7 +117,7 @@ impl DrawAddress {
     }
 
     /// When an entry of the script takes place.
-    pub fn scripted(entry: u16) -> Self {
+    pub(crate) fn scripted(entry: u16) -> Self {
         DrawAddress {
             stream: SCRIPTED << PURPOSE_SHIFT,
             number: entry.into(),
@@ -131,13 +131,13 @@ impl DrawAddress {
     }
 
     /// How fast a node's disk is.
-    pub fn disk(node: NodeId) -> Self {
+    pub(crate) fn disk(node: NodeId) -> Self {
         let stream = DISK << PURPOSE_SHIFT | u64::from(node.0) << FROM_SHIFT;
         DrawAddress { stream, number: 0 }
     }
 
     /// How long a replica waits before it starts its election number `round`.
-    pub fn election(node: NodeId, partition: PartitionId, round: u32) -> Self {
+    pub(crate) fn election(node: NodeId, partition: PartitionId, round: u32) -> Self {
         let stream = ELECTION << PURPOSE_SHIFT
             | u64::from(node.0) << FROM_SHIFT
             | u64::from(partition.0) << PARTITION_SHIFT;
@@ -170,9 +170,9 @@ pub struct Topic {
 
 impl Topic {
     /// The origin of messages that serve no operation.
-    pub const PROTOCOL: u8 = 0xff;
+    pub(crate) const PROTOCOL: u8 = 0xff;
     /// The origin of a new leader's no-op.
-    pub const NO_OP: u8 = 0xfe;
+    pub(crate) const NO_OP: u8 = 0xfe;
 
     /// A message that serves an operation.
     pub fn of(op: OpId) -> Self {
@@ -185,7 +185,7 @@ impl Topic {
     }
 
     /// A message that serves no operation, numbered by its sender.
-    pub fn counted(number: u32, partition: PartitionId) -> Self {
+    pub(crate) fn counted(number: u32, partition: PartitionId) -> Self {
         Topic {
             origin: Self::PROTOCOL,
             number,
@@ -240,13 +240,13 @@ impl Draw {
     }
 
     /// An index below `of`, which must be at least 1.
-    pub fn pick(self, of: usize) -> usize {
+    pub(crate) fn pick(self, of: usize) -> usize {
         // The draw as a fraction of 2^32, times `of`.
         ((u64::from(self.which) * of as u64) >> 32) as usize
     }
 
     /// Uniform in 0..1.
-    pub fn uniform(self) -> f64 {
+    pub(crate) fn uniform(self) -> f64 {
         (self.size >> 11) as f64 / (1u64 << 53) as f64
     }
 }

@@ -34,9 +34,8 @@ pub use declaration::{GlossaryEntry, SearchNeeds, SearchRequest, single_runs_onl
 pub(crate) use explain::diagnosis::Causes;
 pub use explain::evidence::{Case, Index};
 pub use monitors::linearizable::{Judgement, linearizable};
-#[doc(hidden)]
-pub use monitors::no_silent_overwrite::updates::can_lose_updates;
-pub use watch::{DETAILS_MAX, RecordFilter, Watch};
+pub(crate) use watch::RecordFilter;
+pub use watch::{DETAILS_MAX, Watch};
 pub(crate) use watch::{belongs, together};
 
 /// How a promise stands.
@@ -66,7 +65,7 @@ pub struct Verdict {
 
 impl Verdict {
     /// The verdict on a promise that nothing has tested, or that is not watched.
-    pub const UNKNOWN: Verdict = Verdict {
+    pub(crate) const UNKNOWN: Verdict = Verdict {
         state: State::Unknown,
         checked: 0,
         violations: 0,
@@ -120,7 +119,7 @@ impl Violation {
 /// and at nothing else. So if a new monitor gets only the evidence of a violation, it finds the same
 /// violation again. To explain one, it looks back into the trace for the cause. This is done only for
 /// violations that were found.
-pub trait Monitor {
+pub(crate) trait Monitor {
     /// Everything that is needed to explain a violation.
     type Finding;
 

@@ -20,7 +20,7 @@ pub const DETAILS_MAX: u32 = 1_000;
 
 /// Groups of records, as a set of bits. Each monitor names the groups that it needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct RecordFilter(u8);
+pub(crate) struct RecordFilter(u8);
 
 impl RecordFilter {
     /// Records that no monitor needs.
@@ -28,15 +28,15 @@ impl RecordFilter {
     /// What clients do and see.
     pub const CLIENTS: RecordFilter = RecordFilter(1);
     /// What disks hold, and what happens to disks and their replicas.
-    pub const DISKS: RecordFilter = RecordFilter(2);
+    pub(crate) const DISKS: RecordFilter = RecordFilter(2);
     /// Acknowledgements of writes.
     pub const DONE: RecordFilter = RecordFilter(4);
     /// What replicas show to reads.
-    pub const SERVED: RecordFilter = RecordFilter(8);
+    pub(crate) const SERVED: RecordFilter = RecordFilter(8);
     /// Two writes meet whose writers did not know of each other.
     pub const CONFLICTS: RecordFilter = RecordFilter(16);
     /// The cluster comes to rest. Also everything that can keep replicas from becoming equal while it lasts.
-    pub const REST: RecordFilter = RecordFilter(32);
+    pub(crate) const REST: RecordFilter = RecordFilter(32);
     /// The messages that may bring writes to a disk or answer for them, and what becomes of messages.
     pub(crate) const MESSAGES: RecordFilter = RecordFilter(64);
 
@@ -165,7 +165,7 @@ macro_rules! monitor_sets {
                 }
             }
 
-            fn observe(&mut self, kind: RecordFilter, what: &[Record], case: &Case<'_>, kept: &mut Kept<'_>) {
+            fn observe(&mut self, kind: RecordFilter, what: &[Record], case: &Case<'_>, kept: &mut Vec<Violation>) {
                 $(if monitors::$name::$Monitor::HEARS.meets(kind)
                     && let Some(watched) = &mut self.$name
                 {
@@ -173,7 +173,7 @@ macro_rules! monitor_sets {
                 })*
             }
 
-            fn settle(&mut self, case: &Case<'_>, kept: &mut Kept<'_>) {
+            fn settle(&mut self, case: &Case<'_>, kept: &mut Vec<Violation>) {
                 $(if let Some(watched) = &mut self.$name {
                     watched.settle(case, kept);
                 })*
@@ -200,7 +200,6 @@ pub struct Watch {
     /// Whether a monitor needs the records of messages, which are most of a trace.
     needs_messages: bool,
     violations: Vec<Violation>,
-    details_max: u32,
 }
 
 impl Watch {
@@ -212,17 +211,6 @@ impl Watch {
             monitors: Monitors::new(scenario),
             needs_messages: monitors::no_acked_write_lost::needs_messages(scenario),
             violations: Vec::new(),
-
-            details_max: DETAILS_MAX,
-        }
-    }
-
-    /// Monitors that only count: no violation is explained or kept. Use this for many runs if only the
-    /// verdicts matter.
-    pub fn counting(scenario: &Scenario) -> Self {
-        Watch {
-            details_max: 0,
-            ..Watch::new(scenario)
         }
     }
 
@@ -240,21 +228,18 @@ impl Watch {
                 index: &self.index,
                 scenario,
             };
-            let mut kept = Kept {
-                violations: &mut self.violations,
-                details_max: self.details_max,
-            };
             let kind = RecordFilter::of(&what[0].kind);
             if kind != RecordFilter::NOTHING
                 && (kind != RecordFilter::MESSAGES || self.needs_messages)
             {
-                self.monitors.observe(kind, what, &case, &mut kept);
+                self.monitors
+                    .observe(kind, what, &case, &mut self.violations);
                 is_unsettled = true;
             }
             let next = trace.get(self.observed);
             if is_unsettled && next.is_none_or(|next| next.at != what[0].at) {
                 is_unsettled = false;
-                self.monitors.settle(&case, &mut kept);
+                self.monitors.settle(&case, &mut self.violations);
             }
         }
     }
@@ -314,22 +299,6 @@ fn moment(what: &[Record]) -> Seq {
     }
 }
 
-/// The explained violations, and up to which number each one of a promise is explained.
-struct Kept<'a> {
-    violations: &'a mut Vec<Violation>,
-    details_max: u32,
-}
-
-impl Kept<'_> {
-    /// Inserts a violation in order. One that was found at the end of a moment may belong before others.
-    fn keep(&mut self, violation: Violation) {
-        let mut before = self.violations.iter();
-        let place = before.rposition(|other| other.at <= violation.at);
-        self.violations
-            .insert(place.map_or(0, |place| place + 1), violation);
-    }
-}
-
 /// A monitor, and the history of its promise.
 #[derive(Clone, Debug)]
 struct Watched<M: Declared> {
@@ -348,7 +317,7 @@ impl<M: Declared> Watched<M> {
         }
     }
 
-    fn observe(&mut self, what: &[Record], case: &Case<'_>, kept: &mut Kept<'_>) {
+    fn observe(&mut self, what: &[Record], case: &Case<'_>, kept: &mut Vec<Violation>) {
         self.monitor.observe(what, &mut self.found);
         let seq = moment(what);
         self.history
@@ -361,7 +330,7 @@ impl<M: Declared> Watched<M> {
         }
     }
 
-    fn settle(&mut self, case: &Case<'_>, kept: &mut Kept<'_>) {
+    fn settle(&mut self, case: &Case<'_>, kept: &mut Vec<Violation>) {
         // Most monitors have nothing to settle. For them the length can't change, so this compiles to nothing.
         let before = self.found.len();
         self.monitor.settle(&mut self.found);
@@ -374,19 +343,21 @@ impl<M: Declared> Watched<M> {
 
     /// Records the new findings as violations at this record.
     #[cold]
-    fn keep_found(&mut self, seq: Seq, case: &Case<'_>, kept: &mut Kept<'_>) {
+    fn keep_found(&mut self, seq: Seq, case: &Case<'_>, kept: &mut Vec<Violation>) {
         for finding in self.found.drain(..) {
             let second = |seq: &Seq| case.trace[seq.index()].at.0 / 1_000_000;
             let broken = &self.history.broken;
-            if broken.len() < kept.details_max as usize
-                || kept.details_max > 0 && broken.last().map(second) != Some(second(&seq))
+            if broken.len() < DETAILS_MAX as usize
+                || broken.last().map(second) != Some(second(&seq))
             {
                 let mut violation = Violation {
                     writes: M::writes(&finding),
                     ..self.monitor.explain(&finding, case)
                 };
                 diagnose(&mut violation, case);
-                kept.keep(violation);
+                // One that was found at the end of a moment may belong before others.
+                let before = kept.iter().rposition(|other| other.at <= violation.at);
+                kept.insert(before.map_or(0, |index| index + 1), violation);
             }
             self.history.broken.push(seq);
         }
@@ -442,7 +413,7 @@ fn is_odd(count: usize) -> bool {
 mod tests {
     use crate::primitives::ids::Held;
     use crate::promise::tests::histories::*;
-    use crate::promise::{Promise, State, Watch};
+    use crate::promise::{Promise, State};
 
     /// Alice writes, and reads five times: the second and the fourth read miss her write.
     fn history() -> HistoryBuilder {
@@ -500,23 +471,5 @@ mod tests {
         let seconds = own.map(|violation| history.trace[violation.at.index()].at.0 / 1_000_000);
         let later: Vec<u64> = seconds.skip(super::DETAILS_MAX as usize).collect();
         assert_eq!(later, Vec::from_iter(101..=150));
-    }
-
-    #[test]
-    fn counting_gives_the_same_verdicts_and_explains_nothing() {
-        let history = history();
-        let explaining = history.watched();
-        let mut counting = Watch::counting(&history.scenario);
-        counting.observe(&history.trace, &history.scenario);
-        assert!(!explaining.violations().is_empty());
-        assert!(counting.violations().is_empty());
-        for promise in Promise::STANDARD {
-            for happened in 0..=history.trace.len() {
-                assert_eq!(
-                    counting.verdict(promise, happened),
-                    explaining.verdict(promise, happened)
-                );
-            }
-        }
     }
 }

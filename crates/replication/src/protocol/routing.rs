@@ -113,7 +113,7 @@ pub(crate) fn target_under(
 }
 
 /// Many leaders: the leader that gets a key's writes from clients of the region `own`, if those in `silent` don't answer.
-pub fn regional_leader(
+pub(crate) fn regional_leader(
     key: KeyId,
     own: RegionId,
     silent: u16,
@@ -204,7 +204,7 @@ pub fn coordinators(
 }
 
 /// The first replica from `from` on, around the circle, that is not known to be silent; `from` itself if all are.
-pub fn next_answering(from: NodeId, silent: u16, structure: &Structure) -> NodeId {
+pub(crate) fn next_answering(from: NodeId, silent: u16, structure: &Structure) -> NodeId {
     around(from, structure)
         .find(|node| silent & node.bit() == 0)
         .unwrap_or(from)

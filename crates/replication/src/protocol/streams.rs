@@ -19,7 +19,7 @@ use crate::primitives::time::SimTime;
 use crate::scenario::{Ack, LagPlaces, LagSpikes, Settings, Structure};
 
 /// Identifies a stream: its sender, its receiver, and the partition of its log.
-pub type StreamId = (NodeId, NodeId, PartitionId);
+pub(crate) type StreamId = (NodeId, NodeId, PartitionId);
 
 /// All streams that have carried something.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -42,7 +42,13 @@ struct Stream {
 impl Streams {
     /// When a message that is ready to be sent leaves, after waiting for at least `wait_us`. It takes up
     /// the stream for `takes_us`.
-    pub fn leave(&mut self, id: StreamId, now: SimTime, wait_us: u64, takes_us: u64) -> SimTime {
+    pub(crate) fn leave(
+        &mut self,
+        id: StreamId,
+        now: SimTime,
+        wait_us: u64,
+        takes_us: u64,
+    ) -> SimTime {
         let stream = self.stream(id);
         let leaves = now.after_us(wait_us).max(stream.leaves).max(stream.free);
         (stream.leaves, stream.free) = (leaves, leaves.after_us(takes_us));
@@ -50,14 +56,14 @@ impl Streams {
     }
 
     /// When a message arrives that would by itself arrive at `at`: not before those that were sent earlier.
-    pub fn arrive(&mut self, id: StreamId, at: SimTime) -> SimTime {
+    pub(crate) fn arrive(&mut self, id: StreamId, at: SimTime) -> SimTime {
         let stream = self.stream(id);
         stream.arrives = at.max(stream.arrives.after_us(1));
         stream.arrives
     }
 
     /// A message of the stream was held up: what is sent from now on arrives after `last`.
-    pub fn held_up(&mut self, id: StreamId, last: SimTime) {
+    pub(crate) fn held_up(&mut self, id: StreamId, last: SimTime) {
         let stream = self.stream(id);
         stream.arrives = stream.arrives.max(last);
     }
@@ -107,7 +113,7 @@ impl<'a> Waits<'a> {
     }
 
     /// How long a message that leaves now is on the wire, unless it is lost, in microseconds.
-    pub fn on_the_wire_us(
+    pub(crate) fn on_the_wire_us(
         self,
         id: StreamId,
         structure: &Structure,
@@ -150,7 +156,12 @@ pub fn unsent_us(
 }
 
 /// How much longer than usual a message that leaves now is on the wire, in microseconds.
-pub fn late_on_the_wire_us(id: StreamId, now: SimTime, lag: &LagPlaces, rng: &mut Rng) -> u64 {
+pub(crate) fn late_on_the_wire_us(
+    id: StreamId,
+    now: SimTime,
+    lag: &LagPlaces,
+    rng: &mut Rng,
+) -> u64 {
     in_spike_us(id, now, lag, rng, |spikes| spikes.on_the_wire_us)
 }
 

@@ -123,12 +123,14 @@ mod tests {
             &json!({ "limits": { "time_ms": 9000 } }),
         );
         assert_eq!(short.limits.time.0, 9_000_000);
-        assert!(
-            short.slips()[0].contains("/script/0"),
-            "{:?}",
-            short.slips()
-        );
-        assert_eq!(short.with_time_for_failover().slips(), [""; 0]);
+        let warns_of_the_crash = |scenario: &Scenario| {
+            let warnings = crate::warning::of_scenario(scenario, 0..1, 0);
+            warnings
+                .iter()
+                .any(|warning| warning.message.contains("/script/0"))
+        };
+        assert!(warns_of_the_crash(&short));
+        assert!(!warns_of_the_crash(&short.with_time_for_failover()));
     }
 
     #[test]

@@ -17,17 +17,17 @@ pub const VERSION: u64 = 1;
 /// The largest integer that JavaScript can hold exactly: the largest seed and the largest value.
 pub const INTEGER_MAX: u64 = (1 << 53) - 1;
 /// Characters of the title.
-pub const TITLE_CHARS: usize = 200;
+pub(crate) const TITLE_CHARS: usize = 200;
 /// Characters of the story.
-pub const STORY_CHARS: usize = 2000;
+pub(crate) const STORY_CHARS: usize = 2000;
 /// Characters of a client's, a key's or a step's name.
 pub const NAME_CHARS: usize = 40;
 /// Characters of a text value.
-pub const TEXT_CHARS: usize = 200;
+pub(crate) const TEXT_CHARS: usize = 200;
 /// Different idempotency keys. A log keeps every key that it has seen.
-pub const IDEMPOTENCY_KEYS: usize = 1000;
+pub(crate) const IDEMPOTENCY_KEYS: usize = 1000;
 /// Different texts that values can be.
-pub const TEXTS: usize = 10_000;
+pub(crate) const TEXTS: usize = 10_000;
 
 /// Replicas, the leader included.
 pub const NODES: RangeInclusive<u64> = 1..=12;
@@ -44,20 +44,20 @@ pub const STEPS: usize = 1000;
 /// Keys of all clients together.
 pub const KEYS: usize = 32;
 /// Different items that sets can hold.
-pub const ITEMS: usize = ItemSet::LIMIT;
+pub(crate) const ITEMS: usize = ItemSet::LIMIT;
 /// Read paths.
 pub const PATHS: RangeInclusive<usize> = 1..=8;
 /// Writes, or reads, that a random client makes in a second.
-pub const RATE_PER_S: RangeInclusive<f64> = 0.0..=1000.0;
+pub(crate) const RATE_PER_S: RangeInclusive<f64> = 0.0..=1000.0;
 /// Places that an entry of the script names at one end of the links it cuts.
 pub const PLACES: usize = 32;
 /// Entries of the script.
 pub const SCRIPT: usize = 2000;
 /// Messages whose arrival the scenario decides.
-pub const DELIVERIES: usize = 2000;
+pub(crate) const DELIVERIES: usize = 2000;
 
 /// A wait before a step, or the moment of an intervention, in milliseconds: an hour.
-pub const TIME_MS: RangeInclusive<u64> = 0..=3_600_000;
+pub(crate) const TIME_MS: RangeInclusive<u64> = 0..=3_600_000;
 /// A timeout or an interval, in milliseconds.
 pub const TIMEOUT_MS: RangeInclusive<u64> = 1..=600_000;
 /// A duration that may be 0, such as a wait or the error of a clock, in milliseconds.
@@ -65,25 +65,25 @@ pub const WAIT_MS: RangeInclusive<u64> = 0..=600_000;
 /// How far ahead of true time a clock may be set, or behind, in milliseconds.
 pub const SKEW_MS: i64 = 3_600_000;
 /// Log entries: those that a log keeps, or that a read path may miss.
-pub const ENTRIES: RangeInclusive<u64> = 0..=2_000_000;
+pub(crate) const ENTRIES: RangeInclusive<u64> = 0..=2_000_000;
 /// Backups that are kept.
-pub const BACKUPS: RangeInclusive<u64> = 1..=8;
+pub(crate) const BACKUPS: RangeInclusive<u64> = 1..=8;
 /// How long a disk or applying an entry takes, in milliseconds.
-pub const WORK_MS: RangeInclusive<f64> = 0.0..=60_000.0;
+pub(crate) const WORK_MS: RangeInclusive<f64> = 0.0..=60_000.0;
 /// The median delay of a message, in milliseconds.
 pub const LAG_MS: RangeInclusive<f64> = 0.0..=60_000.0;
 /// Writes a second that a stream between replicas can take.
-pub const STREAM_PER_S: RangeInclusive<f64> = 0.1..=1_000_000.0;
+pub(crate) const STREAM_PER_S: RangeInclusive<f64> = 0.1..=1_000_000.0;
 /// The 99th percentile of a delay as a multiple of its median.
 pub const JITTER: RangeInclusive<f64> = 1.0..=100.0;
 /// The time in a leg's own distribution, in milliseconds: a microsecond to an hour.
 pub const DELAY_MS: RangeInclusive<f64> = 0.001..=3_600_000.0;
 /// The exponent of a Pareto tail.
-pub const ALPHA: RangeInclusive<f64> = 0.1..=1000.0;
+pub(crate) const ALPHA: RangeInclusive<f64> = 0.1..=1000.0;
 /// The weight of one part of a mixture.
-pub const WEIGHT: RangeInclusive<f64> = 0.000_001..=1_000_000.0;
+pub(crate) const WEIGHT: RangeInclusive<f64> = 0.000_001..=1_000_000.0;
 /// Parts of a mixture.
-pub const MIX: RangeInclusive<usize> = 1..=8;
+pub(crate) const MIX: RangeInclusive<usize> = 1..=8;
 /// Messages lost, arriving twice or held back, in percent.
 pub const LOSS_PERCENT: RangeInclusive<f64> = 0.0..=100.0;
 
@@ -96,21 +96,21 @@ pub const OPERATIONS: RangeInclusive<u64> = 1..=200_000;
 /// Operations of a run with version vectors, whose counters have 16 bits.
 pub const OPERATIONS_OF_VECTORS: u64 = 60_000;
 /// Messages in flight at once.
-pub const IN_FLIGHT: RangeInclusive<u64> = 1..=20_000;
+pub(crate) const IN_FLIGHT: RangeInclusive<u64> = 1..=20_000;
 
 /// Knobs of a story.
 pub const KNOBS: usize = 32;
 /// Characters of a JSON pointer.
-pub const POINTER_CHARS: usize = 200;
+pub(crate) const POINTER_CHARS: usize = 200;
 /// Crashes, cuts and elections of a puzzle, each.
-pub const PUZZLE_FAULTS: RangeInclusive<u64> = 0..=3;
+pub(crate) const PUZZLE_FAULTS: RangeInclusive<u64> = 0..=3;
 /// The reasons that a puzzle offers for “It can’t be done”.
-pub const PUZZLE_REASONS: RangeInclusive<usize> = 3..=3;
+pub(crate) const PUZZLE_REASONS: RangeInclusive<usize> = 3..=3;
 /// Seeds of a goal.
 pub const GOAL_SEEDS: RangeInclusive<u64> = 1..=1000;
 /// Settings that a goal wants as low as possible.
 pub const LEAST: usize = 4;
 /// Lines of narration.
-pub const NARRATION: usize = 100;
+pub(crate) const NARRATION: usize = 100;
 /// Characters of one line of narration.
-pub const SAY_CHARS: usize = 500;
+pub(crate) const SAY_CHARS: usize = 500;

@@ -188,7 +188,7 @@ impl Scenario {
     }
 
     /// Which partition a key belongs to.
-    pub fn partition_of(&self, key: KeyId) -> PartitionId {
+    pub(crate) fn partition_of(&self, key: KeyId) -> PartitionId {
         self.structure.partition_of(key)
     }
 }

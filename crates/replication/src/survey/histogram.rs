@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::proportion::{Estimate, Examples, Proportion, Z};
+use super::proportion::{Estimate, Proportion, Z};
 
 /// How many bits of a value its bucket keeps, after the highest one.
 const BITS: u32 = 7;
@@ -46,7 +46,7 @@ impl Histogram {
     }
 
     /// Adds the values of another histogram.
-    pub fn merge(&mut self, other: &Histogram) {
+    pub(crate) fn merge(&mut self, other: &Histogram) {
         if self.counts.len() < other.counts.len() {
             self.counts.resize(other.counts.len(), 0);
         }
@@ -186,20 +186,20 @@ pub struct Worst {
 
 impl PerRun {
     /// Adds a run.
-    pub fn add_run(&mut self, seed: u64, value: u64) {
+    pub(crate) fn add_run(&mut self, seed: u64, value: u64) {
         self.values.add(value);
         self.some.add_run(seed, 1, u64::from(value > 0));
         self.worsen((value > 0).then_some(Worst { value, seed }));
     }
 
     /// Adds a run that ended while its value still grew.
-    pub fn add_cut_off_run(&mut self, seed: u64, value: u64) {
+    pub(crate) fn add_cut_off_run(&mut self, seed: u64, value: u64) {
         self.add_run(seed, value);
         self.cut_off = least(self.cut_off, Some(value));
     }
 
     /// Adds the runs of another survey.
-    pub fn merge(&mut self, other: &PerRun) {
+    pub(crate) fn merge(&mut self, other: &PerRun) {
         self.cut_off = least(self.cut_off, other.cut_off);
         self.values.merge(&other.values);
         self.some.merge(&other.some);
@@ -267,7 +267,7 @@ impl Default for Latencies {
 
 impl Latencies {
     /// Adds the operations of a run.
-    pub fn add_run(&mut self, seed: u64, us: &[u64]) {
+    pub(crate) fn add_run(&mut self, seed: u64, us: &[u64]) {
         let group = &mut self.groups[(seed % GROUPS as u64) as usize];
         us.iter().for_each(|us| group.add(*us));
     }
@@ -280,7 +280,7 @@ impl Latencies {
     }
 
     /// Whether there are none.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.groups.iter().all(Histogram::is_empty)
     }
 
@@ -350,12 +350,5 @@ impl TryFrom<Vec<Histogram>> for Latencies {
             ));
         }
         Ok(Latencies { groups })
-    }
-}
-
-impl Examples {
-    /// The smallest seed.
-    pub fn first(&self) -> Option<u64> {
-        self.seeds().first().copied()
     }
 }

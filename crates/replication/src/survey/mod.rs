@@ -291,7 +291,7 @@ pub struct Ends {
 
 impl Ends {
     /// How many runs stopped early.
-    pub fn stopped(&self) -> u64 {
+    pub(crate) fn stopped(&self) -> u64 {
         self.records + self.operations + self.in_flight
     }
 }
@@ -436,12 +436,12 @@ impl Survey {
     }
 
     /// How long writes usually take: those that ended before the first fault of their run.
-    pub fn usual_write_latency(&self) -> Latencies {
+    pub(crate) fn usual_write_latency(&self) -> Latencies {
         self.write_latency.without(&self.write_latency_after_fault)
     }
 
     /// How long reads usually take: those that ended before the first fault of their run.
-    pub fn usual_read_latency(&self) -> Latencies {
+    pub(crate) fn usual_read_latency(&self) -> Latencies {
         self.read_latency.without(&self.read_latency_after_fault)
     }
 

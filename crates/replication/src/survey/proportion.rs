@@ -201,7 +201,7 @@ impl Examples {
     }
 
     /// Adds the seeds of another list.
-    pub fn merge(&mut self, other: &Examples) {
+    pub(crate) fn merge(&mut self, other: &Examples) {
         other.seeds().iter().for_each(|seed| self.add(*seed));
     }
 }

@@ -40,7 +40,7 @@ impl SeedSet {
     }
 
     /// The smallest seed that is in both sets.
-    pub fn common(&self, other: &SeedSet) -> Option<u64> {
+    pub(crate) fn common(&self, other: &SeedSet) -> Option<u64> {
         let (mut mine, mut theirs) = (self.pieces.iter(), other.pieces.iter());
         let (mut one, mut another) = (mine.next()?, theirs.next()?);
         loop {

@@ -41,14 +41,6 @@ impl Survey {
         warnings
     }
 
-    /// The [warnings](Survey::warnings) and the [assumptions](Survey::assumptions), as sentences.
-    pub fn remarks(&self, all: &[&Survey]) -> Vec<String> {
-        let warnings = self.warnings(all).into_iter().map(|it| it.to_string());
-        let assumptions = self.assumptions().into_iter();
-        let assumptions = assumptions.map(|it| format!("{}: {}.", it.subject, it.value));
-        warnings.chain(assumptions).collect()
-    }
-
     fn stopped_early(&self) -> Option<Warning> {
         let ended = &self.ended;
         let limits = [

@@ -330,8 +330,6 @@ mod tests {
         ] {
             let wrong = right().with(place, value).unwrap();
             assert_eq!(found(&wrong), [(kind, pointer.to_owned())], "{place}");
-            assert_eq!(wrong.unwritten().is_some(), kind == UnwrittenKey);
-            assert_eq!(wrong.slips().is_empty(), kind == UnwrittenKey);
         }
     }
 

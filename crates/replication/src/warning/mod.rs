@@ -133,16 +133,3 @@ fn all(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> Vec<Warning> 
     all.sort_by_key(|warning| warning.kind);
     all
 }
-
-impl Scenario {
-    /// Sentences about what never happens, has no effect, or throws a value away. [`of_scenario`] finds more.
-    pub fn slips(&self) -> Vec<String> {
-        let all = in_english(|| lints::all(self)).into_iter();
-        all.map(|warning| warning.message).collect()
-    }
-
-    /// The message of [`WarningKind::UnwrittenKey`], if the scenario has that warning.
-    pub fn unwritten(&self) -> Option<String> {
-        in_english(|| lints::unwritten(self)).map(|warning| warning.message)
-    }
-}

@@ -40,7 +40,7 @@ const UNTITLED: &str = msg!("A figure");
 /// How many of its author's last lines a diagram has.
 const SAID_MAX: usize = 3;
 /// The least height of the stage or the diagram.
-pub const DRAWN_HEIGHT_MIN: u32 = 180;
+pub(crate) const DRAWN_HEIGHT_MIN: u32 = 180;
 /// If the words leave less than that, the whole picture shrinks by this factor until they don't.
 const ZOOM_STEP: f64 = 0.97;
 /// It shrinks no further than this, and gets higher instead.

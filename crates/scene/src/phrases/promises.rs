@@ -174,7 +174,7 @@ pub fn unsure_promises(run: &dyn Run) -> Vec<Promise> {
 }
 
 /// One sentence about such promises, if there are any.
-pub fn unsure_words(promises: &[Promise]) -> Option<String> {
+pub(crate) fn unsure_words(promises: &[Promise]) -> Option<String> {
     let titles = Vec::from_iter(
         promises
             .iter()

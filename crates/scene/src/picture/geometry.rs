@@ -90,7 +90,7 @@ impl Rect {
     }
 
     /// The smallest rectangle that holds two points.
-    pub fn spanning(one: Point, other: Point) -> Self {
+    pub(crate) fn spanning(one: Point, other: Point) -> Self {
         Rect::around(one, 0.0, 0.0).joined(Rect::around(other, 0.0, 0.0))
     }
 

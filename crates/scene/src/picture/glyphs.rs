@@ -84,7 +84,7 @@ pub fn pause(at: Rect) -> String {
 }
 
 /// A client's shoulders, in a circle of this radius; the head is [`head`].
-pub fn shoulders(at: Point, r: f64) -> String {
+pub(crate) fn shoulders(at: Point, r: f64) -> String {
     let (w, h) = (0.47 * r, 0.42 * r);
     let numbers = [at.x - w, at.y + 0.5 * r, w, h, 2.0 * w];
     path("M# #a# # 0 0 1 # 0z", &numbers)

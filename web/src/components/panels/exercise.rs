@@ -144,7 +144,7 @@ fn start_again(app: &AppContext) {
 /// the result.
 fn play(app: &AppContext, outcome: Option<&AttemptOutcome>, failing_seed: Option<u64>) {
     let fails_here = matches!(outcome, Some(AttemptOutcome::Broken { promise, .. })
-        if app.with(|run, _| scene::first_of(run, (*promise))).is_some());
+        if app.with(|run, _| scene::first_of(run, *promise)).is_some());
     match failing_seed.filter(|seed| !fails_here && *seed != app.store().seed) {
         Some(seed) => app.reseed(&seed.to_string()),
         None => app.restart(),

@@ -21,6 +21,8 @@ pub struct SavedStory {
     pub older_preset: Option<String>,
     /// What looks like a mistake in the text.
     pub question: Option<String>,
+    /// Whether that is no mistake of its author: it expects a verdict that an older edition of its preset gave.
+    pub is_corrected: bool,
 }
 
 impl SavedStory {
@@ -63,7 +65,13 @@ pub fn open_saved(address: &Address, text: &str) -> Result<SavedStory, String> {
         let older = InEdition::of(address, text, edition);
         older.older_preset.is_some().then(|| older.open().ok())?
     };
-    best_edition(text, newest, Truth::FalseVerdict, older)
+    let has_false_verdict = matches!(newest, Ok((_, Truth::FalseVerdict)));
+    let mut story = best_edition(text, newest, Truth::FalseVerdict, older)?;
+    story.is_corrected = has_false_verdict
+        && (1..NEWEST_EDITION)
+            .filter_map(older)
+            .any(|(_, truth)| truth == Truth::True);
+    Ok(story)
 }
 
 /// The address at which Write shows a text.
@@ -130,6 +138,7 @@ impl InEdition {
             opened,
             text: self.text.clone(),
             older_preset: self.older_preset.clone(),
+            is_corrected: false,
             question: in_english(|| writing::notice(&self.text, figure.as_ref()?)),
         };
         Ok((story, truth))

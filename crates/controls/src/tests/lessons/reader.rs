@@ -118,7 +118,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Whether paper shows this run at this moment, with the same caption.
-    pub fn is_at_printed_state(&self) -> bool {
+    pub(crate) fn is_at_printed_state(&self) -> bool {
         let print = self.figure.address.print.as_ref();
         let still = print.and_then(|it| address::printed(&self.store, it));
         still.is_some_and(|still| {
@@ -142,7 +142,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Whether the whole caption is one that the author has written for these settings.
-    pub fn has_authors_caption(&self) -> bool {
+    pub(crate) fn has_authors_caption(&self) -> bool {
         let (shown, story) = (self.caption(), &self.store.scenario);
         story.story == shown
             || story.narration.iter().any(|line| line.say == shown)

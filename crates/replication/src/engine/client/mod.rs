@@ -279,14 +279,14 @@ impl Client {
     }
 
     /// A step may be due.
-    pub fn on_wake(&mut self, ctx: &mut ClientCtx<'_>) {
+    pub(crate) fn on_wake(&mut self, ctx: &mut ClientCtx<'_>) {
         self.ask_for_lags(ctx);
         self.poll_leader_discovery(ctx);
         self.begin_due_operations(ctx);
     }
 
     /// The settings have changed, perhaps also its rate of operations.
-    pub fn on_settings(&mut self, ctx: &mut ClientCtx<'_>) {
+    pub(crate) fn on_settings(&mut self, ctx: &mut ClientCtx<'_>) {
         let random = matches!(
             ctx.scenario.clients[usize::from(self.id.0)].does,
             Does::Random { .. }
@@ -298,7 +298,7 @@ impl Client {
     }
 
     /// The script or a person makes it do something that is not in its list.
-    pub fn on_scripted(&mut self, act: Act, ctx: &mut ClientCtx<'_>) {
+    pub(crate) fn on_scripted(&mut self, act: Act, ctx: &mut ClientCtx<'_>) {
         self.scripted.push_back(act);
         self.begin_due_operations(ctx);
     }
@@ -396,7 +396,7 @@ impl Client {
     }
 
     /// An operation may have timed out.
-    pub fn on_timeout(&mut self, op: OpId, ctx: &mut ClientCtx<'_>) {
+    pub(crate) fn on_timeout(&mut self, op: OpId, ctx: &mut ClientCtx<'_>) {
         let Some(busy) = self.busy.as_ref().filter(|busy| busy.op == op) else {
             return;
         };

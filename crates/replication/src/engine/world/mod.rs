@@ -420,7 +420,7 @@ impl<R: Replica> World<R> {
     }
 
     /// When the next thing happens, if anything does.
-    pub fn next_at(&self) -> Option<SimTime> {
+    pub(crate) fn next_at(&self) -> Option<SimTime> {
         let event_at = self.next_event_at();
         self.quiescent_at(event_at).or(event_at)
     }
@@ -560,7 +560,7 @@ impl<R: Replica> World<R> {
     }
 
     /// The same world under a scenario that differs only in the future part of its script.
-    pub fn under(&self, scenario: Arc<Scenario>) -> Self {
+    pub(crate) fn under(&self, scenario: Arc<Scenario>) -> Self {
         let world = self.clone();
         World {
             clients: equipped(world.clients, &scenario),
@@ -571,17 +571,17 @@ impl<R: Replica> World<R> {
     }
 
     /// When the last thing happened; the end of the run once it has ended.
-    pub fn now(&self) -> SimTime {
+    pub(crate) fn now(&self) -> SimTime {
         self.now
     }
 
     /// Why the run has ended, if it has.
-    pub fn ended(&self) -> Option<End> {
+    pub(crate) fn ended(&self) -> Option<End> {
         self.ended
     }
 
     /// How many records it has made.
-    pub fn records(&self) -> u32 {
+    pub(crate) fn records(&self) -> u32 {
         self.records
     }
 
@@ -596,7 +596,7 @@ impl<R: Replica> World<R> {
     }
 
     /// The estimated size in bytes.
-    pub fn bytes(&self) -> usize {
+    pub(crate) fn bytes(&self) -> usize {
         let disks: usize = self.nodes.iter().map(|node| 2 * node.disk.bytes()).sum();
         disks + self.queue.len() * (size_of::<Event<R>>() + KEY_BYTES) + size_of::<Self>()
     }

@@ -12,17 +12,17 @@ use crate::view::{BackupView, ClientView, LinkView, NodeView, TimerKind, TimerVi
 
 impl<R: Replica> World<R> {
     /// The settings in force.
-    pub fn settings(&self) -> &Settings {
+    pub(crate) fn settings(&self) -> &Settings {
         &self.settings
     }
 
     /// The links that are cut or slow.
-    pub fn links(&self) -> Vec<LinkView> {
+    pub(crate) fn links(&self) -> Vec<LinkView> {
         self.faults.links()
     }
 
     /// The backups that are kept.
-    pub fn backups(&self) -> Vec<BackupView> {
+    pub(crate) fn backups(&self) -> Vec<BackupView> {
         self.backups.views()
     }
 
@@ -90,7 +90,7 @@ impl<R: Replica> World<R> {
     }
 
     /// The sendings of all messages on the wire, oldest first.
-    pub fn in_flight(&self) -> Vec<Seq> {
+    pub(crate) fn in_flight(&self) -> Vec<Seq> {
         let on_the_wire = |event: &Event<R>| match event.what {
             EventKind::Deliver { .. } | EventKind::Lose { .. } => event.cause,
             _ => None,
@@ -104,7 +104,7 @@ impl<R: Replica> World<R> {
     }
 
     /// How many writes wait at their sender, by link.
-    pub fn unsent(&self) -> Vec<UnsentView> {
+    pub(crate) fn unsent(&self) -> Vec<UnsentView> {
         let mut by_link: Ordered<(NodeId, NodeId), u32> = Ordered::default();
         let waiting = self.nodes.iter().flat_map(|node| &node.waiting);
         for event in self.queue.events().chain(waiting) {

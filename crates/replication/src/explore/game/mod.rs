@@ -45,7 +45,7 @@ pub enum Move {
 }
 
 /// How a value of a key is written.
-pub type ValueFormat<'a> = &'a dyn Fn(KeyId, Value) -> String;
+pub(crate) type ValueFormat<'a> = &'a dyn Fn(KeyId, Value) -> String;
 
 /// The position of a game.
 #[non_exhaustive]

@@ -105,7 +105,7 @@ struct Response {
 
 impl<'a> Case<'a> {
     /// The record with this number, if the trace has it.
-    pub fn record(&self, seq: Seq) -> Option<&'a Record> {
+    pub(crate) fn record(&self, seq: Seq) -> Option<&'a Record> {
         find(self.trace, seq)
     }
 
@@ -565,7 +565,7 @@ impl Index {
     }
 
     /// Adds the next record of `trace`.
-    pub fn observe(&mut self, record: &Record, trace: &[Record]) {
+    pub(crate) fn observe(&mut self, record: &Record, trace: &[Record]) {
         let seq = record.seq;
         match record.kind {
             Kind::Invoked {

@@ -20,7 +20,7 @@ const KEYS: u8 = 3;
 
 /// The kind of versions in a history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum VersionKind {
+pub(crate) enum VersionKind {
     /// All versions have one order.
     Ordered,
     /// Versions can be siblings, and reads return them all.
@@ -29,7 +29,7 @@ pub enum VersionKind {
     Merged,
 }
 
-pub const ALL_VERSIONS: [VersionKind; 3] = [
+pub(crate) const ALL_VERSIONS: [VersionKind; 3] = [
     VersionKind::Ordered,
     VersionKind::Dotted,
     VersionKind::Merged,
@@ -126,7 +126,7 @@ fn watching_piece_by_piece_equals_watching_at_once() {
 }
 
 /// A read of one key: its invocation, its client and what it returned.
-pub struct KeyRead {
+pub(crate) struct KeyRead {
     /// The index of the last sibling's record.
     pub place: usize,
     pub read: usize,
@@ -137,13 +137,13 @@ pub struct KeyRead {
 
 impl KeyRead {
     /// Whether one of its values equals or supersedes a version.
-    pub fn covers(&self, version: Version) -> bool {
+    pub(crate) fn covers(&self, version: Version) -> bool {
         let mut held = self.held.iter();
         held.any(|held| held.version.is_some_and(|held| held.covers(&version)))
     }
 
     /// Whether this read misses nothing that another read showed with this version.
-    pub fn includes(&self, version: Version) -> bool {
+    pub(crate) fn includes(&self, version: Version) -> bool {
         match version {
             // A merged value must still contain all merged writes.
             Version::Dotted { dot, seen } if seen.covers(dot) => self.held.iter().any(|held| {
@@ -156,7 +156,7 @@ impl KeyRead {
 }
 
 /// Everything that sessions saw, in order.
-pub fn all_seen(trace: &[Record]) -> Vec<KeyRead> {
+pub(crate) fn all_seen(trace: &[Record]) -> Vec<KeyRead> {
     let invoked = |op: OpId| {
         trace
             .iter()
@@ -195,7 +195,7 @@ pub struct Done {
 }
 
 /// All acknowledged writes, in the order of their acknowledgements.
-pub fn all_done(trace: &[Record]) -> Vec<Done> {
+pub(crate) fn all_done(trace: &[Record]) -> Vec<Done> {
     let mut all = Vec::new();
     for (ended, record) in trace.iter().enumerate() {
         let Kind::Ended {
@@ -472,7 +472,7 @@ pub fn random_history(random: &mut Random, versions: VersionKind) -> Vec<Record>
 }
 
 /// Random versions, and what reads see of them.
-pub trait RandomVersions {
+pub(crate) trait RandomVersions {
     /// A random log position: any order of the writes will do.
     fn position(&mut self) -> Version;
     /// A version vector for one more write to a key. One of three nodes makes it, after it has seen some of

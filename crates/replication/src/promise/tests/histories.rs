@@ -11,13 +11,13 @@ use crate::promise::{Promise, Verdict, Violation, Watch};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Carries, Kind, MessageKind, Outcome, Record, Seq};
 
-pub use crate::promise::tests::soundness::{assert_sound, is_one_answer};
+pub(crate) use crate::promise::tests::soundness::{assert_sound, is_one_answer};
 
 pub const ALICE: ClientId = ClientId(0);
 pub const BOB: ClientId = ClientId(1);
 pub const CAROL: ClientId = ClientId(2);
-pub const BALANCE: KeyId = KeyId(0);
-pub const PHOTO: KeyId = KeyId(1);
+pub(crate) const BALANCE: KeyId = KeyId(0);
+pub(crate) const PHOTO: KeyId = KeyId(1);
 pub const L: NodeId = NodeId(0);
 pub const F1: NodeId = NodeId(1);
 pub const F2: NodeId = NodeId(2);
@@ -60,7 +60,7 @@ fn scenario(protocol: serde_json::Value) -> Scenario {
 }
 
 /// A history written by hand. Times are in milliseconds.
-pub struct HistoryBuilder {
+pub(crate) struct HistoryBuilder {
     pub scenario: Scenario,
     pub trace: Vec<Record>,
     now: SimTime,
@@ -83,7 +83,7 @@ impl Written {
     }
 
     /// The write's version in a leaderless system.
-    pub fn stamp(self) -> Version {
+    pub(crate) fn stamp(self) -> Version {
         Version::Stamp {
             at_us: i64::from(self.write.0),
             coordinator: NodeId(3),
@@ -92,7 +92,7 @@ impl Written {
     }
 
     /// The write's version as a version vector that had seen these writes. Each client has a node of its own.
-    pub fn dotted(self, had_seen: &[Written]) -> Version {
+    pub(crate) fn dotted(self, had_seen: &[Written]) -> Version {
         let dot = |written: &Written| Dot {
             node: NodeId(written.op.client.0),
             counter: written.write.0 as u16,
@@ -103,11 +103,11 @@ impl Written {
         Version::Dotted { dot, seen }
     }
 
-    pub fn held(self) -> Held {
+    pub(crate) fn held(self) -> Held {
         self.held_as(self.version())
     }
 
-    pub fn held_as(self, version: Version) -> Held {
+    pub(crate) fn held_as(self, version: Version) -> Held {
         Held {
             version: Some(version),
             value: value(self.write),
@@ -132,12 +132,12 @@ impl HistoryBuilder {
     }
 
     /// Sets the time of the records that follow.
-    pub fn at(&mut self, ms: u64) -> &mut Self {
+    pub(crate) fn at(&mut self, ms: u64) -> &mut Self {
         self.now = SimTime(ms * 1000);
         self
     }
 
-    pub fn push(&mut self, cause: Option<Seq>, kind: Kind) -> Seq {
+    pub(crate) fn push(&mut self, cause: Option<Seq>, kind: Kind) -> Seq {
         let seq = Seq(self.trace.len() as u32);
         self.trace.push(Record {
             seq,
@@ -148,7 +148,7 @@ impl HistoryBuilder {
         seq
     }
 
-    pub fn writes(&mut self, client: ClientId, key: KeyId) -> Written {
+    pub(crate) fn writes(&mut self, client: ClientId, key: KeyId) -> Written {
         self.writes += 1;
         let (op, write) = (self.op(client), WriteId(self.writes));
         let change = Change::Set(value(write));
@@ -170,7 +170,7 @@ impl HistoryBuilder {
         }
     }
 
-    pub fn told_done(&mut self, written: Written) {
+    pub(crate) fn told_done(&mut self, written: Written) {
         self.end_operation(
             written.op,
             Outcome::Written {
@@ -179,12 +179,12 @@ impl HistoryBuilder {
         );
     }
 
-    pub fn end_operation(&mut self, op: OpId, outcome: Outcome) {
+    pub(crate) fn end_operation(&mut self, op: OpId, outcome: Outcome) {
         self.push(None, Kind::Ended { op, outcome });
     }
 
     /// The client sends the same write again with its idempotency key, and the leader acknowledges it.
-    pub fn wrote_again(&mut self, earlier: Written) -> Written {
+    pub(crate) fn wrote_again(&mut self, earlier: Written) -> Written {
         let again = self.writes(earlier.op.client, earlier.key);
         let recognised = Kind::Recognised {
             node: L,
@@ -199,7 +199,7 @@ impl HistoryBuilder {
     }
 
     /// A whole write, from its invocation to its end, at the current time.
-    pub fn wrote(&mut self, client: ClientId, key: KeyId) -> Written {
+    pub(crate) fn wrote(&mut self, client: ClientId, key: KeyId) -> Written {
         let written = self.writes(client, key);
         self.told_done(written);
         written
@@ -219,7 +219,7 @@ impl HistoryBuilder {
         op
     }
 
-    pub fn served(&mut self, node: NodeId, op: OpId, key: KeyId, held: Held) {
+    pub(crate) fn served(&mut self, node: NodeId, op: OpId, key: KeyId, held: Held) {
         self.push(
             None,
             Kind::Served {
@@ -252,14 +252,20 @@ impl HistoryBuilder {
     }
 
     /// The same, with siblings.
-    pub fn read_siblings(&mut self, client: ClientId, key: KeyId, from: NodeId, held: &[Held]) {
+    pub(crate) fn read_siblings(
+        &mut self,
+        client: ClientId,
+        key: KeyId,
+        from: NodeId,
+        held: &[Held],
+    ) {
         let op = self.reads(client, &[key]);
         held.iter().for_each(|held| self.saw(op, key, from, *held));
         self.end_operation(op, Outcome::Answered);
     }
 
     /// A copy stores a write.
-    pub fn stored(&mut self, node: NodeId, written: Written) {
+    pub(crate) fn stored(&mut self, node: NodeId, written: Written) {
         let (key, version, write) = (written.key, written.stamp(), written.write);
         let newest = true;
         self.push(
@@ -275,7 +281,7 @@ impl HistoryBuilder {
     }
 
     /// A leader's message with one entry. `arrives` is in milliseconds; `None` if the message is lost.
-    pub fn appends(
+    pub(crate) fn appends(
         &mut self,
         from: NodeId,
         to: NodeId,
@@ -295,7 +301,7 @@ impl HistoryBuilder {
     }
 
     /// A coordinator's message to a copy.
-    pub fn stores(&mut self, to: NodeId, written: Written, arrives: Option<u64>) -> Seq {
+    pub(crate) fn stores(&mut self, to: NodeId, written: Written, arrives: Option<u64>) -> Seq {
         let carries = Carries {
             op: Some(written.op),
             write: Some(written.write),
@@ -304,7 +310,7 @@ impl HistoryBuilder {
         self.sends(NodeId(3), to, MessageKind::Store, carries, arrives)
     }
 
-    pub fn sends(
+    pub(crate) fn sends(
         &mut self,
         from: NodeId,
         to: NodeId,
@@ -329,7 +335,7 @@ impl HistoryBuilder {
     }
 
     /// A copy's response to a message that was delivered to it.
-    pub fn responds(
+    pub(crate) fn responds(
         &mut self,
         cause: Seq,
         from: NodeId,
@@ -342,7 +348,7 @@ impl HistoryBuilder {
         sent
     }
 
-    pub fn appended(&mut self, node: NodeId, written: Written) {
+    pub(crate) fn appended(&mut self, node: NodeId, written: Written) {
         let (partition, position) = (self.scenario.partition_of(written.key), written.position);
         self.push(
             None,
@@ -355,7 +361,7 @@ impl HistoryBuilder {
         );
     }
 
-    pub fn persisted(&mut self, node: NodeId, written: Written) {
+    pub(crate) fn persisted(&mut self, node: NodeId, written: Written) {
         let (partition, position) = (self.scenario.partition_of(written.key), written.position);
         self.push(
             None,
@@ -368,7 +374,7 @@ impl HistoryBuilder {
         );
     }
 
-    pub fn discarded(&mut self, node: NodeId, written: Written) {
+    pub(crate) fn discarded(&mut self, node: NodeId, written: Written) {
         let (partition, position) = (self.scenario.partition_of(written.key), written.position);
         self.push(
             None,
@@ -381,12 +387,12 @@ impl HistoryBuilder {
         );
     }
 
-    pub fn acknowledged(&mut self, node: NodeId, written: Written, epoch: u32) {
+    pub(crate) fn acknowledged(&mut self, node: NodeId, written: Written, epoch: u32) {
         self.acknowledges(node, written, written.version(), epoch);
     }
 
     /// Acknowledges a write with any version, in a system without a leader.
-    pub fn acknowledged_as(&mut self, node: NodeId, written: Written, version: Version) {
+    pub(crate) fn acknowledged_as(&mut self, node: NodeId, written: Written, version: Version) {
         self.acknowledges(node, written, version, 0);
     }
 
@@ -407,7 +413,7 @@ impl HistoryBuilder {
     }
 
     /// A replica becomes leader of the first partition, with entries up to this index of the first epoch.
-    pub fn promoted(&mut self, node: NodeId, epoch: u32, last: u32) {
+    pub(crate) fn promoted(&mut self, node: NodeId, epoch: u32, last: u32) {
         let last = Position {
             epoch: u32::from(last > 0),
             index: last,
@@ -423,27 +429,27 @@ impl HistoryBuilder {
         );
     }
 
-    pub fn crashed(&mut self, node: NodeId) {
+    pub(crate) fn crashed(&mut self, node: NodeId) {
         let disk_lost = false;
         self.push(None, Kind::Crashed { node, disk_lost });
     }
 
-    pub fn lost_its_disk(&mut self, node: NodeId) {
+    pub(crate) fn lost_its_disk(&mut self, node: NodeId) {
         let disk_lost = true;
         self.push(None, Kind::Crashed { node, disk_lost });
     }
 
     /// A replica's disk is replaced by older data, of an earlier moment. Records of its content must follow.
-    pub fn restored(&mut self, node: NodeId, as_of_ms: u64) {
+    pub(crate) fn restored(&mut self, node: NodeId, as_of_ms: u64) {
         let as_of = SimTime(as_of_ms * 1000);
         self.push(None, Kind::Restored { node, as_of });
     }
 
-    pub fn restarted(&mut self, node: NodeId) {
+    pub(crate) fn restarted(&mut self, node: NodeId) {
         self.push(None, Kind::Restarted { node });
     }
 
-    pub fn watched(&self) -> Watch {
+    pub(crate) fn watched(&self) -> Watch {
         let mut watch = Watch::new(&self.scenario);
         watch.observe(&self.trace, &self.scenario);
         watch

@@ -39,14 +39,14 @@ pub fn with(scenario: &Scenario, pointer: &str, value: Json) -> Scenario {
     changed.unwrap_or_else(|error| panic!("{error}"))
 }
 
-pub fn trace_of(scenario: &Scenario, seed: u64) -> Vec<Record> {
+pub(crate) fn trace_of(scenario: &Scenario, seed: u64) -> Vec<Record> {
     let mut run = run::open(Arc::new(scenario.clone()), seed);
     run.seek(SimTime(60_000_000));
     run.records().to_vec()
 }
 
 /// One leader, with each acknowledgement rule and each visibility, without faults and with crashes.
-pub fn one_leader_runs() -> Vec<Scenario> {
+pub(crate) fn one_leader_runs() -> Vec<Scenario> {
     let acks = [
         json!({ "mode": "async" }),
         json!({ "mode": "semi_sync", "k": 1, "timeout_ms": 300 }),
@@ -82,7 +82,7 @@ pub fn one_leader_runs() -> Vec<Scenario> {
 
 /// One leader, with all other faults and settings: lost and replaced disks, cuts, pauses, a failover manager,
 /// leases, snapshots, and no fencing.
-pub fn troubled_runs() -> Vec<Scenario> {
+pub(crate) fn troubled_runs() -> Vec<Scenario> {
     let script = json!([
         { "at_ms": 700, "crash": "F1", "lose_disk": true }, { "at_ms": 1000, "restart": "F1" },
         { "at_ms": 1400, "cut": "leader", "from": ["F1", "F2"] }, { "at_ms": 2100, "heal": "all" },
@@ -114,7 +114,7 @@ pub fn troubled_runs() -> Vec<Scenario> {
 }
 
 /// A slow and lossy network. Leaders seem to be down, and their successors miss many writes.
-pub fn restless_run() -> Scenario {
+pub(crate) fn restless_run() -> Scenario {
     let protocol = json!({
         "kind": "single_leader", "nodes": 3, "partitions": 1, "ack": { "mode": "async" }, "failure_timeout_ms": 150
     });
@@ -132,7 +132,7 @@ pub fn restless_run() -> Scenario {
     restless.unwrap_or_else(|error| panic!("{error}"))
 }
 
-pub fn leaderless_runs() -> Vec<Scenario> {
+pub(crate) fn leaderless_runs() -> Vec<Scenario> {
     let leg = json!({ "exponential": { "mean_ms": 60 } });
     let stormy = json!([{ "at_ms": 1000, "crash": "A" }, { "at_ms": 3000, "restart": "A" }]);
     let mut all = Vec::new();
@@ -152,7 +152,7 @@ pub fn leaderless_runs() -> Vec<Scenario> {
 }
 
 /// Leaderless, with siblings, hints and repairs, and with lost and restored disks.
-pub fn siblings_and_hints_runs() -> Vec<Scenario> {
+pub(crate) fn siblings_and_hints_runs() -> Vec<Scenario> {
     let leg = json!({ "exponential": { "mean_ms": 60 } });
     let script = json!([
         { "at_ms": 600, "crash": "A" }, { "at_ms": 1500, "restart": "A" },
@@ -187,7 +187,7 @@ pub fn siblings_and_hints_runs() -> Vec<Scenario> {
 }
 
 /// Leaderless, with deletions whose tombstones expire, and with absent replicas and lost and restored disks.
-pub fn deleting_runs() -> Vec<Scenario> {
+pub(crate) fn deleting_runs() -> Vec<Scenario> {
     let script = json!([
         { "at_ms": 500, "crash": "C" }, { "at_ms": 2600, "restart": "C" },
         { "at_ms": 3000, "crash": "A", "lose_disk": true }, { "at_ms": 3300, "restart": "A" },
@@ -217,7 +217,7 @@ pub fn deleting_runs() -> Vec<Scenario> {
 }
 
 /// Disks that flush only now and then, and machines that crash before they flush.
-pub fn unflushed_runs() -> Vec<Scenario> {
+pub(crate) fn unflushed_runs() -> Vec<Scenario> {
     let script = |nodes: [&str; 3]| {
         let crash = |(i, node)| json!({ "at_ms": 1200 + 30 * i, "crash": node });
         let restart = |(i, node)| json!({ "at_ms": 2000 + 300 * i, "restart": node });
@@ -245,7 +245,7 @@ pub fn unflushed_runs() -> Vec<Scenario> {
 }
 
 /// Leaders in three regions, far from each other.
-pub fn multi_leader_runs() -> Vec<Scenario> {
+pub(crate) fn multi_leader_runs() -> Vec<Scenario> {
     let script = json!([
         { "at_ms": 800, "cut": "east 1", "from": "west 1" }, { "at_ms": 1800, "heal": "all" },
         { "at_ms": 2200, "crash": "west 1" }, { "at_ms": 2700, "restart": "west 1" },
@@ -283,7 +283,7 @@ pub fn multi_leader_runs() -> Vec<Scenario> {
 }
 
 /// Each kind of system, with messages that carry data dropped or delayed for long.
-pub fn disturbed_runs() -> Vec<Scenario> {
+pub(crate) fn disturbed_runs() -> Vec<Scenario> {
     let messages = [
         "append",
         "store",

@@ -9,7 +9,7 @@ use crate::trace::{Action, Kind, Record};
 /// Checks that the evidence of each violation is exact. A monitor that gets only the evidence must find the
 /// same violation, including its cause. If any one record is missing, it must not. And the sentence may say
 /// only what the evidence shows.
-pub fn assert_sound(violations: &[Violation], trace: &[Record], scenario: &Scenario) {
+pub(crate) fn assert_sound(violations: &[Violation], trace: &[Record], scenario: &Scenario) {
     for violation in violations {
         let evidence: Vec<Record> = violation
             .evidence
@@ -76,7 +76,7 @@ fn found_again(
 }
 
 /// Whether both records show values of the same key to the same read.
-pub fn is_one_answer(one: &Record, other: &Record) -> bool {
+pub(crate) fn is_one_answer(one: &Record, other: &Record) -> bool {
     matches!((one.kind, other.kind), (Kind::Saw { op, key, .. }, Kind::Saw { op: of, key: same, .. })
         if (op, key) == (of, same))
 }

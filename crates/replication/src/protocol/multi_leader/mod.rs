@@ -54,9 +54,9 @@ use crate::view::{NodeView, Role, Waiting};
 mod causal;
 mod certified;
 #[doc(hidden)]
-pub mod disk;
+pub(crate) mod disk;
 #[doc(hidden)]
-pub mod peers;
+pub(crate) mod peers;
 #[doc(hidden)]
 pub mod state;
 #[cfg(test)]

@@ -18,7 +18,7 @@ const WINDOW: u32 = 256;
 /// a request with a fresh nonce, and ignores acknowledgements until one echoes that nonce. Otherwise a delayed
 /// acknowledgement from before the crash could hide updates that the peer has lost, and they would never be sent again.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Peer {
+pub(crate) struct Peer {
     /// The peer's id.
     pub id: NodeId,
     link: Link,
@@ -50,7 +50,7 @@ enum Link {
 }
 
 /// A replica's peers, in order.
-pub fn peers_of(id: NodeId, structure: &Structure) -> Vec<Peer> {
+pub(crate) fn peers_of(id: NodeId, structure: &Structure) -> Vec<Peer> {
     let peer = |other| {
         Some(Peer {
             id: other,
@@ -94,25 +94,25 @@ impl Peer {
     }
 
     /// The nonce of the pending resync request. No updates are sent until it is answered.
-    pub fn pending_nonce(&self) -> Option<i64> {
+    pub(crate) fn pending_nonce(&self) -> Option<i64> {
         self.nonce
     }
 
     /// Records that a resync request with this nonce was sent.
-    pub fn begin_resync(&mut self, nonce: i64) {
+    pub(crate) fn begin_resync(&mut self, nonce: i64) {
         self.nonce = Some(nonce);
         self.in_flight = 0;
     }
 
     /// Records the incarnation of a message. Returns whether it has changed, which calls for a resync.
-    pub fn observe_incarnation(&mut self, incarnation: i64) -> bool {
+    pub(crate) fn observe_incarnation(&mut self, incarnation: i64) -> bool {
         // If this replica has just started itself, it has already asked.
         let before = self.incarnation.replace(incarnation);
         before.is_some_and(|before| before != incarnation)
     }
 
     /// Records updates that the peer has sent: they need not be sent back.
-    pub fn record_sent(&mut self, updates: &[Arc<Update>]) {
+    pub(crate) fn record_sent(&mut self, updates: &[Arc<Update>]) {
         if self.nonce.is_none() {
             updates
                 .iter()
@@ -121,14 +121,14 @@ impl Peer {
     }
 
     /// Records an acknowledgement from the known incarnation.
-    pub fn record_ack(&mut self, counts: &Counts) {
+    pub(crate) fn record_ack(&mut self, counts: &Counts) {
         if self.nonce.is_none() {
             self.acked.join(counts);
         }
     }
 
     /// Returns whether a reply has the pending nonce. If so, its counts replace the known ones, which may be too high.
-    pub fn finish_resync(&mut self, nonce: i64, counts: &Counts) -> bool {
+    pub(crate) fn finish_resync(&mut self, nonce: i64, counts: &Counts) -> bool {
         let open = self.nonce == Some(nonce);
         if open {
             self.nonce = None;
@@ -139,7 +139,7 @@ impl Peer {
     }
 
     /// How many of a leader's own updates it has, by stream.
-    pub fn has_of(&self, origin: NodeId) -> impl Iterator<Item = (Incarnation, u32)> {
+    pub(crate) fn has_of(&self, origin: NodeId) -> impl Iterator<Item = (Incarnation, u32)> {
         self.acked.of(origin)
     }
 
@@ -197,7 +197,7 @@ impl Peer {
     }
 
     /// Makes sure that everything on its way is sent again.
-    pub fn start_over(&mut self) {
+    pub(crate) fn start_over(&mut self) {
         (self.next, self.in_flight) = (self.base, 0);
     }
 }

@@ -217,7 +217,7 @@ impl KeyState {
     }
 
     /// What a read shows: all siblings in order, and always at least one item.
-    pub fn held(&self) -> SmallVec<Held, 1> {
+    pub(crate) fn held(&self) -> SmallVec<Held, 1> {
         self.held_over(Value::Absent)
     }
 
@@ -274,12 +274,12 @@ impl KeyState {
 
     /// The writes that make up the current value: the winner, or the siblings. `None` if all writes do, because they
     /// were merged.
-    pub fn made_of(&self) -> Option<&[Arc<Update>]> {
+    pub(crate) fn made_of(&self) -> Option<&[Arc<Update>]> {
         matches!(self.merged, Merged::Register).then_some(&self.heads)
     }
 
     /// Bytes, by estimate.
-    pub fn bytes(&self) -> usize {
+    pub(crate) fn bytes(&self) -> usize {
         let items = match &self.merged {
             Merged::Set(items) => items.len(),
             _ => 0,

@@ -93,7 +93,7 @@ impl Counts {
     }
 
     /// Counts an update if it is the next of its stream.
-    pub fn take(&mut self, update: &Update) -> bool {
+    pub(crate) fn take(&mut self, update: &Update) -> bool {
         let count = self.0.or_insert(update.stream, 0);
         let next = *count + 1 == update.number;
         *count += u32::from(next);
@@ -101,20 +101,20 @@ impl Counts {
     }
 
     /// A defect for tests: accepts an update although an earlier one is missing.
-    pub fn jump_to(&mut self, update: &Update) -> bool {
+    pub(crate) fn jump_to(&mut self, update: &Update) -> bool {
         let before = self.get(update.stream);
         self.raise(update.stream, update.number);
         before < update.number
     }
 
     /// Raises the count of a stream to at least this number.
-    pub fn raise(&mut self, stream: Incarnation, to: u32) {
+    pub(crate) fn raise(&mut self, stream: Incarnation, to: u32) {
         let count = self.0.or_insert(stream, 0);
         *count = (*count).max(to);
     }
 
     /// Raises every count to at least the other's.
-    pub fn join(&mut self, other: &Counts) {
+    pub(crate) fn join(&mut self, other: &Counts) {
         other
             .0
             .iter()
@@ -128,7 +128,7 @@ impl Counts {
     }
 
     /// Bytes, by estimate.
-    pub fn bytes(&self) -> usize {
+    pub(crate) fn bytes(&self) -> usize {
         self.0.len() * size_of::<(Incarnation, u32)>()
     }
 }

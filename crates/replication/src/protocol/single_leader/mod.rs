@@ -45,7 +45,7 @@ mod replication;
 mod state_reduction;
 #[cfg(test)]
 mod tests;
-pub mod total_order;
+pub(crate) mod total_order;
 mod wire;
 
 use disk::{DiskLog, WhatChanged};

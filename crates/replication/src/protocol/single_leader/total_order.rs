@@ -20,7 +20,7 @@ use crate::view::{LogView, Role};
 
 /// A member's part in the order.
 #[derive(Clone, Debug, PartialEq)]
-pub struct OneOrder {
+pub(crate) struct OneOrder {
     log: Group,
     /// If it keeps the order: how many committed entries it has told the others of.
     told: u32,
@@ -62,7 +62,7 @@ impl OneOrder {
     }
 
     /// How many entries it shows.
-    pub fn shown_upto(&self) -> u32 {
+    pub(crate) fn shown_upto(&self) -> u32 {
         self.log.applied
     }
 
@@ -128,7 +128,7 @@ impl OneOrder {
 
     /// Call this after every other event. The member that keeps the order tells the others at once how much of the
     /// log is final. If it can't reach a majority, it stops leading.
-    pub fn mind(&mut self, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn mind(&mut self, ctx: GroupCtx<'_, '_>) {
         let log = &mut self.log;
         if let Some(shared) = &mut self.shared {
             shared.mind(log, ctx);
@@ -188,7 +188,7 @@ impl OneOrder {
     }
 
     /// Something is on its disk.
-    pub fn on_persisted(&mut self, change: LogChange, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn on_persisted(&mut self, change: LogChange, ctx: GroupCtx<'_, '_>) {
         let what: WhatChanged = change.what;
         self.log.on_persisted(what, ctx);
     }

@@ -89,7 +89,7 @@ macro_rules! options {
 
         impl Options {
             /// The options of a scenario that names none.
-            pub const DEFAULT: Options = Options { $($field: $name.usual,)* winner: crate::scenario::Winner::ByConflicts,
+            pub(crate) const DEFAULT: Options = Options { $($field: $name.usual,)* winner: crate::scenario::Winner::ByConflicts,
                 clients_coordinate: false, not_applying: 0, first_values: Vec::new() };
 
             /// The options of a document that the reader has accepted.

@@ -11,7 +11,7 @@ use crate::scenario::{Backlog, MemberWait, RestartedLeader};
 
 impl Options {
     /// What copies hold of a key before its first write.
-    pub fn first_value(&self, key: KeyId) -> Value {
+    pub(crate) fn first_value(&self, key: KeyId) -> Value {
         self.first_values
             .get(usize::from(key.0))
             .copied()

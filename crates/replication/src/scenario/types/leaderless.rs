@@ -106,7 +106,7 @@ impl Quorum {
     }
 
     /// Whether these answers are enough.
-    pub fn is_met(&self, answered: u16) -> bool {
+    pub(crate) fn is_met(&self, answered: u16) -> bool {
         let mut groups = self.groups.iter();
         groups.all(|(group, need)| (group & answered).count_ones() >= u32::from(*need))
     }

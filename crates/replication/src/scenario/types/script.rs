@@ -102,7 +102,7 @@ pub enum Intervention {
 
 impl Intervention {
     /// What an entry does that only says something: it drops a message from nowhere. So the run lasts until then.
-    pub const NOTHING: Intervention = {
+    pub(crate) const NOTHING: Intervention = {
         let nowhere = Targets {
             places: Places {
                 nodes: 0,

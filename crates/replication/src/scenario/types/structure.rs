@@ -55,7 +55,7 @@ impl Structure {
     }
 
     /// The number of the failover manager, or of the first one, if there is any.
-    pub fn manager(&self) -> Option<NodeId> {
+    pub(crate) fn manager(&self) -> Option<NodeId> {
         self.managers().next()
     }
 

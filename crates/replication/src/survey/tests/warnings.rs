@@ -56,22 +56,13 @@ fn crash(at_ms: u32) -> (&'static str, Json) {
 #[test]
 fn an_ordinary_survey_has_no_remark() {
     let survey = survey(&[("/network/jitter", json!(2))]);
-    assert_eq!(survey.remarks(&[]), [""; 0]);
+    assert!(survey.warnings(&[]).is_empty() && survey.assumptions().is_empty());
 }
 
 #[test]
 fn a_jitter_that_is_not_given_is_named() {
     let value = assumed(&survey(&[]), "/network/jitter");
     assert_eq!(value.unwrap(), "not given, so p99 = 2 × median");
-}
-
-#[test]
-fn remarks_are_the_warnings_and_then_the_assumptions() {
-    let survey = survey(&[("/network/lag_spikes", json!({ "to_ms": 100 }))]);
-    let (warnings, remarks) = (survey.warnings(&[]), survey.remarks(&[]));
-    assert_eq!(remarks.len(), warnings.len() + survey.assumptions().len());
-    assert_eq!(remarks[0], warnings[0].to_string());
-    assert!(remarks[0].contains(&warnings[0].pointer));
 }
 
 #[test]

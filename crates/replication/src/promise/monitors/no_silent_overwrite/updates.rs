@@ -3,9 +3,7 @@
 //! The trace can't tell, because a leaderless client sends only the resulting value.
 
 use crate::primitives::ids::{Change, OpId};
-use crate::scenario::{
-    Act, ClientOperation, Does, Intervention, ProtocolKind, RandomChanges, Scenario,
-};
+use crate::scenario::{Act, ClientOperation, Does, Intervention, RandomChanges, Scenario};
 
 /// Whether an operation of a scenario is an update.
 #[derive(Debug)]
@@ -40,15 +38,6 @@ impl Updates {
             None => client.random || client.steps.get(op.number as usize) == Some(&true),
         }
     }
-}
-
-/// Whether a client of a scenario reads a value and then writes one that builds on it.
-pub fn can_lose_updates(scenario: &Scenario) -> bool {
-    let updates = |client: &ClientUpdates| {
-        client.random || client.steps.contains(&true) || client.scripted.contains(&true)
-    };
-    scenario.structure.kind == ProtocolKind::Leaderless
-        && Updates::of(scenario).0.iter().any(updates)
 }
 
 fn is_update(act: &Act) -> bool {

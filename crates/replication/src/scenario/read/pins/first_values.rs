@@ -32,7 +32,7 @@ pub(crate) fn by_key(scenario: &Scenario) -> Vec<Value> {
 
 impl Scenario {
     /// What all copies hold of a key before its first write. No write has made this value, so it has no version.
-    pub fn first_value(&self, key: KeyId) -> Value {
+    pub(crate) fn first_value(&self, key: KeyId) -> Value {
         let names = &self.names;
         let number = |among: &[String], name: &Json| {
             let mut among = among.iter();

@@ -31,11 +31,7 @@ fn what_is_found_apart_agrees_with_the_definition() {
         let on = [On::Logs, On::Stamps, On::Dots, On::Sums][case as usize % 4];
         let history = random_history(random, on);
         let (trace, scenario) = (&history.trace, &history.scenario);
-        let mut watch = if case % 50 < 4 {
-            Watch::new(scenario)
-        } else {
-            Watch::counting(scenario)
-        };
+        let mut watch = Watch::new(scenario);
         watch.observe(trace, scenario);
         let defined = by_definition(trace, on);
         for (rest, expected) in &defined {

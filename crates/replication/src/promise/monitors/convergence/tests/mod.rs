@@ -24,7 +24,13 @@ impl HistoryBuilder {
         self.at(ms).push(None, Kind::Rested { since })
     }
 
-    pub fn stored_as(&mut self, node: NodeId, written: Written, version: Version, newest: bool) {
+    pub(crate) fn stored_as(
+        &mut self,
+        node: NodeId,
+        written: Written,
+        version: Version,
+        newest: bool,
+    ) {
         let (key, write) = (written.key, written.write);
         self.push(
             None,
