@@ -87,3 +87,11 @@ fn a_copy_coordinates_if_a_setting_needs_that() {
         );
     }
 }
+
+#[test]
+fn a_copy_beyond_a_split_is_not_said_to_be_merely_late() {
+    let split = quorums(3, 1, 1).payment_in(Situation::NetworkSplits);
+    let simulation = captions::watch(&split.scenario(), violation_time(split.run().as_ref(), 0));
+    let text = captions::said(&simulation).text;
+    assert!(text.starts_with("The network was cut, so"), "{text}");
+}

@@ -1,10 +1,10 @@
 //! Why a read got an old value.
 
-use replication::primitives::ids::{NodeId, WriteId};
+use replication::primitives::ids::{NodeId, Place, WriteId};
 use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::scenario::Names;
-use replication::trace::{Action, Kind, Record, Seq};
+use replication::trace::{Action, Kind, MessageKind, Record, Seq};
 use text::tr;
 
 use crate::query::story::focus::stale_answers;
@@ -35,6 +35,9 @@ pub fn why_old(run: &dyn Run, names: &Names, violation: &Violation) -> Option<St
     }
     let name = names.node(copy);
     Some(match stored(copy) {
+        None if met_a_cut(so_far, missed, copy) => {
+            tr!("The network was cut, so the write did not reach {name}.")
+        }
         None => tr!("{name} did not have the write yet."),
         Some(stored) if stored > served => tr!("{name} answered before it got the write."),
         Some(_) if run.scenario().structure.has_one_log() => {
@@ -42,6 +45,17 @@ pub fn why_old(run: &dyn Run, names: &Names, violation: &Violation) -> Option<St
         }
         // Without one log, another write may have won over it.
         Some(_) => return None,
+    })
+}
+
+/// Whether a coordinator has sent a write to a copy over a cut link. Unlike a leader, it does not send it again.
+fn met_a_cut(records: &[Record], write: WriteId, copy: NodeId) -> bool {
+    let cut = records
+        .iter()
+        .filter(|record| matches!(record.kind, Kind::Lost { cut: true }));
+    cut.filter_map(|record| record.cause).any(|sent| {
+        matches!(records[sent.index()].kind, Kind::Sent { message: MessageKind::Store, to, carries, .. }
+            if to == Place::Node(copy) && carries.write == Some(write))
     })
 }
 
