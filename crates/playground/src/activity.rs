@@ -143,7 +143,6 @@ impl Playground {
             injections: Vec::new(),
             is_arranged: false,
             actions: Vec::new(),
-
             ..self.clone()
         }
     }

@@ -76,7 +76,6 @@ impl Extra {
             changes,
             kinds: vec![preset.kind.as_str().into()],
             setups: Vec::new(),
-
             system: System::of(preset),
         }
     }
@@ -110,7 +109,6 @@ impl Extra {
             changes,
             kinds: Vec::new(),
             setups: Vec::new(),
-
             system: System::USUAL,
         }
     }

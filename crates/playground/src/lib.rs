@@ -171,7 +171,6 @@ impl Playground {
     pub fn is_untouched(&self) -> bool {
         let untouched = Playground {
             activity: self.activity,
-
             ..Self::default()
         };
         *self == untouched

@@ -138,7 +138,6 @@ impl Setup {
             ProtocolKind::Leaderless => structure.copies,
             _ => structure.nodes,
         });
-
         let mut w = u32::from(write_quorum(round));
         // Such a group soon goes on without a silent member, so it promises only a majority.
         let has_quorum = settings.ack == Ack::Quorum || structure.kind == ProtocolKind::MultiLeader;

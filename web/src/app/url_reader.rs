@@ -271,7 +271,6 @@ impl PendingRun {
         if let Some(text) = in_english(|| url_error_message(&self.visit, &opened.problems)) {
             host::say(&HostEvent::Error { text });
         }
-
         let pending = Rc::clone(self);
         self.app.player().after_search(Callback::from(move |()| {
             let app = &pending.app;

@@ -312,7 +312,6 @@ fn the_reference_describes_the_commands_as_they_are() {
             );
         }
     }
-
     let file = concat!(
         env!("CARGO_MANIFEST_DIR"),
         "/../../docs/reference/commands.md"

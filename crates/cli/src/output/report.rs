@@ -93,7 +93,6 @@ impl RunReport {
             metrics: measure_run(run),
             acked_writes_away: writes_away(run.scenario(), run.records()),
             beyond_the_model: beyond_the_model(run.scenario()),
-
             caveat,
         }
     }

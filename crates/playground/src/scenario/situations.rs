@@ -59,7 +59,6 @@ pub(super) fn script(playground: &Playground, fault_free: &Scenario) -> Vec<Json
             let split_us = 1000 * settle_ms(playground, fault_free);
             let is_during_split =
                 |when: Trigger| when.op == payment && (when.begun || when.wait_us < split_us);
-
             let mut triggers = playground.actions.iter().filter_map(|action| action.when);
             if triggers.any(is_during_split) {
                 // A visitor who acts during the split also decides when it ends.

@@ -28,7 +28,6 @@ use crate::trace::{self, Kind, MessageKind};
 #[derive(Debug)]
 pub struct Environment {
     pub scenario: Arc<Scenario>,
-
     rng: Rng,
     streams: Streams,
     bounds: Bounds,
@@ -55,7 +54,6 @@ impl Environment {
         });
         Environment {
             choices: choices.collect(),
-
             handovers: scenario.handovers(),
             scenario: Arc::new(scenario),
             rng: Rng::new(bounds.seed),

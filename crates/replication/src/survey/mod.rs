@@ -393,7 +393,6 @@ impl Survey {
         if let Some(seed) = self.seeds.common(&other.seeds) {
             return Err(MergeError::Seed(seed));
         }
-
         self.seeds.merge(&other.seeds);
         self.ended.merge(&other.ended);
         self.runs_with_faults = self.runs_with_faults.saturating_add(other.runs_with_faults);

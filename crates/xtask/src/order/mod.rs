@@ -24,7 +24,7 @@ const ORDERS: &[Order] = &[
         name: "replication",
         rows: &[
             &["primitives"],
-            &["trace", "view", "scenario::types"],
+            &["trace", "view"],
             &["scenario", "faults"],
             &["facts"],
             // A monitor can't look into a replica, and no replica knows about the promises.

@@ -70,8 +70,8 @@ test('a full stop behind a link belongs to the sentence around it', { tag: '@rar
 });
 
 test('a run that comes out differently than when its link was made is not passed off as the same', async ({ page }) => {
-  await page.goto('./#double-transfer?at=1200&made=0.0000000a');
-  await expect(page.getByRole('alert')).toContainText('made with version 0 of the simulation');
+  await page.goto('./#double-transfer?at=1200&made=999.0000000a');
+  await expect(page.getByRole('alert')).toContainText('The story has changed');
 });
 
 test('a link opens at the moment that one sees, and a figure at its start, in the colours that one chooses', { tag: '@rare' }, async ({ page }) => {

@@ -289,6 +289,7 @@ test('its address opens the same settings at the same moment', async ({ page, co
   await mode(page, 'Leaderless').check();
   await played(page);
   await slider(page, 'Copies N').fill('5');
+  for (const name of ['Write W', 'Read R']) await slider(page, name).fill('1');
   await expect(alice(page)).toContainText(/saw.*\$100/);
   const at_us = await now_us(page);
   await expect(page).toHaveURL(new RegExp(`at=${at_us / 1000}&`));

@@ -371,7 +371,6 @@ impl<R: Replica> World<R> {
         if !Arc::ptr_eq(in_force, &fresh.settings) {
             in_force.clone_from(&fresh.settings);
         }
-
         rng.reseed(seed);
         *now = SimTime::ZERO;
         queue.clear();

@@ -23,8 +23,6 @@ pub(crate) struct Lock {
     answered: Vec<(LocalTime, NodeId)>,
     /// Until when it has not noticed that it was paused.
     pub waking_until: Option<LocalTime>,
-    /// The option `lock_retry_ms`, for views, which have no options.
-    pub retry_us: u64,
 }
 
 impl Lock {

@@ -68,9 +68,6 @@ impl Group {
             self.leading.counts_since = None;
             return false;
         }
-        if let Some(lock) = &mut self.leading.lock {
-            lock.retry_us = ctx.settings.options.lock_retry_us;
-        }
         self.leading.counts_since.get_or_insert(ctx.now);
         self.notice_pause(ctx);
         let at = self.steps_down_at(ctx.now, ctx.structure, ctx.settings);
@@ -97,7 +94,7 @@ impl Group {
         if structure.managers > 0 && patience_us >= 3 * heartbeat_us {
             patience_us -= heartbeat_us;
         }
-        if let Some(retry_us @ 1..) = lock.map(|lock| lock.retry_us) {
+        if let Some(retry_us @ 1..) = lock.map(|_| settings.options.lock_retry_us) {
             // Patroni enforces `loop_wait + 2 * retry_timeout <= ttl`.
             let retry_us_max = settings.failure_timeout_us.saturating_sub(heartbeat_us) / 2;
             patience_us = patience_us.min(heartbeat_us + retry_us.min(retry_us_max));
