@@ -4,7 +4,7 @@ use scene::quantity::wait_words;
 use text::{tr, trn};
 
 use crate::summary::unbroken;
-use crate::{Parameter, RateCache, Rates, Setup, Status};
+use crate::{Mode, Parameter, RateCache, Rates, Setup, Status};
 
 /// The fact of a slider. It has a wait once that is measured, unless such requests fail or stall. `setup` is that of the open round.
 ///
@@ -38,6 +38,9 @@ pub fn slider_fact(
     };
     let (copies, wait_us) = match parameter {
         Parameter::Copies => return None,
+        Parameter::Lag if setup.mode == Mode::Leaderless => {
+            return Some(tr!("to a far copy").to_owned());
+        }
         Parameter::Lag => return Some(tr!("from copy to copy").to_owned()),
         Parameter::Write => {
             // Semi-sync settles for fewer copies when its followers are down.
@@ -47,6 +50,11 @@ pub fn slider_fact(
                 write_us,
             )
         }
+        // Such a read may ask more copies than it waits for.
+        Parameter::Read if setup.mode == Mode::Leaderless => (
+            trn!(context: "a read", setup.r, "needs {r} copy", "needs {r} copies", r = setup.r),
+            read_us,
+        ),
         Parameter::Read => {
             let r = setup.r;
             (

@@ -23,12 +23,18 @@ pub fn current_operation(run: &dyn Run, index: &SceneIndex) -> Option<OpId> {
     Some(last.op)
 }
 
-/// What has become of a person's last operation.
+/// What has become of a person's last operation, or of one that has just ended.
 pub fn operation_words(run: &dyn Run, index: &SceneIndex, op: OpId) -> Option<String> {
     let names = stage_names(run, index);
     let now = Moment::of(run, index).with_names(&names);
-    let last = last_operations(&now).find(|last| last.op == op)?;
-    Some(operation(&now, &last))
+    let facts = now.index.op(op)?;
+    // The client's next operation may begin in the moment in which this one ends.
+    let has_just_ended = facts
+        .ended
+        .is_some_and(|(seq, _)| run.records()[seq.index()].at == run.now());
+    let is_current = has_just_ended || now.last_op(op.client)?.invoked == facts.invoked;
+    let exchange = Exchange::of(&now, facts.invoked, None).filter(|_| is_current)?;
+    Some(operation(&now, &exchange))
 }
 
 /// The same if exactly one operation is under way, or if nothing has changed since the answer to a read.

@@ -130,7 +130,7 @@ test('a figure with one slider fits the size of its attributes, and reports one 
   await page.goto('./#playground?knobs=lag&lanes=read-your-writes,monotonic-reads&view=figure');
   await expect(page.locator('.promise-card').first()).toHaveAccessibleName(/^Read your writes broken in \d+/);
   await page.goto('./#playground?knobs=w,r&lanes=read-your-writes&mode=leaderless&view=figure');
-  await expect(page.locator('.fact')).toHaveText([/^needs 2 copies, waits \d/, /^asks 2 copies, waits \d/]);
+  await expect(page.locator('.fact')).toHaveText([/^needs 2 copies, waits \d/, /^needs 2 copies, waits \d/]);
   await axe();
 });
 

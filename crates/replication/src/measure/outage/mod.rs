@@ -315,9 +315,26 @@ impl Outages {
             }),
             ProtocolKind::Leaderless => keys.all(|key| {
                 self.in_each_region(structure, |region, silent| {
+                    if settings.options.clients_coordinate {
+                        let is_reached = |node: NodeId| silent & node.bit() == 0;
+                        return has_a_quorum(
+                            key,
+                            structure.leader_of(region),
+                            is_reached,
+                            structure,
+                            settings,
+                        );
+                    }
                     let asked = routing::coordinators(region, silent, structure, settings);
                     let mut asked = asked.into_iter().filter(|node| silent & node.bit() == 0);
-                    asked.any(|node| self.has_a_quorum(key, node, structure, settings))
+                    asked.any(|coordinator| {
+                        let is_reached = |node: NodeId| {
+                            self.runs(node)
+                                && (node == coordinator
+                                    || self.are_linked(Place::Node(coordinator), Place::Node(node)))
+                        };
+                        has_a_quorum(key, coordinator, is_reached, structure, settings)
+                    })
                 })
             }),
         }
@@ -403,27 +420,6 @@ impl Outages {
         }
     }
 
-    /// No leader: whether this coordinator reaches the copies that a write of the key waits for.
-    fn has_a_quorum(
-        &self,
-        key: KeyId,
-        coordinator: NodeId,
-        structure: &Structure,
-        settings: &Settings,
-    ) -> bool {
-        let is_there = |node: &NodeId| {
-            let may_keep =
-                settings.sloppy.is_some() || structure.copies_of(key).any(|of| of == *node);
-            let is_linked = coordinator == *node
-                || self.are_linked(Place::Node(coordinator), Place::Node(*node));
-            may_keep && self.runs(*node) && is_linked
-        };
-        let there = structure.replicas().filter(is_there);
-        let there = there.fold(0, |all, node| all | node.bit());
-        let (scope, w) = (settings.write_quorum, settings.w);
-        Quorum::new(scope, w, key, coordinator, structure).is_met(there)
-    }
-
     fn runs(&self, node: NodeId) -> bool {
         (self.down | self.paused) & node.bit() == 0
     }
@@ -431,6 +427,23 @@ impl Outages {
     fn are_linked(&self, one: Place, other: Place) -> bool {
         !self.links.is_cut(one, other) && !self.links.is_cut(other, one)
     }
+}
+
+/// No leader: whether a coordinator in the region of the node `at` reaches the copies that a write of the key waits for.
+fn has_a_quorum(
+    key: KeyId,
+    at: NodeId,
+    is_reached: impl Fn(NodeId) -> bool,
+    structure: &Structure,
+    settings: &Settings,
+) -> bool {
+    let may_keep =
+        |node: NodeId| settings.sloppy.is_some() || structure.copies_of(key).any(|of| of == node);
+    let there = structure
+        .replicas()
+        .filter(|node| may_keep(*node) && is_reached(*node));
+    let there = there.fold(0, |all, node| all | node.bit());
+    Quorum::new(settings.write_quorum, settings.w, key, at, structure).is_met(there)
 }
 
 #[cfg(test)]

@@ -242,6 +242,34 @@ fn without_a_leader_w_copies_of_each_key_are_needed() {
     assert_eq!(outages(of(3), &history), [(100, None)]);
 }
 
+#[test]
+fn clients_that_coordinate_need_w_copies_on_their_own_side_of_a_cut() {
+    let (from, to) = (
+        Places {
+            nodes: 0b001,
+            clients: 0b001,
+        },
+        Places {
+            nodes: 0b110,
+            clients: 0b110,
+        },
+    );
+    let history = [
+        (
+            200,
+            Kind::Cut {
+                from,
+                to,
+                both_ways: true,
+            },
+        ),
+        (500, Kind::Healed { from, to }),
+    ];
+    let of = |w: u8| json!({ "kind": "leaderless", "coordinator": "client", "w": w, "r": 1 });
+    assert_eq!(outages(of(2), &history), []);
+    assert_eq!(outages(of(3), &history), [(200, Some(500))]);
+}
+
 /// Two replicas here and one there, with a client in each region. A write waits for a majority of its own region.
 fn two_regions(reads: &str) -> Scenario {
     let client = |name: &str, region: &str| json!({ "name": name, "region": region, "random": { "keys": ["x"], "writes_per_s": 20 } });
