@@ -9,7 +9,7 @@ use std::ops::Range;
 use std::rc::{Rc, Weak};
 
 /// The wall time between two ticks: nine frames on most screens.
-pub(crate) const TICK_MS: f64 = 150.0;
+pub const TICK_MS: f64 = 150.0;
 /// The share of the main thread's time that rendering may take.
 const RENDER_SHARE: f64 = 0.1;
 /// The most ticks in one batch. Three ticks make about two renders a second.

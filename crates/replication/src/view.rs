@@ -97,7 +97,7 @@ pub struct LogView {
 
 impl LogView {
     /// The largest number of entries in [`LogView::tail`].
-    pub(crate) const TAIL: usize = 16;
+    pub const TAIL: usize = 16;
 }
 
 /// One entry of a log.

@@ -76,7 +76,7 @@ struct ResultLists {
 
 impl OutcomeSearch {
     /// The most results in each of the two lists.
-    pub(crate) const MOST: usize = 1_000;
+    pub const MOST: usize = 1_000;
 
     /// A search that has seen only the start.
     ///

@@ -39,7 +39,7 @@ pub enum Delay {
 
 impl Delay {
     /// No message takes longer than this: an hour of simulated time.
-    pub(crate) const MAX_US: u64 = 3_600_000_000;
+    pub const MAX_US: u64 = 3_600_000_000;
 
     /// The delay at this draw, in microseconds.
     pub(crate) fn at(&self, draw: u64) -> u64 {

@@ -15,7 +15,7 @@ use super::rng::{DrawAddress, Rng};
 use super::time::SimTime;
 
 /// How long a link keeps its speed, in microseconds, roughly.
-pub(crate) const LINK_CHANGES_US: u64 = 5_000_000;
+pub const LINK_CHANGES_US: u64 = 5_000_000;
 /// How long a disk keeps its speed, in microseconds, roughly.
 pub(crate) const DISK_CHANGES_US: u64 = 100_000;
 

@@ -95,7 +95,7 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
     fn on_seen_following(&mut self, _: NodeId, _: PartitionId) {}
 
     /// The connection to a node has closed since its process crashed, or is open again since it restarted. A driver says
-    /// so only with [`Options::notice_crashes`].
+    /// so only with [`notice_crashes`](crate::scenario::Options::notice_crashes).
     fn on_connection(&mut self, _: NodeId, _is_open: bool, _: &mut Ctx<'_, Self>) {}
 
     /// A timer goes off that the replica has set, and has neither cancelled nor reset since.
