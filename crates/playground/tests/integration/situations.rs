@@ -126,8 +126,15 @@ fn the_cells_agree_with_theory() {
     }
     for (seed, setup) in (0..).zip(all) {
         let Setup { mode, n, w, r, .. } = setup;
+        // Nothing repairs the copies beyond a split, so at least half of such reads miss the write.
+        let may_miss = mode == Mode::Leaderless && w + r <= n;
         let [calm, crash, down, split, two] = Situation::ALL.map(|situation| {
-            PaymentRates::measure(&value(setup).payment_in(situation).with_seed(seed), 2)
+            let runs = if may_miss && situation == Situation::NetworkSplits {
+                16
+            } else {
+                2
+            };
+            PaymentRates::measure(&value(setup).payment_in(situation).with_seed(seed), runs)
         });
         let (one_leader, falls_back) = (mode.kind() == "single_leader", mode == Mode::SemiSync);
         // Majority's followers show a write only after its commit. With two leaders and no followers, Alice reads where she has written.
@@ -152,6 +159,8 @@ fn the_cells_agree_with_theory() {
                 Ending::NoAnswer
             } else if one_leader && n > 2 {
                 Ending::Lost
+            } else if may_miss {
+                Ending::Stale
             } else {
                 Ending::Paid
             },
@@ -161,11 +170,7 @@ fn the_cells_agree_with_theory() {
                 Ending::Conflict
             },
         ];
-        let mut endings = [down, split, two].map(|rates| rates.worst().unwrap().0);
-        // Nothing repairs the copies beyond a split, so a read that need not meet the write may miss it.
-        if mode == Mode::Leaderless && w + r <= n && endings[1] == Ending::Stale {
-            endings[1] = Ending::Paid;
-        }
+        let endings = [down, split, two].map(|rates| rates.worst().unwrap().0);
         assert_eq!(endings, expected, "{setup:?}");
     }
 }
