@@ -81,8 +81,10 @@ export interface ReplicaScopeAttributes {
   show?: 'stage' | 'diagram' | 'modes';
   /** The settings that the figure offers, with commas between them: JSON pointers, or in the playground `mode`, `n`, `w`, `r`, `lag` and `whatif`. */
   knobs?: string;
-  /** The promises that live traffic shows, with commas between them: `read-your-writes`, `monotonic-reads`, `consistent-prefix`. */
+  /** The promises that have a card in live traffic, with commas between them: `read-your-writes`, `monotonic-reads`, `consistent-prefix`. */
   lanes?: string;
+  /** The promise that live traffic explains at first. */
+  promise?: 'read-your-writes' | 'monotonic-reads' | 'consistent-prefix';
   /** Its size: a number of pixels, or any CSS size. The page's own styles win. */
   width?: number | string;
   height?: number | string;

@@ -18,7 +18,7 @@
   const VERSION = 1;
 
   /** The attributes that set up the playground, and so imply it. */
-  const OF_THE_PLAYGROUND = ['v', 'mode', 'n', 'w', 'r', 'lag', 'whatif', 'what-if', 'fault', 'arranged', 'preset', 'fix', 'with', 'do', 'lanes'];
+  const OF_THE_PLAYGROUND = ['v', 'mode', 'n', 'w', 'r', 'lag', 'whatif', 'what-if', 'fault', 'arranged', 'preset', 'fix', 'with', 'do', 'lanes', 'promise'];
 
   /** The attributes that are parameters of the figure's URL. */
   const PARTS = ['src', 'seed', 'at', 'show', 'knobs', 'choices', 'captions', 'print', 'play', 'theme', 'lang', 'moves', ...OF_THE_PLAYGROUND];

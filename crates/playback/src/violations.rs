@@ -6,6 +6,8 @@
 use replication::primitives::time::SimTime;
 use replication::promise::Violation;
 use replication::run::Run;
+use scene::options::{SceneOptions, Subject};
+use scene::stage::traffic;
 
 use super::episode::Episode;
 
@@ -85,7 +87,9 @@ pub struct Adjacent<T> {
 /// The nearest violations of the same promise as the violation at `index`.
 pub fn adjacent_violations(run: &dyn Run, index: usize) -> Adjacent<usize> {
     let violations = run.violations();
-    let is_same_promise = |other: &usize| violations[*other].promise == violations[index].promise;
+    let is_same_promise = |other: &usize| {
+        violations[*other].promise == violations[index].promise && has_picture(run, *other)
+    };
     let previous = (0..index).rfind(is_same_promise);
     let next = (index + 1..violations.len()).find(is_same_promise);
     Adjacent { previous, next }
@@ -93,13 +97,17 @@ pub fn adjacent_violations(run: &dyn Run, index: usize) -> Adjacent<usize> {
 
 /// The time of the first violation after `after`.
 pub fn next_violation_time(run: &dyn Run, after: SimTime) -> Option<SimTime> {
-    let next = violation_count_until(run, after);
-    (next < run.violations().len()).then(|| violation_time(run, next))
+    let mut later = violation_count_until(run, after)..run.violations().len();
+    Some(violation_time(
+        run,
+        later.find(|index| has_picture(run, *index))?,
+    ))
 }
 
 /// The time of the last violation before `before`.
 pub fn previous_violation_time(run: &dyn Run, before: SimTime) -> Option<SimTime> {
-    let previous = violation_count_before(run, before).checked_sub(1)?;
+    let previous =
+        (0..violation_count_before(run, before)).rfind(|index| has_picture(run, *index))?;
     Some(violation_time(run, previous))
 }
 
@@ -112,7 +120,13 @@ fn violation_count_before(run: &dyn Run, at: SimTime) -> usize {
 }
 
 fn is_on_topic(run: &dyn Run, index: usize) -> bool {
-    scene::is_about(run, run.violations()[index].promise)
+    scene::is_about(run, run.violations()[index].promise) && has_picture(run, index)
+}
+
+/// Live traffic draws only some violations.
+fn has_picture(run: &dyn Run, index: usize) -> bool {
+    SceneOptions::of(run.scenario()).subject != Subject::Traffic
+        || traffic::is_drawn(run, &run.violations()[index])
 }
 
 #[cfg(test)]

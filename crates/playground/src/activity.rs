@@ -94,7 +94,7 @@ impl Situation {
         match (self, mode) {
             (Self::LeaderCrashes, Mode::Leaderless) => tr!("A copy loses its disk"),
             (Self::LeaderCrashes, Mode::MultiLeader) => tr!("A leader crashes"),
-            (Self::FollowerDown, Mode::Leaderless) => tr!("A copy is down"),
+            (Self::FollowerDown, Mode::Leaderless | Mode::MultiLeader) => tr!("A copy is down"),
             _ => scene_name(self.scene()),
         }
     }

@@ -27,8 +27,10 @@ pub struct Card {
     pub rate: String,
     /// What it asks for, or why its rate is not what a student would expect.
     pub rule: String,
-    /// While a violation of live traffic lights it: who is harmed, and how.
-    pub evidence: Option<String>,
+    /// Whether live traffic is about its promise.
+    pub is_chosen: bool,
+    /// While a violation of live traffic lights it: who has just been harmed.
+    pub news: Option<String>,
 }
 
 impl Card {

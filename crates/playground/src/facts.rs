@@ -20,7 +20,7 @@ pub fn slider_fact(
     {
         Some(Rates::Live(rates)) => {
             let [writes_flow, reads_flow] =
-                [service.alices_write, service.read].map(|last| status.is_steady(last));
+                [service.write, service.read].map(|last| status.is_steady(last));
             (
                 rates.fewest_copies.filter(|_| writes_flow),
                 rates.write_wait_us().filter(|_| writes_flow),

@@ -108,7 +108,7 @@ fn headline(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> String 
         }
         (Promise::MonotonicReads, _) => tr!("For {who}, time runs backwards."),
         (Promise::ConsistentPrefix, Some(Activity::Live)) => {
-            tr!("{who} sees an answer before its question.")
+            tr!("{who} sees the chat out of order.")
         }
         (Promise::ConsistentPrefix, _) => tr!("{who} sees only the answer."),
         (Promise::Linearizable, _) => tr!("{who} sees an old value."),
@@ -117,7 +117,7 @@ fn headline(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> String 
 }
 
 /// In live traffic: the write that a violation proves lost, with its key and its number.
-fn lost_post(run: &dyn Run, violation: &Violation) -> Option<(OpId, KeyId, i64)> {
+pub(crate) fn lost_post(run: &dyn Run, violation: &Violation) -> Option<(OpId, KeyId, i64)> {
     if violation.promise != Promise::NoAckedWriteLost
         || Activity::of(run.scenario()) != Some(Activity::Live)
     {

@@ -30,17 +30,25 @@ impl Playground {
             .map_or(self.situation, |last| last.situation)
     }
 
-    /// The same live traffic, in a situation from this moment on. As in a payment, the visitor's actions are dropped.
+    /// The last situation of live traffic in which something fails. The visitor's own fault counts as a crash of the leader.
+    pub(crate) fn last_fault(&self) -> Situation {
+        let mut situations = self.injections.iter().map(|injection| injection.situation);
+        let last = situations.rfind(|situation| *situation != Situation::NothingFails);
+        last.unwrap_or(Situation::LeaderCrashes)
+    }
+
+    /// The same live traffic, in a situation from this moment on, or from the next whole millisecond. Nothing changes before that.
+    /// A new fault repairs the visitor's own, so that the two can't hit the same copy or link.
     #[must_use]
     pub fn with_injection(&self, situation: Situation, at: SimTime) -> Self {
-        let from_ms = at.0 / 1000;
-        let mut next = self.without_actions();
+        let from_ms = at.0.div_ceil(1000);
+        let mut next = match situation {
+            Situation::NothingFails => self.clone(),
+            _ => self.with_own_faults_repaired(1000 * from_ms),
+        };
         next.injections.retain(|earlier| earlier.from_ms < from_ms);
         if next.situation() != situation {
             next.injections.push(Injection { situation, from_ms });
-        }
-        if next.injections.len() > INJECTIONS_MAX {
-            next.injections.remove(0);
         }
         next
     }
@@ -56,7 +64,7 @@ impl Playground {
         }
     }
 
-    /// The situation that is in force at the end, as it is injected into the warm-up of the next round.
+    /// The situation that is in force at the end, as it is injected into the warm-up of a measured round.
     pub(crate) fn lasting_injection(&self) -> Option<Injection> {
         let last = self.injections.last()?;
         (last.situation != Situation::NothingFails).then_some(Injection {

@@ -1,19 +1,22 @@
 //! The labels below the picture: one for each extra, with its price, and one for the visitor's actions.
 
-use playback::episode::{Episode, FinishedOperation};
+use playback::episode::Episode;
 use replication::fixes::has_unchecked_times;
-use replication::scenario::Scenario;
-use replication::trace::{Kind, Outcome};
+use replication::scenario::{ReadPolicy, Scenario};
+use replication::trace::Kind;
 use scene::quantity::wait_words;
 use text::tr;
 
-use crate::{Extra, ExtraSource, ExtraStatus, Playground, Round, Situation};
+use crate::live::{Request, Requests};
+use crate::{Activity, Extra, ExtraSource, ExtraStatus, Playground, Round, Setup, Situation};
 
-/// From how many runs the price of a fix is taken.
+/// From how many payments the price of a fix is taken. One round of live traffic has more requests than that.
 const PRICE_SEEDS: u64 = 12;
 
 /// A shorter delay is not worth a word, in microseconds.
 const NOTICEABLE_US: u64 = 2_000;
+/// The same in one round of live traffic, where chance makes a difference of some milliseconds.
+const TRAFFIC_NOTICEABLE_US: u64 = 10_000;
 
 /// What the page says about an extra, or about the visitor's actions.
 #[derive(Clone, Debug, PartialEq)]
@@ -52,6 +55,17 @@ impl Playground {
             });
         }
         labels
+    }
+
+    /// The label of a remedy that has only moved the sliders or changed the mode, from `before`.
+    pub fn label_of_setup(&self, name: String, before: Setup) -> ExtraLabel {
+        let without = self.with_setup(before);
+        ExtraLabel {
+            name,
+            remark: Costs::of(self).price_over(&Costs::of(&without)),
+            is_on: true,
+            without,
+        }
     }
 
     fn extra_label(&self, index: usize, round: &Round, name_change: NameChange) -> ExtraLabel {
@@ -114,38 +128,53 @@ fn assumption(extra: &Extra) -> Option<&'static str> {
 /// What a scene costs under several seeds, while nothing fails.
 #[derive(Default)]
 struct Costs {
-    /// The mean wait of its write.
+    /// The mean wait of its writes.
     write_us: u64,
-    /// The mean wait of its read.
+    /// The mean wait of its reads.
     read_us: u64,
     /// How many of these requests failed.
     failed: u32,
     /// The copies that have answered a read, as bits.
     answering: u16,
+    partitions: u8,
+    /// Whether each reader keeps to one copy.
+    is_sticky: bool,
+    is_live: bool,
 }
 
 impl Costs {
     fn of(playground: &Playground) -> Costs {
-        let mut costs = Costs::default();
+        let round = playground.round_without_faults().scenario;
+        let is_live = playground.activity == Activity::Live;
+        let mut costs = Costs {
+            is_live,
+            partitions: round.structure.partitions,
+            is_sticky: round.settings.reads == ReadPolicy::Sticky,
+            ..Costs::default()
+        };
         // Under a fault, a scene may have no read that could pay the price.
         let playground = Playground {
             situation: Situation::NothingFails,
             ..playground.in_scene(playground.scene())
         };
-        for seed in 0..PRICE_SEEDS {
+        let (mut writes, mut reads) = (Vec::new(), Vec::new());
+        for seed in 0..if is_live { 1 } else { PRICE_SEEDS } {
             let run = playground.with_seed(seed).run();
             let episode = Episode::of(run.as_ref());
-            if let Some(write) =
-                episode.and_then(|episode| FinishedOperation::of(run.as_ref(), episode.write))
-            {
-                costs.write_us += write.latency_us() / PRICE_SEEDS;
-                costs.failed += u32::from(!write.is_acknowledged_write());
-            }
-            if let Some(read) =
-                episode.and_then(|episode| FinishedOperation::of(run.as_ref(), episode.last_read?))
-            {
-                costs.read_us += read.latency_us() / PRICE_SEEDS;
-                costs.failed += u32::from(read.outcome != Outcome::Answered);
+            let is_paid = |request: &&Request| {
+                is_live
+                    || episode.is_some_and(|episode| {
+                        request.op == episode.write || Some(request.op) == episode.last_read
+                    })
+            };
+            for request in Requests::of(run.as_ref()).ended.iter().filter(is_paid) {
+                let waits_us = if request.is_write {
+                    &mut writes
+                } else {
+                    &mut reads
+                };
+                waits_us.push(request.end.0 - request.start.0);
+                costs.failed += u32::from(request.has_failed);
             }
             for record in run.records() {
                 if let Kind::Served { node, .. } = record.kind {
@@ -153,6 +182,8 @@ impl Costs {
                 }
             }
         }
+        let mean = |all: Vec<u64>| all.iter().sum::<u64>() / all.len().max(1) as u64;
+        (costs.write_us, costs.read_us) = (mean(writes), mean(reads));
         costs
     }
 
@@ -162,12 +193,26 @@ impl Costs {
         let time = wait_words(write_us.max(read_us));
         if self.failed > before.failed {
             tr!("price: more requests fail").to_owned()
-        } else if write_us > read_us.max(NOTICEABLE_US) {
+        } else if self.partitions < before.partitions {
+            tr!("price: the data can’t be spread over machines").to_owned()
+        } else if self.is_sticky && !before.is_sticky {
+            tr!("price: if that copy is slow, its reader stays behind").to_owned()
+        } else if self.is_live && write_us.max(read_us) > TRAFFIC_NOTICEABLE_US {
+            // The table and the sliders have the times, from many rounds.
+            match [write_us, read_us].map(|us| us > TRAFFIC_NOTICEABLE_US) {
+                [true, true] => tr!("price: writes and reads wait longer"),
+                [true, false] => tr!("price: writes wait longer"),
+                [false, _] => tr!("price: reads wait longer"),
+            }
+            .to_owned()
+        } else if !self.is_live && write_us > read_us.max(NOTICEABLE_US) {
             tr!("price: a write takes {time} longer")
         } else if self.answering.count_ones() == 1 && before.answering.count_ones() > 1 {
             tr!("price: one copy answers all reads").to_owned()
-        } else if read_us > NOTICEABLE_US {
+        } else if !self.is_live && read_us > NOTICEABLE_US {
             tr!("price: a read takes {time} longer")
+        } else if self.answering.count_ones() < before.answering.count_ones() {
+            tr!("price: fewer copies answer all reads").to_owned()
         } else {
             tr!("nobody waits longer here").to_owned()
         }

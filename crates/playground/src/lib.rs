@@ -68,7 +68,7 @@ pub use scenario::{OPENING, Round};
 pub use selection::{Control, Selection};
 pub use setup::{Mode, Parameter, Setup};
 pub use share::Share;
-pub use status::{Attempt, Service, Status};
+pub use status::{Attempt, ComingFault, Service, Status};
 pub use summary::{Detail, Summary};
 pub use table::{Column, ModeTable};
 

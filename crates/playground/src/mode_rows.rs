@@ -3,11 +3,11 @@
 use replication::promise::Promise;
 use replication::protocol::write_wait::write_quorum;
 use replication::scenario::{Ack, ProtocolKind, Scenario};
+use scene::Tone;
 use scene::quantity::wait_words;
-use scene::{PICTURED, Tone};
 use text::{tr, trn};
 
-use crate::live::{Finding, LiveRates, TwoWriters};
+use crate::live::{Finding, LiveRates, Outlook, TwoWriters, lane_of};
 use crate::payment::{Ending, PaymentRates};
 use crate::summary::unbroken;
 use crate::{
@@ -52,10 +52,10 @@ pub struct Cell {
 /// What the two columns measure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Columns {
-    /// Stale reads, and the wait of a write.
+    /// Stale reads after a payment, and the wait of a write.
     Freshness,
-    /// The reads that break the promise at this index of [`PICTURED`], and the wait of a write.
-    Lane(usize),
+    /// The reads of live traffic that break the chosen promise, and the wait of a write.
+    Promise(Promise),
     /// What a fault loses, and whether writes go on.
     Survival,
     /// Whether two payments both count, and the wait of a write.
@@ -84,10 +84,14 @@ impl Playground {
     fn conflict_warning_of(&self, round: &Scenario) -> Option<Cell> {
         match TwoWriters::of(round) {
             TwoWriters::TakeTurns => None,
-            TwoWriters::Overwrite if Columns::of(self) != Columns::Survival => Some(Cell::new(
-                Tone::Bad,
-                tr!("✗ writes can conflict, and get lost"),
-            )),
+            TwoWriters::Overwrite
+                if Columns::of(self, &Selection::default()) != Columns::Survival =>
+            {
+                Some(Cell::new(
+                    Tone::Bad,
+                    tr!("✗ writes can conflict, and get lost"),
+                ))
+            }
             TwoWriters::Overwrite => {
                 Some(Cell::new(Tone::Bad, tr!("✗ conflicts overwrite writes")))
             }
@@ -110,41 +114,36 @@ impl ModeRows {
         selection: &Selection,
         cache: &RateCache,
     ) -> Self {
-        let mut table = Self::of(
-            status.compared_settings(playground, selection),
-            selection,
-            cache,
-        );
-        // The rates are about one fault. Two in a row can lose a write in a mode that is safe under each.
-        let current = table
-            .rows
-            .iter_mut()
-            .find(|row| row.mode == status.settings.setup.mode);
+        let settings = status.compared_settings(playground, selection);
+        let mut table = Self::of(settings, selection, cache);
+        let mode = status.settings.setup.mode;
+        let current = table.rows.iter_mut().find(|row| row.mode == mode);
+        // The rates are about one lasting fault. A repair, or two faults in a row, can break what they keep.
         if let Some([gain, _]) = current.and_then(|row| row.cells.as_mut())
             && gain.tone != Tone::Bad
-            && !status.losses.is_empty()
+            && let Some(rates) = cache.live(settings)
         {
-            *gain = Cell::new(
-                Tone::Bad,
-                format!("✗\u{a0}{}", tr!(context: "result of a mode", "lost here")),
-            );
+            let here = |words| Cell::new(Tone::Bad, format!("✗\u{a0}{words}"));
+            *gain = match Columns::of(settings, selection) {
+                Columns::Promise(promise) => match Outlook::of(promise, rates, status) {
+                    Outlook::BrokenHere => here(tr!(context: "a promise is broken", "in this run")),
+                    outlook => Cell::stale(
+                        rates.lanes[lane_of(promise)],
+                        outlook == Outlook::Guaranteed,
+                    ),
+                },
+                _ if status.losses.is_empty() => {
+                    Cell::not_lost(rates.is_durable && !status.loses_write)
+                }
+                _ => here(tr!(context: "result of a mode", "lost here")),
+            };
         }
         table
     }
 
     /// The table under the visitor's settings. Its results come from the `cache`.
     pub fn of(playground: &Playground, selection: &Selection, cache: &RateCache) -> Self {
-        // The headline of a figure with lanes is about those, and its buttons must not show another percentage.
-        let first_lane = selection
-            .lanes
-            .as_ref()
-            .and_then(|_| selection.shown_lanes().first().copied());
-        let columns = match (Columns::of(playground), first_lane) {
-            (Columns::Freshness, Some(lane)) if playground.activity == Activity::Live => {
-                Columns::Lane(lane)
-            }
-            (columns, _) => columns,
-        };
+        let columns = Columns::of(playground, selection);
         let modes = selection.shown_modes(playground.setup.mode);
         let row = |mode: &Mode| ModeRow::of(playground, *mode, columns, selection, cache);
         ModeRows {
@@ -157,27 +156,25 @@ impl ModeRows {
 
 impl Columns {
     /// Those for a playground's situation.
-    fn of(playground: &Playground) -> Self {
+    fn of(playground: &Playground, selection: &Selection) -> Self {
         match (playground.activity, playground.situation) {
             (Activity::Live, _) if playground.has_lasting_fault() => Self::Survival,
-            (Activity::Live, _) | (_, Situation::NothingFails) => Self::Freshness,
+            (Activity::Live, _) => Self::Promise(selection.chosen()),
+            (_, Situation::NothingFails) => Self::Freshness,
             (_, Situation::TwoPay) => Self::TwoPayments,
             _ => Self::Survival,
         }
     }
 
-    /// Their heads. Traffic counts all reads, and a payment only the one that follows it, so their shares differ.
+    /// Their heads.
     fn heads(self, activity: Activity) -> [&'static str; 2] {
         match (self, activity) {
-            (Self::Freshness, Activity::Live) => {
-                [tr!("Stale, of all reads"), tr!("A write usually waits")]
-            }
             (Self::Freshness, _) => [tr!("Her next read is stale"), tr!("A write usually waits")],
-            (Self::Lane(lane), _) => {
-                let broken = match PICTURED[lane] {
+            (Self::Promise(promise), _) => {
+                let broken = match promise {
                     Promise::ReadYourWrites => tr!("Reads that miss her write"),
                     Promise::MonotonicReads => tr!("Reads that go back in time"),
-                    _ => tr!("Reads with the answer first"),
+                    _ => tr!("Reads that are out of order"),
                 };
                 [broken, tr!("A write usually waits")]
             }
@@ -265,12 +262,14 @@ fn of_traffic(
     };
     let gain = match columns {
         _ if lost.part > 0 => Cell::harm(tr!(context: "result of a mode", "lost"), lost),
-        Columns::Survival => Cell::not_lost(rates.is_durable),
-        Columns::Lane(lane) => Cell::stale(rates.lanes[lane], rates.guaranteed[lane]),
-        _ => Cell::stale(rates.stale, rates.is_never_stale),
+        Columns::Promise(promise) => {
+            let lane = lane_of(promise);
+            Cell::stale(rates.lanes[lane], rates.guaranteed[lane])
+        }
+        _ => Cell::not_lost(rates.is_durable),
     };
     let price = match rates.finding_besides_loss(situation) {
-        Finding::AliceCutOff => Cell::new(Tone::Warn, tr!("blocked for Alice")),
+        Finding::AliceCutOff => Cell::new(Tone::Warn, tr!("Alice blocked")),
         Finding::NoService | Finding::NoWrites => Cell::outage(None),
         Finding::NoReads => Cell::new(Tone::Warn, tr!("reads stop")),
         _ if columns == Columns::Survival && rates.has_fallen_back(setup.mode) => {

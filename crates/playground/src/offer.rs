@@ -10,29 +10,32 @@ use replication::guarantees::is_guaranteed;
 use replication::primitives::ids::ClientId;
 use replication::promise::Promise;
 use replication::run::Run;
+use replication::scenario::Scenario;
 use replication::trace::Kind;
 use scene::narration::news::lacks_leader;
+use scene::stage::traffic::reader_of;
 use scene::{PICTURED, SceneIndex};
 
 use crate::live::LiveRates;
 use crate::payment::Ending;
-use crate::{Activity, Mode, Playground, Situation, run_to_end};
+use crate::{Activity, Mode, Playground, Share, Situation, run_to_end};
 
-/// The textbook's fixes, which live traffic offers first.
-const TEXTBOOK_FIXES: [(Promise, &str); 3] = [
+/// The textbook's fixes, which live traffic offers first, in this order.
+const TEXTBOOK_FIXES: [(Promise, &str); 6] = [
     (Promise::ReadYourWrites, "leader_reads"),
+    (Promise::ReadYourWrites, "session_token"),
+    (Promise::ReadYourWrites, "majorities"),
     (Promise::MonotonicReads, "sticky"),
+    (Promise::MonotonicReads, "write_back"),
     (Promise::ConsistentPrefix, "one_partition"),
 ];
-/// How many rounds of live traffic must show that requests still succeed with a fix.
-const LIVE_ROUNDS: u32 = 3;
 
 /// What has gone wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Harm {
     /// A promise is broken.
     Violation(Promise),
-    /// The payment is lost, overwritten or out of reach.
+    /// The payment is lost, overwritten or out of reach, or live traffic has lost a write.
     LostPayment,
 }
 
@@ -52,41 +55,36 @@ pub fn offer(
     index: &SceneIndex,
     harm: Harm,
 ) -> Option<Remedy> {
-    run.ended()?;
+    let traffic = playground.filter(|playground| playground.activity == Activity::Live);
     let Harm::Violation(promise) = harm else {
         // No way of reading brings a write back.
-        return safer_mode(playground?).map(Remedy::Mode);
+        let payment = traffic.map(|traffic| traffic.payment_in(traffic.last_fault()));
+        return safer_mode(payment.as_ref().or(playground)?).map(Remedy::Mode);
     };
+    if let Some(traffic) = traffic {
+        return fix_for_traffic(traffic, promise).map(Remedy::Fix);
+    }
+    run.ended()?;
     // The longer a run is, the fewer of them the search can afford.
     let cost_per_run = run.records().len() as u64;
     let run_search = || fixes::first_advice(run.scenario(), run.seed(), promise, cost_per_run);
-    let Some(playground) = playground else {
+    if playground.is_none() {
         return run_search().map(Remedy::Fix);
-    };
+    }
     // Without a leader in office, the cluster needs a repair, and not another setting.
     if lacks_leader(run, index) {
         return None;
     }
-    // With a preset, only fixes that the real system has are candidates.
-    let system = RealSystem::of(run.scenario()).keeping(promise);
-    let mut candidates = fixes::candidates_in(run, promise);
-    candidates.retain(|fix| system.lacking(fix).is_none());
-    let fix = match playground.activity {
-        Activity::Payment(_) => {
-            guaranteed_for_payment(run, promise, candidates).or_else(run_search)
-        }
-        Activity::Live => {
-            let lane = PICTURED.iter().position(|other| *other == promise)?;
-            // Searching traffic is slow. It is worth that only after faults, under which little is guaranteed.
-            let may_search = !run.scenario().script.is_empty();
-            guaranteed_for_traffic(playground, lane, candidates).or_else(|| {
-                may_search
-                    .then(run_search)?
-                    .filter(|fix| playground.with_fix(fix).is_ok())
-            })
-        }
-    };
+    let candidates = in_real_system(run.scenario(), promise, fixes::candidates_in(run, promise));
+    let fix = guaranteed_for_payment(run, promise, candidates).or_else(run_search);
     fix.map(Remedy::Fix)
+}
+
+/// With a preset, only fixes that the real system has are candidates.
+fn in_real_system(round: &Scenario, promise: Promise, mut candidates: Vec<Fix>) -> Vec<Fix> {
+    let system = RealSystem::of(round).keeping(promise);
+    candidates.retain(|fix| system.lacking(fix).is_none());
+    candidates
 }
 
 /// The first candidate that guarantees a promise to the last reader, while somebody still gets an answer.
@@ -100,22 +98,29 @@ fn guaranteed_for_payment(run: &dyn Run, promise: Promise, candidates: Vec<Fix>)
     })
 }
 
-/// The first candidate that guarantees the promise of a lane, and does not begin to fail requests.
-fn guaranteed_for_traffic(
-    playground: &Playground,
-    lane: usize,
-    candidates: Vec<Fix>,
-) -> Option<Fix> {
-    let (textbook, others): (Vec<_>, Vec<_>) = candidates
-        .into_iter()
-        .partition(|fix| TEXTBOOK_FIXES.contains(&(PICTURED[lane], &fix.id)));
-    let failed_before = LiveRates::measure(playground, LIVE_ROUNDS).failed().part > 0;
-    textbook.into_iter().chain(others).find(|fix| {
-        playground.with_fix(fix).is_ok_and(|fixed| {
-            let rates = LiveRates::measure(&fixed, LIVE_ROUNDS);
-            let answers_reads = rates.lanes[lane].whole > 0;
-            rates.guaranteed[lane] && answers_reads && (failed_before || rates.failed().part == 0)
-        })
+/// The first candidate that guarantees a promise while nothing fails. Under a fault, one round must show that it still helps.
+fn fix_for_traffic(playground: &Playground, promise: Promise) -> Option<Fix> {
+    let lane = PICTURED.iter().position(|other| *other == promise)?;
+    let round = playground.round_without_faults().scenario;
+    let mut candidates = in_real_system(&round, promise, fixes::candidates(&round, promise));
+    let rank = |fix: &Fix| {
+        let mut textbook = TEXTBOOK_FIXES.iter();
+        textbook.position(|entry| *entry == (promise, &*fix.id))
+    };
+    candidates.sort_by_key(|fix| rank(fix).unwrap_or(usize::MAX));
+    let helps_under_fault = |fixed: &Playground| {
+        let [before, after] = [playground, fixed]
+            .map(|settings| LiveRates::measure(&settings.with_lasting_faults(), 1));
+        let Share { part, whole } = after.lanes[lane];
+        part == 0 && whole > 0 && (before.failed().part > 0 || after.failed().part == 0)
+    };
+    candidates.into_iter().find(|fix| {
+        (fix.applied_to(&round))
+            .is_ok_and(|fixed| is_guaranteed(&fixed, promise, reader_of(promise)))
+            && playground.with_fix(fix).is_ok_and(|fixed| {
+                fixed != *playground
+                    && (!playground.has_lasting_fault() || helps_under_fault(&fixed))
+            })
     })
 }
 

@@ -3,10 +3,11 @@
 use std::cell::{Ref, RefCell};
 use std::sync::Arc;
 
-use playback::episode::Episode;
+use playback::episode::{ALICE, Episode};
 use playback::simulation::Simulation;
-use playback::violations::violation_at_cursor;
+use playback::violations::{violation_at_cursor, violation_time};
 use replication::primitives::time::SimTime;
+use replication::promise::Promise;
 use replication::run::{self, Run};
 use replication::trace::{Kind, Record};
 use scene::diagram::Window;
@@ -14,14 +15,15 @@ use scene::export::frames::Surround;
 use scene::export::still::Still;
 use scene::picture::geometry::{Point, Rect};
 use scene::picture::label::{Label, fit, lines};
-use scene::stage::traffic;
+use scene::stage::traffic::{harms_in_span, is_drawn_read};
 use scene::timeline::Pacing;
-use scene::{Caption, Face, Form, PICTURED, SceneIndex, Shape, Tone};
+use scene::{Caption, Face, Form, Shape, Tone};
 use text::tr;
 
 use crate::caption::with_arrangement;
-use crate::live::{self, Request, RequestResult, Requests, WARM_UP};
+use crate::live::{self, Requests, WARM_UP};
 use crate::scenario::detection_us;
+use crate::status::{is_fault, is_repair};
 use crate::{
     Activity, Card, ExtraSource, Parameter, Playground, RateCache, Selection, Situation, Standing,
     Status, start_of,
@@ -29,8 +31,10 @@ use crate::{
 
 /// How long a moving picture of live traffic plays, in milliseconds.
 const LOOP_MS: f64 = 10_000.0;
-/// How long after a loss the picture has room for the crash and its label, in microseconds.
-const AFTER_LOSS_US: u64 = 600_000;
+/// How long after an event the picture has room for it and its labels, in microseconds.
+const AFTER_EVENT_US: u64 = 600_000;
+/// How long before a fault a moving picture begins, in microseconds.
+const BEFORE_FAULT_US: u64 = 700_000;
 /// The height of a card, and the size of its type.
 const CARD_H: u32 = 62;
 const TYPE: f64 = 13.0;
@@ -85,66 +89,50 @@ impl Playground {
     }
 }
 
-/// The moment that stands for a round that is known to its end: the result of a payment, or the first harm in live traffic.
+/// The moment that stands for a round that is known to its end: the result of a payment. In live traffic, it shows what the last
+/// fault has done, or else the first violation of the chosen promise.
 pub fn key_moment(run: &dyn Run, selection: &Selection) -> SimTime {
-    match Episode::of(run) {
-        Some(episode) if !is_live(run) => episode.end,
-        _ => first_harm(run, selection).unwrap_or(WARM_UP),
-    }
-}
-
-/// The moment that shows how a round ends. Under a lasting fault in live traffic, that is a lost write, or else the first write that
-/// ends once the system has had time to recover. `run` is known to its end.
-pub fn outcome_moment(playground: &Playground, run: &dyn Run, selection: &Selection) -> SimTime {
-    let is_fault =
-        |record: &&Record| matches!(record.kind, Kind::Crashed { .. } | Kind::Cut { .. });
-    let fault = run.records().iter().rfind(is_fault);
-    let Some(fault) = fault.filter(|_| is_live(run) && playground.has_lasting_fault()) else {
-        return key_moment(run, selection);
-    };
-    let requests = Requests::of(run);
-    let recovered = fault
-        .at
-        .after_us(detection_us(run.scenario(), playground.situation()));
-    let loss = requests.losses.iter().find(|at| **at >= fault.at);
-    let next_write = requests
-        .ended
-        .iter()
-        .find(|request| request.is_write && request.end >= recovered);
-    let at = match loss {
-        Some(loss) => loss.after_us(AFTER_LOSS_US),
-        None => next_write.map_or(recovered, |write| write.end),
+    let at = match (Episode::of(run), last_fault(run)) {
+        (Some(episode), _) if !is_live(run) => return episode.end,
+        (_, Some(fault)) if is_live(run) => fault_outcome(run, fault),
+        _ => first_wrong_read(run, selection.chosen()).unwrap_or(WARM_UP),
     };
     at.max(WARM_UP).min(run.scenario().limits.time)
 }
 
-/// The first loss after the warm-up, or else the end of the first wrong read that a figure draws.
-fn first_harm(run: &dyn Run, selection: &Selection) -> Option<SimTime> {
-    let mut index = SceneIndex::new();
-    index.update(run);
-    index.left_out = selection.left_out();
-    let requests = Requests::of(run);
-    let is_drawn_wrong = |read: &&Request| {
-        (0..PICTURED.len()).any(|lane| {
-            matches!(read.result(lane), Some(RequestResult::Wrong(violation))
-                if traffic::is_drawn(run, &index, &run.violations()[violation]))
-        })
+fn last_fault(run: &dyn Run) -> Option<&Record> {
+    run.records().iter().rfind(|record| is_fault(record))
+}
+
+/// Just after the first loss, or else the end of Alice's first write after the time for a recovery, but before any repair.
+fn fault_outcome(run: &dyn Run, fault: &Record) -> SimTime {
+    let situation = match fault.kind {
+        Kind::Cut { .. } => Situation::NetworkSplits,
+        _ => Situation::LeaderCrashes,
     };
-    let wrong_reads = requests
-        .ended
-        .iter()
-        .filter(is_drawn_wrong)
-        .map(|read| read.end);
-    requests
-        .losses
-        .iter()
-        .copied()
-        .chain(wrong_reads)
-        .find(|at| *at >= WARM_UP)
+    let recovered = fault.at.after_us(detection_us(run.scenario(), situation));
+    let requests = Requests::of(run);
+    let loss = requests.losses.iter().find(|at| **at >= fault.at);
+    let mut writes = (requests.ended.iter()).filter(|request| request.is_write);
+    let next_write = writes.find(|write| write.op.client == ALICE && write.end >= recovered);
+    let at = loss.copied().or(next_write.map(|write| write.end));
+    let at = at.unwrap_or(recovered).after_us(AFTER_EVENT_US);
+    let mut later = run.records()[fault.seq.index()..].iter();
+    let repair = later.find(|record| is_repair(record) && record.at > fault.at);
+    repair.map_or(at, |repair| at.min(SimTime(repair.at.0 - 1)))
+}
+
+/// Just after the first wrong read that is played.
+fn first_wrong_read(run: &dyn Run, promise: Promise) -> Option<SimTime> {
+    let violations = run.violations().iter().enumerate();
+    let drawn = violations
+        .filter(|(_, violation)| violation.promise == promise && is_drawn_read(run, violation));
+    let mut times = drawn.map(|(index, _)| violation_time(run, index));
+    Some(times.find(|at| *at >= WARM_UP)?.after_us(AFTER_EVENT_US))
 }
 
 /// The span of a round's moving picture, of which one end or both may be given: a payment whole, or a loop of live traffic
-/// after its warm-up.
+/// that begins after its warm-up, and just before its last fault.
 pub fn moving_span(run: &dyn Run, from: Option<SimTime>, to: Option<SimTime>) -> Window {
     let (start, end) = (start_of(run.scenario()), run.scenario().limits.time);
     if !is_live(run) {
@@ -152,7 +140,9 @@ pub fn moving_span(run: &dyn Run, from: Option<SimTime>, to: Option<SimTime>) ->
         return Window::new(from.unwrap_or(start).0, to.unwrap_or(result).0);
     }
     let loop_us = Pacing::of(run).moment(LOOP_MS).0;
-    let to = to.unwrap_or(from.unwrap_or(start).after_us(loop_us).min(end));
+    let fault = last_fault(run).map(|fault| SimTime(fault.at.0.saturating_sub(BEFORE_FAULT_US)));
+    let usual_from = fault.map_or(start, |at| at.max(start));
+    let to = to.unwrap_or(from.unwrap_or(usual_from).after_us(loop_us).min(end));
     let from = from.unwrap_or(SimTime(to.0.saturating_sub(loop_us)).max(start));
     Window::new(from.0, to.0)
 }
@@ -221,8 +211,7 @@ impl Surround for RoundSurround {
             live::caption(
                 &status,
                 &self.selection,
-                run,
-                index,
+                (run, index),
                 &self.rates_for(&status),
             )
         })
@@ -233,12 +222,12 @@ impl Surround for RoundSurround {
             return 0;
         }
         let (run, index) = (still.run(), still.index());
-        let lit = traffic::lit_harms(run, index, None);
+        let lit = harms_in_span(run, index);
         let status = self.status(still);
         let cards = live::cards(
             &status,
             &self.selection,
-            (run, index),
+            run,
             &self.rates_for(&status),
             &lit,
         );
@@ -255,25 +244,28 @@ impl Surround for RoundSurround {
     }
 }
 
-/// Draws a card with its title and its rate, and below them the evidence of its violation or else its rule.
+/// Draws a card with its title and its rate, and below them who has just been harmed or else its rule.
 fn draw_card(card: &Card, area: Rect, shapes: &mut Vec<Shape>) {
-    let (class, tone) = match (&card.evidence, card.standing) {
-        (Some(_), _) => ("card-ground lit", Tone::Bad),
-        (None, Standing::Guaranteed) => ("card-ground", Tone::Ok),
-        (None, _) => ("card-ground", Tone::Ink),
+    let tone = match (&card.news, card.standing) {
+        (Some(_), _) => Tone::Bad,
+        (None, Standing::Guaranteed) => Tone::Ok,
+        (None, _) => Tone::Ink,
+    };
+    let class = match (card.is_chosen, card.news.is_some()) {
+        (true, true) => "card-ground chosen lit",
+        (true, false) => "card-ground chosen",
+        (false, _) => "card-ground",
     };
     shapes.push(Shape::new(class, Form::Rect(area, GAP)));
     let room = area.inset(GAP, 0.5 * GAP);
     let title = tr(card.promise.title());
     let mut rows = vec![(title.to_owned(), Face::Title, tone)];
-    let detail = card
-        .evidence
-        .as_ref()
-        .map_or((&card.rule, Tone::Muted), |evidence| (evidence, tone));
-    // A narrow card has no room for the third line, unless that is the evidence.
+    let news = card.news.as_ref().filter(|_| !card.is_chosen);
+    let detail = news.map_or((&card.rule, Tone::Muted), |news| (news, tone));
+    // A narrow card has no room for the third line, unless that is the news.
     let rate = lines(&card.rate, Face::Plain, TYPE - 1.0, room.w);
     let details = lines(detail.0, Face::Plain, TYPE - 1.0, room.w);
-    let (has_both, is_lit) = (rate.len() + details.len() <= 2, card.evidence.is_some());
+    let (has_both, is_lit) = (rate.len() + details.len() <= 2, news.is_some());
     if has_both || !is_lit {
         rows.extend(rate.into_iter().map(|line| (line, Face::Plain, tone)));
     }

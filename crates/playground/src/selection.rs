@@ -1,4 +1,5 @@
-//! What the author of a figure has chosen to show: some of the controls, of the modes and of the lanes.
+//! What the author of a figure has chosen to show: some of the controls, of the modes and of the cards. And which
+//! card the author or the visitor has chosen.
 
 use replication::promise::Promise;
 use scene::PICTURED;
@@ -19,7 +20,7 @@ pub enum Control {
     Setting(String),
 }
 
-/// The controls, the modes and the lanes that are shown. It never changes a run.
+/// The controls, the modes and the cards that are shown. It never changes a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Selection {
     /// The only controls. Without it, the sidebar is whole.
@@ -28,9 +29,10 @@ pub struct Selection {
     pub modes: Option<Vec<Mode>>,
     /// The only values that the menus of [other settings](Control::Setting) offer.
     pub menu_choices: Vec<String>,
-    /// The only promises of live traffic, which its picture, its cards and its headline are then about. Without it, the
-    /// headline is about stale reads.
+    /// The only promises that have a card in live traffic. Without it, all three have one.
     pub lanes: Option<Vec<Promise>>,
+    /// The promise that somebody has chosen. See [`Self::chosen`].
+    pub promise: Option<Promise>,
 }
 
 impl Control {
@@ -80,17 +82,17 @@ impl Selection {
         self.controls.iter().flatten().filter_map(pointer).collect()
     }
 
-    /// The lanes that are shown, as indexes of [`PICTURED`].
-    pub fn shown_lanes(&self) -> Vec<usize> {
-        let left_out = self.left_out();
-        Vec::from_iter((0..PICTURED.len()).filter(|lane| !left_out.contains(&PICTURED[*lane])))
+    /// The promises that have a card in live traffic, in the order of the screen.
+    pub fn cards(&self) -> Vec<Promise> {
+        let has_card =
+            |promise: &Promise| (self.lanes.as_ref()).is_none_or(|lanes| lanes.contains(promise));
+        PICTURED.into_iter().filter(has_card).collect()
     }
 
-    /// The promises whose lanes are not.
-    pub fn left_out(&self) -> Vec<Promise> {
-        let is_left_out =
-            |promise: &Promise| self.lanes.as_ref().is_some_and(|it| !it.contains(promise));
-        PICTURED.into_iter().filter(is_left_out).collect()
+    /// The promise that the picture, the headline and the table of live traffic are about. At first, that is the first card's.
+    pub fn chosen(&self) -> Promise {
+        let first = || self.cards().first().copied();
+        self.promise.or_else(first).unwrap_or(PICTURED[0])
     }
 
     /// The same with one of the usual controls shown or hidden.
@@ -102,11 +104,14 @@ impl Selection {
         }
     }
 
-    /// The same with a lane shown or hidden.
+    /// The same with a card shown or hidden.
     #[must_use]
     pub fn toggling_lane(&self, promise: Promise) -> Self {
         Selection {
             lanes: toggled(self.lanes.as_deref(), &PICTURED, &promise),
+            promise: self
+                .promise
+                .filter(|chosen| *chosen != promise && self.cards().contains(chosen)),
             ..self.clone()
         }
     }

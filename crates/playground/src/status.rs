@@ -3,16 +3,19 @@
 //! The [`Playground`] says what was chosen for the whole round, and the [`Status`] what of it has happened.
 
 use playback::episode::ALICE;
-use replication::primitives::ids::ClientId;
+use playback::violations::violation_time;
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::run::Run;
 use replication::trace::{Kind, Record};
-use scene::{Leadership, SceneIndex};
+use scene::{Leadership, PICTURED, SceneIndex};
 
-use crate::live::{EARLIER_FAULTS_MS, LATELY_US, Request, Requests};
+use crate::live::{Breaks, EARLIER_FAULTS_MS, REPEATED_FAULTS, Request, Requests, WARM_UP};
 use crate::scenario::detection_us;
-use crate::{Activity, Playground, Selection, Situation, TimedAction};
+use crate::{Activity, Injection, Playground, Selection, Situation, TimedAction};
+
+/// For how long the result of a fault stays in the headline, in microseconds. At the usual speed, that is twelve seconds.
+const NEWS_US: u64 = 4_000_000;
 
 /// The state of a round at its cursor.
 #[derive(Clone, Debug, PartialEq)]
@@ -21,8 +24,12 @@ pub struct Status {
     pub settings: Playground,
     /// The situation whose button is pressed. `None` if no button describes the round.
     pub chosen: Option<Situation>,
-    /// Whether the leader's crash is chosen, and still waits for the next "done".
-    pub awaits_crash: bool,
+    /// The next situation, while none is in force.
+    pub coming: Option<ComingFault>,
+    /// Whether one of the visitor's own faults has yet to strike.
+    pub has_coming_action: bool,
+    /// Whether the round has just taken the place of an earlier one.
+    pub is_new_round: bool,
     /// Who leads.
     pub leadership: Leadership,
     /// Whether a copy is down.
@@ -31,24 +38,37 @@ pub struct Status {
     pub changed_at: Option<SimTime>,
     /// Whether the system may not have got over that yet. The rates leave this time out, so they are predictions in it.
     pub is_recovering: bool,
-    /// The violations that prove a write lost, since the last repair. If all is repaired, only the recent ones.
+    /// Whether that recovery or a loss was so recent that it matters more than the chosen promise.
+    pub is_fault_news: bool,
+    /// The violations that prove a write lost. A repair does not take them back.
     pub losses: Vec<usize>,
-    /// How the requests in the picture have fared since the last fault or repair.
+    /// Whether one of them has come since the last fault.
+    pub has_new_loss: bool,
+    /// Whether the round loses a write at any time, as far as it is simulated.
+    pub loses_write: bool,
+    /// The violations of each promise of [`PICTURED`].
+    pub breaks: [Breaks; 3],
+    /// How the requests have fared since the last fault or repair.
     pub service: Service,
+}
+
+/// A situation of live traffic that has yet to strike.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ComingFault {
+    /// What will fail.
+    pub situation: Situation,
+    /// Whether it is about to strike. Then its button is pressed already.
+    pub is_imminent: bool,
 }
 
 /// The results of the last requests. `None` if there was none since the last fault or repair.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Service {
-    /// That of anybody's last write.
+    /// That of Alice's last write.
     pub write: Option<Attempt>,
-    /// That of Alice's.
-    pub alices_write: Option<Attempt>,
     /// That of anybody's last read.
     pub read: Option<Attempt>,
-    /// Whether any request has failed since then.
-    pub has_failure: bool,
-    /// Whether a write is acknowledged later in this round, as far as that is simulated.
+    /// Whether a write of Alice is acknowledged later in this round, as far as that is simulated.
     pub has_later_write: bool,
 }
 
@@ -57,8 +77,8 @@ pub struct Service {
 pub enum Attempt {
     /// It was answered.
     Succeeded,
-    /// This client's request was rejected, or timed out.
-    Failed(ClientId),
+    /// It was rejected, or timed out.
+    Failed,
 }
 
 impl Status {
@@ -69,21 +89,34 @@ impl Status {
         let mut status = Status {
             settings: playground.clone(),
             chosen: playground.chosen_payment(),
-            awaits_crash: false,
+            coming: None,
+            has_coming_action: false,
+            is_new_round: false,
             leadership: Leadership::at(run, index),
             has_copy_down: run.nodes().iter().any(|node| !node.up),
             changed_at: change.map(|record| record.at),
             is_recovering: false,
+            is_fault_news: false,
             losses: Vec::new(),
+            has_new_loss: false,
+            loses_write: false,
+            breaks: Default::default(),
             service: Service::default(),
         };
         if playground.activity == Activity::Live {
             status.keep_faults_in_force(run);
-            status.losses = losses(run, status.settings.has_lasting_fault());
-            status.service = Service::since(status.changed_at.unwrap_or_default(), run, index);
+            status.is_new_round = playground.seed != Playground::default().seed
+                && WARM_UP < run.now()
+                && run.now() < REPEATED_FAULTS;
+            status.breaks = PICTURED.map(|promise| Breaks::of(run, promise));
+            status.service = Service::since(status.changed_at.unwrap_or_default(), run);
             let detection_us = detection_us(run.scenario(), status.settings.situation());
-            status.is_recovering =
-                (status.changed_at).is_some_and(|at| run.now() < at.after_us(detection_us));
+            let recovered = status.changed_at.map(|at| at.after_us(detection_us));
+            status.is_recovering = recovered.is_some_and(|at| run.now() < at);
+            status.note_losses(run);
+            let last_loss = status.losses.last().map(|loss| violation_time(run, *loss));
+            status.is_fault_news =
+                (recovered.max(last_loss)).is_none_or(|at| run.now() < at.after_us(NEWS_US));
         }
         status
     }
@@ -100,7 +133,7 @@ impl Status {
         playground: &'a Playground,
         selection: &Selection,
     ) -> &'a Playground {
-        let is_about_crash = self.awaits_crash
+        let is_about_crash = self.coming.is_some()
             && selection.controls.is_some()
             && playground.situation() == Situation::LeaderCrashes;
         if is_about_crash {
@@ -118,11 +151,25 @@ impl Status {
     /// Drops the faults that are still to come, and those that are over.
     fn keep_faults_in_force(&mut self, run: &dyn Run) {
         let (settings, now_us) = (&mut self.settings, run.now().0);
-        settings.actions.retain(|TimedAction { when, .. }| {
+        let is_past = |TimedAction { when, .. }: &TimedAction| {
             when.map_or(1000 * EARLIER_FAULTS_MS, |trigger| trigger.wait_us) <= now_us
-        });
-        let mut times = (settings.injections.iter()).map(|injection| 1000 * injection.from_ms);
-        let until_us = times.find(|us| *us > now_us).unwrap_or(u64::MAX);
+        };
+        self.has_coming_action = !settings.actions.iter().all(is_past);
+        settings.actions.retain(is_past);
+        let mut injections = settings.injections.iter().copied();
+        let next = injections.find(|injection| 1000 * injection.from_ms > now_us);
+        // A crash waits for a "done", so the situation after it may come first.
+        let strikes = |next: &Injection| {
+            injections.next().is_none_or(|after| {
+                let span = 1000 * next.from_ms..1000 * after.from_ms;
+                (run.records().iter()).any(|record| span.contains(&record.at.0) && is_fault(record))
+            })
+        };
+        let next_fault = next
+            .filter(|next| next.situation != Situation::NothingFails)
+            .filter(strikes);
+        let until_us = next.map_or(u64::MAX, |next| 1000 * next.from_ms);
+        let mut awaits_crash = false;
         (settings.injections).retain(|injection| 1000 * injection.from_ms <= now_us);
         let since_us = (settings.injections.last()).map_or(0, |last| 1000 * last.from_ms);
         let situation = settings.situation();
@@ -136,24 +183,52 @@ impl Status {
                         && matches!(record.kind, Kind::Crashed { disk_lost, .. } if disk_lost)
                 });
                 // Under a slider, the run is not simulated as far as the crash.
-                self.awaits_crash = crash.map_or(run.ended().is_none(), |crash| {
+                awaits_crash = crash.map_or(run.ended().is_none(), |crash| {
                     crash.seq.index() >= run.happened()
                 });
-                crash.is_some() && !self.awaits_crash && self.has_copy_down
+                crash.is_some() && !awaits_crash && self.has_copy_down
             }
         };
         if !is_in_force {
             settings.injections.clear();
         }
-        self.chosen = (is_in_force || self.awaits_crash).then_some(situation);
+        self.coming = match next_fault {
+            _ if awaits_crash => Some(ComingFault {
+                situation,
+                is_imminent: true,
+            }),
+            Some(next) if !is_in_force => Some(ComingFault {
+                situation: next.situation,
+                is_imminent: until_us - now_us <= REPEATED_FAULTS.0 - WARM_UP.0,
+            }),
+            _ => None,
+        };
+        let imminent = self.coming.filter(|coming| coming.is_imminent);
+        self.chosen =
+            (is_in_force.then_some(situation)).or(imminent.map(|coming| coming.situation));
         *settings = settings.with_lasting_faults();
+    }
+
+    fn note_losses(&mut self, run: &dyn Run) {
+        let past = &run.records()[..run.happened()];
+        let last_fault = past.iter().rposition(is_fault).unwrap_or(0);
+        for (index, violation) in run.violations().iter().enumerate() {
+            if violation.promise == Promise::NoAckedWriteLost {
+                self.loses_write = true;
+                if violation.at.index() < past.len() {
+                    self.losses.push(index);
+                    self.has_new_loss |= violation.at.index() >= last_fault;
+                }
+            }
+        }
     }
 }
 
 impl Service {
-    fn since(change: SimTime, run: &dyn Run, index: &SceneIndex) -> Self {
-        let requests = Requests::drawn(run, index);
-        let (past, future) = requests.split_at(requests.partition_point(|it| it.end <= run.now()));
+    fn since(change: SimTime, run: &dyn Run) -> Self {
+        let requests = Requests::of(run).ended;
+        let past = requests.partition_point(|request| request.end <= run.now());
+        let (past, future) = requests.split_at(past);
         // A request that was under way at the change may have succeeded before it.
         let tests = past.iter().filter(|request| {
             request.start >= change || (request.has_failed && request.end >= change)
@@ -161,48 +236,36 @@ impl Service {
         let last = |is_wanted: fn(&Request) -> bool| {
             let request = tests.clone().rfind(|request| is_wanted(request))?;
             Some(if request.has_failed {
-                Attempt::Failed(request.op.client)
+                Attempt::Failed
             } else {
                 Attempt::Succeeded
             })
         };
+        let is_alices_write = |request: &Request| request.is_write && request.op.client == ALICE;
         Service {
-            write: last(|request| request.is_write),
-            alices_write: last(|request| request.is_write && request.op.client == ALICE),
+            write: last(is_alices_write),
             read: last(|request| !request.is_write),
-            has_failure: tests.clone().any(|request| request.has_failed),
-            has_later_write: (future.iter()).any(|request| request.is_write && !request.has_failed),
+            has_later_write: (future.iter())
+                .any(|request| is_alices_write(request) && !request.has_failed),
         }
     }
 }
 
-fn is_repair(record: &Record) -> bool {
+/// Whether a copy crashes, or a link is cut.
+pub(crate) fn is_fault(record: &Record) -> bool {
+    matches!(record.kind, Kind::Crashed { .. } | Kind::Cut { .. })
+}
+
+/// Whether a copy restarts, or a link heals.
+pub(crate) fn is_repair(record: &Record) -> bool {
     matches!(record.kind, Kind::Restarted { .. } | Kind::Healed { .. })
 }
 
 fn is_change(record: &Record) -> bool {
-    is_repair(record)
+    is_fault(record)
+        || is_repair(record)
         || matches!(
             record.kind,
-            Kind::Crashed { .. }
-                | Kind::Cut { .. }
-                | Kind::Paused { .. }
-                | Kind::Resumed { .. }
-                | Kind::Slowed { .. }
+            Kind::Paused { .. } | Kind::Resumed { .. } | Kind::Slowed { .. }
         )
-}
-
-fn losses(run: &dyn Run, has_fault: bool) -> Vec<usize> {
-    let past = &run.records()[..run.happened()];
-    let since = &past[past.iter().rposition(is_repair).unwrap_or(0)..];
-    let is_current = |record: &Record| {
-        since.first().is_some_and(|first| first.seq <= record.seq)
-            && (has_fault || record.at.after_us(LATELY_US) >= run.now())
-    };
-    let violations = run.violations().iter().enumerate();
-    let losses = violations.filter(|(_, violation)| {
-        violation.promise == Promise::NoAckedWriteLost
-            && past.get(violation.at.index()).is_some_and(is_current)
-    });
-    losses.map(|(number, _)| number).collect()
 }

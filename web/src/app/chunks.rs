@@ -39,6 +39,7 @@ use crate::components::knobs::{knobs, told_knobs};
 use crate::components::often::Often;
 use crate::components::panels::exercise::Exercise;
 use crate::components::panels::extras::Extras;
+use crate::components::panels::traffic_offer::TrafficOffer;
 use crate::components::player::cards::TrafficCards;
 use crate::components::player::lecture::lecture;
 use crate::components::player::luck::Luck;
@@ -93,6 +94,8 @@ pub enum LateView {
     AllModes,
     /// The cards that summarise live traffic.
     Cards,
+    /// Its buttons **Try** and **Why**.
+    TrafficOffer,
     /// The note beside the replica count's slider: how many replicas may be down.
     CopiesFact,
     /// The fixes, preset, settings and actions that the user has added to the playground.
@@ -151,6 +154,7 @@ impl LateView {
             LateView::AllModes
             | LateView::Extras
             | LateView::Cards
+            | LateView::TrafficOffer
             | LateView::CopiesFact
             | LateView::Measurer
             | LateView::Notices
@@ -211,6 +215,7 @@ static COMMON: CommonFunctions = CommonFunctions {
         LateView::Notices => notices(&app),
         LateView::Measurer => html! { <Measurer {app}/> },
         LateView::Cards => html! { <TrafficCards {app} group={RenderGroup::Caption}/> },
+        LateView::TrafficOffer => html! { <TrafficOffer {app}/> },
         LateView::CopiesFact => html! { <CopiesFact {app}/> },
         LateView::Traffic => html! { <TrafficStage {app}/> },
         LateView::AllModes => html! { <AllModes {app}/> },

@@ -111,16 +111,14 @@ pub fn LanguageMenu(props: &AppProps) -> Html {
     }
 }
 
-/// Saves the user's choice, and rewrites `lang` in the current and the saved URL, which would otherwise override it.
+/// Saves the user's choice, and writes it into the current and the saved URL. So a link opens in the language of its sender.
 fn apply_user_choice(app: &AppContext, tag: &str) {
     let with_new_lang = |url: Fragment| match url.part("lang") {
-        Some(_) => url.with("lang", tag),
-        None => url,
+        None if tag == ENGLISH => url,
+        _ => url.with("lang", tag),
     };
     let was_url_in_sync = routing::is_url_in_sync();
-    if platform::fragment().part("lang").is_some() {
-        platform::replace_fragment(&with_new_lang(platform::fragment()));
-    }
+    platform::replace_fragment(&with_new_lang(platform::fragment()));
     if was_url_in_sync {
         routing::mark_url_in_sync();
     }

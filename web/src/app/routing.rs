@@ -16,6 +16,7 @@
 use std::cell::{Cell, RefCell};
 
 use controls::links::address::Address;
+use controls::links::following::UrlFollower;
 use controls::links::visit;
 use controls::store::{Frontend, Intent, PanelTab};
 use text::address::{self, Fragment};
@@ -43,6 +44,7 @@ thread_local! {
     static SYNCED_URL: RefCell<Option<Fragment>> = const { RefCell::new(None) };
     /// The last URL that was opened, without the changes that the user has made since.
     static ORIGINAL_URL: RefCell<Fragment> = RefCell::default();
+    static URL_FOLLOWER: Cell<UrlFollower> = Cell::default();
     /// Whether this is a figure whose story could not be opened.
     static HAS_FIGURE_FAILED: Cell<bool> = const { Cell::new(false) };
     static HAS_REPORTED_UNSAVED: Cell<bool> = const { Cell::new(false) };
@@ -123,6 +125,7 @@ fn open_default_playground(app: &AppContext) {
 /// Call this when a story has opened. It resets the routing state, and restores the runs that the user has tried in it.
 pub fn on_story_opened(app: &AppContext) {
     mark_url_in_sync();
+    URL_FOLLOWER.set(UrlFollower::opened(&app.store()));
     HAS_FIGURE_FAILED.set(false);
     PANEL_ENTRIES.take();
     if should_save_runs(app) && !saved_runs().is_empty() {
@@ -179,6 +182,16 @@ pub fn is_url_in_sync() -> bool {
 /// Records the browser's URL as the synced one.
 pub fn mark_url_in_sync() {
     SYNCED_URL.set(Some(platform::fragment()));
+}
+
+/// The state for which the synced URL was read or written.
+pub fn url_follower() -> UrlFollower {
+    URL_FOLLOWER.get()
+}
+
+/// Records that state.
+pub fn set_url_follower(follower: UrlFollower) {
+    URL_FOLLOWER.set(follower);
 }
 
 /// Records the browser's URL as the original, to which a reset returns.
@@ -349,6 +362,10 @@ pub fn full_app_href(app: &AppContext) -> String {
     if app.store().is_playground() && is_url_in_sync() {
         // An empty value removes the parameter.
         url = url.with("knobs", "").with("choices", "").with("lanes", "");
+        if app.store().live_traffic().is_some() {
+            let chosen = app.store().selection.chosen().name().replace('_', "-");
+            url = url.with("promise", &chosen);
+        }
     }
     format!("#{url}")
 }

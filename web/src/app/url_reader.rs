@@ -12,6 +12,7 @@ use controls::judged::EXAMPLE_NAMES;
 use controls::links::address::{
     self, Address, LinkedMoment, Opened, Play, RunChange, StorySource, ViewMode,
 };
+use controls::links::following::UrlFollower;
 use controls::links::host::HostEvent;
 use controls::links::visit::Visit;
 use controls::store::{Intent, RunPicture};
@@ -253,6 +254,10 @@ impl PendingRun {
             Some(LinkedMoment::Time(_)) => app.highlight_at_cursor(),
             None => {}
         }
+        // Showing a violation can choose its card, which is no click that Back should undo.
+        (app.player()).after_search(app.callback(|app| {
+            routing::set_url_follower(UrlFollower::opened(&app.store()));
+        }));
         self.report_problems(opened, notice);
         if let Some(survey) = &address.often {
             url_writer::request_survey(survey);

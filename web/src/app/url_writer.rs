@@ -11,9 +11,9 @@
 use std::cell::RefCell;
 
 use controls::links::address::{self, Address, Play, StorySource, ViewMode};
+use controls::links::following::{self, UrlFollower};
 use controls::links::visit;
 use controls::storage::drafts;
-use controls::store::RunPicture;
 use controls::writing;
 use text::address::Page;
 
@@ -52,16 +52,21 @@ pub fn write_url(app: &AppContext) {
         return;
     }
     let store = app.store();
+    let is_live = store.live_traffic().is_some();
+    // While a link's moment is still being simulated, the cursor is elsewhere.
+    if is_live && (!following::is_followed(&store) || app.player().is_searching()) {
+        return;
+    }
     let is_default_view = !store.is_lecture && store.comparison.is_none() && !store.shows_survey;
     let is_main_playground = store.is_playground() && is_default_view && !routing::is_embedded();
-    // The URL of a running playground has no cursor, and plays from the start.
-    let autoplays = is_main_playground && store.can_pause();
+    // The URL of a running payment has no cursor, and plays from the start.
+    let at_cursor = is_live || !(is_main_playground && store.can_pause());
 
-    let old = last_address();
-    let at_cursor = !autoplays;
-    let mut new = current_address(app, at_cursor);
-    if autoplays {
-        new.play = Play::Seen;
+    let (old, follower) = (last_address(), routing::url_follower());
+    let mut new =
+        (follower.moved_on(&store, &old)).unwrap_or_else(|| current_address(app, at_cursor));
+    if is_main_playground || is_live && !routing::is_embedded() {
+        new.play = following::play_of(&store);
     }
     new.panel = store.panel;
     // The puzzle page writes `moves` itself, so that value is carried over.
@@ -73,20 +78,23 @@ pub fn write_url(app: &AppContext) {
 
     // An iframe shares the history of its host page, and must not add to it.
     if !platform::is_framed() {
-        let is_edited_playground = is_main_playground && store.branches.count() > 1;
         if view_differs(&old, &new) {
             update_entry_before_leaving(&old, &new);
             routing::push_history_entry();
         } else if old.panel != new.panel {
             update_entry_before_leaving(&old, &new);
             routing::push_panel_entry(old.panel);
-        } else if is_edited_playground && new.panel.is_none() && playground_differs(&old, &new) {
+        } else if is_main_playground
+            && new.panel.is_none()
+            && follower.adds_entry(&store, &old, &new)
+        {
             // Back undoes a click in the playground. While the panel is open, Back closes the panel instead.
             routing::push_history_entry();
         }
     }
     platform::replace_fragment(&new.fragment());
     routing::mark_url_in_sync();
+    routing::set_url_follower(UrlFollower::written(&store));
     if is_main_playground {
         new.panel = None;
         routing::save_playground_url(&new.fragment());
@@ -104,12 +112,6 @@ fn view_differs(old: &Address, new: &Address) -> bool {
     old.view != new.view
         || old.beside.is_some() != new.beside.is_some()
         || old.often.is_some() != new.often.is_some()
-}
-
-/// Whether the playground's parameters differ, or only one of the two shows the table “All modes”.
-fn playground_differs(old: &Address, new: &Address) -> bool {
-    let shows_all_modes = |address: &Address| address.picture == RunPicture::AllModes;
-    old.playground != new.playground || shows_all_modes(old) != shows_all_modes(new)
 }
 
 /// Before a change of view adds a history entry, brings the run in the current entry up to date. Back then restores only the

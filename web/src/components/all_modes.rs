@@ -8,6 +8,7 @@ use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
 use crate::app::routing;
+use crate::components::panels::activities::activities;
 use crate::components::widgets::derived::use_derived;
 use crate::platform;
 use crate::platform::observers::use_size;
@@ -34,6 +35,7 @@ pub fn AllModes(props: &AppProps) -> Html {
         <div class={classes!("all-modes", is_outdated.then_some("outdated"))} ref={area} aria-busy={headline.is_none().to_string()}>
             if let Some((table, _)) = &derived {
                 <div class="caption">
+                    if !routing::is_embedded() { { activities(app) } }
                     <h2>{ headline.as_deref().unwrap_or(tr!("Running all modes…")) }</h2>
                     <p>{ tr!("Choose a cell to watch it. Reads go to any copy, unless a cell says otherwise.") }</p>
                 </div>

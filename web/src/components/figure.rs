@@ -40,8 +40,10 @@ pub fn Figure(props: &Props) -> Html {
         && (app.store().revision > 0 || routing::is_default_playground());
     // The figure of a story is about that story's promise alone.
     let has_lamps = !app.store().is_playground() && !props.is_small;
-    let has_extras = (app.store().playground())
-        .is_some_and(|playground| !playground.extras.is_empty() || !playground.actions.is_empty());
+    let has_extras = app.store().tried_setup.is_some()
+        || (app.store().playground()).is_some_and(|playground| {
+            !playground.extras.is_empty() || !playground.actions.is_empty()
+        });
     // The full playground prints what is on the screen.
     let has_still = props.is_small || !app.store().is_playground();
     html! {
@@ -52,7 +54,11 @@ pub fn Figure(props: &Props) -> Html {
                 <div class={classes!("heading", (!app.store().is_playground()).then_some("of-story"))}>
                     { per_tick(app, RenderGroup::Caption, caption) }
                     if has_lamps { { per_tick(app, RenderGroup::Caption, lamps) } }
-                    <Offer app={app.clone()}/>
+                    if app.store().live_traffic().is_some() {
+                        <Late app={app.clone()} view={LateView::TrafficOffer}/>
+                    } else {
+                        <Offer app={app.clone()}/>
+                    }
                     if !props.is_small { { activities(app) } }
                 </div>
                 if app.store().picture == RunPicture::Stage {

@@ -1,9 +1,11 @@
 //! The page on which one watches a run.
 
-use controls::store::Intent;
+use std::rc::Rc;
 use std::sync::Arc;
 
-use gloo_timers::callback::Timeout;
+use controls::links::following::MOMENT_INTERVAL_MS;
+use controls::store::Intent;
+use gloo_timers::callback::{Interval, Timeout};
 use scene::language::ENGLISH;
 use text::address::Page;
 use text::tr;
@@ -215,11 +217,21 @@ fn use_following(app: &AppContext) {
     use_effect_with(app.player().version(), move |_| {
         waits.replace(routing::should_write_url(&moved).then(|| later(moved)));
     });
-    // A click in the playground plays for a while, and its address should not wait for that.
-    let setup = store
-        .playground()
-        .filter(|_| store.branches.count() > 1)
-        .cloned();
+    let is_flowing = store.live_traffic().is_some() && store.can_pause() && !routing::is_embedded();
+    let flowing = app.clone();
+    use_effect_with(is_flowing, move |is_flowing| {
+        let follow = move || {
+            if flowing.player().is_visible() && !flowing.store().is_dragging() {
+                routing::write_url(&flowing);
+            }
+        };
+        let timer = is_flowing.then(|| Interval::new(MOMENT_INTERVAL_MS, follow));
+        move || drop(timer)
+    });
+    // A click in the playground plays for a while, and its address should not wait for that. Nor should that of a new round.
+    let is_changed = store.branches.count() > 1 || store.selection.promise.is_some() || is_flowing;
+    let setup = (store.playground().filter(|_| is_changed))
+        .map(|playground| (Rc::clone(playground), store.selection.promise));
     let view = (
         store.is_lecture,
         store.comparison.is_some(),

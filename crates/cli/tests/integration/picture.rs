@@ -279,6 +279,22 @@ fn a_url_of_live_traffic_has_its_settings_and_its_cards_and_loops_for_ten_second
 }
 
 #[test]
+fn a_fault_late_in_the_round_is_in_the_picture() {
+    let folder = Folder::new("timed-fault");
+    for (settings, shown) in [
+        (
+            "mode=majority&fault=network-splits@20s",
+            ">the network is split",
+        ),
+        ("fault=leader-crashes@25s", ">crashed, Q24 lost"),
+        ("mode=leaderless&fault=follower-down@25s", ">crashed"),
+    ] {
+        let svg = folder.svg(&format!("playground?{settings} --no-words"));
+        assert!(svg.contains(shown), "{settings}");
+    }
+}
+
+#[test]
 fn a_url_of_a_payment_shows_its_result_and_a_bad_one_is_rejected() {
     let folder = Folder::new("payment");
     let svg = folder.svg("playground?whatif=leader-crashes&lang=ES");

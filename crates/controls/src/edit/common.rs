@@ -3,7 +3,7 @@
 //! A story is changed through its scenario. The playground is changed through its [`Playground`] value, which generates the
 //! scenario. Each function picks the way that fits the open run.
 
-use playground::{Playground, Setup};
+use playground::{Playground, Remedy, Setup};
 use replication::fixes::Fix;
 use replication::scenario::presets::Preset;
 use replication::scenario::{Scenario, ScenarioError, limits};
@@ -15,7 +15,7 @@ use super::rebuild::rebuild;
 use super::{EditError, Transition, story};
 use crate::editing::presets::{fits_in_run, on_its_kind};
 use crate::knobs::KnobChange;
-use crate::store::{PageState, SliderId};
+use crate::store::{PageState, SliderId, TriedSetup};
 
 /// A run with more records takes too long to simulate again for each move of a slider.
 const LIVE_PREVIEW_RECORDS_MAX: usize = 20_000;
@@ -145,6 +145,32 @@ pub fn apply_fix(state: &PageState, fix: &Fix) -> Result<Transition, EditError> 
         return Ok(apply_click(state, playground, click));
     }
     Ok(story::apply_fix(&state.scenario, state.seed, fix)?.apply(state))
+}
+
+/// Applies what **Try** offers. In live traffic, a remedy that leaves no extra is remembered, so that it gets a label too.
+///
+/// # Errors
+/// If a fix does not fit the scenario.
+pub fn apply_remedy(state: &PageState, remedy: &Remedy) -> Result<Transition, EditError> {
+    let (name, mut transition) = match (remedy, state.playground()) {
+        (Remedy::Fix(fix), _) => (&*fix.name, apply_fix(state, fix)?),
+        (Remedy::Mode(mode), playground) => {
+            let playground = playground.expect("only the playground offers a mode");
+            (
+                mode.name(),
+                apply_click(state, playground, Click::Mode(*mode)),
+            )
+        }
+    };
+    if let Some((before, after)) = state.live_traffic().zip(transition.state.live_traffic())
+        && before.extras == after.extras
+    {
+        transition.state.tried_setup = Some(TriedSetup {
+            name: name.to_owned(),
+            before: before.setup,
+        });
+    }
+    Ok(transition)
 }
 
 /// Restarts the run under the seed that the user has `typed`.

@@ -9,6 +9,7 @@ pub mod common;
 mod hold;
 pub mod playground;
 pub mod rebuild;
+mod replays;
 pub mod story;
 #[cfg(test)]
 mod tests;
@@ -17,7 +18,6 @@ use ::playground::start_of;
 use playback::anchor::Anchor;
 use playback::episode::{ROUND_START, trigger_time};
 use playback::simulation::Simulation;
-use playback::violations::violation_at_cursor;
 use replication::primitives::time::SimTime;
 use replication::scenario::{ScenarioError, Trigger};
 
@@ -124,7 +124,10 @@ impl Edit {
             }
         };
         let is_generated_round = match &self.run {
-            NextRun::Child(run) | NextRun::NextRound(run) => run.playground.is_some(),
+            NextRun::Child(run) | NextRun::NextRound(run) | NextRun::Example(run) => {
+                run.playground.is_some()
+            }
+            NextRun::OwnRound => true,
             _ => false,
         };
         Transition {
@@ -190,7 +193,7 @@ impl CursorTarget {
 
     /// The intent to dispatch once the cursor has reached the target, if a violation there should be highlighted.
     pub fn on_arrival(self, state: &PageState) -> Option<Intent> {
-        let violation = || state.run.with(|run, _| violation_at_cursor(run));
+        let violation = || state.linked_violation();
         match self {
             Self::LeftAt(_) => Some(Intent::Highlight(Some(violation()?))),
             Self::Held { .. } if state.held_event.is_some() => {

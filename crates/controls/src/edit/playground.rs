@@ -9,33 +9,26 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use playback::episode::{FinishedOperation, is_legacy_round};
+use playback::episode::is_legacy_round;
 use playback::simulation::{RunLabels, Simulation};
-use playback::violations::{violation_count_until, violation_time};
 use playground::live::WARM_UP;
 use playground::{
-    ACTIONS_MAX, Action, Activity, ExtraSource, Mode, Parameter, Playground, PlaygroundScene,
-    Situation, Status, scene_name, start_of,
+    ACTIONS_MAX, Action, Activity, ExtraSource, INJECTIONS_MAX, Mode, Parameter, Playground,
+    PlaygroundScene, Situation, Status, scene_name, start_of,
 };
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::scenario::Scenario;
-use replication::trace::Kind;
-use scene::stage::traffic::is_drawn;
 use serde_json::Value as Json;
 use text::language::sentences;
 use text::tr;
 
-use super::{CursorTarget, Edit, Start, Transition};
-use crate::store::{
-    Intent, NewRun, NextRun, Overlay, PageState, PanelTab, Replay, RunPicture, SliderId,
-};
+use super::{CursorTarget, Edit, Start, Transition, replays};
+use crate::store::{Intent, NewRun, NextRun, Overlay, PageState, PanelTab, RunPicture, SliderId};
 use crate::texts::bidi::as_written;
 
-/// How long before a violation its replay begins.
-const REPLAY_LEAD_US: u64 = 600_000;
 /// Plays a round from the start of its episode.
-const PLAY_EPISODE: Start = Start::Playing(CursorTarget::EpisodeStart);
+pub(super) const PLAY_EPISODE: Start = Start::Playing(CursorTarget::EpisodeStart);
 
 /// The use of a control in the playground. A [`Mode`] argument is the replication mode to switch to at the same time.
 #[derive(Clone, Debug)]
@@ -56,6 +49,10 @@ pub enum Click {
     Intervene(Vec<Action>),
     /// Shows a violation of a promise. If a payment has none in this mode, a dialog offers another mode.
     ShowViolation(Promise, Mode),
+    /// A card of live traffic. It chooses its promise, and replays a violation if it was chosen already.
+    Card(Promise),
+    /// Opens Why in live traffic: at the violation with this index, or else at one of the chosen promise.
+    Why(Option<usize>),
     /// Plays the episode again.
     Again,
     /// Slowly replays the violation with this index, in live traffic.
@@ -75,6 +72,13 @@ impl Click {
 
 /// The transition for a click. `playground` is the value of the open round.
 pub fn apply_click(state: &PageState, playground: &Playground, click: Click) -> Transition {
+    // Each click is about the visitor's own round, unless it points at the example that they are looking at.
+    if state.own_round.is_some() && !matches!(click, Click::Replay(_) | Click::Why(Some(_))) {
+        let back = Edit::new(NextRun::OwnRound, Start::Hold).apply(state).state;
+        back.run.simulate_to_end();
+        back.run.seek(state.traffic_time());
+        return apply_click(&back, playground, click);
+    }
     let round = OpenRound { state, playground };
     match playground.activity() {
         Activity::Live => round.click_in_traffic(click),
@@ -131,9 +135,11 @@ impl OpenRound<'_> {
                 self.inject(Situation::NothingFails, playground.setup.mode)
             }
             Click::Intervene(actions) => self.add_actions(actions),
-            Click::ShowViolation(promise, _) => self.show_violation_in_traffic(promise),
+            Click::ShowViolation(promise, _) => replays::show_example(self.state, promise),
+            Click::Card(promise) => replays::click_card(self.state, promise),
+            Click::Why(violation) => replays::explain(self.state, violation),
             Click::Again => self.play_again(),
-            Click::Replay(violation) => self.replay(violation, None),
+            Click::Replay(violation) => replays::replay(self.state, violation),
         }
     }
 
@@ -151,7 +157,11 @@ impl OpenRound<'_> {
             Click::Intervene(actions) => self.add_actions(actions),
             Click::ShowViolation(promise, mode) => self.show_violation_in_payment(promise, mode),
             Click::Again => self.play_again(),
-            Click::Replay(violation) => self.replay(violation, None),
+            Click::Replay(violation) => replays::replay(self.state, violation),
+            Click::Card(promise) => {
+                self.show_violation_in_payment(promise, self.playground.setup.mode)
+            }
+            Click::Why(_) => self.dispatch(Intent::ShowPanel(Some(PanelTab::Why))),
             Click::Resume => self.resume_payment(),
         }
     }
@@ -338,80 +348,31 @@ impl OpenRound<'_> {
     fn inject(&self, situation: Situation, mode: Mode) -> Transition {
         let now = self.state.traffic_time();
         let next = self.playground.with_injection(situation, now);
-        let mut transition = self.adjust(next.in_mode(mode), None);
+        let mut transition =
+            if next.injections.len() > INJECTIONS_MAX || next.actions.len() > ACTIONS_MAX {
+                // This round can't remember more, and its past must stay. So the situation strikes in the next one.
+                self.play(next.next_round().in_mode(mode), PLAY_EPISODE, None)
+            } else {
+                let is_repaired = next.actions.len() > self.playground.actions.len();
+                let notice = is_repaired.then(|| tr!("Your own faults are repaired.").to_owned());
+                let start = Start::Continue(SimTime(now.0.next_multiple_of(1000)));
+                self.edit(next.in_mode(mode), start, notice)
+                    .apply(self.state)
+            };
         if self.state.picture == RunPicture::AllModes {
             transition.state = transition.state.after(Intent::Play(None));
         }
         transition
     }
-
-    /// Replays a violation of this round, or else of another seed. Failing both, plays a scenario that is arranged to have one.
-    fn show_violation_in_traffic(&self, promise: Promise) -> Transition {
-        let state = self.state;
-        if let Some(violation) = violation_to_replay(state, promise) {
-            return self.replay(violation, None);
-        }
-        if let Some(example) = state.rates.example(&self.status().settings, promise) {
-            // The example has the names of the open round, so it can be simulated before it is displayed.
-            let other = self.edit(example, PLAY_EPISODE, None).apply(state).state;
-            other.run.simulate_to_end();
-            other.run.seek(WARM_UP);
-            if let Some(violation) = violation_to_replay(&other, promise) {
-                return self.replay(violation, Some(&other));
-            }
-        }
-        match self.playground.arranged_case(promise) {
-            Some(case) => self.play(case, PLAY_EPISODE, None),
-            None => self.dispatch(Intent::ShowPanel(Some(PanelTab::Why))),
-        }
-    }
-
-    /// Slowly replays the violation with this index: in the open round, or in the round of `other_seed`.
-    fn replay(&self, violation: usize, other_seed: Option<&PageState>) -> Transition {
-        let state = other_seed.unwrap_or(self.state);
-        // A read of two partitions ends with its second answer, which may come after the violation.
-        let until = state.run.with(|run, _| {
-            let record = run.records()[run.violations()[violation].at.index()];
-            let read = match record.kind {
-                Kind::Saw { op, .. } => FinishedOperation::of(run, op),
-                _ => None,
-            };
-            read.map_or(record.at, |read| read.end)
-        });
-        let replay = Replay {
-            violation,
-            resume_at: self.state.traffic_time(),
-            resumes: self.state.is_traffic_running(),
-            is_of_other_seed: other_seed.is_some(),
-        };
-        let from = CursorTarget::At(SimTime(until.0.saturating_sub(REPLAY_LEAD_US)));
-        Transition::in_same_run(state.after(Intent::Replay { replay, until }), from)
-    }
 }
 
-fn new_round(name: String, playground: Playground) -> NewRun {
+pub(super) fn new_round(name: String, playground: Playground) -> NewRun {
     NewRun {
         name,
         scenario: Arc::new(playground.scenario()),
         seed: playground.seed,
         playground: Some(Rc::new(playground)),
     }
-}
-
-/// The index of the newest violation of a promise up to the cursor, or else of the next one. Only violations count that the
-/// picture draws, and that happen under the faults now in force.
-fn violation_to_replay(state: &PageState, promise: Promise) -> Option<usize> {
-    let since = state.status()?.changed_at.unwrap_or_default();
-    state.run.with(|run, scene_index| {
-        let violations = run.violations();
-        let past = violation_count_until(run, run.now());
-        let mut candidates = (0..past).rev().chain(past..violations.len());
-        candidates.find(|&index| {
-            violations[index].promise == promise
-                && violation_time(run, index) >= since
-                && is_drawn(run, scene_index, &violations[index])
-        })
-    })
 }
 
 /// Whether a round has nothing more to show. Rounds saved by releases 1.0 and 1.1 continue after their episode.
@@ -423,11 +384,18 @@ pub fn is_at_result(simulation: &Simulation) -> bool {
     simulation.end_reason().is_some() || (has_reached_result && !is_legacy)
 }
 
-/// Explains an effect of the slider R that the picture does not show.
+/// Explains an effect of a slider that the picture does not show.
 fn slider_notice(parameter: Parameter, previous: &Playground, next: &Playground) -> Option<String> {
     let notice = match parameter {
         Parameter::Read if next.setup.mode != previous.setup.mode => {
             tr!("With a leader, a read asks one copy. So raising R switches to Leaderless.")
+        }
+        Parameter::Write
+            if previous.setup.mode == Mode::MultiLeader && next.setup.mode != Mode::MultiLeader =>
+        {
+            tr!(
+                "In Multi-leader, a write waits for one copy. So raising W switches to a single leader."
+            )
         }
         Parameter::Read if next.activity() != Activity::Live => {
             tr!("A higher R makes reads slower, as Live traffic shows.")

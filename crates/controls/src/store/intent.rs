@@ -8,6 +8,7 @@ use playback::cached_run::FigureCaption;
 use playback::speed::Speed;
 use playground::{Batch, Parameter, Playground, Rates, Selection};
 use replication::primitives::time::SimTime;
+use replication::promise::Promise;
 use replication::scenario::Scenario;
 use text::language::sentences;
 use text::tr;
@@ -59,6 +60,8 @@ pub enum Intent {
     /// Unlike `Highlight`, this neither ends a drag nor scrolls the page.
     HighlightHeld(usize),
 
+    /// Makes live traffic explain this promise.
+    ChoosePromise(Promise),
     /// Shows another picture of the run.
     ShowPicture(RunPicture),
     /// Opens a tab of the side panel, or closes the panel.
@@ -107,6 +110,10 @@ pub enum NextRun {
     Fork(NewRun, SimTime),
     /// The next round of live traffic. The user has not asked for it, so it replaces the current branch.
     NextRound(NewRun),
+    /// Another round of live traffic, which has a violation to look at. It is no branch: the visitor's own round waits.
+    Example(NewRun),
+    /// That own round again.
+    OwnRound,
     /// The existing branch with this ID.
     Branch(u32),
     /// Another story, which starts a new tree.

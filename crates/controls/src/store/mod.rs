@@ -19,12 +19,17 @@ use playback::anchor::Anchor;
 use playback::cached_run::FigureCaption;
 use playback::simulation::Simulation;
 use playback::speed::Speed;
-use playback::violations::violation_at_cursor;
+use playback::violations::{
+    current_violation, violation_at_cursor, violation_count_until, violation_time,
+};
+use playground::live::FIRST_IN_SIGHT;
 use playground::payment::PaymentRates;
-use playground::{Activity, Playground, RateCache, Selection, Status};
+use playground::{Activity, Playground, RateCache, Selection, Setup, Status};
 use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
+use scene::PICTURED;
+use scene::stage::traffic::is_drawn;
 
 pub use branches::{Branch, Branches};
 pub(crate) use captions::normalized_traffic;
@@ -33,11 +38,16 @@ pub use open_run::{Generation, OpenRun, Tagged};
 pub use playback::state::{Playback, StopReason};
 pub use views::{Comparison, Frontend, Overlay, PanelTab, RunPicture, SecondRun};
 
+/// For how long live traffic shows a notice, in microseconds. At the usual speed, that is six seconds.
+const TRAFFIC_NOTICE_US: u64 = 2_000_000;
+
 /// Everything that the user has chosen, and the run that follows from it.
 #[derive(Clone)]
 pub struct PageState {
     /// Counts the intents, except for reports of workers and timers, so that components can tell cheaply whether anything has changed.
     pub revision: u32,
+    /// Counts the visitor's edits and choices of a card, each of which Back can undo.
+    pub(crate) edits: u32,
     /// Where the run is displayed.
     frontend: Frontend,
 
@@ -49,10 +59,12 @@ pub struct PageState {
     pub story_text: Rc<str>,
     /// The captions that the author of a link has put into its URL, for this run and for variants of it.
     pub captions: Rc<[FigureCaption]>,
-    /// The playground's controls and promises that a link's author has chosen to show.
+    /// The playground's controls and promises that a link's author has chosen to show, and the chosen card.
     pub selection: Rc<Selection>,
     /// The index of the preset that the user chose last. The settings alone can't tell, because two presets may be equal.
     pub last_preset: Option<usize>,
+    /// The remedy that has set the sliders or the mode of live traffic, until one of these changes again.
+    pub tried_setup: Option<TriedSetup>,
     /// The playground's results over many seeds.
     pub rates: Rc<RateCache>,
 
@@ -64,6 +76,8 @@ pub struct PageState {
     pub auto_resumes: bool,
     /// The violation of live traffic that is being replayed.
     pub replay: Option<Replay>,
+    /// The visitor's own round, while the open run is an example from another one.
+    pub own_round: Option<OwnRound>,
     /// The index of the violation that is highlighted on the stage.
     pub highlighted: Option<usize>,
     /// The event that a paused picture keeps showing while settings change. Any other action, or a stop, clears it.
@@ -93,6 +107,8 @@ pub struct PageState {
 
     /// What the last edit did to the run.
     pub notice: Notice,
+    /// Where the cursor was then.
+    notice_at: SimTime,
     /// The error message that is shown.
     pub error: Option<String>,
     /// Whether that message is only a remark, about which nobody has to do anything.
@@ -126,8 +142,23 @@ pub struct Replay {
     pub resume_at: SimTime,
     /// Whether the traffic resumes by itself, because it was playing before the replay.
     pub resumes: bool,
-    /// Whether another seed had to be opened, because the round that the user watched had no such violation.
-    pub is_of_other_seed: bool,
+}
+
+/// A remedy that only sets the sliders or the mode. Unlike other fixes, it leaves no trace in the playground's value.
+#[derive(Clone)]
+pub struct TriedSetup {
+    /// The remedy's name.
+    pub name: String,
+    /// The mode and the sliders before it.
+    pub before: Setup,
+}
+
+/// A round of live traffic that waits while the visitor looks at another one.
+#[derive(Clone)]
+pub struct OwnRound {
+    playground: Rc<Playground>,
+    /// How far it has come.
+    at: SimTime,
 }
 
 impl PageState {
@@ -147,6 +178,7 @@ impl PageState {
         let branches = Branches::of(scenario, seed);
         PageState {
             revision: 0,
+            edits: 0,
             frontend,
             run: OpenRun::new(Generation::default(), branches.current(), simulation),
             branches,
@@ -154,11 +186,13 @@ impl PageState {
             captions: Rc::default(),
             selection: Rc::default(),
             last_preset: None,
+            tried_setup: None,
             rates: Rc::default(),
             playback: Playback::Paused(None),
             speed: Speed::NORMAL,
             auto_resumes: false,
             replay: None,
+            own_round: None,
             highlighted: None,
             held_event: None,
             drag: None,
@@ -172,6 +206,7 @@ impl PageState {
             compared_designs: Vec::new(),
             scroll_revision: 0,
             notice: Notice::default(),
+            notice_at: SimTime::ZERO,
             error: None,
             is_remark: false,
             error_link: None,
@@ -184,11 +219,13 @@ impl PageState {
     }
 
     /// The playground's value, if the playground is on the screen. It is not while a story or a comparison is.
+    /// Edits start from it, so it stays the visitor's own while an example is shown.
     pub fn playground(&self) -> Option<&Rc<Playground>> {
         if self.comparison.is_some() || self.shows_survey {
             return None;
         }
-        self.run.playground.as_ref()
+        let own = self.own_round.as_ref().map(|own| &own.playground);
+        own.or(self.run.playground.as_ref())
     }
 
     /// Whether the playground is on the screen.
@@ -204,8 +241,8 @@ impl PageState {
 
     /// The faults and roles in force at the cursor, if the playground is on the screen.
     pub fn status(&self) -> Option<Status> {
-        let playground = self.playground()?;
         let run = &self.run;
+        let playground = self.playground().and(run.playground.as_ref())?;
         Some(run.with(|run, index| Status::at(playground, run, index)))
     }
 
@@ -226,8 +263,53 @@ impl PageState {
 
     /// How far live traffic has come. During a replay, the cursor is elsewhere.
     pub(crate) fn traffic_time(&self) -> SimTime {
-        self.replay
-            .map_or_else(|| self.run.now(), |replay| replay.resume_at)
+        let own = self.own_round.as_ref().map(|own| own.at);
+        let resumed = own.or(self.replay.map(|replay| replay.resume_at));
+        resumed.unwrap_or_else(|| self.run.now())
+    }
+
+    /// What the last edit did, as a text. In live traffic, it goes after the time that it takes to read.
+    pub fn current_notice(&self) -> Option<String> {
+        let is_past = self.live_traffic().is_some()
+            && self.run.now() > self.notice_at.after_us(TRAFFIC_NOTICE_US);
+        self.notice.text().filter(|_| !is_past)
+    }
+
+    /// The violation that Why explains: the highlighted one, or else the newest up to the cursor. In live traffic, that is the
+    /// newest that the chosen promise's picture has drawn.
+    pub fn explained_violation(&self, highlighted: Option<usize>) -> Option<usize> {
+        self.run.with(|run, _| {
+            if highlighted.is_some() || self.live_traffic().is_none() {
+                return current_violation(run, highlighted);
+            }
+            let past =
+                violation_count_until(run, FIRST_IN_SIGHT)..violation_count_until(run, run.now());
+            past.into_iter()
+                .rfind(|index| self.is_in_picture(run, *index))
+        })
+    }
+
+    /// The violation at the cursor that a link to this moment shows. In live traffic, a card that the link names stays chosen.
+    pub fn linked_violation(&self) -> Option<usize> {
+        self.run.with(|run, _| {
+            if self.live_traffic().is_none()
+                || self.selection.promise.is_none() && self.selection.lanes.is_none()
+            {
+                return violation_at_cursor(run);
+            }
+            let at_cursor = |index: &usize| violation_time(run, *index) == run.now();
+            let past = (0..violation_count_until(run, run.now())).rev();
+            past.take_while(at_cursor)
+                .find(|index| self.is_in_picture(run, *index))
+        })
+    }
+
+    /// Whether a violation is a lost write, or a wrong read of the chosen promise's picture.
+    fn is_in_picture(&self, run: &dyn Run, index: usize) -> bool {
+        let violation = &run.violations()[index];
+        is_drawn(run, violation)
+            && (violation.promise == self.selection.chosen()
+                || !PICTURED.contains(&violation.promise))
     }
 
     /// Whether live traffic plays, or will resume by itself after the replay.

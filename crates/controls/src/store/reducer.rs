@@ -5,11 +5,12 @@ use std::rc::Rc;
 
 use playback::speed::Speed;
 use replication::primitives::time::SimTime;
+use replication::promise::Promise;
 use text::{tr, trn};
 
 use super::{
-    Branches, Drag, Intent, NewRun, NewStory, NextRun, Notice, OpenRun, Overlay, PageState,
-    PanelTab, Playback, RunPicture, StopReason,
+    Branch, Branches, Drag, Intent, NewRun, NewStory, NextRun, Notice, OpenRun, Overlay, OwnRound,
+    PageState, PanelTab, Playback, RunPicture, StopReason,
 };
 
 /// The most records that a fork copies. A longer run is simulated again in slices, because copying it would block the page.
@@ -58,6 +59,7 @@ impl PageState {
                 notice,
             } => {
                 self.notice = notice;
+                self.notice_at = self.traffic_time();
                 self.open_run(run, previous.continues_drag(drag.as_ref()));
                 self.playback = playback;
                 self.held_event = held_event;
@@ -85,6 +87,7 @@ impl PageState {
             Intent::SetAutoResume(auto_resumes) => self.auto_resumes = auto_resumes,
             Intent::Highlight(violation) => {
                 self.highlighted = violation;
+                self.choose_card_of(violation);
                 // The user has gone to another moment, so the reason of the last stop no longer applies.
                 if !self.playback.is_playing() {
                     self.playback = Playback::Paused(None);
@@ -93,6 +96,10 @@ impl PageState {
             }
             Intent::HighlightHeld(violation) => self.highlighted = Some(violation),
 
+            Intent::ChoosePromise(promise) => {
+                self.choose(promise);
+                self.highlighted = None;
+            }
             Intent::ShowPicture(picture) => {
                 self.picture = picture;
                 // A menu points at something in the previous picture.
@@ -164,7 +171,22 @@ impl PageState {
         if !matches!(run, NextRun::NextRound(_)) {
             self.error = None;
         }
+        if !matches!(
+            run,
+            NextRun::NextRound(_) | NextRun::Example(_) | NextRun::OwnRound
+        ) {
+            self.edits = self.edits.wrapping_add(1);
+        }
+        let own_round = self.playground().map(|playground| OwnRound {
+            playground: Rc::clone(playground),
+            at: self.traffic_time(),
+        });
+        let mut example = None;
+        let setup = |state: &Self| state.live_traffic().map(|playground| playground.setup);
+        let setup_before = setup(self);
         match run {
+            NextRun::Example(run) => example.insert(self.branches.clone()).amend(run),
+            NextRun::OwnRound => {}
             NextRun::Child(run) if continues_drag => self.branches.amend(run),
             NextRun::Child(run) => self.add_branch(run, SimTime::ZERO),
             NextRun::Fork(run, at) => self.add_branch(run, at),
@@ -175,11 +197,18 @@ impl PageState {
             }
             NextRun::Story(story) => self.start_story(story),
         }
-        self.run = self.run_of_current_branch(is_fork);
+        self.own_round = own_round.filter(|_| example.is_some());
+        self.run = self.run_of(
+            example.as_ref().unwrap_or(&self.branches).current(),
+            is_fork,
+        );
         if let Some((scenario, seed)) = self.captioned_run() {
             self.run
                 .cached_mut()
                 .set_captions_for(&self.captions, &scenario, seed);
+        }
+        if setup(self) != setup_before {
+            self.tried_setup = None;
         }
         self.highlighted = None;
         self.replay = None;
@@ -214,9 +243,8 @@ impl PageState {
         self.compared_designs.clear();
     }
 
-    /// Opens the run of the current branch. A fork starts from a copy of the previous run at its cursor.
-    fn run_of_current_branch(&self, is_fork: bool) -> Rc<OpenRun> {
-        let branch = self.branches.current();
+    /// Opens the run of a branch. A fork starts from a copy of the previous run at its cursor.
+    fn run_of(&self, branch: &Branch, is_fork: bool) -> Rc<OpenRun> {
         let run = self.run.with(|previous, _| {
             if is_fork && previous.happened() <= FORK_RECORDS_MAX {
                 previous.fork(self.frontend.adapt(&branch.scenario))
@@ -225,8 +253,25 @@ impl PageState {
             }
         });
         let simulation = self.run.successor(run);
-        simulation.cached_mut().index.left_out = self.selection.left_out();
         OpenRun::new(self.run.generation.next(), branch, simulation)
+    }
+
+    fn choose(&mut self, promise: Promise) {
+        if promise != self.selection.chosen() {
+            Rc::make_mut(&mut self.selection).promise = Some(promise);
+            self.edits = self.edits.wrapping_add(1);
+        }
+    }
+
+    /// Live traffic shows a violation only in the picture of its promise.
+    fn choose_card_of(&mut self, violation: Option<usize>) {
+        let promise = (self.run).with(|run, _| Some(run.violations().get(violation?)?.promise));
+        if let Some(promise) = promise
+            && self.live_traffic().is_some()
+            && self.selection.cards().contains(&promise)
+        {
+            self.choose(promise);
+        }
     }
 
     fn play(&mut self, until: Option<SimTime>) {

@@ -1,10 +1,9 @@
 //! Figures of the playground whose author has chosen the controls, the lanes or the captions.
 
 use std::assert_matches;
-use std::collections::BTreeSet;
 
 use playground::live::WARM_UP;
-use playground::picture::outcome_moment;
+use playground::picture::{key_moment, moving_span};
 use playground::{
     Activity, Attempt, Control, Mode, ModeRows, Parameter, PlaygroundScene, RateCache, Selection,
     Situation,
@@ -12,7 +11,7 @@ use playground::{
 use replication::primitives::ids::{ClientId, KeyId, Place};
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
-use scene::stage::traffic::{About, Traffic, View, lit_harms};
+use scene::stage::traffic::{About, Traffic, View};
 use trials::{Random, try_all};
 
 use super::sequences::pick;
@@ -20,6 +19,7 @@ use super::visitor::Visitor;
 use crate::edit::playground::{Click, is_at_result};
 use crate::links::address;
 use crate::links::visit::open_playground;
+use crate::store::Intent;
 
 impl Visitor {
     fn next_round(&mut self) {
@@ -48,7 +48,7 @@ impl Visitor {
         let mut rates = RateCache::default();
         rates.complete(&status.settings);
         let said = |run: &dyn replication::run::Run, index: &scene::SceneIndex| {
-            playground::live::caption(&status, &store.selection, run, index, &rates)
+            playground::live::caption(&status, &store.selection, (run, index), &rates)
         };
         store.run.with(said).headline
     }
@@ -81,6 +81,8 @@ fn what_a_figure_can_not_use_is_reported() {
         "#whatif=live&knobs=/reads/speed",
         "#lanes=linearizable",
         "#whatif=leader-crashes&lanes=monotonic-reads",
+        "#whatif=two-pay&promise=monotonic-reads",
+        "#lanes=read-your-writes&promise=monotonic-reads",
         "#whatif=live&at=45s",
         "#whatif=live&height=tall",
     ];
@@ -89,6 +91,8 @@ fn what_a_figure_can_not_use_is_reported() {
         knobs=/reads/speed: allowed are mode, n, w, r, lag, whatif, or the JSON pointer of a setting, as /reads/policy
         lanes=linearizable: allowed are read-your-writes, monotonic-reads, consistent-prefix
         lanes=monotonic-reads: only the playground with whatif=live has lanes
+        promise=monotonic-reads: only the playground with whatif=live has a chosen promise
+        promise=monotonic-reads: only a promise that lanes lists is allowed: read-your-writes
         at=45000: a time up to 30000 is allowed, where this round of live traffic ends
         height=tall: only the element has a size, and there a number of pixels or a CSS size is allowed, as 560, 80vh or auto
     "#]].assert_eq(&(all.map(problem).join("\n") + "\n"));
@@ -189,7 +193,7 @@ fn the_modes_of_a_figure_are_about_its_crash_from_the_start_and_admit_a_loss_by_
         let table = ModeRows::at(&status, &value, &store.selection, &rates);
         assert_eq!(table.rows[0].cells.as_ref().unwrap()[0].words, gain);
         let caption = store.run.with(|run, index| {
-            playground::live::caption(&status, &store.selection, run, index, &rates)
+            playground::live::caption(&status, &store.selection, (run, index), &rates)
         });
         assert_eq!(
             caption.text.contains("a second fault"),
@@ -204,13 +208,14 @@ fn each_mode_of_a_figure_meets_its_crash_again_even_in_a_later_round() {
     for (knobs, is_repeated) in [("&knobs=mode", true), ("", false)] {
         let mut visitor = Visitor::at(&url_of(&format!("fault=leader-crashes&lanes=&v=4{knobs}")));
         visitor.next_round();
+        visitor.store.run.seek(SimTime(20_000_000));
         let status = visitor
             .click(Click::Mode(Mode::Majority))
             .store
             .status()
             .unwrap();
         assert_eq!(
-            (status.awaits_crash, status.settings.setup.mode),
+            (status.coming.is_some(), status.settings.setup.mode),
             (is_repeated, Mode::Majority)
         );
     }
@@ -220,13 +225,11 @@ fn each_mode_of_a_figure_meets_its_crash_again_even_in_a_later_round() {
 fn paper_shows_what_a_fault_has_done() {
     let printed = |parameters: &str| {
         let visitor = Visitor::at(&url_of(&format!("lanes=&v=4&{parameters}")));
-        let (value, store) = (visitor.value(), &visitor.store);
+        let store = &visitor.store;
         store.run.simulate_to_end();
-        store.run.seek(
-            store
-                .run
-                .with(|run, _| outcome_moment(&value, run, &store.selection)),
-        );
+        store
+            .run
+            .seek(store.run.with(|run, _| key_moment(run, &store.selection)));
         let status = store.status().unwrap();
         (
             status.settings.situation(),
@@ -242,8 +245,17 @@ fn paper_shows_what_a_fault_has_done() {
     );
     assert_matches!(
         printed("fault=follower-down@25s&mode=sync"),
-        (Situation::FollowerDown, 0, Some(Attempt::Failed(_)))
+        (Situation::FollowerDown, 0, Some(Attempt::Failed))
     );
+}
+
+#[test]
+fn a_moving_picture_begins_just_before_a_late_fault() {
+    let store = Visitor::at(&url_of("fault=network-splits@25s")).store;
+    store.run.simulate_to_end();
+    let span = store.run.with(|run, _| moving_span(run, None, None));
+    assert_eq!(span.from_us, 24_300_000);
+    assert!(span.to_us > 27_000_000, "{span:?}");
 }
 
 #[test]
@@ -255,64 +267,52 @@ fn the_link_to_a_shorter_round_leaves_out_the_captions_after_its_end() {
 }
 
 #[test]
-fn the_headline_the_people_and_the_violations_are_about_the_chosen_lanes() {
+fn the_headline_the_people_and_the_violations_are_about_the_chosen_promise() {
     let headlines = [
         "lanes=read-your-writes",
         "lanes=consistent-prefix,monotonic-reads",
         "lanes=read-your-writes&mode=sync",
+        "promise=Consistent prefix",
     ];
     let headlines = headlines.map(|url| Visitor::at(url_of(url).as_str()).traffic_headline());
     expect_test::expect![[r#"
         42 % of Alice’s reads miss her own write.
-        4 % of all reads go back in time.
+        5 % of Carol’s reads go back in time.
         Alice always sees her own write.
+        6 % of Carol’s reads are out of order.
     "#]]
     .assert_eq(&(headlines.join("\n") + "\n"));
 
-    let drawn = |parameters: &str| {
-        let (visitor, mut promises) = (Visitor::at(&url_of(parameters)), BTreeSet::new());
-        let run = &visitor.store.run;
-        for at_ms in (10_000..30_000).step_by(400) {
-            run.seek(SimTime(1000 * at_ms));
-            let lit = run.with(|run, index| lit_harms(run, index, None));
-            promises.extend(lit.iter().map(|harm| harm.title()));
-        }
-        let view = View {
-            size: (700.0, 300.0),
-            ..View::default()
-        };
-        let picture = run.with(|run, index| Traffic::default().picture(run, index, view));
-        let people = (0..3).filter(|id| picture.icon(Place::Client(ClientId(*id))).is_some());
-        let mut marks = picture.past.iter().chain(&picture.present);
-        let has_answers = marks.any(|mark| matches!(mark.about, About::Key(_, KeyId(1))));
-        (
-            Vec::from_iter(people),
-            has_answers,
-            Vec::from_iter(promises).join(", "),
-        )
-    };
-    for (lanes, people, has_answers, promises) in [
-        (
-            "whatif=live",
-            &[0, 1, 2][..],
-            true,
-            "Consistent prefix, Monotonic reads, Read your writes",
-        ),
-        (
-            "lanes=consistent-prefix",
-            &[0, 1, 2],
-            true,
-            "Consistent prefix",
-        ),
-        ("lanes=monotonic-reads", &[0, 2], false, "Monotonic reads"),
-        ("lanes=read-your-writes", &[0], false, "Read your writes"),
-        ("whatif=live&lanes=", &[0], false, ""),
+    for (parameters, people, has_answers) in [
+        ("whatif=live", &[0][..], false),
+        ("whatif=live&lanes=", &[0], false),
+        ("lanes=monotonic-reads", &[0, 1, 2], true),
+        ("lanes=&promise=consistent-prefix", &[0, 1, 2], true),
     ] {
+        let store = Visitor::at(&url_of(parameters)).store;
+        let view = View::of(store.selection.chosen(), (700.0, 300.0));
+        let picture = (store.run).with(|run, index| Traffic::default().picture(run, index, view));
+        let drawn = (0..3).filter(|id| picture.icon(Place::Client(ClientId(*id))).is_some());
+        let mut marks = picture.past.iter().chain(&picture.present);
+        let draws_answers = marks.any(|mark| matches!(mark.about, About::Key(_, KeyId(1))));
         assert_eq!(
-            drawn(lanes),
-            (people.to_vec(), has_answers, promises.to_owned()),
-            "{lanes}"
+            (&*Vec::from_iter(drawn), draws_answers),
+            (people, has_answers),
+            "{parameters}"
         );
+    }
+}
+
+#[test]
+fn a_link_to_the_moment_of_a_violation_opens_its_card_unless_it_names_another() {
+    for (named, expected) in [
+        ("", Promise::ConsistentPrefix),
+        ("&promise=read-your-writes", Promise::ReadYourWrites),
+    ] {
+        let store = Visitor::at(&url_of(&format!("whatif=live{named}"))).store;
+        store.run.seek(SimTime(13_335_347));
+        let opened = store.after(Intent::Highlight(store.linked_violation()));
+        assert_eq!(opened.selection.chosen(), expected);
     }
 }
 

@@ -1,19 +1,23 @@
 //! Clicks in live traffic.
 
+use std::rc::Rc;
+
 use playback::violations::violation_time;
 use playground::live::{Requests, WARM_UP};
-use playground::{Activity, Mode, Parameter, Playground, PlaygroundScene, Situation};
+use playground::{INJECTIONS_MAX, Mode, Parameter, Playground, PlaygroundScene, Remedy, Situation};
 use replication::primitives::ids::NodeId;
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::trace::{Kind, Outcome};
 use scene::PICTURED;
 use scene::stage::Press;
-use scene::stage::traffic::lit_harms;
+use scene::stage::traffic::{harms_in_span, is_drawn_read};
 
-use super::visitor::Visitor;
+use super::visitor::{Visitor, play_transition};
+use crate::edit::common::apply_remedy;
 use crate::edit::playground::Click;
 use crate::links::address::{self, Address};
+use crate::links::following::is_followed;
 use crate::store::{Intent, StopReason};
 use crate::texts::announcements::ViolationAnnouncer;
 
@@ -32,7 +36,9 @@ fn untouched_all_three_violations_happen_within_twenty_seconds_of_the_payment() 
         let breaks = run.with(|run, _| {
             let mut all = run.violations().iter().enumerate();
             all.any(|(index, violation)| {
-                violation.promise == promise && (now..until).contains(&violation_time(run, index))
+                violation.promise == promise
+                    && is_drawn_read(run, violation)
+                    && (now..until).contains(&violation_time(run, index))
             })
         });
         assert!(breaks, "{promise:?}");
@@ -73,9 +79,11 @@ fn a_fault_lasts_from_round_to_round_until_it_is_repaired() {
         (Press::Crash(NodeId(2)), false),
         (Press::Restart(NodeId(2)), true),
     ] {
+        visitor.store.run.seek(SimTime(11_500_000));
         visitor.press(press).click(Click::Mode(Mode::Sync));
         let branches = visitor.store.branches.count();
         for _ in 0..2 {
+            visitor.store.run.seek(SimTime(12_000_000));
             assert_eq!(is_up(&visitor), expected);
             assert_eq!(
                 Address::read(&address::of_whole_run(&visitor.store, None).to_string())
@@ -154,7 +162,7 @@ fn a_screen_reader_hears_each_wrong_read_once_even_if_the_cursor_goes_back() {
         store.run.seek(SimTime(1000 * at_ms));
         let news = store.run.with(|run, index| {
             announcer
-                .news(store, run, &lit_harms(run, index, None))
+                .news(store, (run, index), &harms_in_span(run, index))
                 .clone()
         });
         if news != last {
@@ -164,7 +172,7 @@ fn a_screen_reader_hears_each_wrong_read_once_even_if_the_cursor_goes_back() {
     }
     let happened = store.run.with(|run, _| {
         let is_due = |index: &usize| {
-            PICTURED.contains(&run.violations()[*index].promise)
+            is_drawn_read(run, &run.violations()[*index])
                 && violation_time(run, *index) > WARM_UP
                 && violation_time(run, *index) <= run.now()
         };
@@ -174,7 +182,7 @@ fn a_screen_reader_hears_each_wrong_read_once_even_if_the_cursor_goes_back() {
         Vec::from_iter(spoken.iter().map(|(index, _)| *index)),
         happened
     );
-    let own_write = "Read your writes: Alice wrote Q12, saw Q11.";
+    let own_write = "Read your writes: Alice wrote Question 12, but saw Question 11";
     assert!(
         spoken.iter().any(|(_, words)| words == own_write),
         "{spoken:?}"
@@ -300,40 +308,98 @@ fn both_activities_meet_the_same_situation_and_a_pause_stays() {
 }
 
 #[test]
-fn a_lamp_without_a_violation_finds_another_seed_or_else_arranges_one() {
-    let open = |parameters: &str| {
-        let address = Address::read(&format!("playground?whatif=live&{parameters}")).unwrap();
-        let mut visitor = visitor();
-        visitor.click(Click::Try(address.to_playground().unwrap()));
-        while visitor
-            .store
-            .rates
-            .complete_live(&visitor.value())
-            .is_none()
-        {
-            let batch = visitor.store.rates.next_batch(&visitor.value()).unwrap();
-            let rates = batch.measure();
-            visitor.store = visitor.store.after(Intent::AddRates(batch, rates.into()));
+fn a_card_that_is_lit_shows_its_violation_and_another_one_only_chooses_its_promise() {
+    for (at_ms, is_playing, is_replayed) in [
+        (13_700, true, false),
+        (15_000, true, true),
+        (15_000, false, false),
+        (15_800, true, false),
+    ] {
+        let (mut visitor, now) = (visitor(), SimTime(1000 * at_ms));
+        visitor.store.run.seek(now);
+        if !is_playing {
+            visitor.store = visitor.store.after(Intent::Pause);
         }
-        visitor
-    };
-    let mut visitor = open("mode=leaderless&n=5&w=2&r=3");
-    let before = visitor.value();
-    let replay = visitor
-        .click(Click::ShowViolation(Promise::ConsistentPrefix, Mode::Async))
-        .store
-        .replay
-        .unwrap();
-    assert!(replay.is_of_other_seed && visitor.value().with_seed(before.seed) == before);
+        let store = &visitor.click(Click::Card(Promise::ConsistentPrefix)).store;
+        assert_eq!(store.selection.chosen(), Promise::ConsistentPrefix);
+        assert_eq!(store.playback.is_playing(), is_playing);
+        let replayed = (store.replay).map(|replay| {
+            store
+                .run
+                .with(|run, _| violation_time(run, replay.violation))
+        });
+        assert_eq!(replayed, is_replayed.then_some(SimTime(13_335_347)));
+        assert_eq!(store.traffic_time(), now);
+    }
+}
 
-    let mut visitor = open("mode=leaderless&n=10&w=5&r=5");
-    let setup = visitor.value().setup;
-    visitor
-        .click(Click::ShowViolation(Promise::ReadYourWrites, Mode::Async))
-        .finish();
-    let case: Playground = visitor.value();
-    assert!(case.setup == setup && case.activity() != Activity::Live);
-    assert!(visitor.caption().text.contains("arranged"));
-    assert_eq!(visitor.headline(), "Alice’s payment is missing.");
-    wait(&mut visitor);
+#[test]
+fn an_example_from_another_run_leads_back_to_the_visitors_own() {
+    let mut visitor = Visitor::at("#mode=leaderless&n=5&w=2&r=3&promise=consistent-prefix");
+    let (own, now) = (visitor.value(), SimTime(15_000_000));
+    Rc::make_mut(&mut visitor.store.rates).complete(&own);
+    visitor.store.run.seek(now);
+    let in_sync = own.in_mode(Mode::Sync);
+    for (look, leave, expected) in [
+        (Click::Card(Promise::ConsistentPrefix), Click::Resume, &own),
+        (Click::Why(None), Click::Mode(Mode::Sync), &in_sync),
+    ] {
+        let store = &visitor.click(look).store;
+        assert!(store.seed != own.seed && store.replay.is_some() && !is_followed(store));
+        assert_eq!(visitor.value(), own);
+        let store = &visitor.click(leave).store;
+        assert_eq!((store.seed, store.run.now()), (own.seed, now));
+        assert_eq!(visitor.value(), *expected);
+    }
+}
+
+#[test]
+fn a_promise_that_is_kept_has_no_example_and_why_explains_no_other() {
+    let mut visitor = Visitor::at("#mode=leaderless&whatif=live&seed=14");
+    visitor.store.run.seek(SimTime(18_909_816));
+    let store = &visitor.click(Click::Card(Promise::ReadYourWrites)).store;
+    assert!(store.replay.is_none() && store.panel.is_none());
+    assert_eq!(store.explained_violation(None), None);
+}
+
+#[test]
+fn a_repair_keeps_the_visitors_own_crash_and_another_fault_ends_it() {
+    let url =
+        "#mode=majority&fault=follower-down@11000&do=(crash:leader,during:write,wait_us:14000001)";
+    for (situation, count) in [(Situation::NothingFails, 1), (Situation::NetworkSplits, 0)] {
+        let mut visitor = Visitor::at(url);
+        visitor.store.run.seek(SimTime(18_248_000));
+        visitor.click(Click::Situation(situation, Mode::Majority));
+        assert_eq!(down(wait(&mut visitor)).len(), count);
+    }
+}
+
+#[test]
+fn a_round_that_can_remember_no_more_faults_gives_way_to_the_next() {
+    let (mut visitor, seed) = (visitor(), Playground::default().seed);
+    let situations = [Situation::FollowerDown, Situation::NothingFails];
+    for situation in situations.into_iter().cycle().take(INJECTIONS_MAX + 1) {
+        assert_eq!(visitor.store.seed, seed);
+        let run = &visitor.store.run;
+        run.seek(run.now().after_us(10_000));
+        visitor.click(Click::Situation(situation, Mode::Async));
+    }
+    let status = visitor.store.status().unwrap();
+    assert_eq!(
+        (visitor.store.seed, status.chosen),
+        (seed + 1, Some(Situation::FollowerDown))
+    );
+}
+
+#[test]
+fn a_fix_that_only_moves_sliders_has_a_price_and_can_be_taken_back() {
+    let mut visitor = Visitor::at("#whatif=live&mode=leaderless&w=1&r=1");
+    let before = visitor.value();
+    let remedy = Remedy::Fix(visitor.offered_fix(Promise::ReadYourWrites));
+    visitor.store = play_transition(apply_remedy(&visitor.store, &remedy).unwrap());
+    let tried = visitor.store.tried_setup.clone().unwrap();
+    let label = visitor.value().label_of_setup(tried.name, tried.before);
+    assert_eq!(label.remark, "price: writes and reads wait longer");
+    assert_eq!(visitor.click(Click::Try(label.without)).value(), before);
+    assert!(visitor.store.tried_setup.is_none());
 }

@@ -14,5 +14,6 @@ mod replays;
 pub(crate) mod sequences;
 mod stories;
 mod typed_urls;
+mod url_is_screen;
 pub(crate) mod visitor;
 mod written_links;

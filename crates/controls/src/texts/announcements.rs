@@ -32,7 +32,7 @@ impl ViolationAnnouncer {
     pub fn news(
         &mut self,
         store: &PageState,
-        run: &dyn Run,
+        (run, index): (&dyn Run, &SceneIndex),
         lit: &[Harm],
     ) -> &Vec<(usize, String)> {
         let known = self
@@ -45,12 +45,8 @@ impl ViolationAnnouncer {
         let next = known.map_or_else(|| violation_count_until(run, run.now()), |(_, next)| next);
         let is_news = |harm: &&Harm| harm.violation >= next && PICTURED.contains(&harm.promise);
         let words = |harm: &Harm| {
-            let words = tr!(
-                "{name}: {value}",
-                name = harm.title(),
-                value = harm.sentence(run)
-            );
-            (harm.violation, words)
+            let (name, value) = (tr(harm.promise.title()), harm.words(run, index));
+            (harm.violation, tr!("{name}: {value}"))
         };
         let news = Vec::from_iter(lit.iter().filter(is_news).map(words));
         self.next = Some((

@@ -102,7 +102,6 @@ impl CachedRun {
         self.original = old.original;
         // The captions, and the promises that a figure leaves out, come from the URL, and not from the run.
         self.index.captions = old.index.captions;
-        self.index.left_out = old.index.left_out;
 
         if let Some(original) = &mut self.original {
             original.reopen();

@@ -98,6 +98,17 @@ impl ActionKind {
         )
     }
 
+    /// The action that ends it, if it lasts.
+    fn repair(&self) -> Option<ActionKind> {
+        Some(match self.clone() {
+            Self::Crash(Target::Leader) => Self::Restart(Target::FIRST_LEADER),
+            Self::Crash(target) => Self::Restart(target),
+            Self::Pause(target) => Self::Resume(target),
+            Self::Cut(links) | Self::Slow(links) => Self::Heal(links),
+            _ => return None,
+        })
+    }
+
     fn is_repaired_by(&self, later: &ActionKind) -> bool {
         match (self, later) {
             (Self::Crash(Target::Leader), Self::Restart(Target::FIRST_LEADER)) => true,
@@ -154,6 +165,23 @@ impl Playground {
             injections: Vec::from_iter(self.lasting_injection()),
             ..self.clone()
         }
+    }
+
+    /// The same live traffic, in which the visitor's faults end at a time. Their later actions are dropped.
+    pub(crate) fn with_own_faults_repaired(&self, at_us: u64) -> Self {
+        let mut next = self.clone();
+        (next.actions).retain(|timed| timed.when.is_none_or(|when| when.wait_us <= at_us));
+        for fault in next.unrepaired_actions() {
+            let repair = fault.action.kind.repair().map(|kind| TimedAction {
+                when: Some(self.during_main_write(at_us)),
+                action: Action {
+                    kind,
+                    arguments: Map::new(),
+                },
+            });
+            next.actions.extend(repair);
+        }
+        next
     }
 
     /// The actions without each fault that was repaired, and without its repair.

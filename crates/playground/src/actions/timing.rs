@@ -114,7 +114,7 @@ impl Playground {
         }
     }
 
-    fn during_main_write(&self, wait_us: u64) -> Trigger {
+    pub(crate) fn during_main_write(&self, wait_us: u64) -> Trigger {
         Trigger {
             op: self.main_write(),
             begun: true,

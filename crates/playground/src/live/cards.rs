@@ -1,23 +1,19 @@
-//! The three cards below live traffic, one for each promise. The page and saved pictures both show them.
+//! The cards below live traffic, one for each promise. The page and saved pictures both show them.
 
-use playback::violations::violation_time;
 use replication::promise::Promise;
 use replication::run::Run;
-use replication::scenario::{ReadPolicy, Scenario};
-use scene::stage::traffic::{Harm, LIT_US, WINDOW_US, is_drawn};
-use scene::{PICTURED, SceneIndex};
+use scene::stage::traffic::Harm;
 use text::tr;
 
-use super::caption::why_fewer_stale;
-use super::{LiveRates, WARM_UP};
+use super::{LiveRates, Outlook, lane_of};
 use crate::summary::unbroken;
-use crate::{Card, RateCache, Selection, Share, Standing, Status};
+use crate::{Card, RateCache, Selection, Standing, Status};
 
-/// The cards of a selection at a round's cursor. `lit` has the violations that are lit there.
+/// The cards of a selection at a round's cursor. `lit` has the violations in the picture's span of time.
 pub fn cards(
     status: &Status,
     selection: &Selection,
-    (run, index): (&dyn Run, &SceneIndex),
+    run: &dyn Run,
     cache: &RateCache,
     lit: &[Harm],
 ) -> Vec<Card> {
@@ -26,123 +22,69 @@ pub fn cards(
     let fault_free = (playground.has_lasting_fault())
         .then(|| cache.complete_live(&playground.fault_free_traffic()))
         .flatten();
-    let card = |lane: usize| {
-        let promise = PICTURED[lane];
-        let (standing, rate) = rate(lane, rates, status, (run, index));
-        let note = rates
-            .filter(|rates| rates.is_complete() && !status.is_recovering)
-            .and_then(|rates| {
-                let is_rarer = fault_free
-                    .is_some_and(|usual| rates.lanes[lane].is_clearly_below(usual.lanes[lane]));
-                // Otherwise the caption says why.
-                let is_rarer = is_rarer && why_fewer_stale(status, cache).is_none();
-                note(lane, rates, is_rarer, status, run.scenario())
-            });
+    let card = |promise: Promise| {
+        let (standing, rate) = match rates {
+            Some(rates) => rate(promise, Outlook::of(promise, rates, status)),
+            None => (Standing::Untested, "…".to_owned()),
+        };
+        let steady = rates.filter(|rates| rates.is_complete() && !status.is_recovering);
+        let note = steady
+            .zip(fault_free)
+            .and_then(|(rates, fault_free)| why_rarer(promise, rates, fault_free, status));
         let harm = lit.iter().rfind(|harm| harm.promise == promise);
+        let victim = harm.map(|harm| run.scenario().names.client(harm.victim));
         Card {
             promise,
             standing,
             rate,
             rule: note.unwrap_or(Card::usual_rule(promise)).to_owned(),
-            evidence: harm.map(|harm| harm.sentence(run)),
+            is_chosen: promise == selection.chosen(),
+            news: victim.map(|who| tr!("Just broken, for {who}.")),
         }
     };
-    selection.shown_lanes().into_iter().map(card).collect()
+    selection.cards().into_iter().map(card).collect()
 }
 
-/// The rates leave out the time just after a fault or a repair. So the round on the screen can break a promise that they keep.
-fn rate(
-    lane: usize,
-    rates: Option<&LiveRates>,
-    status: &Status,
-    (run, index): (&dyn Run, &SceneIndex),
-) -> (Standing, String) {
-    let Some(rates) = rates else {
-        return (Standing::Untested, "…".to_owned());
-    };
-    let share = rates.lanes[lane];
-    if let Some(broken_us) = last_break_beyond_rate(lane, rates, status, (run, index)) {
-        let rate = match status.changed_at {
-            Some(change) if broken_us + LIT_US < change.0 => tr!("broken earlier"),
-            _ => tr!("broken in this run"),
-        };
-        return (Standing::Broken, rate.to_owned());
-    }
-    let percent = unbroken(&share.percent().unwrap_or_default());
-    match share {
-        Share { part: 1.., .. } => {
-            let rate = match (PICTURED[lane], status.is_recovering) {
-                (Promise::ReadYourWrites, false) => tr!("broken in {percent} of Alice’s reads"),
-                (Promise::ReadYourWrites, true) => {
-                    tr!("will break in {percent} of Alice’s reads")
-                }
-                (_, false) => tr!("broken in {percent} of all reads"),
-                (_, true) => tr!("will break in {percent} of all reads"),
-            };
-            (Standing::Broken, rate)
+fn rate(promise: Promise, outlook: Outlook) -> (Standing, String) {
+    let is_alices = promise == Promise::ReadYourWrites;
+    let rate = match &outlook {
+        Outlook::Breaks(percent) | Outlook::WillBreak(percent) => {
+            let percent = unbroken(percent);
+            match (matches!(outlook, Outlook::Breaks(_)), is_alices) {
+                (true, true) => tr!("broken in {percent} of Alice’s reads"),
+                (true, false) => tr!("broken in {percent} of Carol’s reads"),
+                (false, true) => tr!("will break in {percent} of Alice’s reads"),
+                (false, false) => tr!("will break in {percent} of Carol’s reads"),
+            }
         }
-        Share { whole: 0, .. } => (
-            Standing::Untested,
-            tr!(context: "a promise", "not tested yet").to_owned(),
-        ),
-        _ if rates.guaranteed[lane] => (Standing::Guaranteed, tr!("✓ always kept").to_owned()),
-        _ => (
-            Standing::Lucky,
-            tr!("kept so far, but no guarantee").to_owned(),
-        ),
-    }
+        Outlook::BrokenHere => tr!("broken in this run").to_owned(),
+        Outlook::Guaranteed => tr!("✓ always kept").to_owned(),
+        Outlook::Unseen => tr!("kept so far, but no guarantee").to_owned(),
+        Outlook::Untested => tr!("no read is answered").to_owned(),
+    };
+    let standing = match outlook {
+        Outlook::Guaranteed => Standing::Guaranteed,
+        Outlook::Unseen => Standing::Lucky,
+        Outlook::Untested => Standing::Untested,
+        _ => Standing::Broken,
+    };
+    (standing, rate)
 }
 
-/// When the picture last showed a violation of a lane's promise that its rate does not count: the rate has none, or the
-/// violation is of the recovery that is still going on.
-pub(super) fn last_break_beyond_rate(
-    lane: usize,
+/// Says why, if a fault has made violations rarer. Students don't expect that.
+fn why_rarer(
+    promise: Promise,
     rates: &LiveRates,
+    fault_free: &LiveRates,
     status: &Status,
-    (run, index): (&dyn Run, &SceneIndex),
-) -> Option<u64> {
-    let from_us = match status.changed_at {
-        _ if rates.lanes[lane].part == 0 => {
-            WARM_UP.min(run.now()).0.saturating_sub(WINDOW_US as u64)
-        }
-        Some(at) if status.is_recovering => at.0.saturating_sub(LIT_US),
-        _ => return None,
-    };
-    let mut violations = run.violations().iter().enumerate().rev();
-    violations.find_map(|(number, violation)| {
-        let at_us = violation_time(run, number).0;
-        let is_shown = violation.promise == PICTURED[lane]
-            && (from_us..=run.now().0).contains(&at_us)
-            && is_drawn(run, index, violation);
-        is_shown.then_some(at_us)
-    })
-}
-
-/// Explains a rate that students don't expect. `is_rarer` says that a fault has lowered it.
-fn note(
-    lane: usize,
-    rates: &LiveRates,
-    is_rarer: bool,
-    status: &Status,
-    round: &Scenario,
 ) -> Option<&'static str> {
-    let broken = (rates.lanes[lane].part > 0).then_some(PICTURED[lane])?;
-    Some(match (broken, rates.write_wait_us()) {
-        (_, None) if is_rarer => tr!("This is rarer only because writes fail."),
-        _ if is_rarer && status.has_copy_down => {
-            tr!("This is rarer, because fewer copies can lag.")
-        }
-        (Promise::MonotonicReads, None) => {
-            tr!("Some copies show a write that is never “done”.")
-        }
-        (Promise::MonotonicReads, _)
-            if rates.is_never_stale && round.settings.reads == ReadPolicy::Any =>
-        {
-            tr!("A read can see a write before all copies have it.")
-        }
-        (Promise::ConsistentPrefix, _) if round.structure.partitions > 1 => {
-            tr!("With 2 partitions, an answer can come first.")
-        }
-        _ => return None,
-    })
+    let lane = lane_of(promise);
+    let share = rates.lanes[lane];
+    if share.part == 0 || !share.is_clearly_below(fault_free.lanes[lane]) {
+        None
+    } else if rates.write_wait_us().is_none() {
+        Some(tr!("This is rarer only because writes fail."))
+    } else {
+        (status.has_copy_down).then(|| tr!("This is rarer, because fewer copies can lag."))
+    }
 }

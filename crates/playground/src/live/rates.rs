@@ -2,22 +2,23 @@
 
 use std::ops::Range;
 
-use playback::episode::{ALICE, CAROL};
+use playback::episode::{ALICE, BOB, CAROL};
 use replication::guarantees::{is_guaranteed, is_never_stale};
 use replication::measure::{Meter, Metered};
 use replication::primitives::ids::OpId;
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::run::Run;
-use replication::scenario::Scenario;
 use replication::trace::{Kind, Record};
 use scene::PICTURED;
+use scene::stage::traffic::{draws_requests, reader_of};
 use serde::{Deserialize, Serialize};
 
 use super::{Request, RequestResult, Requests};
 use crate::payment::stored_write;
 use crate::scenario::live::steady_from_ms;
 use crate::share::Durations;
+use crate::status::is_fault;
 use crate::{Playground, Share};
 
 /// The rounds behind a complete rate.
@@ -39,14 +40,14 @@ pub struct LiveRates {
     pub stale: Share,
     /// Whether no run at all has one.
     pub is_never_stale: bool,
-    /// For each promise of [`PICTURED`]: the answered reads that break it, of those that can.
+    /// For each promise of [`PICTURED`]: the answered reads in its picture that break it, of those that can.
     pub lanes: [Share; 3],
-    /// For each of these promises: whether no run at all can break it.
+    /// For each of these promises: whether no run at all can break it for that reader.
     pub guaranteed: [bool; 3],
     /// For each of these promises: the lowest seed that breaks it.
     breaking_seeds: [Option<u32>; 3],
-    /// The reads that were rejected or timed out.
-    failed_reads: Share,
+    /// The reads of Alice, and those of Carol, that were rejected or timed out.
+    failed_reads: [Share; 2],
     /// The same for the writes of Alice, and for those of Bob.
     failed_writes: [Share; 2],
     /// The fewest copies that had a write when it was acknowledged.
@@ -65,7 +66,8 @@ impl LiveRates {
             let run = playground.with_seed(seed).run();
             let round = run.scenario();
             if rates.runs == 0 {
-                rates.guaranteed = PICTURED.map(|promise| is_guaranteed_to_readers(round, promise));
+                rates.guaranteed =
+                    PICTURED.map(|promise| is_guaranteed(round, promise, reader_of(promise)));
                 rates.is_never_stale = is_never_stale(round, ALICE) && is_never_stale(round, CAROL);
                 rates.is_durable = is_guaranteed(round, Promise::NoAckedWriteLost, ALICE);
             }
@@ -102,7 +104,23 @@ impl LiveRates {
     /// The same for reads and writes together.
     pub fn failed(&self) -> Share {
         let mut all = self.failed_writes();
-        all.add(self.failed_reads);
+        self.failed_reads.iter().for_each(|reads| all.add(*reads));
+        all
+    }
+
+    /// The same for the requests in the picture of a promise.
+    pub(super) fn failed_in_picture(&self, promise: Promise) -> Share {
+        let mut all = Share::default();
+        for (clients, are_reads, shares) in [
+            ([ALICE, BOB], false, self.failed_writes),
+            ([ALICE, CAROL], true, self.failed_reads),
+        ] {
+            for (client, share) in clients.into_iter().zip(shares) {
+                if draws_requests(promise, client, are_reads) {
+                    all.add(share);
+                }
+            }
+        }
         all
     }
 
@@ -135,9 +153,9 @@ impl LiveRates {
             self.lanes[lane].add(earlier.lanes[lane]);
             self.breaking_seeds[lane] = earlier.breaking_seeds[lane].or(self.breaking_seeds[lane]);
         }
-        self.failed_reads.add(earlier.failed_reads);
-        for (own, more) in self.failed_writes.iter_mut().zip(earlier.failed_writes) {
-            own.add(more);
+        for index in 0..2 {
+            self.failed_reads[index].add(earlier.failed_reads[index]);
+            self.failed_writes[index].add(earlier.failed_writes[index]);
         }
         self.count_copies(earlier.fewest_copies);
         self.read_waits.merge(&earlier.read_waits);
@@ -150,8 +168,7 @@ impl LiveRates {
         self.runs += 1;
         self.runs_with_loss += u32::from(!requests.losses.is_empty());
         // With much lag, a request that the fault has hit times out long afterwards.
-        let is_fault = |kind| matches!(kind, Kind::Crashed { .. } | Kind::Cut { .. });
-        let fault = run.records().iter().rfind(|record| is_fault(record.kind));
+        let fault = run.records().iter().rfind(|record| is_fault(record));
         let is_counted = |request: &&Request| {
             request.end >= from && fault.is_none_or(|fault| request.start >= fault.at)
         };
@@ -159,7 +176,7 @@ impl LiveRates {
             if request.is_write {
                 self.count_write(request);
             } else {
-                let is_stale = stale.iter().any(|(op, _)| *op == request.op);
+                let is_stale = stale.contains(&request.op);
                 self.count_read(request, is_stale, run.seed());
             }
         }
@@ -175,7 +192,7 @@ impl LiveRates {
     }
 
     fn count_read(&mut self, read: &Request, is_stale: bool, seed: u64) {
-        self.failed_reads.count(read.has_failed);
+        self.failed_reads[usize::from(read.op.client != ALICE)].count(read.has_failed);
         if read.has_failed {
             return;
         }
@@ -207,12 +224,12 @@ pub(crate) fn next_seeds(counted: u32) -> Option<Range<u32>> {
     (counted < SEEDS).then_some(counted..counted + size)
 }
 
-/// The reads that the core's meter calls stale, once for each such key, and when they saw it.
-pub(super) fn stale_reads(records: &[Record]) -> Vec<(OpId, SimTime)> {
+/// The reads that the core's meter calls stale, once for each such key.
+fn stale_reads(records: &[Record]) -> Vec<OpId> {
     let mut reads = Vec::new();
     Meter::default().take(records, |record, metered| {
         if let (Kind::Saw { op, .. }, Metered::Saw { stale: true }) = (record.kind, metered) {
-            reads.push((op, record.at));
+            reads.push(op);
         }
     });
     reads
@@ -236,10 +253,4 @@ fn fewest_copies(run: &dyn Run, from: SimTime) -> Option<u32> {
         }
     });
     counts.min()
-}
-
-/// Alice and Carol read, and only Alice has writes of her own to miss.
-fn is_guaranteed_to_readers(round: &Scenario, promise: Promise) -> bool {
-    is_guaranteed(round, promise, ALICE)
-        && (promise == Promise::ReadYourWrites || is_guaranteed(round, promise, CAROL))
 }

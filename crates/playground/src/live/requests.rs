@@ -5,8 +5,8 @@ use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::run::Run;
 use replication::trace::{Action, Kind, Outcome};
-use scene::stage::traffic::has_row;
-use scene::{PICTURED, SceneIndex};
+use scene::PICTURED;
+use scene::stage::traffic::{draws_requests, reader_of};
 
 /// The requests of one round.
 #[derive(Debug, Default)]
@@ -48,10 +48,11 @@ pub enum RequestResult {
 }
 
 impl Request {
-    /// The verdict on it under a promise of [`PICTURED`]. `None` if it can't test that.
+    /// The verdict on it under a promise of [`PICTURED`]. `None` if it can't test that, or if that promise's picture leaves it out.
     pub fn result(&self, lane: usize) -> Option<RequestResult> {
-        let tests =
-            !self.is_write && (self.follows_own_write || PICTURED[lane] != Promise::ReadYourWrites);
+        let tests = !self.is_write
+            && self.op.client == reader_of(PICTURED[lane])
+            && (self.follows_own_write || PICTURED[lane] != Promise::ReadYourWrites);
         tests.then(|| match self.violations[lane] {
             _ if self.has_failed => RequestResult::Failed,
             Some(index) => RequestResult::Wrong(index),
@@ -61,11 +62,11 @@ impl Request {
 }
 
 impl Requests {
-    /// Those of the people whom the picture has. A figure may leave some out, and its headline must not name them.
-    pub(crate) fn drawn(run: &dyn Run, index: &SceneIndex) -> Vec<Request> {
-        let mut requests = Self::of(run).ended;
-        requests.retain(|request| has_row(run, index, request.op.client));
+    /// Those in the picture of a promise. Its headline must not name others.
+    pub(crate) fn drawn(run: &dyn Run, promise: Promise) -> impl Iterator<Item = Request> {
+        let requests = Self::of(run).ended.into_iter();
         requests
+            .filter(move |request| draws_requests(promise, request.op.client, !request.is_write))
     }
 
     /// Those of a run, as far as it is known.

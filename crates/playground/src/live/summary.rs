@@ -1,11 +1,12 @@
 //! What matters most about some rates, and how the tables of modes say it.
 
+use replication::promise::Promise;
 use scene::quantity::wait_words;
 use text::tr;
 
 use super::LiveRates;
 use crate::summary::unbroken;
-use crate::{Detail, Mode, Playground, Situation, Summary};
+use crate::{Detail, Mode, Playground, Share, Situation, Summary};
 
 /// The first of these that is true of the rates. Lost writes and failed requests come before everything else.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,7 +49,15 @@ impl LiveRates {
     }
 
     pub(crate) fn finding_besides_loss(&self, situation: Situation) -> Finding {
-        let failed = self.failed();
+        self.finding_with(situation, self.failed())
+    }
+
+    /// The same for a headline, which counts only the failed requests that the picture of its promise has.
+    pub(super) fn finding_in_picture(&self, situation: Situation, promise: Promise) -> Finding {
+        self.finding_with(situation, self.failed_in_picture(promise))
+    }
+
+    fn finding_with(&self, situation: Situation, failed: Share) -> Finding {
         let failures = failed
             .percent()
             .filter(|_| 100 * failed.part >= failed.whole);
@@ -107,7 +116,7 @@ impl LiveRates {
             let goes_on = tr!("writes go on").to_owned();
             return Summary {
                 tone: "t-ok",
-                sign: "✓",
+                sign: "(✓)",
                 words: goes_on.clone(),
                 spoken: goes_on,
                 detail: Some(Detail::Service(words)),

@@ -30,7 +30,8 @@ pub fn cards(run: Option<&dyn Run>) -> [Card; 3] {
             standing,
             rate: rate.to_owned(),
             rule: rule.to_owned(),
-            evidence: None,
+            is_chosen: false,
+            news: None,
         }
     })
 }

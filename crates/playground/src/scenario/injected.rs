@@ -74,8 +74,9 @@ fn entries(
             let mut run = trial_run();
             let leader = leaders(run.as_ref())[0];
             let until = until_ms.map_or(scenario.limits.time, |ms| SimTime(1000 * ms));
-            let [mut fault, repair] = match next_done(run.as_mut(), until) {
-                Some(op) => {
+            let [mut fault, repair] = match next_done(run.as_mut(), scenario.limits.time) {
+                Some((_, at)) if at.after_us(CRASH_AFTER_US) >= until => return None,
+                Some((op, _)) => {
                     let [mut fault, repair] = crash(acknowledger(playground, run.as_ref(), op)?);
                     let trigger = Trigger {
                         op,
@@ -85,7 +86,6 @@ fn entries(
                     fault["once"] = trigger.to_json(&scenario.names);
                     [fault, repair]
                 }
-                None if until_ms.is_some() => return None,
                 // Nobody can write, so there is nothing to wait for.
                 None => crash(leader),
             };
@@ -111,8 +111,8 @@ fn leaders(run: &dyn Run) -> Vec<NodeId> {
     Vec::from_iter((0..structure.partitions.max(1).into()).map(leader))
 }
 
-/// The first write after the cursor whose client hears "done" so early that the crash comes before `until`.
-fn next_done(run: &mut dyn Run, until: SimTime) -> Option<OpId> {
+/// The first write after the cursor whose client hears "done" so early that the crash comes before `until`, and when it does.
+fn next_done(run: &mut dyn Run, until: SimTime) -> Option<(OpId, SimTime)> {
     let (mut searched, mut to) = (run.happened(), run.now());
     while to < until {
         to = to.after_us(STEP_US);
@@ -121,7 +121,7 @@ fn next_done(run: &mut dyn Run, until: SimTime) -> Option<OpId> {
             if let Kind::Ended { op, outcome } = record.kind
                 && matches!(outcome, Outcome::Written { .. })
             {
-                return (record.at.after_us(CRASH_AFTER_US) < until).then_some(op);
+                return (record.at.after_us(CRASH_AFTER_US) < until).then_some((op, record.at));
             }
         }
         searched = run.happened();

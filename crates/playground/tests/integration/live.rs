@@ -20,7 +20,7 @@ pub(super) fn rates(parameters: &str) -> LiveRates {
 struct Verdict {
     end: SimTime,
     is_stale: bool,
-    /// For each promise that it tests, whether it breaks that.
+    /// For each promise whose picture has it, whether it breaks that.
     lanes: [Option<bool>; 3],
 }
 
@@ -73,8 +73,10 @@ fn by_the_numbers(run: &dyn Run) -> Vec<Verdict> {
                     is_stale: question < due[who][0] || answer < due[who][1],
                     lanes: [
                         saved[who].map(|own| question < own),
-                        Some(question < before[0] || answer < before[1]),
-                        Some(answer > question || asked_after.get(&question) > Some(&answer)),
+                        (who == 2).then_some(question < before[0] || answer < before[1]),
+                        (who == 2).then_some(
+                            answer > question || asked_after.get(&question) > Some(&answer),
+                        ),
                     ],
                 });
                 newest[who] = [question.max(before[0]), answer.max(before[1])];

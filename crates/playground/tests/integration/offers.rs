@@ -161,3 +161,39 @@ fn the_whole_search_confirms_each_kind_of_offer_in_the_playground() {
     }
     assert_eq!(compared, cases.len());
 }
+
+#[test]
+fn live_traffic_offers_the_textbook_fix_with_its_price() {
+    let mut offers = String::new();
+    for link in [
+        "mode=async",
+        "mode=sync&fault=follower-down",
+        "mode=leaderless&w=1&r=1",
+        "mode=multi-leader",
+    ] {
+        let playground = super::live::live(link);
+        let run = run::open(Arc::new(playground.scenario()), playground.seed);
+        for promise in scene::PICTURED {
+            let fix = fix_for(Some(&playground), run.as_ref(), promise);
+            let fixed = fix.as_ref().map(|fix| playground.with_fix(fix).unwrap());
+            let labels = fixed.map(|fixed| fixed.labels(|_, _| String::new()));
+            let price = labels.and_then(|mut labels| Some(labels.pop()?.remark));
+            let id = fix.map(|fix| fix.id);
+            offers += &format!("{link}, {}: {id:?}, {price:?}\n", promise.name());
+        }
+    }
+    expect_test::expect![[r#"
+        mode=async, read_your_writes: Some("leader_reads"), Some("price: one copy answers all reads")
+        mode=async, monotonic_reads: Some("sticky"), Some("price: if that copy is slow, its reader stays behind")
+        mode=async, consistent_prefix: Some("one_partition"), Some("price: the data can’t be spread over machines")
+        mode=sync&fault=follower-down, read_your_writes: Some("leader_reads"), Some("price: one copy answers all reads")
+        mode=sync&fault=follower-down, monotonic_reads: Some("sticky"), Some("price: if that copy is slow, its reader stays behind")
+        mode=sync&fault=follower-down, consistent_prefix: Some("one_partition"), Some("price: the data can’t be spread over machines")
+        mode=leaderless&w=1&r=1, read_your_writes: Some("majorities"), None
+        mode=leaderless&w=1&r=1, monotonic_reads: Some("higher_r"), None
+        mode=leaderless&w=1&r=1, consistent_prefix: None, None
+        mode=multi-leader, read_your_writes: Some("leader_reads"), Some("price: fewer copies answer all reads")
+        mode=multi-leader, monotonic_reads: Some("sticky"), Some("price: if that copy is slow, its reader stays behind")
+        mode=multi-leader, consistent_prefix: None, None
+    "#]].assert_eq(&offers);
+}

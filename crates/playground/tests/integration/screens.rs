@@ -12,7 +12,12 @@ fn screen(parameters: &str, cache: &mut RateCache) -> String {
     let (parameters, at_ms) = parameters
         .split_once("&at=")
         .unwrap_or((parameters, "20000"));
-    let (whole, all) = (live(parameters), &Selection::default());
+    let whole = live(parameters);
+    let address = Address::read(&format!("playground?{parameters}")).unwrap();
+    let all = &Selection {
+        promise: address.promise,
+        ..Selection::default()
+    };
     let (mut run, mut index) = (whole.run(), scene::SceneIndex::new());
     run.seek(SimTime(1000 * at_ms.parse::<u64>().unwrap()));
     index.update(run.as_ref());
@@ -30,9 +35,9 @@ fn screen(parameters: &str, cache: &mut RateCache) -> String {
         cache.add(&batch, rates);
     }
     let rates = cache.live(&playground.next_round()).unwrap();
-    let scene::Caption { headline, text } = caption(status, all, run.as_ref(), &index, cache);
+    let scene::Caption { headline, text } = caption(status, all, (run.as_ref(), &index), cache);
     let summary = rates.summary(playground);
-    let cards = cards(status, all, (run.as_ref(), &index), cache, &[]);
+    let cards = cards(status, all, run.as_ref(), cache, &[]);
     let cards = Vec::from_iter(
         cards
             .iter()
@@ -47,9 +52,9 @@ fn screen(parameters: &str, cache: &mut RateCache) -> String {
     );
     let only_its_mode = Selection {
         modes: Some(Vec::new()),
-        ..Selection::default()
+        ..all.clone()
     };
-    let modes = ModeRows::of(playground, &only_its_mode, cache);
+    let modes = ModeRows::at(status, &whole, &only_its_mode, cache);
     let lines = [
         format!("{headline} {text}"),
         format!("{} {}", summary.sign, summary.description()),
@@ -75,11 +80,24 @@ fn the_screen_says_what_the_rates_show() {
 }
 
 #[test]
-fn a_lost_write_comes_before_stale_reads() {
-    let screen = screen("fault=leader-crashes", &mut RateCache::default());
-    assert!(
-        screen.starts_with("  Alice’s Question 11 is lost."),
-        "{screen}"
-    );
-    assert!(screen.contains("✗ loses writes"), "{screen}");
+fn a_lost_write_comes_before_the_promise_and_a_repair_does_not_bring_it_back() {
+    let cache = &mut RateCache::default();
+    let crash = "fault=leader-crashes@12000";
+    let repaired = "fault=!(leader-crashes@12000,nothing-fails@14500)";
+    let captions = [
+        (crash, 14_000),
+        (crash, 25_000),
+        (repaired, 15_000),
+        ("fault=leader-crashes@3000", 10_000),
+    ]
+    .map(|(faults, at_ms)| screen(&format!("{faults}&at={at_ms}"), cache));
+    assert!(captions[0].contains("✗ loses writes"), "{}", captions[0]);
+    let captions = captions
+        .each_ref()
+        .map(|screen| screen.lines().next().unwrap().trim());
+    expect_test::expect![[r#"
+        Alice’s Question 13 is lost. Leader is down. Nobody leads. It was saved only on a disk that is now gone.
+        32 % of Alice’s reads miss her own write. Old leader is down. Alice’s Question 13 is lost.
+        Alice’s Question 13 is lost. A repair brings no lost write back.
+        A saved write is lost. Old leader is down."#]].assert_eq(&captions.join("\n"));
 }

@@ -3,12 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use playback::episode::{ALICE, BOB};
-use playground::live::{Finding, Headline, LiveRates, WARM_UP};
-use replication::primitives::ids::{Change, ClientId, NodeId, OpId, Value};
+use playground::ModeRows;
+use playground::live::{FIRST_IN_SIGHT, Finding, Headline, LiveRates};
+use replication::primitives::ids::{ClientId, NodeId, OpId};
 use replication::scenario::ProtocolKind;
 use replication::scenario::presets::presets;
 use replication::trace::{Action, Outcome, Record};
-use scene::{Caption, CopyRole, SceneIndex, Vacancy};
+use scene::stage::traffic::is_drawn_read;
+use scene::{Caption, CopyRole, PICTURED, SceneIndex, Vacancy};
 use trials::Random;
 
 use super::captions::{said, watch};
@@ -22,8 +24,6 @@ struct Trace {
     wiped: BTreeSet<NodeId>,
     is_cut: bool,
     changed_at: SimTime,
-    /// When a read last saw a lower number than one that was "done" before the read began.
-    last_stale: Option<SimTime>,
     /// The requests that are under way, and when they began.
     pending: Vec<(OpId, SimTime)>,
     /// For each partition and running copy that believes that it leads: its epoch.
@@ -35,12 +35,6 @@ struct Trace {
 impl Trace {
     fn of(records: &[Record]) -> Self {
         let (mut trace, mut writes) = (Trace::default(), Vec::<OpId>::new());
-        // Alice writes key 0, and Bob key 1. `due` is what was "done" when each client's request began.
-        let (mut sent, mut done, mut due) = ([0; 2], [0; 2], [[0; 2]; 3]);
-        let number = |value| match value {
-            Value::Number(number) => number,
-            _ => 0,
-        };
         for record in records {
             let faults = (trace.down.len(), trace.is_cut);
             match record.kind {
@@ -66,37 +60,9 @@ impl Trace {
                 } => _ = trace.terms.remove(&(partition.0, node)),
                 Kind::Invoked { op, action } => {
                     trace.pending.push((op, record.at));
-                    due[usize::from(op.client.0)] = done;
-                    if let Action::Write {
-                        change: Change::Set(value),
-                        ..
-                    } = action
-                    {
-                        sent[usize::from(op.client.0)] = number(value);
-                    }
                     writes.extend(matches!(action, Action::Write { .. }).then_some(op));
                 }
-                Kind::Saw { op, key, .. } => {
-                    // Each sibling has a record of its own.
-                    let from = records.partition_point(|other| other.at < record.at);
-                    let together = records[from..].iter().take_while(|it| it.at == record.at);
-                    let seen = together.filter_map(|other| match other.kind {
-                        Kind::Saw {
-                            op: by,
-                            key: of,
-                            held,
-                            ..
-                        } if (by, of) == (op, key) => Some(number(held.value)),
-                        _ => None,
-                    });
-                    if seen.max() < Some(due[usize::from(op.client.0)][usize::from(key.0)]) {
-                        trace.last_stale = Some(record.at);
-                    }
-                }
                 Kind::Ended { op, outcome } => {
-                    if let Outcome::Written { .. } = outcome {
-                        done[usize::from(op.client.0)] = sent[usize::from(op.client.0)];
-                    }
                     trace.pending.retain(|(other, _)| *other != op);
                     let succeeded = matches!(outcome, Outcome::Written { .. } | Outcome::Answered);
                     (trace.requests).push((writes.contains(&op), op.client, succeeded));
@@ -157,15 +123,6 @@ fn random_traffic(random: &mut Random) -> Playground {
 }
 
 fn check_situation(status: &Status, trace: &Trace, future: &[Record]) {
-    let is_wipe = |record: &Record| {
-        matches!(
-            record.kind,
-            Kind::Crashed {
-                disk_lost: true,
-                ..
-            }
-        )
-    };
     let expected = match trace {
         _ if trace.is_cut => Situation::NetworkSplits,
         _ if !trace.wiped.is_empty() => Situation::LeaderCrashes,
@@ -174,12 +131,22 @@ fn check_situation(status: &Status, trace: &Trace, future: &[Record]) {
     };
     assert_eq!(status.settings.situation(), expected);
     assert_eq!(status.has_copy_down, !trace.down.is_empty());
-    if status.awaits_crash {
-        assert_eq!(status.chosen, Some(Situation::LeaderCrashes));
-        assert!(expected == Situation::NothingFails && future.iter().any(is_wipe));
-    } else {
-        assert_eq!(status.chosen.unwrap_or(Situation::NothingFails), expected);
-    }
+    let Some(coming) = status.coming else {
+        return assert_eq!(status.chosen.unwrap_or(Situation::NothingFails), expected);
+    };
+    assert_eq!(expected, Situation::NothingFails);
+    assert_eq!(
+        status.chosen,
+        coming.is_imminent.then_some(coming.situation)
+    );
+    let strikes = |record: &Record| match record.kind {
+        Kind::Crashed { disk_lost, .. } => {
+            disk_lost == (coming.situation == Situation::LeaderCrashes)
+        }
+        Kind::Cut { .. } => coming.situation == Situation::NetworkSplits,
+        _ => false,
+    };
+    assert!(future.iter().any(strikes));
 }
 
 fn check_leaders(status: &Status, trace: &Trace, run: &dyn Run, index: &SceneIndex) {
@@ -222,54 +189,53 @@ fn check_headline(headline: &Headline, status: &Status, trace: &Trace, run: &dyn
         let violation = &run.violations()[*number];
         violation.promise == Promise::NoAckedWriteLost && violation.at.index() < run.happened()
     };
-    assert!(status.losses.iter().all(is_past_loss));
-    let lately = SimTime(run.now().0.saturating_sub(10_000_000)).max(trace.changed_at);
-    for number in (0..run.violations().len()).filter(is_past_loss) {
-        let is_recent = violation_time(run, number) > lately;
-        assert!(!is_recent || status.losses.contains(&number));
-    }
-    let has_stale_read = trace.last_stale >= Some(lately);
+    let losses = Vec::from_iter((0..run.violations().len()).filter(is_past_loss));
+    assert_eq!(status.losses, losses);
     let is_true = match headline {
-        Headline::CrashWillCome => status.awaits_crash,
-        Headline::WritesAreLost => !status.losses.is_empty(),
+        Headline::FaultWillCome(situation) => status.chosen == Some(*situation),
+        Headline::WritesAreLost => !losses.is_empty(),
         Headline::NoLeader => status.leadership.vacancy.is_some(),
-        Headline::WriteFailed(writer) => trace.has_failed(true, Some(*writer)),
-        Headline::Now(Finding::NoService) => {
-            trace.has_failed(true, None) && trace.has_failed(false, None)
+        Headline::WriteFailed | Headline::Now(Finding::NoWrites) => {
+            trace.has_failed(true, Some(ALICE))
         }
-        Headline::Now(Finding::NoWrites) => trace.has_failed(true, None),
+        Headline::Now(Finding::NoService) => {
+            trace.has_failed(true, Some(ALICE)) && trace.has_failed(false, None)
+        }
         Headline::Now(Finding::NoReads) => trace.has_failed(false, None),
         Headline::Now(Finding::AliceCutOff) => trace.is_cut && trace.has_failed(true, Some(ALICE)),
-        Headline::Now(Finding::SurvivesCrash) => {
-            !trace.wiped.is_empty() && status.losses.is_empty()
-        }
-        Headline::Now(Finding::NeverStale | Finding::NoneSeen) => !has_stale_read,
-        Headline::ReadWasStale => has_stale_read,
+        Headline::Now(Finding::SurvivesCrash) => !trace.wiped.is_empty() && losses.is_empty(),
         Headline::Will(_) => trace.changed_at > SimTime::ZERO,
-        Headline::Waits(client) => (trace.pending.iter())
+        Headline::WriteWaits(client) | Headline::ReadWaits(client) => (trace.pending.iter())
             .any(|(op, start)| op.client == *client && start.after_us(1_000_000) <= run.now()),
-        // These are about other runs.
-        Headline::Now(Finding::LosesWrites | Finding::Stale(_) | Finding::RequestsFail(_)) => {
-            status.losses.is_empty()
+        // These are about other runs. The cards have the same outlook, and are checked below.
+        Headline::Now(Finding::LosesWrites | Finding::RequestsFail(_)) | Headline::Promise(_) => {
+            true
         }
-        Headline::Counting => false,
+        Headline::Now(Finding::Stale(_) | Finding::NeverStale | Finding::NoneSeen)
+        | Headline::Counting => false,
     };
     assert!(is_true, "{headline:?}");
 }
 
-/// A card that says "kept" has no violation since playback began, and one that says "broken" without a rate has one.
-fn check_cards(cards: &[Card], rates: &LiveRates, run: &dyn Run) {
-    for (card, rate) in cards.iter().zip(rates.lanes) {
-        let has_broken = |from: SimTime| {
-            let mut violations = run.violations().iter().enumerate();
-            violations.any(|(number, violation)| {
-                violation.promise == card.promise
+/// A ✓ has no violation in the whole run, "kept so far" has none in the picture, and "broken" has one since the last fault.
+fn check_cards(cards: &[Card], trace: &Trace, run: &dyn Run) {
+    for card in cards {
+        let violations = run.violations().iter().enumerate();
+        let own = violations.filter(|(_, violation)| violation.promise == card.promise);
+        let has_drawn = |from: SimTime| {
+            own.clone().any(|(number, violation)| {
+                is_drawn_read(run, violation)
                     && (from..=run.now()).contains(&violation_time(run, number))
             })
         };
         let is_true = match card.standing {
-            Standing::Broken => rate.part > 0 || has_broken(SimTime::ZERO),
-            _ => !has_broken(WARM_UP),
+            Standing::Guaranteed => own.clone().next().is_none(),
+            Standing::Lucky | Standing::Untested => !has_drawn(FIRST_IN_SIGHT),
+            Standing::Broken if card.rate == "broken in this run" => has_drawn(FIRST_IN_SIGHT),
+            Standing::Broken if card.rate.starts_with("broken in") => {
+                trace.changed_at == SimTime::ZERO || has_drawn(trace.changed_at)
+            }
+            Standing::Broken => trace.changed_at > SimTime::ZERO,
         };
         assert!(is_true, "{card:?}");
     }
@@ -300,10 +266,29 @@ fn each_claim_agrees_with_the_trace_up_to_the_cursor() {
                 cache.add(&first, first.measure());
             }
             let rates = cache.live(&status.settings).unwrap();
-            let cards =
-                playground::live::cards(&status, &Selection::default(), (run, &index), &cache, &[]);
-            check_cards(&cards, rates, run);
-            let headline = Headline::at(&status, (run, &index), Some(rates));
+            let selection = Selection {
+                promise: Some(PICTURED[random.below(3) as usize]),
+                ..Selection::default()
+            };
+            let cards = playground::live::cards(&status, &selection, run, &cache, &[]);
+            check_cards(&cards, &trace, run);
+            let table = ModeRows::at(&status, &playground, &selection, &cache);
+            let row = table
+                .rows
+                .iter()
+                .find(|row| row.mode == playground.setup.mode);
+            let [gain, _] = row.unwrap().cells.as_ref().unwrap();
+            let claimed = if status.settings.has_lasting_fault() {
+                Promise::NoAckedWriteLost
+            } else {
+                selection.chosen()
+            };
+            let is_kept = run
+                .violations()
+                .iter()
+                .all(|violation| violation.promise != claimed);
+            assert!(is_kept || !gain.words.contains('✓'), "{gain:?}");
+            let headline = Headline::at(&status, &selection, run, Some(rates));
             check_headline(&headline, &status, &trace, run);
             kinds.extend(format!("{headline:?}").split('(').next().map(str::to_owned));
         }
@@ -357,19 +342,22 @@ fn a_discarded_write_takes_no_effect_and_a_repair_releases_the_button() {
 }
 
 #[test]
-fn a_figure_without_bob_does_not_name_him() {
+fn a_picture_without_bob_does_not_name_him() {
     let playground = live("mode=majority&fault=leader-crashes");
-    let rates = LiveRates::measure(&playground.next_round(), 1);
-    let names_bob = |left_out: &[Promise]| {
+    let rates = LiveRates::measure(&playground.with_lasting_faults(), 1);
+    let names_bob = |promise| {
         let (mut run, mut index) = (playground.run(), SceneIndex::new());
         index.update(run.as_ref());
-        index.left_out = left_out.to_vec();
+        let selection = Selection {
+            promise: Some(promise),
+            ..Selection::default()
+        };
         (10_000..16_000).step_by(100).any(|at_ms| {
             run.seek(SimTime(1000 * at_ms));
             let status = Status::at(&playground, run.as_ref(), &index);
-            let headline = Headline::at(&status, (run.as_ref(), &index), Some(&rates));
-            matches!(headline, Headline::Waits(BOB) | Headline::WriteFailed(BOB))
+            Headline::at(&status, &selection, run.as_ref(), Some(&rates))
+                == Headline::WriteWaits(BOB)
         })
     };
-    assert!(names_bob(&[]) && !names_bob(&scene::PICTURED));
+    assert_eq!(PICTURED.map(names_bob), [false, true, true]);
 }

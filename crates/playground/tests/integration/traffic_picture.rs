@@ -4,7 +4,7 @@ use replication::primitives::ids::{ClientId, KeyId, NodeId, Place, Value, covers
 use replication::scenario::presets::presets;
 use replication::trace::{Action, Outcome, Record};
 use scene::picture::geometry::{Point, Rect};
-use scene::stage::traffic::{About, Mark, Picture, Traffic, View};
+use scene::stage::traffic::{About, Mark, Picture, SPAN_US, Traffic, View, reader_of};
 use scene::{Form, PICTURED, SceneIndex, Shape};
 use trials::{Random, try_all};
 
@@ -12,8 +12,8 @@ use super::live::live;
 use super::*;
 
 /// The picture in windows of 1366x650 and 390x844, and in a figure.
-const SIZES: [(f64, f64); 3] = [(1366.0, 340.0), (390.0, 380.0), (700.0, 300.0)];
-const MOMENTS: u32 = 6;
+const SIZES: [(f64, f64); 3] = [(1026.0, 430.0), (390.0, 310.0), (700.0, 300.0)];
+const MOMENTS: usize = 6;
 /// Paths are written to a tenth of a pixel.
 const EXACT: f64 = 0.11;
 const ALICE: Place = Place::Client(ClientId(0));
@@ -24,6 +24,7 @@ type Staleness = Vec<(NodeId, KeyId, bool)>;
 /// A picture, and the run at its cursor.
 struct Drawn<'a> {
     picture: &'a Picture,
+    promise: Promise,
     run: &'a dyn Run,
     /// Its URL, its moment and its size.
     case: &'a str,
@@ -40,13 +41,13 @@ fn text_of(shape: &Shape) -> Option<&str> {
     }
 }
 
-/// The corners of a path of straight lines.
+/// The corners of a path, with the control points of its curves.
 fn points(shape: &Shape) -> Vec<Point> {
     let Form::Path(d) = &shape.form else {
         panic!("{shape:?} is no path");
     };
     let numbers = Vec::from_iter(
-        d.split(['M', 'L', ' ', 'z'])
+        d.split(['M', 'L', 'Q', ' ', 'z'])
             .filter_map(|number| number.parse().ok()),
     );
     numbers
@@ -123,13 +124,16 @@ fn stale_keys(run: &dyn Run) -> Staleness {
     for record in &run.records()[..run.happened()] {
         match record.kind {
             Kind::Invoked {
-                action: Action::Write { write, key, .. },
-                ..
-            } => keys.push((write, key)),
-            Kind::Acknowledged { write, version, .. } => {
+                op,
+                action: Action::Write { key, .. },
+            } => keys.push((op, key)),
+            Kind::Ended {
+                op,
+                outcome: Outcome::Written { version },
+            } => {
                 acknowledged.extend(
                     keys.iter()
-                        .rfind(|(of, _)| *of == write)
+                        .rfind(|(of, _)| *of == op)
                         .map(|(_, key)| (*key, version)),
                 );
             }
@@ -205,10 +209,11 @@ impl Drawn<'_> {
             let place = layout
                 .row(place)
                 .map_or_else(|| Place::Client(carries.op.expect(case).client), |_| place);
-            let reach = if matches!(place, Place::Client(_)) {
-                10.0
-            } else {
-                0.0
+            let reach = match place {
+                Place::Client(_) => 11.5,
+                // An answer may meet a copy beside the band of the question.
+                Place::Node(_) if has(&mark.shape, "t-asker") => 0.0,
+                Place::Node(node) => layout.key_y(node, KeyId(1)) - layout.key_y(node, KeyId(0)),
             };
             let point = points(&mark.shape)[0];
             assert!((point.x - self.x(at)).abs() < EXACT, "{sent:?} in {case}");
@@ -270,8 +275,9 @@ impl Drawn<'_> {
                 let is_amber = self
                     .past("stale-band")
                     .any(|mark| mark.shape.bounds().is_some_and(|band| band.contains(point)));
-                assert_eq!(
-                    is_amber, *is_stale,
+                // An answer has its band only as evidence.
+                assert!(
+                    is_amber == *is_stale || *is_stale && *key == KeyId(1),
                     "{node:?} {key:?} at {at:?} in {}",
                     self.case
                 );
@@ -285,6 +291,9 @@ impl Drawn<'_> {
     fn check_icons(&self) {
         let nodes = self.run.nodes();
         for (node, key, is_stale) in stale_keys(self.run) {
+            if key == KeyId(1) && self.promise == Promise::ReadYourWrites {
+                continue;
+            }
             let marks = self
                 .picture
                 .present
@@ -300,9 +309,7 @@ impl Drawn<'_> {
             let view = &nodes[usize::from(node.0)];
             if let (Value::Number(number), Some(text)) = (
                 view.held[usize::from(key.0)].value,
-                shapes
-                    .iter()
-                    .find_map(|shape| text_of(shape)?.split(',').next()),
+                shapes.iter().find_map(|shape| text_of(shape)),
             ) && view.up
                 && view.siblings.is_empty()
             {
@@ -316,32 +323,34 @@ impl Drawn<'_> {
         }
     }
 
-    /// Each wrong read in sight has a red line from its reader to a lookup that gave it a value of the violation's evidence.
-    fn check_red_lines(&self) -> usize {
+    /// Each wrong read of the promise is red while it is in sight, and so is no other read. Each red read has a red line from its reader
+    /// to a lookup that gave it a value of the violation's evidence. Each red write has one to the copy that lost it.
+    fn check_red_marks(&self) -> usize {
         let (layout, case, mut count) = (&self.picture.layout, self.case, 0);
         for (index, violation) in self.run.violations().iter().enumerate() {
             let record = self.run.records()[violation.at.index()];
-            let (Kind::Saw { op, .. }, true) = (
-                record.kind,
-                PICTURED.contains(&violation.promise) && self.is_in_sight(record.at),
-            ) else {
+            let is_own = |mark: &&Mark| mark.about == About::Violation(index);
+            let is_red = self.past("request-bar").any(|mark| is_own(&mark));
+            let lines = Vec::from_iter(self.past("lookup").filter(is_own));
+            let Kind::Saw { op, .. } = record.kind else {
+                assert!(!is_red || lines.len() == 1, "{violation:?} in {case}");
                 continue;
             };
-            let lines = Vec::from_iter(
-                self.past("lookup")
-                    .filter(|mark| mark.about == About::Violation(index)),
-            );
+            let is_drawn = violation.promise == self.promise
+                && op.client == reader_of(self.promise)
+                && self.is_in_sight(record.at);
+            let is_recent = record.at.after_us(SPAN_US / 2) > self.run.now();
             let [line] = lines[..] else {
-                panic!("{violation:?} in {case}")
+                assert!(lines.is_empty() && !is_red, "{violation:?} in {case}");
+                assert!(!(is_drawn && is_recent), "{violation:?} in {case}");
+                continue;
             };
-            let [start, end] = points(&line.shape)[..] else {
+            let [start, _, end] = points(&line.shape)[..] else {
                 panic!("{line:?} in {case}")
             };
-            assert!(
-                has(&line.shape, "t-bad")
-                    && (start.y - layout.row(Place::Client(op.client)).expect(case)).abs() < EXACT,
-                "{case}"
-            );
+            let reader_y = layout.row(Place::Client(op.client)).expect(case);
+            assert!(is_drawn && has(&line.shape, "t-bad"), "{case}");
+            assert!((start.y - reader_y).abs() < EXACT, "{case}");
             // Of the values in the evidence, the bad one is the oldest.
             let seen = violation.evidence.iter().filter_map(|seq| {
                 match self.happened()[seq.index()].kind {
@@ -360,8 +369,10 @@ impl Drawn<'_> {
                     held,
                 } => {
                     (by, (held.write, key)) == (op, bad)
-                        && end.distance(Point::new(self.x(served.at), layout.key_y(node, key)))
-                            < EXACT
+                        && [KeyId(0), key].into_iter().any(|band| {
+                            let at = Point::new(self.x(served.at), layout.key_y(node, band));
+                            end.distance(at) < EXACT
+                        })
                 }
                 _ => false,
             };
@@ -372,6 +383,23 @@ impl Drawn<'_> {
             count += 1;
         }
         count
+    }
+
+    /// If anything is red, exactly one violation has a label, and its pointer.
+    fn check_one_label(&self) {
+        let marks = self.picture.past.iter().chain(&self.picture.present);
+        let of_violations = marks.filter(|mark| matches!(mark.about, About::Violation(_)));
+        let labels = of_violations
+            .clone()
+            .filter_map(|mark| text_of(&mark.shape));
+        let grounds = (of_violations.clone()).filter(|mark| has(&mark.shape, "harm-label"));
+        let expected = usize::from(of_violations.clone().next().is_some());
+        assert_eq!(
+            (labels.count(), grounds.count()),
+            (expected, 2 * expected),
+            "{}",
+            self.case
+        );
     }
 
     /// The slots in the bar of a waiting write are those that the engine counts.
@@ -460,21 +488,9 @@ impl Drawn<'_> {
     }
 }
 
-fn picture_of(
-    traffic: &mut Traffic,
-    run: &dyn Run,
-    index: &mut SceneIndex,
-    size: (f64, f64),
-) -> Picture {
+fn picture_of(traffic: &mut Traffic, run: &dyn Run, index: &mut SceneIndex, view: View) -> Picture {
     index.update(run);
-    traffic.picture(
-        run,
-        index,
-        View {
-            size,
-            ..View::default()
-        },
-    )
+    traffic.picture(run, index, view)
 }
 
 /// What a picture draws, without its expiry. That depends on how far the run is known.
@@ -501,42 +517,46 @@ fn each_mark_is_true_to_the_trace_and_none_depends_on_what_follows_the_cursor() 
         let [mut of_whole, mut of_growing] =
             [(); 2].map(|()| (Traffic::default(), SceneIndex::new()));
         let (mut at, mut samples) = (SimTime(8_000_000), Vec::new());
-        for _ in 0..MOMENTS {
+        for moment in 0..MOMENTS {
             for _ in 0..20 {
                 at = at.after_us(random.between(1, 250_000).into());
                 growing.seek(at);
                 samples.push((growing.now(), stale_keys(growing.as_ref())));
             }
             let (at, size) = (growing.now(), SIZES[random.below(3) as usize]);
-            let case = &format!("{settings} at {at:?}, {size:?}");
+            let promise = PICTURED[moment % PICTURED.len()];
+            let view = View::of(promise, size);
+            let case = &format!("{settings} at {at:?}, {view:?}");
             whole.seek(at);
-            let picture = &picture_of(&mut of_whole.0, whole.as_ref(), &mut of_whole.1, size);
+            let picture = &picture_of(&mut of_whole.0, whole.as_ref(), &mut of_whole.1, view);
             let unforeseen =
-                picture_of(&mut of_growing.0, growing.as_ref(), &mut of_growing.1, size);
+                picture_of(&mut of_growing.0, growing.as_ref(), &mut of_growing.1, view);
             assert!(marks(picture, at) == marks(&unforeseen, at), "{case}");
             let drawn = Drawn {
                 picture,
+                promise,
                 run: whole.as_ref(),
                 case,
             };
             let found = [
                 drawn.check_arrows(),
                 drawn.check_bands(&samples),
-                drawn.check_red_lines(),
+                drawn.check_red_marks(),
                 drawn.check_slots(),
             ];
             counts = [0, 1, 2, 3].map(|index| counts[index] + found[index]);
             drawn.check_icons();
+            drawn.check_one_label();
             if playground.setup.n <= 7 {
                 drawn.check_labels();
             }
             // The page shows a picture up to its expiry.
             whole.seek(SimTime(picture.lasts_until.0 - 1));
-            let last = picture_of(&mut of_whole.0, whole.as_ref(), &mut of_whole.1, size);
+            let last = picture_of(&mut of_whole.0, whole.as_ref(), &mut of_whole.1, view);
             assert!(last == *picture, "{case}, until {:?}", picture.lasts_until);
         }
     });
-    let least = [20_000, 20_000, 1_000, 50];
+    let least = [8_000, 10_000, 300, 50];
     assert!(
         counts
             .iter()
@@ -556,9 +576,12 @@ fn at_moments(
         (live(settings).run(), Traffic::default(), SceneIndex::new());
     for at_ms in moments_ms {
         run.seek(SimTime(1000 * at_ms));
-        let picture = &picture_of(&mut traffic, run.as_ref(), &mut index, SIZES[0]);
+        let promise = Promise::ReadYourWrites;
+        let view = View::of(promise, SIZES[0]);
+        let picture = &picture_of(&mut traffic, run.as_ref(), &mut index, view);
         check(&Drawn {
             picture,
+            promise,
             run: run.as_ref(),
             case: &format!("{settings} at {at_ms}"),
         });
@@ -590,7 +613,7 @@ fn without_a_leader_the_copies_of_a_write_of_the_read_after_it_and_of_both_are_m
                     });
                     let areas = marks
                         .filter_map(|mark| mark.shape.bounds())
-                        .filter(|area| area.h > 12.0);
+                        .filter(|area| area.h > 14.0);
                     let mut rows = Vec::from_iter(areas.map(|area| area.centre().y.round() as i32));
                     rows.sort_unstable();
                     rows
@@ -629,37 +652,64 @@ fn a_crash_a_cut_a_new_leader_and_a_loss_stay_readable_after_they_have_scrolled_
         });
     }
     expect_test::expect![[r#"
-        crashed, with the only copy of Q11; Alice; Q11 lost; Old leader; down; Follower 1; New leader; Bob; answers; Carol; reads
-        the network is split here; Alice; cut off; Old leader; cut off; Follower 1; New leader; Bob; answers; Carol; reads
-        cut from L; Alice; asks; Leader; Follower 1; stale; Follower 2; stale; Bob; answers; Carol; reads
+        crashed, with the only copy of Q11; Alice; Q11 lost; Old leader; down; Follower 1; New leader; does not wait
+        the network is split here; Alice; cut off; Old leader; replaced; Follower 1; New leader; needs a majority
+        cut from L; Alice; asks, and reads; Leader; does not wait; Follower 1; stale; Follower 2; stale
     "#]].assert_eq(&all);
 }
 
 #[test]
-fn a_tag_only_gets_shorter_and_never_returns() {
-    let mut lengths = std::collections::BTreeMap::new();
-    at_moments("lag=800", (10_000..16_000).step_by(50), |drawn| {
-        for index in 0..drawn.run.violations().len() {
-            let tag = drawn
-                .picture
-                .past
-                .iter()
-                .filter(|mark| mark.about == About::Violation(index));
-            let length: usize = tag
-                .filter_map(|mark| text_of(&mark.shape))
-                .map(str::len)
-                .sum();
-            // The second value of a read may break another promise.
-            let is_whole = violation_time(drawn.run, index).after_us(100_000) < drawn.run.now();
-            if is_whole && length > 0 || lengths.contains_key(&index) {
-                let before = lengths.insert(index, length);
-                assert!(
-                    before.is_none_or(|before| length <= before),
-                    "{}",
-                    drawn.case
-                );
-            }
-        }
-    });
-    assert!(lengths.len() > 5);
+fn a_lost_write_and_a_request_that_waits_or_fails_say_why() {
+    let mut all = String::new();
+    for (settings, at_ms, wanted) in [
+        (
+            "do=(crash:leader,during:write,wait_us:13000001)",
+            14_500,
+            "needs",
+        ),
+        (
+            "do=(crash:leader,during:write,wait_us:13000001)",
+            14_800,
+            "old leader",
+        ),
+        (
+            "do=(crash:leader,during:write,wait_us:13000001)",
+            15_600,
+            "lost",
+        ),
+        (
+            "fault=!(network-splits@12000,nothing-fails@24000)",
+            24_900,
+            "lost",
+        ),
+        ("mode=sync&fault=follower-down", 15_500, "needs"),
+        (
+            "mode=leaderless&n=5&r=5&fault=follower-down",
+            14_200,
+            "needs",
+        ),
+        (
+            "preset=cassandra-quorum&fault=network-splits",
+            16_900,
+            "needs",
+        ),
+        ("mode=leaderless&fault=leader-crashes", 12_600, "crashed"),
+    ] {
+        at_moments(settings, [at_ms], |drawn| {
+            let marks = drawn.picture.past.iter().chain(&drawn.picture.present);
+            let texts = marks.filter_map(|mark| text_of(&mark.shape));
+            all += &(Vec::from_iter(texts.filter(|text| text.contains(wanted))).join("; ") + "\n");
+        });
+    }
+    expect_test::expect![[r#"
+        needs a leader
+        went to the old leader
+        ✗ Question 13 was “done”, but is lost; Q13 lost
+        ✗ Question 20 was “done”, but is lost; Q20 lost
+        needs 3, has 2
+        no answer: needs 5, has 4
+        needs 2, has 1
+        crashed, but writes go on
+    "#]]
+    .assert_eq(&all);
 }

@@ -6,6 +6,7 @@
 use std::fmt::Write;
 
 use replication::primitives::time::SimTime;
+use replication::promise::Promise;
 use replication::scenario::NarrationEvent;
 use text::escape;
 use text::language::{self, sentences, story_text};
@@ -24,6 +25,7 @@ use crate::picture::label::{Face, Label};
 use crate::picture::shape::{Form, Shape};
 use crate::picture::tone::Tone;
 use crate::query::story::beats::{told_lines, told_steps};
+use crate::query::story::harm::PICTURED;
 use crate::stage::traffic::{Traffic, View};
 use crate::stage::without_verdicts;
 
@@ -75,6 +77,8 @@ pub struct PictureStyle {
     pub has_words: bool,
     /// Whether nothing may show what went wrong. Then there are no words, because those say it.
     pub hides_verdicts: bool,
+    /// The promise that a picture of live traffic explains. Without it, that is the first of the three.
+    pub promise: Option<Promise>,
 }
 
 /// What stands around the picture of a run that is no story.
@@ -289,6 +293,7 @@ impl Frames {
     fn traffic(&mut self, out: &mut Drawing) {
         let view = View {
             size: (self.width.into(), self.rows[1].into()),
+            promise: self.look.promise.unwrap_or(PICTURED[0]),
             selected: None,
             hides_verdicts: self.look.hides_verdicts,
         };

@@ -58,7 +58,6 @@ impl Still {
         index.update(run.as_ref());
         index.tell(its.retold().to_vec(), its.in_common());
         index.captions.clone_from(&its.captions);
-        index.left_out.clone_from(&its.left_out);
         let focus = None;
         Still { run, index, focus }
     }

@@ -7,7 +7,6 @@ use std::cell::OnceCell;
 use replication::primitives::ids::{
     ClientId, Held, ItemId, KeyId, KeySet, NodeId, OpId, PartitionId, Place, Value, WriteId,
 };
-use replication::promise::Promise;
 use replication::run::{ClientView, NodeView, Run};
 use replication::scenario::{Names, Options, ProtocolKind, ReadPolicy, Structure};
 use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
@@ -32,8 +31,6 @@ pub(crate) struct Moment<'a> {
     pub now_us: u64,
     /// What is drawn.
     pub shows: SceneOptions,
-    /// As [`SceneIndex::left_out`].
-    pub left_out: &'a [Promise],
     in_flight: OnceCell<Vec<Seq>>,
 }
 
@@ -51,7 +48,6 @@ impl<'a> Moment<'a> {
             happened: run.happened().min(index.trace.known()),
             now_us: run.now().0,
             shows: SceneOptions::of(scenario),
-            left_out: &index.left_out,
             in_flight: OnceCell::new(),
         }
     }

@@ -54,7 +54,7 @@ fn slide(scenario: Scenario) -> String {
         subject: Subject::Diagram(still.diagram_view(None)),
         size: Some((1920, 1080)),
         has_words: true,
-        hides_verdicts: false,
+        ..PictureStyle::default()
     };
     let end = still.run().now();
     let shot = rest(&mut still, end, false);

@@ -12,7 +12,6 @@ use std::rc::Rc;
 use controls::store::{Comparison, Intent, OpenRun, Overlay, PageState, PanelTab, StopReason};
 pub use playback::render_scheduler::RenderGroup;
 use playback::speed::Speed;
-use playback::violations::current_violation;
 use replication::promise::Violation;
 use replication::run::Run;
 use scene::SceneIndex;
@@ -295,8 +294,7 @@ impl AppContext {
 
     /// The violation that the panel explains: the highlighted one, or else the newest up to the cursor.
     pub fn current_violation(&self) -> Option<usize> {
-        let highlighted = self.highlighted_violation();
-        self.with(|run, _| current_violation(run, highlighted))
+        (self.store()).explained_violation(self.highlighted_violation())
     }
 
     // Views, menus and messages.

@@ -8,7 +8,7 @@ use controls::store::{Intent, PanelTab, StopReason};
 use controls::writing::NamedMoment;
 use playback::lamps::violation_for_lamp;
 use playback::simulation::Simulation;
-use playback::violations::{most_relevant_violation, violation_at_cursor, violation_time};
+use playback::violations::{most_relevant_violation, violation_time};
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use scene::export::still::Still;
@@ -38,7 +38,7 @@ impl AppContext {
     /// Highlights a violation at the cursor once the cursor has arrived, so that a link to a time shows what its author saw.
     pub fn highlight_at_cursor(&self) {
         self.player.after_search(self.callback(|app| {
-            if let Some(index) = app.with(|run, _| violation_at_cursor(run)) {
+            if let Some(index) = app.store().linked_violation() {
                 app.dispatch(Intent::Highlight(Some(index)));
             }
         }));
@@ -93,6 +93,10 @@ impl AppContext {
 
     /// Pauses at the story's own violation, or at the next one if the story names no promise.
     pub fn show_own_violation(&self) {
+        if self.store().live_traffic().is_some() {
+            // Its first violation is in the warm-up.
+            return self.show_key_moment();
+        }
         match own_promises(&self.store().scenario).next() {
             Some(promise) => self.show_first_violation_of(promise),
             None => self.next_violation(),

@@ -93,7 +93,8 @@ impl Player {
         action.emit(());
     }
 
-    pub(super) fn is_searching(&self) -> bool {
+    /// Whether the cursor waits for a moment that has not been simulated yet.
+    pub fn is_searching(&self) -> bool {
         self.pending_search.borrow().is_some()
     }
 

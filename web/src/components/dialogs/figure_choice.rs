@@ -41,7 +41,7 @@ pub fn FigureChoice(props: &Props) -> Html {
         )
     };
     let lane = |promise| {
-        let is_shown = !selection.left_out().contains(&promise);
+        let is_shown = selection.cards().contains(&promise);
         flip(
             tr(promise.title()),
             is_shown,

@@ -2,6 +2,7 @@
 
 use controls::edit::playground::Click;
 use playground::live::{Measure, RateChart};
+use scene::PICTURED;
 use scene::picture::geometry::Rect;
 use text::tr;
 use yew::prelude::*;
@@ -17,9 +18,10 @@ use crate::platform::{self, files};
 pub fn TrafficChart(props: &AppProps) -> Html {
     let app = &use_status(&props.app);
     let store = app.store();
-    let measure = use_state_eq(|| match store.selection.shown_lanes()[..] {
-        [lane, ..] if store.selection.lanes.is_some() => Measure::Lane(lane),
-        _ => Measure::Stale,
+    let measure = use_state_eq(|| {
+        let chosen = store.selection.chosen();
+        let lane = PICTURED.iter().position(|promise| *promise == chosen);
+        lane.map_or(Measure::Stale, Measure::Lane)
     });
     let saved = use_state(String::new);
     let caveat = use_caveat(store.scenario.clone());

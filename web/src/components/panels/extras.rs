@@ -12,8 +12,12 @@ use crate::platform;
 /// A button for each, which takes it back.
 #[component]
 pub fn Extras(props: &AppProps) -> Html {
-    let (labels, is_current) = use_derived(&props.app, |playground: &Playground| {
-        playground.labels(controls::knobs::setting_name)
+    let tried = props.app.store().tried_setup.clone();
+    let (labels, is_current) = use_derived(&props.app, move |playground: &Playground| {
+        let mut labels = playground.labels(controls::knobs::setting_name);
+        let tried = tried.clone();
+        labels.extend(tried.map(|tried| playground.label_of_setup(tried.name, tried.before)));
+        labels
     })
     .unwrap_or_default();
     let button = |label: &ExtraLabel| {

@@ -8,3 +8,4 @@ pub mod offer;
 pub mod places;
 pub mod toolbar;
 pub mod topbar;
+pub mod traffic_offer;

@@ -1,7 +1,6 @@
 //! What a broken promise offers: its best fix as one button, and the panel that explains it.
 
-use controls::edit::common::apply_fix;
-use controls::edit::playground::Click;
+use controls::edit::common::apply_remedy;
 use playground::payment::PaymentResult;
 use playground::{Harm, Remedy};
 use replication::run::Run;
@@ -14,7 +13,7 @@ use crate::app::context::{AppContext, AppProps, RenderGroup, use_ticks};
 use crate::app::routing;
 use crate::components::widgets::derived::use_deferred;
 use crate::platform;
-use controls::store::PanelTab;
+use controls::store::{PageState, PanelTab};
 
 /// How long a violation has to stay before fixes are tried, in milliseconds. So a slider that passes by never waits.
 const REST_MS: u32 = 250;
@@ -28,9 +27,7 @@ pub fn Offer(props: &AppProps) -> Html {
     // In an exercise, the fix is the answer. And once all fixes are listed, one list is enough.
     let harm =
         harm.filter(|_| store.scenario.goal.is_none() && store.panel != Some(PanelTab::Fixes));
-    // The text around such a figure says what to try.
-    let harm =
-        harm.filter(|_| !routing::has_knobs_parameter() && store.selection.controls.is_none());
+    let harm = harm.filter(|_| offers_fixes(&store));
     let common = use_common(harm.is_some());
     // A longer run may show that another fix is better.
     let input = common
@@ -61,6 +58,11 @@ pub fn Offer(props: &AppProps) -> Html {
     }
 }
 
+/// A figure with chosen controls offers none, because the text around it says what to try.
+pub(super) fn offers_fixes(store: &PageState) -> bool {
+    !routing::has_knobs_parameter() && store.selection.controls.is_none()
+}
+
 /// The harm on the screen, with the index of its violation. A payment that is only out of reach has none.
 fn current_harm(
     app: &AppContext,
@@ -83,7 +85,7 @@ fn current_harm(
 }
 
 /// The button that runs the violation with this number again, with a fix.
-fn try_it(app: &AppContext, remedy: &Remedy, number: Option<usize>) -> Html {
+pub(super) fn try_it(app: &AppContext, remedy: &Remedy, number: Option<usize>) -> Html {
     let (fix, why) = match remedy {
         Remedy::Fix(fix) => (&*fix.name, Some(fix.why.clone())),
         Remedy::Mode(mode) => (mode.name(), None),
@@ -96,10 +98,7 @@ fn try_it(app: &AppContext, remedy: &Remedy, number: Option<usize>) -> Html {
         if let Some(number) = number {
             app.return_to_violation(number);
         }
-        match &remedy {
-            Remedy::Fix(fix) => app.edit(&|state| apply_fix(state, fix)),
-            Remedy::Mode(mode) => app.click(Click::Mode(*mode)),
-        }
+        app.edit(&|state| apply_remedy(state, &remedy));
     });
-    html! { <button type="button" class="best" title={why} {onclick}>{ words }</button> }
+    html! { <button type="button" class="best" title={why} data-short={tr!("Try a fix")} {onclick}><span>{ words }</span></button> }
 }

@@ -1,17 +1,21 @@
 //! The playground's cards, one for each promise. A card says how its promise stands, lights up during a violation, and shows one.
+//! In live traffic, the cards are also tabs that choose the picture.
 
 use controls::edit::playground::Click;
 use controls::store::{Overlay, PageState};
 use controls::texts::announcements::ViolationAnnouncer;
 use playground::live::{self, SEEDS};
 use playground::{Card, Standing, payment};
-use scene::stage::traffic::lit_harms;
+use scene::stage::traffic::harms_in_span;
 use text::tr;
+use wasm_bindgen::JsCast;
+use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::mode_question::ModeQuestion;
 use crate::app::context::{AppContext, TickProps, use_ticks};
 use crate::app::routing;
+use crate::platform;
 
 /// The cards at the cursor of a film.
 pub fn film_cards(app: &AppContext) -> Html {
@@ -21,11 +25,12 @@ pub fn film_cards(app: &AppContext) -> Html {
     });
     let view = |card: Card| {
         let (promise, is_lit) = (card.promise, lit == Some(card.promise));
-        view(
-            card,
-            is_lit,
-            app.callback(move |app| app.show_promise(promise)),
-        )
+        let onclick = app.callback(move |app| app.show_promise(promise));
+        html! {
+            <button type="button" class={class_of(&card, is_lit)} data-promise={promise.name()} title={tr(promise.meaning())} {onclick}>
+                { contents(card) }
+            </button>
+        }
     };
     html! {
         <>
@@ -47,34 +52,22 @@ pub fn TrafficCards(props: &TickProps) -> Html {
     let Some(status) = store.live_traffic().and(store.status()) else {
         return Html::default();
     };
-    let (selected, is_exam) = (app.highlighted_violation(), app.is_exam);
     let (cards, news) = app.with(|run, index| {
-        let lit = if is_exam {
-            Vec::new()
-        } else {
-            lit_harms(run, index, selected)
-        };
-        let cards = live::cards(&status, &store.selection, (run, index), &store.rates, &lit);
-        (
-            cards,
-            announcer.borrow_mut().news(&store, run, &lit).clone(),
-        )
+        let mut lit = harms_in_span(run, index);
+        lit.retain(|_| !app.is_exam);
+        let cards = live::cards(&status, &store.selection, run, &store.rates, &lit);
+        let mut announcer = announcer.borrow_mut();
+        (cards, announcer.news(&store, (run, index), &lit).clone())
     });
     let is_counting = store
         .rates
         .live(&status.settings)
         .is_none_or(|rates| rates.runs < SEEDS);
-    let view = |card: Card| {
-        let (promise, is_lit) = (card.promise, card.evidence.is_some());
-        let onclick =
-            app.callback(move |app| app.click(Click::ShowViolation(promise, payment::WEAKEST)));
-        view(card, is_lit, onclick)
-    };
     html! {
         <>
-            if !is_compact(&store) {
-                <div class="cards" role="group" aria-label={tr!("Promises")} aria-busy={is_counting.to_string()}>
-                    { for cards.into_iter().map(view) }
+            if !is_compact(&store) && !cards.is_empty() {
+                <div class="cards" role="tablist" aria-label={tr!("Promises")} aria-busy={is_counting.to_string()} onkeydown={|event| _ = move_between_tabs(&event)}>
+                    { for cards.into_iter().map(|card| tab(app, card)) }
                 </div>
             }
             // Each violation has an element of its own, so that it is spoken even if the last one had the same words.
@@ -85,37 +78,65 @@ pub fn TrafficCards(props: &TickProps) -> Html {
     }
 }
 
-/// Whether this is a figure of live traffic with chosen controls and at most one lane. Its card would only repeat the headline, so
+/// Whether this is a figure of live traffic with chosen controls and at most one card. That card would only repeat the headline, so
 /// it has none, and its player shares the row of the controls.
 pub fn is_compact(store: &PageState) -> bool {
     let selection = &store.selection;
     routing::is_embedded()
         && store.live_traffic().is_some()
         && selection.controls.is_some()
-        && selection.shown_lanes().len() <= 1
+        && selection.cards().len() <= 1
 }
 
-fn view(card: Card, is_lit: bool, onclick: Callback<MouseEvent>) -> Html {
-    let Card {
-        promise,
-        rate,
-        rule,
-        evidence,
-        ..
-    } = card;
+/// A card of live traffic. The chosen one offers a replay, and another one says who has just been harmed.
+fn tab(app: &AppContext, card: Card) -> Html {
+    let (promise, is_chosen) = (card.promise, card.is_chosen);
+    let news = card.news.clone().filter(|_| !is_chosen);
+    let class = class_of(&card, card.news.is_some());
+    let onclick = app.callback(move |app| app.click(Click::Card(promise)));
+    html! {
+        <button type="button" role="tab" aria-selected={is_chosen.to_string()} tabindex={(!is_chosen).then_some("-1")} {class} data-promise={promise.name()} title={tr(promise.meaning())} {onclick}>
+            { contents(card) }
+            // The name stays as it is while the card is lit, because the live region speaks the violation.
+            if let Some(news) = news {
+                <small class="news" aria-hidden="true">{ news }{ " " }<span>{ tr!("Show me") }</span>{ "\u{a0}›" }</small>
+            }
+        </button>
+    }
+}
+
+/// The arrow keys move the focus, and Enter or Space then chooses. Choosing at once could start a replay on the way.
+fn move_between_tabs(event: &KeyboardEvent) -> Option<()> {
+    let (tab, list) = (
+        platform::around(event, "[role=tab]")?,
+        platform::around(event, "[role=tablist]")?,
+    );
+    let next = match event.key().as_str() {
+        "ArrowRight" => tab.next_element_sibling().or(list.first_element_child()),
+        "ArrowLeft" => (tab.previous_element_sibling()).or(list.last_element_child()),
+        "Home" => list.first_element_child(),
+        "End" => list.last_element_child(),
+        _ => None,
+    }?;
+    event.prevent_default();
+    next.dyn_into::<HtmlElement>().ok()?.focus().ok()
+}
+
+fn class_of(card: &Card, is_lit: bool) -> Classes {
     let standing = match card.standing {
         Standing::Broken => Some("broken"),
         Standing::Guaranteed => Some("kept"),
         Standing::Lucky | Standing::Untested => None,
     };
-    let class = classes!("promise-card", standing, is_lit.then_some("lit"));
+    classes!("promise-card", standing, is_lit.then_some("lit"))
+}
+
+fn contents(card: Card) -> Html {
     html! {
-        <button type="button" {class} data-promise={promise.name()} title={tr(promise.meaning())} {onclick}>
-            <b>{ tr(promise.title()) }</b>{ " " }
-            <span class="rate">{ rate }</span>{ " " }
-            <small class="rule">{ rule }</small>
-            // The name stays as it is while the card is lit, because the live region speaks the violation.
-            if let Some(evidence) = evidence { <small class="evidence" aria-hidden="true">{ evidence }</small> }
-        </button>
+        <>
+            <b>{ tr(card.promise.title()) }</b>{ " " }
+            <span class="rate">{ card.rate }</span>{ " " }
+            <small class="rule">{ card.rule }</small>
+        </>
     }
 }

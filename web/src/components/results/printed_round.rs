@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use controls::store::RunPicture;
 use playback::simulation::Simulation;
-use playground::picture::outcome_moment;
+use playground::picture::key_moment;
 use playground::{Control, ModeRows, Playground, Status, live};
 use replication::primitives::time::SimTime;
 use scene::Caption;
@@ -46,6 +46,7 @@ pub fn PrintedRound(props: &TickProps) -> Html {
         settings,
         run,
         store.picture,
+        store.selection.chosen(),
         app.is_exam,
         language::requested_tag(app).to_string(),
     );
@@ -60,14 +61,12 @@ pub fn PrintedRound(props: &TickProps) -> Html {
 fn draw(app: &AppContext, paused_at: Option<SimTime>) -> Option<Drawn> {
     let store = app.store();
     let playground = Rc::clone(
-        store
-            .playground()
+        (store.playground().and(store.run.playground.as_ref()))
             .filter(|_| store.picture != RunPicture::AllModes)?,
     );
     let mut still = app.with(Still::again);
     still.seek(SimTime(u64::MAX));
-    let at =
-        paused_at.unwrap_or_else(|| outcome_moment(&playground, still.run(), &store.selection));
+    let at = paused_at.unwrap_or_else(|| key_moment(still.run(), &store.selection));
     still.seek(at);
     let film_caption = store.live_traffic().is_none().then(|| {
         let film = Simulation::of(store.open_unattached(&store.scenario, store.seed));
@@ -95,9 +94,9 @@ fn view(app: &AppContext, drawn: &Drawn) -> Html {
     let status = Status::at(&drawn.playground, run, index);
     let words = (drawn.film_caption.clone())
         .or_else(|| scene::figure_caption(run, index))
-        .unwrap_or_else(|| live::caption(&status, selection, run, index, rates));
+        .unwrap_or_else(|| live::caption(&status, selection, (run, index), rates));
     let has_cards = store.live_traffic().is_some() && !is_compact(&store);
-    let cards = has_cards.then(|| live::cards(&status, selection, (run, index), rates, &[]));
+    let cards = has_cards.then(|| live::cards(&status, selection, run, rates, &[]));
     let has_modes = selection.offers(&Control::Mode) && status.settings.has_mode_results();
     html! {
         <div class="printed-still">

@@ -99,6 +99,7 @@ pub(super) fn frames(
         },
         has_words,
         hides_verdicts: app.is_exam,
+        promise: Some(app.store().selection.chosen()),
         size,
     };
     let at = still.run().now();

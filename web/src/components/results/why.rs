@@ -43,6 +43,8 @@ pub fn Why(props: &TickProps) -> Html {
         <div class="results" data-at-us={app.run().now().0.to_string()}>
             if let Some(case) = case {
                 { violation(app, case) }
+            } else if app.store().live_traffic().is_some() {
+                <h2>{ tr!("So far, no read in the picture breaks “{title}”.", title = tr(app.store().selection.chosen().title())) }</h2>
             } else {
                 <h2>{ tr!("So far, this run breaks no promise.") }</h2>
             }

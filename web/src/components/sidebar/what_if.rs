@@ -16,8 +16,8 @@ pub(super) fn what_if(app: AppContext) -> Html {
     };
     let playground = &status.settings;
     let chosen = (status.chosen).filter(|_| store.picture != RunPicture::AllModes);
-    // A payment begins again without its situation, and a crash that has not struck needs no repair.
-    let end = if playground.activity() == Activity::Live && !status.awaits_crash {
+    // A payment begins again without its situation, and a fault that has not struck needs no repair.
+    let end = if playground.activity() == Activity::Live && status.coming.is_none() {
         tr!(context: "button", "Repair")
     } else {
         tr!(context: "button", "Undo")

@@ -1,7 +1,6 @@
 //! The sentence above the stage, which says what it shows.
 
 use controls::edit::playground::is_at_result;
-use playground::Status;
 use scene::Caption;
 use scene::language::{ENGLISH, of_story};
 use text::language::sentences;
@@ -13,7 +12,7 @@ use crate::app::context::AppContext;
 use crate::app::language;
 use crate::components::dialogs::terms::Prose;
 use crate::platform;
-use controls::store::RunPicture;
+use controls::store::{PageState, RunPicture};
 
 /// The caption of a story or of the playground: a headline, and one or two more sentences.
 pub fn caption(app: &AppContext) -> Html {
@@ -39,7 +38,7 @@ pub fn caption(app: &AppContext) -> Html {
     }
     let mut caption = at_cursor(app);
     // The playground has no row for notices, such as what a card has changed. They take the place of the rule, but not of a cause.
-    if let Some(notice) = &store.notice.text() {
+    if let Some(notice) = &store.current_notice() {
         let kept = if is_at_result(&app.run()) {
             &caption.text
         } else {
@@ -56,28 +55,38 @@ pub fn at_cursor(app: &AppContext) -> Caption {
     let is_flowing =
         store.live_traffic().is_some() && app.with_highlighted(|_, _, lit| lit.is_none());
     if store.is_playground() && !is_flowing {
-        return app.with_highlighted(|_, _, lit| {
+        let mut caption = app.with_highlighted(|_, _, lit| {
             playground::caption(&store.run, lit, store.cited_rates())
         });
+        caption.text = sentences(&[&*caption.text, example_note(&store)]);
+        return caption;
     }
     loaded_common().map_or_else(Caption::default, |common| (common.caption)(app))
+}
+
+/// Says that the picture is not where the visitor's traffic stands. It is empty if it is.
+fn example_note(store: &PageState) -> &'static str {
+    match (&store.own_round, store.replay) {
+        (Some(_), _) => tr!("This is from another run with the same settings."),
+        (None, Some(_)) => tr!("This is a replay. The traffic will go on where it was."),
+        (None, None) => "",
+    }
 }
 
 /// The caption of a story, or that of the rates of flowing traffic.
 pub fn of_story_or_traffic(app: &AppContext) -> Caption {
     let store = app.store();
-    app.with_highlighted(|run, index, lit| match store.live_traffic() {
-        Some(_) if let Some(replay) = store.replay => Caption {
+    let status = store.live_traffic().and_then(|_| store.status());
+    app.with_highlighted(|run, index, lit| match &status {
+        Some(_) if store.replay.is_some() && store.playback.is_playing() => Caption {
             headline: tr!("Once more, slowly…").to_owned(),
-            text: if replay.is_of_other_seed {
-                tr!("This is from another run with the same settings.").to_owned()
-            } else {
-                String::new()
-            },
+            text: example_note(&store).to_owned(),
         },
-        Some(value) => scene::figure_caption(run, index).unwrap_or_else(|| {
-            let status = Status::at(value, run, index);
-            playground::live::caption(&status, &store.selection, run, index, &store.rates)
+        Some(status) => scene::figure_caption(run, index).unwrap_or_else(|| {
+            let mut caption =
+                playground::live::caption(status, &store.selection, (run, index), &store.rates);
+            caption.text = sentences(&[&*caption.text, example_note(&store)]);
+            caption
         }),
         None if store.picture == RunPicture::Diagram => scene::diagram_caption(run, index, lit),
         None => scene::caption(run, index, lit),

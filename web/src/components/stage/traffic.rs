@@ -65,6 +65,7 @@ pub fn TrafficStage(props: &AppProps) -> Html {
     let is_measured = width > 0.0;
     let view = View {
         size,
+        promise: store.selection.chosen(),
         selected: app.selected_violation(),
         hides_verdicts: app.is_exam,
     };
@@ -116,7 +117,7 @@ pub fn TrafficStage(props: &AppProps) -> Html {
                 onkeydown={|event: KeyboardEvent| _ = keys::move_focus(&event)}
             >
                 if !app.is_read_only() && is_measured {
-                    <ClickTargets app={app.clone()} {size} painter={painter.clone()}/>
+                    <ClickTargets app={app.clone()} {view} painter={painter.clone()}/>
                 }
             </svg>
             if let Some(Menu { owner, anchor }) = menu {
@@ -146,7 +147,7 @@ fn use_painter(app: &AppContext, layers: &Rc<LayerRefs>, view: View) -> SharedPa
     use_memo(view, |_| repaint());
     use_listener(web_sys::window, "beforeprint", move |_| repaint());
     // The view may change again before the mount effect runs.
-    let latest_view = use_mut_ref(View::default);
+    let latest_view = use_mut_ref(|| view);
     latest_view.replace(view);
     let shared = painter.clone();
     let layers = layers.clone();
@@ -283,7 +284,7 @@ fn current_menu(app: &AppContext, picture: &Picture) -> Option<Menu> {
 #[derive(Properties)]
 struct ClickTargetsProps {
     app: AppContext,
-    size: (f64, f64),
+    view: View,
     painter: SharedPainter,
 }
 
@@ -292,7 +293,7 @@ struct ClickTargetsProps {
 impl PartialEq for ClickTargetsProps {
     fn eq(&self, other: &Self) -> bool {
         let is_dragging = self.app.store().is_dragging() || self.app.player().is_scrubbing();
-        self.size == other.size && (is_dragging || self.app == other.app)
+        self.view == other.view && (is_dragging || self.app == other.app)
     }
 }
 
@@ -301,7 +302,7 @@ impl PartialEq for ClickTargetsProps {
 #[component]
 fn ClickTargets(props: &ClickTargetsProps) -> Html {
     let app = &use_ticks(&props.app, RenderGroup::Caption);
-    let Controls { icons, buttons } = app.with(|run, index| controls(run, index, props.size));
+    let Controls { icons, buttons } = app.with(|run, index| controls(run, index, props.view));
     let icon_target = |(index, (place, area, label)): (usize, (_, Rect, String))| {
         let is_open = app.store().overlay == Overlay::Menu(place);
         let is_tab_stop = index == 0;

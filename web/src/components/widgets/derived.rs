@@ -55,8 +55,9 @@ where
     } else {
         0
     };
-    let current = use_deferred(app, Some(()), wait_ms, move |run, ()| {
-        run.playground.as_deref().map(&derive).map(Rc::new)
+    let playground = app.store().playground().cloned();
+    let current = use_deferred(app, Some(()), wait_ms, move |_, ()| {
+        playground.as_deref().map(&derive).map(Rc::new)
     });
     let last = use_mut_ref(|| None);
     if let Some(current) = &current {

@@ -82,6 +82,7 @@ pub fn gif_frames(app: &AppContext, has_captions: bool) -> String {
     let style = PictureStyle {
         has_words: has_captions,
         hides_verdicts: app.is_exam,
+        promise: Some(app.store().selection.chosen()),
         ..PictureStyle::default()
     };
     let panels = traffic_panels(app, &run_copy);
@@ -137,13 +138,14 @@ fn slide_style(app: &AppContext, subject: Subject, has_captions: bool) -> Pictur
         size: Some(SLIDE),
         has_words: has_captions,
         hides_verdicts: app.is_exam,
+        promise: Some(app.store().selection.chosen()),
     }
 }
 
 /// The settings and cards that are drawn around live traffic. `None` for any other run.
 fn traffic_panels(app: &AppContext, run_copy: &Still) -> Option<Box<dyn Surround>> {
     let store = app.store();
-    let live = store.live_traffic()?;
+    let live = store.live_traffic().and(store.run.playground.as_deref())?;
     let panels = RoundSurround::of(live, &store.selection, run_copy.run(), &store.rates);
     Some(Box::new(panels))
 }

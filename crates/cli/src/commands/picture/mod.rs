@@ -34,6 +34,7 @@ pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
         surround,
         is_diagram,
         theme,
+        promise,
     } = Model::open(arguments)?;
     let plan = moments.plan(&mut still, arguments)?;
     still.seek(plan.shots[0].at);
@@ -48,6 +49,7 @@ pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
         size: arguments.size,
         has_words: !arguments.no_words,
         hides_verdicts: arguments.exam,
+        promise,
     };
     let mut frames = Frames::surrounded(still, &plan.shots, look, surround);
     check_size(arguments, frames.size())?;

@@ -3,9 +3,10 @@
 use std::path::Path;
 
 use controls::links::address::{self, LinkedMoment};
-use controls::store::RunPicture;
+use controls::store::{Intent, RunPicture};
 use playground::picture::{RoundSurround, key_moment};
 use replication::fixes::differs;
+use replication::promise::Promise;
 use replication::scenario::Scenario;
 use scene::export::frames::Surround;
 use scene::export::still::Still;
@@ -26,6 +27,8 @@ pub struct Model {
     pub still: Still,
     pub moments: Moments,
     pub surround: Option<Box<dyn Surround>>,
+    /// The promise that a picture of live traffic explains.
+    pub promise: Option<Promise>,
     pub is_diagram: bool,
     pub theme: Option<Theme>,
 }
@@ -65,6 +68,7 @@ impl Model {
             moments: Moments::of(&mut still, story, key),
             still,
             surround: None,
+            promise: None,
             is_diagram: arguments.diagram,
             theme: arguments.theme,
         })
@@ -87,7 +91,12 @@ impl Model {
         language::choose(lang, &url.opened.scenario)?;
         warn_of(&shown(&arguments.file), warnings);
 
-        let state = url.state();
+        let mut state = url.state();
+        if let Some(LinkedMoment::Time(at)) = url.opened.at {
+            // As in the page, a link to the moment of a violation is about that one's promise.
+            state.run.seek(at);
+            state = state.after(Intent::Highlight(state.linked_violation()));
+        }
         let mut still = state.run.with(Still::again);
         let key = state.run.with(|run, _| key_moment(run, &state.selection));
         let linked = match url.opened.at {
@@ -106,6 +115,7 @@ impl Model {
             moments: Moments::of_round(&mut still, key, linked),
             still,
             surround,
+            promise: Some(state.selection.chosen()),
             is_diagram: arguments.diagram || address.picture == RunPicture::Diagram,
             theme: arguments.theme.or(address.theme.map(|theme| match theme {
                 address::Theme::Light => Theme::Light,

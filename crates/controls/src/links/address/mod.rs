@@ -67,8 +67,10 @@ pub struct Address {
     pub panel: Option<PanelTab>,
     /// The knobs of a figure, as JSON pointers, if they are not the story's own. The playground's also have names.
     pub knobs: Option<Vec<String>>,
-    /// The lanes of live traffic, if its author has chosen them.
+    /// The cards of live traffic, if its author has chosen them.
     pub lanes: Option<Vec<Promise>>,
+    /// The chosen card, if the address names one.
+    pub promise: Option<Promise>,
     /// The modes and the values of menus that a figure offers, with commas between them, if they are not all.
     pub choices: Option<String>,
     /// The author's captions for a figure, one on each line.
@@ -258,6 +260,7 @@ impl Address {
                 self.knobs = Some(pointers.map(str::to_owned).collect());
             }
             "lanes" => self.lanes = Some(selection::read_lanes(&text()?)?),
+            "promise" => self.promise = Some(one_of(value, &selection::LANES)?),
             "choices" => self.choices = Some(text()?),
             "captions" => self.captions = Some(text()?),
             "print" => self.print = Some(text()?),
@@ -293,9 +296,9 @@ fn unknown_parameter(name: &str, is_playground: bool) -> String {
     }
 }
 
-const PARTS: [&str; 20] = [
+const PARTS: [&str; 21] = [
     "src", "story", "set", "seed", "beside", "at", "view", "show", "panel", "knobs", "play",
-    "theme", "lang", "made", "often", "moves", "choices", "captions", "print", "lanes",
+    "theme", "lang", "made", "often", "moves", "choices", "captions", "print", "lanes", "promise",
 ];
 const VIEWS: [(&str, ViewMode); 3] = [
     ("page", ViewMode::Page),
@@ -426,6 +429,9 @@ impl fmt::Display for Address {
         }
         if let Some(lanes) = &self.lanes {
             parts.push(("lanes", selection::write_lanes(lanes)));
+        }
+        if let Some(promise) = &self.promise {
+            parts.push(("promise", name_of(promise, &selection::LANES).to_owned()));
         }
         if self.play != Play::default() {
             parts.push(("play", name_of(&self.play, &PLAYS).to_owned()));

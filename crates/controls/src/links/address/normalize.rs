@@ -79,7 +79,7 @@ pub fn normalize(query: &str, fragment: &Fragment) -> (String, Fragment) {
     };
     // Sites use `?v=2` to get past a cache. Beside the playground's own parameters, it is one of them.
     let sets_up_playground =
-        |parts: &[&str]| has(parts, &playground::PARTS) || has(parts, &["lanes"]);
+        |parts: &[&str]| has(parts, &playground::PARTS) || has(parts, &["lanes", "promise"]);
     let is_version = |part: &&str| {
         (1..=playground::FORMAT).any(|format| parameter(part) == format!("v={format}"))
     };
@@ -214,7 +214,7 @@ fn value(name: &str, text: &str) -> Option<String> {
         }
         "captions" | "print" => Some(text.to_owned()),
         "knobs" => Some(each_name(text, &selection::CONTROLS)),
-        "lanes" => Some(each_name(text, &selection::LANES.map(|(name, _)| name))),
+        "lanes" | "promise" => Some(each_name(text, &selection::LANES.map(|(name, _)| name))),
         "set" | "beside" | "with" | "choices" => {
             let is_json = text.contains(['{', '[', '"']);
             let is_prose = matches!(name, "set" | "beside") && !text.ends_with(')');

@@ -137,7 +137,7 @@ pub(super) fn read(address: &Address, problems: &mut Vec<String>) -> Playground 
     let mut value = Playground::default();
     value.seed = address.seed.unwrap_or(value.seed);
     let has = |part: &str| address.playground.iter().any(|(name, _)| *name == part);
-    if (has("fault") || address.lanes.is_some()) && !has("whatif") {
+    if (has("fault") || address.lanes.is_some() || address.promise.is_some()) && !has("whatif") {
         value = value.in_scene(PlaygroundScene::Live);
     }
     let names_mode = address

@@ -4,6 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use playback::cached_run::FigureCaption;
+use playback::violations::violation_at;
 use playground::{Activity, Playground, Selection};
 
 use crate::store::Branches;
@@ -326,10 +327,15 @@ pub fn of_run(
             .or(based)
             .unwrap_or_else(story)
     };
-    match Activity::of(&store.scenario) {
-        Some(activity) => address.with_selection(&store.selection, activity),
-        None => address,
+    let Some(activity) = Activity::of(&store.scenario) else {
+        return address;
+    };
+    let mut selection = Selection::clone(&store.selection);
+    // A link to the moment of a violation is about that one's promise, unless it names another.
+    if store.run.with(|run, _| violation_at(run, now)).is_some() {
+        selection.promise = Some(selection.chosen());
     }
+    address.with_selection(&selection, activity)
 }
 
 /// The address of the store's run from its start, with the visitor's settings in force from there on. `base` is as for

@@ -1,4 +1,5 @@
-//! The parameters `knobs`, `choices` and `lanes` in the playground, as `knobs=mode&choices=async,sync&lanes=read-your-writes`.
+//! The parameters `knobs`, `choices`, `lanes` and `promise` in the playground, as
+//! `knobs=mode&choices=async,sync&lanes=read-your-writes`.
 
 use playground::{Activity, Control, Mode, Playground, Selection, Setup};
 use replication::promise::Promise;
@@ -19,7 +20,7 @@ pub(super) const LANES: [(&str, Promise); 3] = [
 ];
 
 impl Address {
-    /// The same with the choice of a figure's author. Only live traffic has lanes.
+    /// The same with the choice of a figure's author. Only live traffic has cards to choose.
     #[must_use]
     pub fn with_selection(self, selection: &Selection, activity: Activity) -> Self {
         let name = |control: &Control| match Control::USUAL.iter().position(|it| it == control) {
@@ -38,6 +39,7 @@ impl Address {
             choices: (!choices.is_empty()).then(|| choices.join(",")),
             knobs: controls.map(|controls| controls.iter().map(name).collect()),
             lanes: (selection.lanes.clone()).filter(|_| activity == Activity::Live),
+            promise: selection.promise.filter(|_| activity == Activity::Live),
             ..self
         }
     }
@@ -45,7 +47,9 @@ impl Address {
     /// Whether it chooses lanes or controls by name, which no link of 1.0 or 1.1 does.
     pub(super) fn has_named_selection(&self) -> bool {
         let mut knobs = self.knobs.iter().flatten();
-        self.lanes.is_some() || knobs.any(|knob| CONTROLS.contains(&knob.as_str()))
+        self.lanes.is_some()
+            || self.promise.is_some()
+            || knobs.any(|knob| CONTROLS.contains(&knob.as_str()))
     }
 }
 
@@ -56,6 +60,18 @@ pub(super) fn read(address: &Address, round: &Scenario, problems: &mut Vec<Strin
     if let Some(unused) = lanes.take_if(|_| activity != Some(Activity::Live)) {
         let allowed = "only the playground with whatif=live has lanes";
         problems.push(refusal("lanes", &write_lanes(&unused), allowed));
+    }
+    let mut promise = address.promise;
+    let lacks_card = |promise: &mut Promise| {
+        (lanes.as_ref()).is_some_and(|lanes| !lanes.is_empty() && !lanes.contains(promise))
+    };
+    if let Some(unused) = promise.take_if(|_| activity != Some(Activity::Live)) {
+        let allowed = "only the playground with whatif=live has a chosen promise";
+        problems.push(refusal("promise", name_of(&unused, &LANES), allowed));
+    } else if let Some(unused) = promise.take_if(lacks_card) {
+        let listed = write_lanes(lanes.as_deref().unwrap_or_default());
+        let allowed = format!("only a promise that lanes lists is allowed: {listed}");
+        problems.push(refusal("promise", name_of(&unused, &LANES), &allowed));
     }
     let controls = activity.and(address.knobs.as_deref()).and_then(|knobs| {
         if knobs.len() > limits::KNOBS {
@@ -76,6 +92,7 @@ pub(super) fn read(address: &Address, round: &Scenario, problems: &mut Vec<Strin
     let mut selection = Selection {
         controls,
         lanes,
+        promise,
         ..Selection::default()
     };
     if let Some(choices) = activity.and(address.choices.as_deref()) {

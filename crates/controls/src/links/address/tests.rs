@@ -133,7 +133,7 @@ fn a_damaged_link_names_the_part_its_value_and_what_is_allowed() {
         ),
         (
             "a?t=5",
-            "t=5: there is no such parameter; allowed are src, story, set, seed, beside, at, view, show, panel, knobs, play, theme, lang, made, often, moves, choices, captions, print, lanes",
+            "t=5: there is no such parameter; allowed are src, story, set, seed, beside, at, view, show, panel, knobs, play, theme, lang, made, often, moves, choices, captions, print, lanes, promise",
         ),
     ] {
         assert_eq!(Address::read(link), Err(why.to_owned()), "{link}");

@@ -5,9 +5,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use playback::lamps::DEFAULT_PROMISES;
 use playground::{Control, Mode};
 use questions::{LessonChapter, Question, QuestionVersion};
+use replication::promise::Promise;
 use replication::run;
 use replication::scenario::Scenario;
 use scene::diagram::DiagramView;
@@ -52,7 +52,6 @@ pub(super) fn texts_of(svg: &str) -> impl Iterator<Item = String> {
 /// What the stage says at each step of a run, or what the diagram says.
 fn drawn(scenario: &Arc<Scenario>, figure: &Figure) -> BTreeSet<String> {
     let (known, mut index) = (whole(scenario), SceneIndex::new());
-    index.left_out = figure.selection.left_out();
     index.update(known.as_ref());
     if figure.address.picture == RunPicture::Diagram {
         let view = DiagramView::at_cursor(known.as_ref(), &index, SIZE.0, None, None);
@@ -68,16 +67,13 @@ fn drawn(scenario: &Arc<Scenario>, figure: &Figure) -> BTreeSet<String> {
         index.update(run.as_ref());
         let run = run.as_ref();
         if SceneOptions::of(scenario).subject == Subject::Traffic {
-            let view = View {
-                size: SIZE,
-                ..View::default()
-            };
+            let view = View::of(figure.selection.chosen(), SIZE);
             let picture = traffic.picture(run, &index, view);
             let marks = picture.past.iter().chain(&picture.present);
             texts.extend(marks.map(|mark| mark.shape.element().2.to_owned()));
             continue;
         }
-        let mut breaks = scene::told_breaks(run).filter(|it| !index.left_out.contains(&it.promise));
+        let mut breaks = scene::told_breaks(run);
         let focus = breaks.find(|it| run.records()[it.at.index()].at == at);
         let stage = scene::stage(run, &index, SIZE.0, SIZE.1, focus);
         let flights = scene::flights(run, &index, &stage, focus);
@@ -93,16 +89,14 @@ fn printed(figure: &Figure) -> BTreeSet<String> {
     texts.insert(scenario.title.clone());
     if playground::is_round(scenario) {
         let selection = &figure.selection;
-        let lamps = DEFAULT_PROMISES
-            .into_iter()
-            .filter(|it| !selection.left_out().contains(it));
+        let lamps = selection.cards().into_iter();
         texts.extend(lamps.map(|promise| promise.title().to_owned()));
         let controls = Control::USUAL.into_iter().filter(|it| selection.offers(it));
         texts.extend(controls.map(|control| control.name().to_owned()));
         if selection.offers(&Control::Mode) {
             texts.extend(Mode::ALL.map(|mode| mode.name().to_owned()));
         }
-        if selection.shown_lanes().contains(&2) && scenario.structure.partitions > 1 {
+        if selection.chosen() == Promise::ConsistentPrefix && scenario.structure.partitions > 1 {
             texts.insert("2 partitions".to_owned());
         }
         return texts;

@@ -6,7 +6,6 @@ use std::sync::Arc;
 
 use replication::primitives::ids::OpId;
 use replication::primitives::time::SimTime;
-use replication::promise::Promise;
 use replication::run::Run;
 use replication::scenario::{Scenario, StepTrigger};
 
@@ -27,8 +26,6 @@ pub struct SceneIndex {
     pub earlier_wait: Option<EarlierWait>,
     /// The captions that the author of a figure has written for this run, each with its moment.
     pub captions: Vec<(SimTime, String)>,
-    /// The promises that this author has left out. No screen turns red for them.
-    pub left_out: Vec<Promise>,
     /// The positions on the last stage. The next stage uses them again.
     placed: RefCell<Option<Placed>>,
     /// The narration of a changed story, and how many records it has in common with the one before the change.

@@ -2,7 +2,7 @@
 
 use replication::primitives::ids::{Held, KeyId, WriteId, covers};
 use replication::promise::Promise;
-use replication::trace::{Kind, Record};
+use replication::trace::Record;
 
 use crate::query::moment::Moment;
 
@@ -29,12 +29,5 @@ impl<'a> Moment<'a> {
             )
         });
         losses.filter_map(|it| Some((self.record(it.at)?, *it.writes.first()?)))
-    }
-
-    /// Whether a copy has restarted or a link has healed since a record.
-    pub fn is_repaired_since(&self, record: &Record) -> bool {
-        let repair =
-            self.last_turn(|kind| matches!(kind, Kind::Restarted { .. } | Kind::Healed { .. }));
-        repair.is_some_and(|repair| repair.seq > record.seq)
     }
 }

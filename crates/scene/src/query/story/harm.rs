@@ -60,9 +60,7 @@ impl Moment<'_> {
         });
         during
             .filter(|(_, violation)| {
-                self.wrong_read(violation) == Some(op)
-                    && is_about(self.run, violation.promise)
-                    && !self.left_out.contains(&violation.promise)
+                self.wrong_read(violation) == Some(op) && is_about(self.run, violation.promise)
             })
             .min_by_key(|(_, violation)| {
                 (!PICTURED.contains(&violation.promise), violation.promise)

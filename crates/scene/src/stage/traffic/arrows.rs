@@ -1,27 +1,33 @@
 //! The arrow that each message leaves, from its sender's row at the time of sending to its receiver's at the time of arrival.
 
 use replication::primitives::ids::Place;
+use replication::trace::Outcome;
+use text::tr;
 
+use super::bands::meeting_y;
 use super::cast::{ALICE, tone};
-use super::harm::HarmKind;
-use super::history::{Hop, HopKind, Served};
-use super::sheet::{Layer, Sheet};
+use super::history::{Hop, HopKind};
+use super::layout::LINE;
+use super::sheet::{Layer, Sheet, Text};
 use super::writes::bar_h;
 use super::{About, Context};
 use crate::picture::geometry::{Point, path};
 use crate::picture::glyphs;
+use crate::picture::label::TextAnchor;
 use crate::picture::shape::Form;
 
 /// The length and half the width of an arrowhead.
-const HEAD: (f64, f64) = (9.0, 4.0);
+const HEAD: (f64, f64) = (10.0, 4.6);
 
 /// A message that is drawn, as it is known at the cursor.
 pub(super) struct Arrow<'a> {
     pub hop: &'a Hop,
     /// The class of its colour.
     pub tone: &'static str,
-    /// Whether it is in the background. Alice's messages are not, while they matter, and neither is one that came too late.
+    /// Whether it is in the background. Alice's messages are not, while they matter, and neither is evidence.
     pub is_faint: bool,
+    /// Whether it leaves an arrow in the past. Bob's other writes only fly between the icons.
+    has_trace: bool,
     pub due_us: u64,
     pub lost_us: Option<u64>,
 }
@@ -30,7 +36,6 @@ pub(super) struct Arrow<'a> {
 pub(super) fn since<'a>(context: &'a Context<'_>, from_us: u64) -> impl Iterator<Item = Arrow<'a>> {
     let (writes, now_us) = (&context.history.writes, context.now.now_us);
     let sent = &writes.hops[..writes.hops.partition_point(|hop| hop.sent_us <= now_us)];
-    let bad_lookups = bad_lookups(context);
     sent.iter().filter_map(move |hop| {
         let due_us = Some(*hop.due_us.at(now_us)).filter(|due_us| *due_us >= from_us)?;
         let lost_us = hop.lost_us.filter(|at_us| *at_us <= now_us);
@@ -39,50 +44,50 @@ pub(super) fn since<'a>(context: &'a Context<'_>, from_us: u64) -> impl Iterator
         }
         let write = hop.write.map(|index| &writes.all[index]);
         let writer = write.map(|write| write.op.client);
-        let is_late = hop.kind == HopKind::Write
-            && bad_lookups.iter().any(|served| {
-                hop.to == Place::Node(served.node)
-                    && write.is_some_and(|write| write.key == served.key)
-                    && (hop.sent_us..due_us).contains(&served.at_us)
-            });
+        let is_evidence = context.evidence.contains(&hop.seq);
+        let has_trace = is_evidence || writer.is_none_or(|writer| writer == ALICE);
         let is_crowded = context.layout.is_crowded();
         let is_drawn = write.is_none_or(|write| context.cast.has_write(context.now, write.id))
-            && (writer == Some(ALICE) || is_late || !is_crowded || context.now.has_many_leaders());
+            && (has_trace || hop.kind == HopKind::Write && !is_crowded);
         let is_one_of_many =
             is_crowded && matches!((hop.from, hop.to), (Place::Node(_), Place::Node(_)));
-        let is_unneeded = hop.unneeded_us.is_some_and(|at_us| at_us <= now_us);
+        let is_too_late = hop.kind == HopKind::Done
+            && write
+                .and_then(|write| write.end)
+                .is_some_and(|(at_us, outcome)| outcome == Outcome::Unknown && at_us <= now_us);
+        let is_unneeded = is_too_late || hop.unneeded_us.is_some_and(|at_us| at_us <= now_us);
         is_drawn.then(|| Arrow {
             hop,
             tone: match hop.kind {
                 HopKind::Write => writer.map_or("t-reader", tone),
-                HopKind::Confirmation if is_unneeded => "t-reader",
+                _ if is_unneeded => "t-reader",
                 HopKind::Confirmation | HopKind::Done => "t-ok",
             },
-            is_faint: !is_late && (writer != Some(ALICE) || is_unneeded || is_one_of_many),
+            is_faint: !is_evidence && (writer != Some(ALICE) || is_unneeded || is_one_of_many),
+            has_trace,
             due_us,
             lost_us,
         })
     })
 }
 
-/// The lookups that gave wrong reads their old values.
-fn bad_lookups(context: &Context<'_>) -> Vec<Served> {
-    let explained = context.harms.iter().filter(|harm| context.explains(harm));
-    Vec::from_iter(explained.filter_map(|harm| match harm.kind {
-        HarmKind::Read { op, key, .. } => context.history.reads.of(op)?.source(key),
-        HarmKind::Loss(_) => None,
-    }))
-}
-
 pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) {
-    for arrow in since(context, sheet.oldest_us) {
+    for arrow in since(context, sheet.oldest_us).filter(|arrow| arrow.has_trace) {
         draw_arrow(context, sheet, &arrow);
     }
 }
 
 fn draw_arrow(context: &Context<'_>, sheet: &mut Sheet<'_>, arrow: &Arrow<'_>) -> Option<()> {
     let (layout, hop) = (context.layout, arrow.hop);
-    let (from_y, to_y) = (layout.row(hop.from)?, layout.row(hop.to)?);
+    let key = hop.write.map(|index| context.history.writes.all[index].key);
+    // At a copy, an arrow meets the band of its key.
+    let y = |place, at_us: u64| match (place, key) {
+        (Place::Node(node), Some(key)) => {
+            Some(meeting_y(context, node, key, at_us.saturating_sub(1)))
+        }
+        _ => layout.row(place),
+    };
+    let (from_y, to_y) = (y(hop.from, hop.sent_us)?, y(hop.to, arrow.due_us)?);
     let direction = (to_y - from_y).signum();
     // At a person's row, an arrow ends at the edge of the bar.
     let clearance = |place| match place {
@@ -137,6 +142,11 @@ fn draw_arrow(context: &Context<'_>, sheet: &mut Sheet<'_>, arrow: &Arrow<'_>) -
             format!("hop-head {tone}{strength}"),
             Form::Path(head),
         );
+        if hop.kind == HopKind::Done && arrow.is_faint && matches!(hop.to, Place::Client(_)) {
+            let text = Text::plain(tr!("“done”, too late"), "haloed t-muted");
+            let area = text.area(to.x + 5.0, to.y - direction * LINE);
+            sheet.label(About::Nothing, text, area, TextAnchor::Start);
+        }
     }
     Some(())
 }

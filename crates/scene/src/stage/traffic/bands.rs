@@ -1,21 +1,31 @@
-//! The rows, and on each copy's row a band for each key while that is stale there, or withheld from reads.
+//! The rows, and on each copy's row a band while the question is stale there, or stored but not shown yet. An answer has such a
+//! band only where it has made a read wrong.
 
 use replication::primitives::ids::{KeyId, NodeId, Place, WriteId};
 use text::tr;
 
-use super::cast::{QUESTION, writer_tone};
-use super::faults::notice;
-use super::history::{KeyHistory, Status};
+use super::cast::{QUESTION, key_tone};
+use super::history::{KeyHistory, KeyState, Served, Status};
 use super::layout::LINE;
-use super::sheet::{Layer, Sheet};
-use super::{About, Context};
+use super::sheet::{Layer, Sheet, Text};
+use super::{About, Context, evidence};
 use crate::picture::geometry::{Point, Rect};
+use crate::picture::label::TextAnchor;
 use crate::picture::shape::Form;
 
 /// Each write takes a moment from the disk to the reads. Up to this long, in microseconds, its band would only be a speck.
 const BRIEF_US: u64 = 10_000;
 
-pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) {
+/// A band that still needs its words.
+pub(super) struct Band {
+    area: Rect,
+    /// The longest form first.
+    forms: Vec<String>,
+    class: String,
+}
+
+pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) -> Vec<Band> {
+    let (mut bands, causes) = (Vec::new(), evidence::stale_lookups(context));
     for (place, row) in context.layout.rows() {
         let y = row.centre().y;
         let Place::Node(node) = place else {
@@ -40,9 +50,10 @@ pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) {
             );
         }
         for key in context.cast.keys() {
-            draw_key(context, sheet, node, key);
+            bands.extend(draw_key(context, sheet, (node, key), &causes));
         }
     }
+    bands
 }
 
 fn row_line(sheet: &mut Sheet<'_>, class: &'static str, span: Rect) {
@@ -50,38 +61,103 @@ fn row_line(sheet: &mut Sheet<'_>, class: &'static str, span: Rect) {
     sheet.line(Layer::Rows, About::Nothing, class, ends);
 }
 
-fn draw_key(context: &Context<'_>, sheet: &mut Sheet<'_>, node: NodeId, key: KeyId) {
+fn draw_key(
+    context: &Context<'_>,
+    sheet: &mut Sheet<'_>,
+    (node, key): (NodeId, KeyId),
+    causes: &[Served],
+) -> Vec<Band> {
     let Some(history) = &context.history.copies.of(node).keys[usize::from(key.0)] else {
-        return;
+        return Vec::new();
     };
     let (y, h) = (context.layout.key_y(node, key), context.layout.band_h());
+    let (about, mut bands) = (About::Key(node, key), Vec::new());
+    let is_drawn = |from_us: u64, until_us: Option<u64>| {
+        let span = from_us..until_us.unwrap_or(u64::MAX);
+        let is_here = |cause: &Served| (cause.node, cause.key) == (node, key);
+        key == QUESTION
+            || (causes.iter()).any(|cause| is_here(cause) && span.contains(&cause.at_us))
+    };
     let spans = Vec::from_iter(history.state.spans(sheet.oldest_us, sheet.now_us));
-    let about = About::Key(node, key);
-    for run in spans.chunk_by(|one, next| one.value.is_stale == next.value.is_stale) {
-        if run[0].value.is_stale && context.now.shows.verdicts {
-            let area = sheet.span(run[0].from_us, run[run.len() - 1].until_us, y, h);
-            sheet.add(Layer::Bands, about, "stale-band", Form::Rect(area, 2.0));
+    let runs = spans.chunk_by(|one, next| one.value.is_stale == next.value.is_stale);
+    for run in runs.filter(|run| run[0].value.is_stale && context.now.shows.verdicts) {
+        let until_us = run[run.len() - 1].until_us;
+        if !is_drawn(run[0].from_us, until_us) {
+            continue;
         }
+        let area = sheet.span(run[0].from_us, until_us, y, h);
+        sheet.add(Layer::Bands, about, "stale-band", Form::Rect(area, 3.0));
+        bands.push(Band {
+            area,
+            forms: stale_words(context, key).map(str::to_owned).to_vec(),
+            class: "on-stale".to_owned(),
+        });
     }
     for (write, from_us, until_us) in withheld(history, sheet) {
-        let area = sheet.span(from_us, until_us, y, h).inset(0.0, 1.0);
-        let class = format!("withheld-band {}", writer_tone(context.now, write));
-        sheet.add(Layer::Bands, about, class, Form::Rect(area, 2.0));
-        if key == QUESTION && needs_words(context, node) {
-            let value = context.now.written(write);
-            let words = tr!("has {value}, but hides it");
-            let texts = [notice(&words, false)];
-            sheet.sticky_label(area, until_us.is_some(), &texts, &texts);
+        if !is_drawn(from_us, until_us) {
+            continue;
         }
+        let area = sheet.span(from_us, until_us, y, h);
+        let class = format!("withheld-band {}", key_tone(key));
+        sheet.add(Layer::Bands, about, class, Form::Rect(area, 3.0));
+        let value = context.now.written(write);
+        let is_on_amber = bands.iter().any(|band| band.area.overlaps(area));
+        // Its words say more than those of an amber band at the same place, so they come first.
+        bands.insert(
+            0,
+            Band {
+                area,
+                forms: vec![
+                    tr!("has {value}, but does not show it yet"),
+                    tr!(context: "a write on a copy", "not shown yet").to_owned(),
+                ],
+                class: if is_on_amber && context.now.shows.verdicts {
+                    "on-stale".to_owned()
+                } else {
+                    format!("haloed {}", key_tone(key))
+                },
+            },
+        );
+    }
+    bands
+}
+
+/// Where a message or a lookup of a key meets a copy at a moment. That of an answer steps aside if there may be a band.
+pub(super) fn meeting_y(context: &Context<'_>, node: NodeId, key: KeyId, at_us: u64) -> f64 {
+    let at_us = at_us.min(context.now.now_us);
+    let mut keys = context.history.copies.of(node).keys.iter().flatten();
+    let has_band = keys.any(|key| *key.state.at(at_us) != KeyState::default());
+    (context.layout).key_y(node, if has_band { key } else { QUESTION })
+}
+
+/// With two keys, a band says which one is stale.
+fn stale_words(context: &Context<'_>, key: KeyId) -> [&'static str; 2] {
+    match key {
+        _ if context.cast.keys == 1 => [tr!(context: "a value", "stale"); 2],
+        QUESTION => [
+            tr!("old question"),
+            tr!(context: "short for: old question", "old Q"),
+        ],
+        _ => [
+            tr!("old answer"),
+            tr!(context: "short for: old answer", "old A"),
+        ],
     }
 }
 
-/// A leader that withholds a write seems to be behind its followers, and a small icon has no room to say why.
-fn needs_words(context: &Context<'_>, node: NodeId) -> bool {
-    let layout = context.layout;
-    context.now.is_leader(node)
-        && (layout.is_narrow || !layout.is_stacked())
-        && layout.copy_h >= LINE
+/// Writes into each band what it means, at the first place that is free and in sight.
+pub(super) fn draw_labels(sheet: &mut Sheet<'_>, bands: &[Band]) {
+    const STEP: f64 = 24.0;
+    for band in bands.iter().filter(|band| band.area.h >= LINE - 1.0) {
+        let _ = band.forms.iter().any(|words| {
+            let text = Text::plain(words, &band.class);
+            let starts = (0..).map(|step| band.area.x + 4.0 + STEP * f64::from(step));
+            let areas = starts.map(|x| text.area(x, band.area.centre().y));
+            let inside = areas.take_while(|area| area.right() <= band.area.right());
+            let spots = Vec::from_iter(inside.map(|area| (area, TextAnchor::Start)));
+            sheet.label_at_best(text, &spots)
+        });
+    }
 }
 
 /// Each write that a copy has withheld from reads for more than a moment, with the beginning of that and its end, if it has

@@ -3,6 +3,7 @@
 use replication::primitives::ids::Place;
 use replication::run::Run;
 
+use super::View;
 use super::cast::Cast;
 use super::icons::sizes;
 use super::layout::Layout;
@@ -21,10 +22,11 @@ pub struct Controls {
     pub buttons: Vec<Button>,
 }
 
-/// The controls at the run's cursor, for a picture of this size.
-pub fn controls(run: &dyn Run, index: &SceneIndex, size: (f64, f64)) -> Controls {
+/// The controls at the run's cursor, for a view of it.
+pub fn controls(run: &dyn Run, index: &SceneIndex, view: View) -> Controls {
     let now = &Moment::of(run, index);
-    let (layout, links) = (Layout::of(now, Cast::of(now), size), run.links());
+    let layout = Layout::of(now, Cast::of(now, view.promise), view.size);
+    let links = run.links();
     let (mut icons, mut buttons) = (Vec::new(), Vec::new());
     for (place, row) in layout.rows() {
         let (name, room) = (now.place(place), layout.buttons(row));

@@ -1,4 +1,4 @@
-//! What happens to copies and links: crashes, cuts, new leaders, and the losses that follow from them.
+//! What happens to copies and links: crashes, cuts and new leaders.
 //!
 //! A fault that lasts keeps its label at the left edge after its beginning has scrolled away.
 
@@ -6,11 +6,10 @@ use replication::primitives::ids::{NodeId, PartitionId, Place};
 use replication::trace::Kind;
 use text::tr;
 
-use super::harm::HarmKind;
 use super::history::{Cuts, Event, Status};
 use super::layout::LINE;
 use super::sheet::{Layer, Sheet, Text};
-use super::{About, Context};
+use super::{About, Context, waits};
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::glyphs;
 use crate::picture::label::TextAnchor;
@@ -36,18 +35,16 @@ pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) {
     for node in context.now.structure.replicas() {
         draw_events(context, sheet, node);
     }
-    draw_losses(context, sheet);
 }
 
-pub(super) fn notice(words: &str, is_harm: bool) -> Text<'_> {
+fn notice(words: &str, is_harm: bool) -> Text<'_> {
     Text {
-        words,
-        class: "on-tone",
         ground: Some(if is_harm {
             "notice-ground t-bad"
         } else {
             "notice-ground t-ink"
         }),
+        ..Text::plain(words, "on-tone")
     }
 }
 
@@ -87,11 +84,22 @@ fn draw_outages(context: &Context<'_>, sheet: &mut Sheet<'_>, node: NodeId) {
                     .collect()
             }
         };
-        let loss = now.losses().find(|(record, _)| {
+        let loss = now.losses().find(|(record, write)| {
             record.at.0 == span.from_us
+                && context.cast.has_write(now, *write)
                 && matches!(record.kind, Kind::Crashed { node: of, .. } if of == node)
         });
         let loss = loss.filter(|_| now.shows.verdicts);
+        // That is what a system without a leader gains: it needs no failover.
+        if now.is_leaderless()
+            && matches!(span.value, Status::Down { .. })
+            && waits::have_writes_gone_on(context, span.from_us)
+        {
+            words.splice(
+                ..words.len() - 1,
+                [tr!("crashed, but writes go on").to_owned()],
+            );
+        }
         if let Some(value) = loss.map(|(_, write)| now.written(write)) {
             words.splice(
                 ..words.len() - 1,
@@ -242,35 +250,5 @@ fn draw_events(context: &Context<'_>, sheet: &mut Sheet<'_>, node: NodeId) {
         });
         let _ = layout.copy_h >= LINE
             && areas.any(|area| sheet.label(About::Nothing, text, area, TextAnchor::Start));
-    }
-}
-
-/// Draws a red line from the writer of each lost write to the copy whose crash or decision has lost it.
-fn draw_losses(context: &Context<'_>, sheet: &mut Sheet<'_>) {
-    let (now, layout) = (context.now, context.layout);
-    for harm in context
-        .harms
-        .iter()
-        .filter(|harm| matches!(harm.kind, HarmKind::Loss(_)))
-    {
-        let record = now.record(now.run.violations()[harm.violation].at);
-        if let Some(
-            Kind::Crashed { node, .. }
-            | Kind::Discarded { node, .. }
-            | Kind::Restored { node, .. }
-            | Kind::Stored { node, .. }
-            | Kind::Conflict { node, .. },
-        ) = record.map(|record| record.kind)
-            && let Some(y) = layout.row(Place::Node(node))
-        {
-            let ends =
-                [layout.person_y(harm.victim), y].map(|y| Point::new(layout.x(harm.at.0), y));
-            sheet.line(
-                Layer::Lines,
-                About::Violation(harm.violation),
-                "lookup t-bad",
-                ends,
-            );
-        }
     }
 }

@@ -143,7 +143,7 @@ fn arc(context: &Context<'_>, arrow: &Arrow<'_>) -> Option<Arc> {
     let end = |place| {
         layout
             .icon(place)
-            .map(|icon| Point::new(icon.right(), icon.centre().y))
+            .map(|icon| Point::new(layout.flight_x(icon), icon.centre().y))
     };
     let (from, to) = (end(arrow.hop.from)?, end(arrow.hop.to)?);
     let room = [layout.icons.right(), layout.flights_right - 1.0];
@@ -180,9 +180,8 @@ fn flight(context: &Context<'_>, arrow: &Arrow<'_>, arc: Arc) -> Flight {
     };
     let labelled = words.as_deref().and_then(|words| {
         let text = Text {
-            words,
-            class: "on-tone",
             ground: Some(&ground),
+            ..Text::plain(words, "on-tone")
         };
         let area = Rect::around(ORIGIN, text.width(), 18.0);
         let left = if hop.kind == HopKind::Done {

@@ -1,23 +1,20 @@
-//! The violations that live traffic shows, each with its evidence in a few words. The picture and the cards both ask here.
+//! The violations in the picture's span of time, and their words. The picture and the cards both ask here.
 
-use replication::primitives::ids::{ClientId, KeyId, OpId, WriteId};
+use replication::primitives::ids::{ClientId, KeyId, OpId, Value, WriteId};
 use replication::primitives::time::SimTime;
 use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::trace::{Action, Kind};
 use text::tr;
 
-use super::cast::Cast;
+use super::cast::{QUESTION, is_drawn_read};
+use super::layout::SPAN_US;
 use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
-use crate::query::story::harm::PICTURED;
 use crate::stage::people::wrong_read::WrongRead;
 
-/// For how long a violation lights its card and its victim, in microseconds. At the usual speed, that is 1.5 s.
-pub const LIT_US: u64 = 500_000;
-
 /// A wrong read, or a write that was acknowledged and is lost.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Harm {
     /// The index of its violation.
     pub violation: usize,
@@ -25,10 +22,10 @@ pub struct Harm {
     pub promise: Promise,
     /// When it happened.
     pub at: SimTime,
+    /// When it leaves the picture.
+    pub until: SimTime,
     /// Who is harmed.
     pub victim: ClientId,
-    /// What proves it, without the victim's name: "wrote Q13, saw Q12".
-    pub(super) evidence: String,
     pub(super) kind: HarmKind,
 }
 
@@ -44,10 +41,57 @@ pub(super) enum HarmKind {
     Loss(WriteId),
 }
 
+/// How a question or an answer is named.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Naming {
+    /// "Question 13".
+    Long,
+    /// "Q13".
+    Short,
+}
+
+impl Naming {
+    pub fn of_write(self, now: &Moment<'_>, write: WriteId) -> String {
+        match self {
+            Naming::Long => now.cited_write(write),
+            Naming::Short => now.written(write),
+        }
+    }
+
+    pub fn of_value(self, now: &Moment<'_>, key: KeyId, value: Value) -> String {
+        match self {
+            _ if value == Value::Absent => tr!(context: "what a read has seen", "nothing").into(),
+            Naming::Long => now.cited(key, value),
+            Naming::Short => now.shown(key, value),
+        }
+    }
+}
+
 impl Harm {
-    /// Whether it is the loss of this write.
-    pub(super) fn loses(&self, write: WriteId) -> bool {
-        self.kind == HarmKind::Loss(write)
+    /// The violation with this index, if some picture of live traffic draws it.
+    fn of(now: &Moment<'_>, index: usize) -> Option<Harm> {
+        let violation = &now.run.violations()[index];
+        let at = now.run.records()[violation.at.index()].at;
+        let (victim, from, kind) = if is_loss(violation.promise) {
+            let write = *violation.writes.first()?;
+            (now.index.write(write)?.op.client, at, HarmKind::Loss(write))
+        } else if is_drawn_read(now.run, violation) {
+            let op = now.wrong_read(violation)?;
+            // A read leaves as a whole, when its start does. A long one stays for most of the span all the same.
+            let start = now.record(now.index.op(op)?.invoked)?.at;
+            let from = start.max(SimTime(at.0.saturating_sub(SPAN_US / 2)));
+            (op.client, from, wrong_read(now, violation, op)?)
+        } else {
+            return None;
+        };
+        Some(Harm {
+            violation: index,
+            promise: violation.promise,
+            at,
+            until: from.after_us(SPAN_US),
+            victim,
+            kind,
+        })
     }
 
     /// Whether it has happened to this read.
@@ -55,65 +99,94 @@ impl Harm {
         matches!(self.kind, HarmKind::Read { op, .. } if op == read)
     }
 
-    /// Its evidence as a sentence about the victim of a wrong read: "Alice wrote Q13, saw Q12."
-    pub fn sentence(&self, run: &dyn Run) -> String {
-        let who = run.scenario().names.client(self.victim);
-        tr!(context: "a reader, and what they wrote and saw", "{who} {evidence}.", evidence = self.evidence)
+    /// What has happened, as its label says it: "Alice wrote Question 13, but saw Question 12".
+    pub fn words(&self, run: &dyn Run, index: &SceneIndex) -> String {
+        self.named(&Moment::of(run, index), Naming::Long)
     }
 
-    /// The name of its promise, or that of a loss.
-    pub fn title(&self) -> &'static str {
-        match self.kind {
-            HarmKind::Read { .. } => tr(self.promise.title()),
-            HarmKind::Loss(_) => tr!("Lost write"),
+    pub(super) fn named(&self, now: &Moment<'_>, naming: Naming) -> String {
+        let (op, key, witness) = match self.kind {
+            HarmKind::Read { op, key, witness } => (op, key, witness),
+            HarmKind::Loss(write) => {
+                let value = naming.of_write(now, write);
+                return tr!("{value} was “done”, but is lost");
+            }
+        };
+        let violation = &now.run.violations()[self.violation];
+        let seen = |(read, key): (OpId, KeyId)| {
+            evidence(now, violation).find_map(|kind| match kind {
+                Kind::Saw {
+                    op, key: of, held, ..
+                } if (op, of) == (read, key) => Some(naming.of_value(now, key, held.value)),
+                _ => None,
+            })
+        };
+        let missed = evidence(now, violation).filter_map(|kind| match kind {
+            Kind::Invoked {
+                action: Action::Write { write, key: of, .. },
+                ..
+            } if of == key => Some(write),
+            _ => None,
+        });
+        let missed = missed.max().map(|write| naming.of_write(now, write));
+        let who = now.names.client(self.victim);
+        let old = seen((op, key)).unwrap_or_default();
+        match (self.promise, witness.and_then(seen), missed) {
+            (Promise::ReadYourWrites, _, Some(new)) => tr!("{who} wrote {new}, but saw {old}"),
+            (Promise::MonotonicReads, Some(new), _) => tr!("{who} saw {new}, and later only {old}"),
+            (_, Some(new), Some(missed)) if key == QUESTION => {
+                tr!("{who} saw {new} without {missed}")
+            }
+            (_, Some(new), Some(missed)) => tr!("{who} saw {new} without the earlier {missed}"),
+            _ => tr!("{who} saw only {old}"),
         }
     }
 }
 
-/// The violations that are lit at the cursor, the oldest first: the selected one, or else those that have just happened.
-pub fn lit_harms(run: &dyn Run, index: &SceneIndex, selected: Option<usize>) -> Vec<Harm> {
-    let now = &Moment::of(run, index);
-    match selected {
-        Some(selected) => Vec::from_iter(harm(now, selected)),
-        None => since(now, (now.now_us + 1).saturating_sub(LIT_US)),
-    }
+/// The violations of all promises in the picture's span of time, the oldest first.
+pub fn harms_in_span(run: &dyn Run, index: &SceneIndex) -> Vec<Harm> {
+    in_span(&Moment::of(run, index))
 }
 
-/// The next moment after the cursor at which the cards or the headline may change, as far as the run is known: a violation
-/// begins or stops being lit, or something happens to a copy or a link.
-pub fn next_news(run: &dyn Run, index: &SceneIndex) -> Option<SimTime> {
-    next_news_us(&Moment::of(run, index)).map(SimTime)
-}
-
-pub(super) fn next_news_us(now: &Moment<'_>) -> Option<u64> {
-    let (records, all) = (now.run.records(), now.run.violations());
-    let at_us = |violation: &Violation| records[violation.at.index()].at.0;
-    let first_after = |delay_us: u64| {
-        let past = all.partition_point(|violation| at_us(violation) + delay_us <= now.now_us);
-        let next = all[past..]
-            .iter()
-            .find(|violation| is_shown(violation.promise))?;
-        Some(at_us(next) + delay_us)
-    };
-    let turns = now.index.turns();
-    let turn = turns.get(turns.partition_point(|seq| seq.index() < now.happened));
-    let turn_us = turn.map(|seq| records[seq.index()].at.0);
-    [first_after(0), first_after(LIT_US), turn_us]
-        .into_iter()
-        .flatten()
-        .min()
+pub(super) fn in_span(now: &Moment<'_>) -> Vec<Harm> {
+    let mut harms = since(now, now.now_us.saturating_sub(SPAN_US));
+    harms.retain(|harm| harm.until.0 > now.now_us);
+    harms
 }
 
 /// The violations from a moment on and up to the cursor, the oldest first.
 pub(super) fn since(now: &Moment<'_>, from_us: u64) -> Vec<Harm> {
+    if !now.shows.verdicts {
+        return Vec::new();
+    }
     let (records, all) = (now.run.records(), now.run.violations());
     let first = all.partition_point(|violation| records[violation.at.index()].at.0 < from_us);
     let end = all.partition_point(|violation| violation.at.index() < now.happened);
-    (first..end).filter_map(|index| harm(now, index)).collect()
+    Vec::from_iter((first..end).filter_map(|index| Harm::of(now, index)))
 }
 
-fn is_shown(promise: Promise) -> bool {
-    PICTURED.contains(&promise) || is_loss(promise)
+/// Whether the picture of some promise draws a violation.
+pub fn is_drawn(run: &dyn Run, violation: &Violation) -> bool {
+    is_loss(violation.promise) || is_drawn_read(run, violation)
+}
+
+/// The next moment after the cursor at which the cards or the headline may change, as far as the run is known: a violation
+/// enters or leaves the picture, or something happens to a copy or a link.
+pub fn next_news(run: &dyn Run, index: &SceneIndex) -> Option<SimTime> {
+    next_news_at(&Moment::of(run, index))
+}
+
+pub(super) fn next_news_at(now: &Moment<'_>) -> Option<SimTime> {
+    let (records, all) = (now.run.records(), now.run.violations());
+    let future = &all[all.partition_point(|violation| violation.at.index() < now.happened)..];
+    let next = future.iter().find(|violation| is_drawn(now.run, violation));
+    let turns = now.index.turns();
+    let turn = turns.get(turns.partition_point(|seq| seq.index() < now.happened));
+    let coming = [next.map(|violation| violation.at), turn.copied()];
+    let coming = (coming.into_iter().flatten()).map(|seq| records[seq.index()].at);
+    coming
+        .chain(in_span(now).iter().map(|harm| harm.until))
+        .min()
 }
 
 fn is_loss(promise: Promise) -> bool {
@@ -123,83 +196,22 @@ fn is_loss(promise: Promise) -> bool {
     )
 }
 
-fn harm(now: &Moment<'_>, index: usize) -> Option<Harm> {
-    let violation = now.run.violations().get(index).filter(|violation| {
-        now.shows.verdicts
-            && violation.at.index() < now.happened
-            && is_shown(violation.promise)
-            && Cast::of(now).has_violation(now, violation)
-    })?;
-    let (victim, evidence, kind) = if is_loss(violation.promise) {
-        let write = *violation.writes.first()?;
-        let evidence = tr!("{value} was “done”", value = now.written(write));
-        (
-            now.index.write(write)?.op.client,
-            evidence,
-            HarmKind::Loss(write),
-        )
-    } else {
-        wrong_read(now, violation)?
-    };
-    Some(Harm {
-        violation: index,
-        promise: violation.promise,
-        at: now.record(violation.at)?.at,
-        victim,
-        evidence,
-        kind,
-    })
+fn evidence<'a>(now: &'a Moment<'_>, violation: &'a Violation) -> impl Iterator<Item = Kind> {
+    (violation.evidence.iter()).filter_map(|seq| Some(now.record(*seq)?.kind))
 }
 
-fn wrong_read(now: &Moment<'_>, violation: &Violation) -> Option<(ClientId, String, HarmKind)> {
-    let op = now.wrong_read(violation)?;
+fn wrong_read(now: &Moment<'_>, violation: &Violation, op: OpId) -> Option<HarmKind> {
     let wrong = WrongRead::of(now, violation, op)?;
-    let key = wrong.key();
-    let evidence = || {
-        violation
-            .evidence
-            .iter()
-            .filter_map(|seq| Some(now.record(*seq)?.kind))
-    };
-    let saw = |key: KeyId| {
-        evidence().find_map(|kind| match kind {
+    let witness = match wrong {
+        WrongRead::WentBack(..) => evidence(now, violation).find_map(|kind| match kind {
             Kind::Saw {
-                op: by,
-                key: of,
-                held,
-                ..
-            } if (by, of) == (op, key) => Some(now.shown(key, held.value)),
+                op: earlier, key, ..
+            } if earlier != op => Some((earlier, key)),
             _ => None,
-        })
+        }),
+        WrongRead::Gap { shown, .. } => Some((op, shown)),
+        WrongRead::OwnWrite(..) | WrongRead::Old(_) => None,
     };
-    let old = saw(key)?;
-    let (words, witness) = match wrong {
-        WrongRead::OwnWrite(_, (new, _)) => (tr!("wrote {new}, saw {old}"), None),
-        WrongRead::WentBack(_, (new, _)) => {
-            let earlier = evidence().find_map(|kind| match kind {
-                Kind::Saw {
-                    op: earlier, key, ..
-                } if earlier != op => Some((earlier, key)),
-                _ => None,
-            });
-            (tr!("saw {new}, then {old}"), earlier)
-        }
-        WrongRead::Gap { shown, .. } => {
-            let missed = evidence().filter_map(|kind| match kind {
-                Kind::Invoked {
-                    action: Action::Write { write, key: of, .. },
-                    ..
-                } if of == key => Some(write),
-                _ => None,
-            });
-            let new = saw(shown)?;
-            let words = match missed.max().map(|write| now.written(write)) {
-                Some(missed) => tr!("saw {new} without {missed}"),
-                None => tr!("saw {new}, but only {old}"),
-            };
-            (words, Some((op, shown)))
-        }
-        WrongRead::Old(_) => (tr!("saw only {old}"), None),
-    };
-    Some((op.client, words, HarmKind::Read { op, key, witness }))
+    let key = wrong.key();
+    Some(HarmKind::Read { op, key, witness })
 }

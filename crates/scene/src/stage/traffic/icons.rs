@@ -1,13 +1,16 @@
-//! The two ends of each row at the cursor: its name and its state on the left, and its icon on the right.
+//! The two ends of each row at the cursor: its name and its state on the left, and its icon on the right. On a phone, the
+//! name stands at the icon.
 
 use replication::primitives::ids::{ClientId, KeyId, NodeId, Place, Value, WriteId};
+use replication::protocol::write_wait::write_quorum;
 use replication::run::NodeView;
+use replication::scenario::{Ack, ProtocolKind};
+use replication::trace::Outcome;
 use text::language::joined;
-use text::tr;
+use text::{tr, trn};
 
 use super::bands::withheld;
-use super::cast::{ALICE, BOB, tone, writer_tone};
-use super::harm::LIT_US;
+use super::cast::{ALICE, BOB, key_tone, reader_of, tone};
 use super::history::Status;
 use super::layout::{LINE, TYPE};
 use super::sheet::Sheet;
@@ -25,6 +28,8 @@ use crate::stage::replicas::cylinder::Cylinder;
 
 /// The class of the colour of a state, and its words with the longest form first.
 type State = (&'static str, Vec<String>);
+/// The colour of a state that is no news.
+const USUAL: &str = "t-muted";
 
 /// The sizes of type and gaps for what the stage's pen draws here.
 pub(super) fn sizes() -> Sizes {
@@ -58,7 +63,11 @@ pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) {
                 (copy_names(now, id), copy_state(context, id))
             }
         };
-        draw_name(context, &mut pen, row, &names, state);
+        if layout.has_named_icons {
+            draw_name_at_icon(context, &mut pen, place, &names, state);
+        } else {
+            draw_name(context, &mut pen, row, &names, state);
+        }
     }
     sheet.stand_all(pen.shapes);
 }
@@ -120,14 +129,39 @@ fn draw_name(
     }
 }
 
+/// Draws a copy's name below its icon. A person's name is beside it, above a state that is not the usual one.
+fn draw_name_at_icon(
+    context: &Context<'_>,
+    pen: &mut Pen<'_>,
+    place: Place,
+    names: &[String],
+    state: Option<State>,
+) {
+    let layout = context.layout;
+    let icon = layout.icon(place).expect("each row has an icon");
+    let style = Style(Face::Title, TYPE, "name");
+    if matches!(place, Place::Node(_)) {
+        let line = Rect::new(icon.x - 3.0, icon.bottom(), icon.w + 6.0, LINE);
+        let name = first_fitting(names, Face::Title, TYPE, line.w);
+        let name = name.unwrap_or(&names[names.len() - 1]);
+        pen.text(style, line, TextAnchor::Middle, name);
+        return;
+    }
+    let x = icon.right() + 5.0;
+    let mut line = Rect::new(x, icon.centre().y - 0.5 * LINE, layout.size.0 - x, LINE);
+    if let Some((tone, words)) = state.filter(|(tone, _)| *tone != USUAL)
+        && let Some(words) = first_fitting(&words, Face::Plain, TYPE, line.w)
+    {
+        line.y += 0.5 * TYPE + 0.25;
+        pen.note(tone, line, TextAnchor::Start, words);
+        line.y -= TYPE + 0.5;
+    }
+    pen.text(style, line, TextAnchor::Start, &names[0]);
+}
+
 fn draw_person(context: &Context<'_>, pen: &mut Pen<'_>, client: ClientId, icon: Rect) {
     let (centre, radius) = (icon.centre(), 0.5 * icon.w);
-    let mut own = context.harms.iter().filter(|harm| harm.victim == client);
-    let is_harmed = own.any(|harm| match context.selected {
-        Some(selected) => harm.violation == selected,
-        None => context.now.now_us < harm.at.0 + LIT_US,
-    });
-    if is_harmed {
+    if context.labelled.is_some_and(|harm| harm.victim == client) {
         pen.circle("harm-ring", centre, radius + 2.5);
     }
     let (head, head_r) = glyphs::head(centre, radius);
@@ -136,7 +170,7 @@ fn draw_person(context: &Context<'_>, pen: &mut Pen<'_>, client: ClientId, icon:
     pen.path("figure-mark", glyphs::shoulders(centre, radius));
 }
 
-/// A person's newest lost write until the fault is repaired, or else that they are cut off, or else what they do.
+/// A person's newest lost write, or else that they are cut off, or else what they do.
 fn person_state(context: &Context<'_>, client: ClientId) -> Option<State> {
     let now = context.now;
     let is_own = |write: WriteId| {
@@ -147,18 +181,37 @@ fn person_state(context: &Context<'_>, client: ClientId) -> Option<State> {
                 .is_some_and(|facts| facts.op.client == client)
     };
     let loss = now.losses().find(|(_, write)| is_own(*write));
-    if let Some((_, write)) =
-        loss.filter(|(record, _)| now.shows.verdicts && !now.is_repaired_since(record))
-    {
+    if let Some((_, write)) = loss.filter(|_| now.shows.verdicts) {
         let value = now.written(write);
         return Some(("t-bad", vec![tr!("{value} lost"), format!("✗ {value}")]));
     }
     let habit = match client {
+        ALICE if reader_of(context.cast.promise) == ALICE => {
+            tr!(context: "what a person does", "asks, and reads")
+        }
         ALICE => tr!(context: "what a person does", "asks"),
         BOB => tr!(context: "what a person does", "answers"),
         _ => tr!(context: "what a person does", "reads"),
     };
-    cut_off(context, Place::Client(client)).or(Some(("t-muted", vec![habit.to_owned()])))
+    let usual = last_view(context, client)
+        .into_iter()
+        .chain([habit.to_owned()]);
+    cut_off(context, Place::Client(client)).or(Some((USUAL, usual.collect())))
+}
+
+/// What Carol's last read has shown. Her pills have no room for that.
+fn last_view(context: &Context<'_>, client: ClientId) -> Option<String> {
+    let reads = context.history.reads.all.iter();
+    let last = reads.filter(|read| read.op.client == client && client != ALICE).rfind(|read| {
+        matches!(read.end, Some((at_us, Outcome::Answered)) if at_us <= context.now.now_us)
+    })?;
+    let seen = context
+        .cast
+        .keys()
+        .filter_map(|key| last.seen.iter().find(|seen| seen.key == key));
+    let values = Vec::from_iter(seen.map(|seen| context.now.shown(seen.key, seen.value)));
+    let value = joined(&values, &|one, next| tr!("{one} · {next}"));
+    Some(tr!(context: "a reader", "sees {value}"))
 }
 
 fn cut_off(context: &Context<'_>, place: Place) -> Option<State> {
@@ -177,13 +230,39 @@ fn copy_state(context: &Context<'_>, node: NodeId) -> Option<State> {
     let (copy, now) = (context.history.copies.of(node), context.now);
     let mut keys = copy.keys.iter().take(context.cast.keys.into()).flatten();
     let is_stale = now.shows.verdicts && keys.any(|key| key.state.at(now.now_us).is_stale);
+    let role = now.role(node);
     let (tone, words) = match copy.status.at(now.now_us) {
         Status::Down { .. } => ("t-ink", tr!(context: "state of a replica", "down")),
         Status::Paused => ("t-ink", tr!(context: "state of a replica", "paused")),
+        Status::Up if role == CopyRole::Deposed => ("t-ink", tr!(context: "a leader", "replaced")),
         Status::Up if is_stale => ("t-warn", tr!(context: "a value", "stale")),
-        Status::Up => return cut_off(context, Place::Node(node)),
+        Status::Up => {
+            let rule = || Some((USUAL, vec![leader_rule(now, node)?]));
+            return cut_off(context, Place::Node(node)).or_else(rule);
+        }
     };
     Some((tone, vec![words.to_owned()]))
+}
+
+/// Whom the single leader waits for before it says "done".
+fn leader_rule(now: &Moment<'_>, node: NodeId) -> Option<String> {
+    let scenario = now.run.scenario();
+    if now.role(node) != CopyRole::Leader
+        || now.structure.kind != ProtocolKind::SingleLeader
+        || scenario.is_chain()
+    {
+        return None;
+    }
+    Some(match scenario.settings.ack {
+        Ack::Async => tr!(context: "a leader", "does not wait").to_owned(),
+        Ack::SemiSync { .. } => {
+            let count = write_quorum(scenario).saturating_sub(1);
+            trn!(context: "a leader", count, "waits for {count} other", "waits for {count} others")
+        }
+        Ack::Sync => tr!(context: "a leader", "waits for all").to_owned(),
+        Ack::Quorum => tr!(context: "a leader", "needs a majority").to_owned(),
+        _ => return None,
+    })
 }
 
 /// What a copy is called, the longest form first. A leader of only one partition says what it leads.
@@ -201,7 +280,7 @@ fn copy_names(now: &Moment<'_>, node: NodeId) -> Vec<String> {
     let short = match (now.role(node), node.0) {
         _ if now.is_leaderless() || now.run.scenario().is_chain() => None,
         (CopyRole::Deposed | CopyRole::Follower, 0) => {
-            Some(tr!(context: "short for: the old leader", "Old"))
+            Some(tr!(context: "short for: the old leader", "Ex-leader"))
         }
         (CopyRole::Deposed | CopyRole::Follower, _) => None,
         _ => Some(tr!(context: "the name of a copy", "Leader")),
@@ -221,47 +300,46 @@ fn draw_copy(context: &Context<'_>, sheet: &mut Sheet<'_>, node: &NodeView, icon
     } else {
         (keys, 1)
     };
-    let cylinder = Cylinder::new(icon, 2);
+    let cylinder = Cylinder::new(icon, rows);
     let mut pen = Pen::new(&sizes);
+    let mut lid = String::new();
     for key in context.cast.keys() {
         let cell = cylinder.side().cell(columns, rows, key.0.into());
-        let (class, mut texts) = value(context, node, key);
-        cylinder.disc(&mut pen, class, cell);
+        let (class, texts) = value(context, node, key);
+        let disc = format!("{class} with-tone {}", key_tone(key));
+        cylinder.disc(&mut pen, &disc, cell);
+        if key.0 == 0 {
+            lid = disc;
+        }
         let history = context.history.copies.of(node.id).keys[usize::from(key.0)].as_ref();
-        if let Some((write, _, None)) = history.and_then(|history| withheld(history, sheet).pop()) {
-            cylinder.disc(
-                &mut pen,
-                &format!("withholds {}", writer_tone(context.now, write)),
-                cell,
-            );
-            let (shown, newer) = (texts[texts.len() - 1].clone(), context.now.written(write));
-            texts = vec![tr!(context: "on a copy", "{shown}, hides {newer}"), shown];
+        if let Some((_, _, None)) = history.and_then(|history| withheld(history, sheet).pop()) {
+            cylinder.disc(&mut pen, &format!("withholds {}", key_tone(key)), cell);
         }
         let face = Rect {
             y: cell.y + 0.85 * cylinder.ry,
             ..cell
         };
+        let size = if cell.h >= 18.0 && columns == 1 {
+            context.layout.type_size
+        } else {
+            TYPE
+        };
         // All copies have the long form of their values, or none has.
-        let longest = context
-            .now
-            .post(KeyId(0), Value::Number(100))
-            .unwrap_or_default();
-        let skipped = usize::from(texts.len() > 1 && width(&longest, Face::Title, TYPE) > cell.w);
-        if let Some(text) =
-            first_fitting(&texts[skipped..], Face::Title, TYPE, cell.w).filter(|_| cell.h >= TYPE)
+        let longest = context.now.post(KeyId(0), Value::Number(100));
+        let is_short = width(&longest.unwrap_or_default(), Face::Title, size) > cell.w;
+        let texts = &texts[usize::from(texts.len() > 1 && is_short)..];
+        if cell.h >= TYPE
+            && let Some(text) = first_fitting(texts, Face::Title, size, cell.w)
         {
-            pen.text(
-                Style(Face::Title, TYPE, &format!("on-hue {class}")),
-                face,
-                TextAnchor::Middle,
-                text,
-            );
+            let class = format!("on-hue {class}");
+            let style = Style(Face::Title, size, &class);
+            pen.text(style, face, TextAnchor::Middle, text);
         }
         for shape in pen.shapes.drain(..) {
             sheet.stand(About::Key(node.id, key), shape);
         }
     }
-    cylinder.lid(&mut pen, if node.up { "v-current" } else { "v-down" });
+    cylinder.lid(&mut pen, &lid);
     sheet.stand_all(pen.shapes);
 }
 

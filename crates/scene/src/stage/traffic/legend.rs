@@ -1,20 +1,17 @@
-//! The legend below the rows. It has what the settings can show, and so does not change while time runs.
+//! The legend below the rows. It does not change while time runs. Rarer marks carry their own words.
 
-use replication::protocol::write_wait::write_quorum;
-use replication::scenario::Visible;
 use text::tr;
 
 use super::Context;
 use super::cast::Cast;
 use super::layout::{LINE, TYPE};
-use super::reads::BADGE_R;
+use super::quorums::{self, BADGE_R};
 use super::sheet::{Sheet, Text};
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::label::{Face, Label, TextAnchor, width};
 use crate::picture::shape::{Form, Shape};
 use crate::picture::tone::Tone;
 use crate::query::moment::Moment;
-use crate::stage::quorums::inequality::Inequality;
 
 /// The width of a sign with the room after it, and the room after its words.
 const SIGN_W: f64 = 22.0;
@@ -30,7 +27,6 @@ enum Sign {
     Area(&'static str, f64),
     /// A letter on this class of colour.
     Badge(&'static str, &'static str),
-    Nothing,
 }
 
 /// The height that the legend needs in a width.
@@ -48,7 +44,7 @@ pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) {
     for (at, sign, words) in placed(context.now, context.cast, area.w, layout.is_narrow) {
         let left = Point::new(area.x + at.x, area.y + at.y + 0.5 * ROW_H);
         sheet.stand_all(sign.shapes(left));
-        let label = label(left.moved(sign.width(), 0.0), words);
+        let label = label(left.moved(SIGN_W, 0.0), words);
         end_x = label.bounds().right();
         sheet.stand_all([label.shape()]);
     }
@@ -57,19 +53,24 @@ pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) {
     let axis_w = width(words, Face::Plain, TYPE);
     let left = (layout.past.right() + 12.0 - axis_w).max(end_x + 2.0 * GAP);
     let right = Point::new(left + axis_w, area.bottom() - 2.0 - 0.5 * ROW_H);
-    let axis = label(right, words.to_owned()).anchored(TextAnchor::End);
+    let axis = label(right, words).anchored(TextAnchor::End);
     sheet.stand_all((right.x <= area.right()).then(|| axis.shape()));
 }
 
-fn label(left: Point, words: String) -> Label {
+fn label(left: Point, words: &str) -> Label {
     Label::new(left.moved(0.0, 0.35 * TYPE), words, Face::Plain, TYPE).toned(Tone::Muted)
 }
 
 /// The entries in rows of at most this width, each with its upper left corner.
-fn placed(now: &Moment<'_>, cast: Cast, room: f64, is_narrow: bool) -> Vec<(Point, Sign, String)> {
+fn placed(
+    now: &Moment<'_>,
+    cast: Cast,
+    room: f64,
+    is_narrow: bool,
+) -> Vec<(Point, Sign, &'static str)> {
     let mut next = Point::default();
-    let place = |(sign, words): (Sign, String)| {
-        let w = sign.width() + width(&words, Face::Plain, TYPE);
+    let place = |(sign, words): (Sign, &'static str)| {
+        let w = SIGN_W + width(words, Face::Plain, TYPE);
         if next.x + w > room && next.x > 0.0 {
             next = Point::new(0.0, next.y + ROW_H);
         }
@@ -77,78 +78,36 @@ fn placed(now: &Moment<'_>, cast: Cast, room: f64, is_narrow: bool) -> Vec<(Poin
         next.x += w + if is_narrow { 0.5 * GAP } else { GAP };
         (at, sign, words)
     };
-    entries(now, cast, is_narrow)
-        .into_iter()
-        .map(place)
-        .collect()
+    entries(now, cast).into_iter().map(place).collect()
 }
 
-fn entries(now: &Moment<'_>, cast: Cast, is_narrow: bool) -> Vec<(Sign, String)> {
-    let (scenario, is_leaderless) = (now.run.scenario(), now.is_leaderless());
-    let withholds = now.has_logs()
-        && scenario.settings.visible != Visible::OnAppend
-        && write_quorum(scenario) > 1;
-    let all = [
-        (true, Sign::Arrow("t-asker"), tr!("Q: question")),
-        (cast.keys > 1, Sign::Arrow("t-answerer"), tr!("A: answer")),
-        (true, Sign::Arrow("t-ok"), tr!("confirmation")),
-        (
-            true,
-            Sign::Area("request-bar of-read", 5.0),
-            tr!(context: "in a legend", "read"),
-        ),
-        (
-            now.shows.verdicts && !is_narrow,
-            Sign::Area("request-bar of-read stale-read", 5.0),
-            tr!("stale read"),
-        ),
-        (
-            now.shows.verdicts,
-            Sign::Area("stale-band", 2.0),
-            tr!("stale copy"),
-        ),
-        (
-            withholds,
-            Sign::Area("withheld-band t-asker", 2.0),
-            tr!("has it, but hides it"),
-        ),
-        (
-            is_leaderless,
-            Sign::Badge("W", "t-asker"),
-            tr!(context: "a copy, a write", "confirmed"),
-        ),
-        (
-            is_leaderless,
-            Sign::Badge("R", "t-reader"),
-            tr!(context: "a copy, a read", "answered"),
-        ),
-        (
-            is_leaderless,
-            Sign::Area("in-both", 5.0),
-            tr!(context: "a copy, two quorums", "in both"),
-        ),
-    ];
-    let shown = all.into_iter().filter(|(is_shown, ..)| *is_shown);
-    let mut entries = Vec::from_iter(shown.map(|(_, sign, words)| (sign, words.to_owned())));
-    if is_leaderless && now.shows.verdicts && !is_narrow {
-        let (_, sum, verdict) = Inequality::of_settings(now).verdict();
-        entries.push((
-            Sign::Nothing,
-            tr!("{name}: {value}", name = sum, value = verdict),
-        ));
+fn entries(now: &Moment<'_>, cast: Cast) -> Vec<(Sign, &'static str)> {
+    let mut entries = vec![(Sign::Arrow("t-asker"), tr!(context: "in a legend", "write"))];
+    entries.extend(if quorums::are_marked(now, cast) {
+        [
+            (Sign::Badge("W", "t-asker"), tr!("confirmed it")),
+            (Sign::Badge("R", "t-reader"), tr!("answered a read")),
+        ]
+    } else {
+        let read = tr!(context: "in a legend", "read");
+        [
+            (Sign::Arrow("t-ok"), tr!("confirmation")),
+            (Sign::Area("request-bar of-read", 5.0), read),
+        ]
+    });
+    if now.shows.verdicts {
+        entries.extend([
+            (Sign::Area("request-bar t-bad", 5.0), tr!("wrong read")),
+            (
+                Sign::Area("stale-band", 2.0),
+                tr!(context: "a value", "stale"),
+            ),
+        ]);
     }
     entries
 }
 
 impl Sign {
-    fn width(self) -> f64 {
-        if matches!(self, Sign::Nothing) {
-            GAP
-        } else {
-            SIGN_W
-        }
-    }
-
     fn shapes(self, left: Point) -> Vec<Shape> {
         match self {
             Sign::Arrow(tone) => vec![
@@ -175,7 +134,6 @@ impl Sign {
                     .shapes(Rect::around(centre, 0.0, 0.0), TextAnchor::Middle);
                 [disc].into_iter().chain(text).collect()
             }
-            Sign::Nothing => Vec::new(),
         }
     }
 }

@@ -1,6 +1,7 @@
 //! The picture of live traffic: a space-time diagram that scrolls into the past.
 //!
-//! Each person and copy has a row, which ends in its icon at the line of "now". A picture has three layers:
+//! It explains one promise. Alice's writes are always drawn, and anything else only as evidence for that promise. Each person and
+//! copy has a row, which ends in its icon at the line of "now". A picture has three layers:
 //!
 //! 1. The *past* is drawn in coordinates that grow with time, and is moved left by [`Picture::scroll`]. What is under way is
 //!    drawn ahead, so this layer changes only when something happens.
@@ -13,20 +14,24 @@ mod arrows;
 mod bands;
 mod cast;
 mod controls;
+mod evidence;
 mod faults;
 mod flights;
 mod harm;
 mod history;
 mod icons;
+mod label;
 mod layout;
 mod legend;
+mod quorums;
 mod reads;
 mod sheet;
-mod tags;
+mod waits;
 mod writes;
 
 use replication::primitives::ids::{KeyId, NodeId, OpId, Place};
 use replication::primitives::time::SimTime;
+use replication::promise::Promise;
 use replication::run::Run;
 use replication::trace::Seq;
 
@@ -37,14 +42,15 @@ use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 use cast::Cast;
 use flights::Flight;
+use harm::HarmKind;
 use history::History;
 use sheet::Sheet;
 
-pub use cast::{has_row, is_drawn};
+pub use cast::{draws_requests, is_drawn_read, reader_of};
 pub use controls::{Controls, controls};
 pub use flights::Chip;
-pub use harm::{Harm, LIT_US, lit_harms, next_news};
-pub use layout::{Layout, WINDOW_US};
+pub use harm::{Harm, harms_in_span, is_drawn, next_news};
+pub use layout::{Layout, SPAN_US};
 
 /// How far a tap may miss a red mark, in pixels.
 const REACH: f64 = 10.0;
@@ -56,14 +62,28 @@ pub struct Traffic {
 }
 
 /// How a picture is drawn.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub struct View {
     /// The width and the height, in pixels.
     pub size: (f64, f64),
-    /// The index of the violation that is highlighted.
+    /// The promise that it explains: one of [`PICTURED`](crate::PICTURED).
+    pub promise: Promise,
+    /// The index of the violation that has the label. Without it, the newest loss has, or else the newest wrong read.
     pub selected: Option<usize>,
     /// Whether nothing may show what is stale or wrong, as in an exam.
     pub hides_verdicts: bool,
+}
+
+impl View {
+    /// The usual picture of a promise.
+    pub fn of(promise: Promise, size: (f64, f64)) -> Self {
+        View {
+            size,
+            promise,
+            selected: None,
+            hides_verdicts: false,
+        }
+    }
 }
 
 /// Live traffic from one moment on, until something changes.
@@ -112,18 +132,22 @@ struct Context<'a> {
     history: &'a History,
     cast: Cast,
     layout: &'a Layout,
-    /// The violations that can be in sight, the oldest first.
-    harms: Vec<Harm>,
-    selected: Option<usize>,
+    /// The violations that are drawn, the oldest first.
+    harms: &'a [Harm],
+    /// The one of them that has the label, and all its evidence.
+    labelled: Option<&'a Harm>,
+    /// The messages among that evidence.
+    evidence: Vec<Seq>,
 }
 
 impl Context<'_> {
-    /// Whether a violation is drawn with all its evidence. Among many copies, only that of each person's last wrong read is.
-    fn explains(&self, harm: &Harm) -> bool {
-        let last = self.harms.iter().rfind(|other| other.victim == harm.victim);
-        !self.layout.is_crowded()
-            || self.selected == Some(harm.violation)
-            || last.is_some_and(|last| last.at == harm.at)
+    fn is_labelled(&self, harm: &Harm) -> bool {
+        self.labelled == Some(harm)
+    }
+
+    /// Whether the copies of Alice's quorums are marked with W and R.
+    fn has_quorum_marks(&self) -> bool {
+        quorums::are_marked(self.now, self.cast)
     }
 }
 
@@ -133,34 +157,54 @@ impl Traffic {
         let shows = SceneOptions::of(run.scenario()).with_verdicts(!view.hides_verdicts);
         let now = &Moment::of(run, index).showing(shows);
         self.history.update(now);
-        let cast = Cast::of(now);
+        let cast = Cast::of(now, view.promise);
         let layout = Layout::of(now, cast, view.size);
         let mut sheet = Sheet::new(&layout, now.now_us);
-        let context = &Context {
+        let mut harms = harm::in_span(now);
+        harms.retain(|harm| match harm.kind {
+            HarmKind::Read { .. } => harm.promise == view.promise,
+            HarmKind::Loss(write) => cast.has_write(now, write),
+        });
+        let selected = (harms.iter()).find(|harm| Some(harm.violation) == view.selected);
+        let loss = (harms.iter()).rfind(|harm| matches!(harm.kind, HarmKind::Loss(_)));
+        let mut context = Context {
             now,
             history: &self.history,
             cast,
             layout: &layout,
-            harms: harm::since(now, sheet.oldest_us),
-            selected: view.selected,
+            harms: &harms,
+            labelled: selected.or(loss).or(harms.last()),
+            evidence: Vec::new(),
         };
+        context.evidence = evidence::messages(&context);
+        let context = &context;
         let changes_us = [
             self.history.next_change_us(now.now_us),
-            harm::next_news_us(now),
+            harm::next_news_at(now).map(|at| at.0),
         ];
-        changes_us
-            .into_iter()
-            .flatten()
-            .for_each(|at_us| sheet.expire_at(at_us));
+        for at_us in changes_us.into_iter().flatten() {
+            sheet.expire_at(at_us);
+        }
+        let (bars, pills) = (
+            writes::bars(context, &sheet),
+            reads::pills(context, &mut sheet),
+        );
         // Labels get their room in this order.
         faults::draw(context, &mut sheet);
-        bands::draw(context, &mut sheet);
+        let bands = bands::draw(context, &mut sheet);
         arrows::draw(context, &mut sheet);
-        writes::draw_bars(context, &mut sheet);
-        reads::draw(context, &mut sheet);
+        writes::draw_bars(context, &mut sheet, &bars);
+        reads::draw(context, &mut sheet, &pills);
+        evidence::draw(context, &mut sheet);
         sheet.clear_pinned();
-        writes::draw_labels(context, &mut sheet);
-        tags::draw(context, &mut sheet);
+        if context.has_quorum_marks() {
+            quorums::draw(context, &mut sheet, &pills);
+        }
+        evidence::draw_values(context, &mut sheet);
+        reads::draw_results(context, &mut sheet, &pills);
+        writes::draw_labels(context, &mut sheet, &bars);
+        bands::draw_labels(&mut sheet, &bands);
+        label::draw(context, &mut sheet);
         icons::draw(context, &mut sheet);
         legend::draw(context, &mut sheet);
         let (wires, flights) = flights::of(context, &mut sheet);

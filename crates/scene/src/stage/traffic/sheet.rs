@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use replication::primitives::time::SimTime;
 
-use super::layout::{LINE, Layout, TYPE};
+use super::layout::{Layout, TYPE};
 use super::{About, Mark};
 use crate::picture::geometry::{Point, Rect, path};
 use crate::picture::label::{Face, TextAnchor, width};
@@ -38,6 +38,8 @@ pub(super) struct Sheet<'a> {
     present: Vec<Mark>,
     /// The areas that labels must avoid, in the layer of the past.
     taken: Vec<Rect>,
+    /// The straight lines there, which a label avoids if it can.
+    lines: Vec<[Point; 2]>,
     /// The labels that are pinned to the left edge of the window, in the layer of the present.
     pinned: Vec<Rect>,
     expires_us: u64,
@@ -49,6 +51,7 @@ pub(super) struct Text<'a> {
     pub words: &'a str,
     pub class: &'a str,
     pub ground: Option<&'a str>,
+    pub size: f64,
 }
 
 impl<'a> Text<'a> {
@@ -58,18 +61,28 @@ impl<'a> Text<'a> {
             words,
             class,
             ground: None,
+            size: TYPE,
         }
+    }
+
+    /// The same in another size of type.
+    pub fn sized(self, size: f64) -> Self {
+        Text { size, ..self }
+    }
+
+    /// Its height with its ground.
+    pub fn height(self) -> f64 {
+        self.size + if self.ground.is_some() { 4.0 } else { 2.0 }
     }
 
     /// Its width with its ground.
     pub fn width(self) -> f64 {
-        width(self.words, Face::Title, TYPE) + if self.ground.is_some() { 10.0 } else { 0.0 }
+        width(self.words, Face::Title, self.size) + if self.ground.is_some() { 10.0 } else { 0.0 }
     }
 
     /// Its area, from `x` on and around `y`.
     pub fn area(self, x: f64, y: f64) -> Rect {
-        let h = LINE + if self.ground.is_some() { 2.0 } else { 0.0 };
-        Rect::new(x, y - 0.5 * h, self.width(), h)
+        Rect::new(x, y - 0.5 * self.height(), self.width(), self.height())
     }
 
     /// Its shapes in an area. The estimate of its width is generous, so the anchor says where the room to spare is.
@@ -87,11 +100,11 @@ impl<'a> Text<'a> {
             TextAnchor::Middle => area.centre().x,
             TextAnchor::End => area.right(),
         };
-        let baseline = Point::new(x, area.centre().y + 0.35 * TYPE);
+        let baseline = Point::new(x, area.centre().y + 0.35 * self.size);
         let class = format!("{} {}", Face::Title.class(), self.class);
         let text = Shape::new(
             class,
-            Form::Text(baseline, anchor, TYPE, self.words.to_owned()),
+            Form::Text(baseline, anchor, self.size, self.words.to_owned()),
         );
         ground.into_iter().chain([text])
     }
@@ -111,6 +124,7 @@ impl<'a> Sheet<'a> {
             past: Default::default(),
             present: Vec::new(),
             taken: Vec::new(),
+            lines: Vec::new(),
             pinned: Vec::new(),
             expires_us: (now_us / stride_us + 1) * stride_us,
         };
@@ -179,6 +193,30 @@ impl<'a> Sheet<'a> {
     ) {
         let d = path("M# #L# #", &[from.x, from.y, to.x, to.y]);
         self.add(layer, about, class, Form::Path(d));
+        self.avoid_line([from, to]);
+    }
+
+    /// Notes a line of the past that labels should not cover.
+    pub fn avoid_line(&mut self, ends: [Point; 2]) {
+        // A row's own line runs behind its bands.
+        if ends[0].y != ends[1].y {
+            self.lines.push(ends);
+        }
+    }
+
+    /// Whether a line runs through an area of the past.
+    fn is_crossed(&self, area: Rect) -> bool {
+        self.lines.iter().any(|[from, to]| {
+            let (top, bottom) = (from.y.min(to.y), from.y.max(to.y));
+            let x_at = |y: f64| {
+                from.x + (to.x - from.x) * (y.clamp(top, bottom) - from.y) / (to.y - from.y)
+            };
+            let (one, other) = (x_at(area.y), x_at(area.bottom()));
+            top < area.bottom()
+                && area.y < bottom
+                && one.min(other) < area.right()
+                && area.x < one.max(other)
+        })
     }
 
     /// Adds shapes to the past, above all others.
@@ -229,6 +267,25 @@ impl<'a> Sheet<'a> {
             }
         }
         is_free
+    }
+
+    /// Puts a label at the first of some spots that is free and in sight, and if possible not on a line.
+    pub fn label_at_best(&mut self, text: Text<'_>, spots: &[(Rect, TextAnchor)]) -> bool {
+        let mut spots = spots.to_vec();
+        spots.sort_by_cached_key(|(area, _)| self.is_crossed(*area));
+        (spots.into_iter())
+            .any(|(area, anchor)| self.label_in_sight(About::Nothing, text, area, anchor))
+    }
+
+    /// Like [`Self::label`], but only if the label is whole now. So the caller can try another area while this one is out of sight.
+    pub fn label_in_sight(
+        &mut self,
+        about: About,
+        text: Text<'_>,
+        area: Rect,
+        anchor: TextAnchor,
+    ) -> bool {
+        self.is_in_sight(area) && self.label(about, text, area, anchor)
     }
 
     /// Labels a span at its start. When that has scrolled away, the label stays at the edge of the window until the span's

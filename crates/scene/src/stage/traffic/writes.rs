@@ -1,13 +1,15 @@
 //! Each write is a bar on its writer's row, as long as the wait. The bar counts the confirmations.
 
+use replication::primitives::ids::WriteId;
 use replication::trace::Outcome;
 use text::tr;
 
-use super::cast::tone;
+use super::cast::{ALICE, tone};
+use super::harm::{Harm, HarmKind, Naming};
 use super::history::Write;
 use super::layout::Layout;
 use super::sheet::{Layer, Sheet, Text};
-use super::{About, Context};
+use super::{About, Context, waits};
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::label::TextAnchor;
 use crate::picture::shape::Form;
@@ -16,168 +18,196 @@ use crate::picture::shape::Form;
 const SLOT: f64 = 11.0;
 /// With more confirmations than this, a bar has only their count.
 const SLOTS_MAX: u8 = 7;
+/// The least width of a bar.
+const BAR_W_MIN: f64 = 7.0;
 
 /// A write as it is known at the cursor.
-struct Bar<'a> {
+pub(super) struct Bar<'a> {
     write: &'a Write,
     area: Rect,
-    outcome: Option<Outcome>,
-    /// The index of the violation that has lost it.
-    loss: Option<usize>,
+    /// When it ended, and how.
+    end: Option<(u64, Outcome)>,
+    loss: Option<&'a Harm>,
+    /// Whether it is in the background: Bob's writes are, unless they are evidence.
+    is_faint: bool,
 }
 
 pub(super) fn bar_h(layout: &Layout) -> f64 {
-    (layout.person_h - 8.0).min(20.0)
+    (layout.person_h - 8.0).min(layout.type_size + 9.0)
+}
+
+/// When a write's bar begins, and when it ends or else `now_us`.
+pub(super) fn bar_of(context: &Context<'_>, id: WriteId, now_us: u64) -> Option<(u64, u64)> {
+    let write = (context.history.writes.all.iter()).rfind(|write| write.id == id)?;
+    let end_us = write.end.map_or(now_us, |(at_us, _)| at_us);
+    // A write that is lost while it waits has no end yet, and its mark must not move.
+    let lost = (context.harms.iter()).find(|harm| harm.kind == HarmKind::Loss(id));
+    let end_us = end_us.min(lost.map_or(now_us, |harm| harm.at.0));
+    Some((write.begin_us, end_us))
+}
+
+/// Whether a write's bar may be in sight.
+pub(super) fn bar_is_drawn(context: &Context<'_>, id: WriteId, sheet: &Sheet<'_>) -> bool {
+    let write = (context.history.writes.all.iter()).rfind(|write| write.id == id);
+    write.is_some_and(|write| {
+        write
+            .end
+            .is_none_or(|(end_us, _)| end_us >= sheet.oldest_us)
+    })
+}
+
+/// The writes that are drawn.
+pub(super) fn bars<'a>(context: &Context<'a>, sheet: &Sheet<'_>) -> Vec<Bar<'a>> {
+    let (now, layout, writes) = (context.now, context.layout, &context.history.writes);
+    let evidence = writes
+        .hops
+        .iter()
+        .filter(|hop| context.evidence.contains(&hop.seq));
+    let evidence = Vec::from_iter(evidence.filter_map(|hop| hop.write));
+    let begun = (writes.all.iter()).take_while(|write| write.begin_us <= now.now_us);
+    let bar = |(index, write): (usize, &'a Write)| {
+        let end = write.end.filter(|(at_us, _)| *at_us <= now.now_us);
+        let end_us = end.map(|(at_us, _)| at_us);
+        if end_us.is_some_and(|end_us| end_us < sheet.oldest_us)
+            || !context.cast.has_write(now, write.id)
+        {
+            return None;
+        }
+        let y = layout.person_y(write.op.client);
+        let area = sheet.span(write.begin_us, end_us, y, bar_h(layout));
+        let loss = (context.harms.iter()).find(|harm| harm.kind == HarmKind::Loss(write.id));
+        let is_done = matches!(end, Some((_, Outcome::Written { .. })));
+        Some(Bar {
+            write,
+            area: area.inset(0.5 * (area.w - BAR_W_MIN).min(0.0), 0.0),
+            end,
+            loss,
+            is_faint: write.op.client != ALICE
+                && is_done
+                && loss.is_none()
+                && !evidence.contains(&index),
+        })
+    };
+    begun.enumerate().filter_map(bar).collect()
 }
 
 /// Draws the bars with what stands in them.
-pub(super) fn draw_bars(context: &Context<'_>, sheet: &mut Sheet<'_>) {
-    for bar in bars(context, sheet) {
-        let (about, tone) = match (bar.loss, bar.outcome) {
-            (Some(violation), _) => (About::Violation(violation), "t-bad"),
-            (_, None | Some(Outcome::Written { .. })) => {
-                (About::Request(bar.write.op), tone(bar.write.op.client))
-            }
-            (_, Some(_)) => (About::Request(bar.write.op), "t-muted"),
+pub(super) fn draw_bars(context: &Context<'_>, sheet: &mut Sheet<'_>, bars: &[Bar<'_>]) {
+    for bar in bars {
+        let own = About::Request(bar.write.op);
+        let (about, tone) = match (bar.loss, bar.end) {
+            (Some(harm), _) => (About::Violation(harm.violation), "t-bad"),
+            (_, None | Some((_, Outcome::Written { .. }))) => (own, tone(bar.write.op.client)),
+            _ => (own, "t-muted"),
         };
-        sheet.add(
-            Layer::Requests,
-            about,
-            format!("request-bar {tone}"),
-            Form::Rect(bar.area, 5.0),
-        );
-        draw_count(context, sheet, &bar);
+        let strength = if bar.is_faint { " faint" } else { "" };
+        let class = format!("request-bar {tone}{strength}");
+        sheet.add(Layer::Requests, about, class, Form::Rect(bar.area, 5.0));
+        if !bar.is_faint {
+            draw_count(context, sheet, bar);
+        }
         sheet.reserve(bar.area);
     }
 }
 
-/// Draws the name before each bar, and "done" after it, where the reads have left room.
-pub(super) fn draw_labels(context: &Context<'_>, sheet: &mut Sheet<'_>) {
-    let bars = bars(context, sheet);
-    for bar in &bars {
-        let class = format!(
-            "haloed {}",
-            bar.loss.map_or(tone(bar.write.op.client), |_| "t-bad")
-        );
-        let names = names(context, bar.write);
-        let _ = names.iter().any(|name| {
-            let text = Text::plain(name, &class);
+/// Draws the name before each bar, and its result after it, where the reads have left room.
+pub(super) fn draw_labels(context: &Context<'_>, sheet: &mut Sheet<'_>, bars: &[Bar<'_>]) {
+    let size = context.layout.type_size;
+    let mut unnamed = Vec::new();
+    for bar in bars {
+        let tone = bar.loss.map_or(tone(bar.write.op.client), |_| "t-bad");
+        let class = format!("haloed {tone}");
+        let is_named = names(context, bar.write).iter().any(|name| {
+            let text = Text::plain(name, &class).sized(size);
             let area = text.area(bar.area.x - 4.0 - text.width(), bar.area.centre().y);
-            sheet.label(About::Nothing, text, area, TextAnchor::End)
+            sheet.label_in_sight(About::Nothing, text, area, TextAnchor::End)
         });
+        unnamed.push(!is_named);
     }
-    for bar in &bars {
-        let (words, class) = match bar.outcome {
-            Some(Outcome::Written { .. }) => ([tr!("✓ done"), "✓"], "haloed t-ok"),
-            Some(Outcome::Refused) => {
-                ([tr!(context: "a request", "refused"), ""], "haloed t-muted")
+    for (bar, is_unnamed) in bars.iter().zip(unnamed) {
+        let (forms, tone) = match bar.end {
+            Some((_, Outcome::Written { .. })) if bar.write.op.client != ALICE && !is_unnamed => {
+                continue;
+            }
+            Some((_, Outcome::Written { .. })) => {
+                // A name that has scrolled away moves here.
+                let name = is_unnamed.then(|| format!("✓ {}", context.now.written(bar.write.id)));
+                let done = [tr!("✓ done"), "✓"].map(str::to_owned);
+                (name.into_iter().chain(done).collect(), "t-ok")
+            }
+            Some((_, Outcome::Refused)) => {
+                (waits::of_write(context, bar.write, bar.end), "t-muted")
             }
             _ => continue,
         };
-        let _ = words.iter().filter(|words| !words.is_empty()).any(|words| {
-            let text = Text::plain(words, class);
-            let area = text.area(bar.area.right() + 3.0, bar.area.centre().y);
+        let class = format!("haloed {tone}");
+        let _ = forms.iter().any(|words| {
+            let text = Text::plain(words, &class).sized(size);
+            let area = text.area(bar.area.right() + 4.0, bar.area.centre().y);
             sheet.label(About::Nothing, text, area, TextAnchor::Start)
         });
     }
 }
 
-fn bars<'a>(context: &'a Context<'_>, sheet: &Sheet<'_>) -> Vec<Bar<'a>> {
-    let (now, layout) = (context.now, context.layout);
-    let begun = context
-        .history
-        .writes
-        .all
-        .iter()
-        .take_while(|write| write.begin_us <= now.now_us);
-    let bar = |write: &'a Write| {
-        let end = write.end.filter(|(at_us, _)| *at_us <= now.now_us);
-        let end_us = end.map(|(at_us, _)| at_us);
-        let is_drawn = end_us.is_none_or(|end_us| end_us >= sheet.oldest_us)
-            && context.cast.has_write(now, write.id);
-        is_drawn.then(|| {
-            let area = sheet.span(
-                write.begin_us,
-                end_us,
-                layout.person_y(write.op.client),
-                bar_h(layout),
-            );
-            Bar {
-                write,
-                area: Rect {
-                    w: area.w.max(4.0),
-                    ..area
-                },
-                outcome: end.map(|(_, outcome)| outcome),
-                loss: context
-                    .harms
-                    .iter()
-                    .find(|harm| harm.loses(write.id))
-                    .map(|harm| harm.violation),
-            }
-        })
-    };
-    begun.filter_map(bar).collect()
-}
-
 /// "Question 7" and "Q7". A narrow picture has only the second.
 fn names(context: &Context<'_>, write: &Write) -> Vec<String> {
-    let long = (!context.layout.is_narrow).then(|| context.now.cited_write(write.id));
-    long.into_iter()
-        .chain([context.now.written(write.id)])
-        .collect()
+    let forms = [Naming::Long, Naming::Short].into_iter();
+    let forms = forms.skip(context.layout.is_narrow.into());
+    Vec::from_iter(forms.map(|naming| naming.of_write(context.now, write.id)))
 }
 
-/// Writes into a bar how many of the copies that it needs have confirmed it, and draws a slot for each of them.
+/// Draws a slot for each confirmation that a write needs. After them, it says what the write lacks, or how many copies had it.
 fn draw_count(context: &Context<'_>, sheet: &mut Sheet<'_>, bar: &Bar<'_>) {
-    let until_us = bar
-        .write
-        .end
-        .map_or(sheet.now_us, |(end_us, _)| end_us.min(sheet.now_us));
+    let until_us = bar.end.map_or(sheet.now_us, |(end_us, _)| end_us);
     let progress = bar.write.progress.at(until_us).as_ref();
-    let count = progress.filter(|progress| progress.need > 1);
-    let count = count.map(|progress| (progress.confirmed.len(), progress.need));
-    let state = match (bar.outcome, count) {
-        (Some(Outcome::Unknown), _) => tr!("no answer").to_owned(),
-        (_, Some((have, need))) => {
-            tr!(context: "copies that have confirmed a write", "{have} of {need}")
+    let count = progress.map(|progress| (progress.confirmed.len(), progress.need));
+    let count = count.filter(|(_, need)| *need > 1);
+    let forms = match (bar.end, count) {
+        (Some((_, Outcome::Written { .. })), _)
+            if waits::has_waited_for_leader(context, bar.write) =>
+        {
+            vec![tr!(context: "a write", "waited for a new leader").to_owned()]
         }
-        (None, None) if progress.is_none() => tr!(context: "a write", "waiting").to_owned(),
-        _ => return,
-    };
-    let named = names(context, bar.write)
-        .into_iter()
-        .map(|name| tr!("{name}: {value}", value = state));
-    let pinned = Vec::from_iter(named.chain([state.clone()]));
-    let pinned = Vec::from_iter(pinned.iter().map(|words| Text::plain(words, "on-tone")));
-    let text = Text::plain(&state, "on-tone");
-    sheet.sticky_label(bar.area, bar.outcome.is_some(), &[text], &pinned);
-    let Some((have, need @ ..=SLOTS_MAX)) = count.filter(|_| bar.outcome != Some(Outcome::Unknown))
-    else {
-        return;
-    };
-    // A bar that is too short for the words has only the slots.
-    let has_words = bar.outcome.is_none() || text.width() + 7.0 <= bar.area.w;
-    let slots = Rect {
-        x: bar.area.x + if has_words { text.width() + 8.0 } else { 3.0 },
-        w: SLOT * f64::from(need),
-        ..bar.area
-    };
-    let has_room = bar.outcome.is_none() || slots.right() + 2.0 <= bar.area.right();
-    if has_room && sheet.is_in_sight(slots) {
-        for slot in 0..usize::from(need) {
-            let centre = Point::new(slots.x + (slot as f64 + 0.5) * SLOT, slots.centre().y);
-            let class = if slot < have {
-                "wait-slot filled"
-            } else {
-                "wait-slot"
-            };
-            sheet.add(
-                Layer::Dots,
-                About::Request(bar.write.op),
-                class,
-                Form::Circle(centre, 3.8),
-            );
+        (Some((_, Outcome::Written { .. })), Some((have, _))) => {
+            let all = context.now.structure.copies_of(bar.write.key).count();
+            vec![
+                tr!(context: "a write that is done", "on {have} of {all} copies"),
+                tr!(context: "a write that is done, copies", "on {have} of {all}"),
+                tr!(context: "copies that have confirmed a write", "{have} of {all}"),
+            ]
         }
+        (Some((_, Outcome::Written { .. } | Outcome::Refused)), _) => return,
+        _ => waits::of_write(context, bar.write, bar.end),
+    };
+    let mut rest = bar.area;
+    if let Some((have, need @ ..=SLOTS_MAX)) = count {
+        let slots = Rect {
+            x: bar.area.x + 3.0,
+            w: SLOT * f64::from(need),
+            ..bar.area
+        };
+        if bar.end.is_none() || slots.right() + 2.0 <= bar.area.right() {
+            draw_slots(sheet, bar, slots, have);
+            (rest.x, rest.w) = (slots.right() - 3.0, bar.area.right() - slots.right() + 3.0);
+        }
+    }
+    let name = context.now.written(bar.write.id);
+    let named = (forms.iter()).map(|next| tr!("{one} · {next}", one = name));
+    let pinned = Vec::from_iter(named.chain(forms.iter().cloned()));
+    let [texts, pinned] = [&forms, &pinned]
+        .map(|forms| Vec::from_iter(forms.iter().map(|words| Text::plain(words, "on-tone"))));
+    sheet.sticky_label(rest, bar.end.is_some(), &texts, &pinned);
+}
+
+fn draw_slots(sheet: &mut Sheet<'_>, bar: &Bar<'_>, area: Rect, filled: usize) {
+    for slot in 0..(area.w / SLOT).round() as usize {
+        let centre = Point::new(area.x + (slot as f64 + 0.5) * SLOT, area.centre().y);
+        let class = if slot < filled {
+            "wait-slot filled"
+        } else {
+            "wait-slot"
+        };
+        let about = About::Request(bar.write.op);
+        sheet.add(Layer::Dots, about, class, Form::Circle(centre, 3.8));
     }
 }

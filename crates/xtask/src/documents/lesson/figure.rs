@@ -161,7 +161,7 @@ impl<'a> LiveFigure<'a> {
         let (mut name, mut inside) = ("", String::new());
         let story = match &self.source {
             FigureSource::Playground => {
-                if address.part("lanes").is_some() {
+                if address.part("lanes").or(address.part("promise")).is_some() {
                     marks += " data-traffic";
                 }
                 Some("playground")

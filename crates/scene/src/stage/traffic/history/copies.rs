@@ -4,7 +4,7 @@ use replication::facts::grown;
 use replication::primitives::ids::{KeyId, NodeId, PartitionId, Version, WriteId, covers};
 use replication::run::Role;
 use replication::scenario::Visible;
-use replication::trace::{Detail, DetailKind, Kind, Record};
+use replication::trace::{Detail, DetailKind, Kind, Outcome, Record};
 
 use super::Timeline;
 use crate::query::moment::Moment;
@@ -16,8 +16,8 @@ pub struct Copies {
     copies: Vec<CopyHistory>,
     /// By write.
     versions: Vec<Option<Version>>,
-    /// How many records it has taken in.
-    records: usize,
+    /// The writes whose writers have heard "done", but for those that a later one of them replaces.
+    done: Vec<(KeyId, WriteId, Version)>,
 }
 
 /// The history of one copy.
@@ -43,7 +43,7 @@ pub struct KeyHistory {
 /// How a key stands on a copy. On a copy that is down, nothing is stale or withheld, because nobody can read it.
 #[derive(Clone, Copy, Default, PartialEq)]
 pub struct KeyState {
-    /// Whether a read misses an acknowledged write.
+    /// Whether a read misses a write whose writer has heard "done".
     pub is_stale: bool,
     /// A write that the copy has, and that reads don't show yet.
     pub withheld: Option<WriteId>,
@@ -106,9 +106,17 @@ impl Copies {
     /// Takes in the next record, and returns whether it may have changed anything.
     pub(super) fn take(&mut self, now: &Moment<'_>, record: &Record) -> bool {
         let at_us = record.at.0;
-        self.records = record.seq.index() + 1;
         let node = match record.kind {
-            Kind::Acknowledged { .. } => {
+            Kind::Ended {
+                op,
+                outcome: Outcome::Written { version },
+            } if let Some(write) = now.write_of(op)
+                && let Some(facts) = now.index.write(write) =>
+            {
+                self.done.retain(|(key, _, earlier)| {
+                    *key != facts.key || !covers(Some(version), Some(*earlier))
+                });
+                self.done.push((facts.key, write, version));
                 for node in now.structure.replicas() {
                     self.note_keys(now, node, at_us);
                 }
@@ -178,12 +186,10 @@ impl Copies {
             let Some(history) = history else { continue };
             let shown = copy.contents.shown(now, key);
             let version = |write: &WriteId| self.versions.get(write.0 as usize).copied().flatten();
-            let front = now.index.front(key, self.records);
-            let is_stale = front.iter().flat_map(|front| &*front.acked).any(|acked| {
-                let has = |write: &WriteId| {
-                    *write == acked.write || covers(version(write), Some(acked.version))
-                };
-                !shown.iter().any(has)
+            let is_stale = self.done.iter().any(|(of, done, its_version)| {
+                let has =
+                    |write: &WriteId| write == done || covers(version(write), Some(*its_version));
+                *of == key && !shown.iter().any(has)
             });
             let unshown = copy
                 .unshown

@@ -15,7 +15,7 @@ use replication::trace::Kind;
 
 use crate::query::moment::Moment;
 
-pub(super) use copies::{Copies, Event, KeyHistory, Status};
+pub(super) use copies::{Copies, Event, KeyHistory, KeyState, Status};
 pub(super) use links::Cuts;
 pub(super) use reads::{Read, Reads, Served};
 pub(super) use writes::{Hop, HopKind, Write, Writes};
@@ -66,8 +66,7 @@ impl History {
                 ..History::default()
             };
         }
-        let new = &run.records()[self.records..known];
-        for record in new {
+        for record in &run.records()[self.records..known] {
             self.take_details(now, record.at.0);
             let changes = [
                 self.writes.take(now, record, &self.copies),
@@ -82,7 +81,6 @@ impl History {
             }
         }
         self.take_details(now, u64::MAX);
-        self.reads.mark_stale(new);
         self.records = known;
     }
 

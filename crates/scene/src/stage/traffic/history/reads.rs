@@ -1,6 +1,5 @@
 //! Each read: where it was served, and what it returned.
 
-use replication::measure::{Meter, Metered};
 use replication::primitives::ids::{KeyId, NodeId, OpId, Value, WriteId};
 use replication::trace::{Action, Kind, Outcome, Record, Seq};
 
@@ -9,8 +8,6 @@ use replication::trace::{Action, Kind, Outcome, Record, Seq};
 pub struct Reads {
     /// In the order in which they began.
     pub all: Vec<Read>,
-    /// Decides what is stale, as it does for the rates.
-    meter: Meter,
 }
 
 /// One read.
@@ -32,7 +29,7 @@ pub struct Served {
     pub node: NodeId,
     pub key: KeyId,
     pub value: Value,
-    write: Option<WriteId>,
+    pub write: Option<WriteId>,
 }
 
 /// A value has reached the reader.
@@ -41,7 +38,6 @@ pub struct Seen {
     pub at_us: u64,
     pub key: KeyId,
     pub value: Value,
-    pub is_stale: bool,
     /// Where it came from.
     pub source: Option<Served>,
 }
@@ -92,7 +88,6 @@ impl Reads {
                     at_us,
                     key,
                     value: held.value,
-                    is_stale: false,
                     source: source.or_else(|| sources.next()).copied(),
                 });
             }
@@ -102,20 +97,6 @@ impl Reads {
             _ => return false,
         }
         true
-    }
-
-    /// Marks the stale values among these records, which were all taken in.
-    pub(super) fn mark_stale(&mut self, records: &[Record]) {
-        self.meter.take(records, |record, metered| {
-            if let (Kind::Saw { op, key, .. }, Metered::Saw { stale: true }) =
-                (record.kind, metered)
-                && let Some(read) = self.all.iter_mut().rfind(|read| read.op == op)
-            {
-                for seen in read.seen.iter_mut().filter(|seen| seen.key == key) {
-                    seen.is_stale = true;
-                }
-            }
-        });
     }
 
     /// A client has one open operation at most.

@@ -45,6 +45,8 @@ pub struct Progress {
     pub need: u8,
     /// The copies that count, each with the time at which it had the write.
     pub confirmed: Vec<(NodeId, u64)>,
+    /// The leader that collects them, if a leader does.
+    pub leader: Option<NodeId>,
 }
 
 /// The node that collects the confirmations of a write.
@@ -255,6 +257,7 @@ impl Writes {
         let progress = Progress {
             need: self.awaited(now, collector).0,
             confirmed: Vec::new(),
+            leader: matches!(collector, Collector::Leader(..)).then(|| collector.node()),
         };
         self.all[index].collector = Some(collector);
         self.all[index].progress.set(at_us, Some(progress));

@@ -1,0 +1,71 @@
+//! How the browser's URL follows the playground, and when that adds an entry to its history.
+
+use super::address::{Address, LinkedMoment, Made, Play};
+use crate::store::{Generation, PageState, RunPicture};
+
+/// How often playing traffic writes its moment, in milliseconds. Safari allows 100 updates in 30 s, and a click needs two.
+pub const MOMENT_INTERVAL_MS: u32 = 1_000;
+
+/// Remembers the state for which the URL was last read or written.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct UrlFollower {
+    edits: u32,
+    /// `None` while the URL is as somebody typed it.
+    written: Option<(Generation, u32)>,
+}
+
+impl UrlFollower {
+    /// For a state that a URL has just opened.
+    pub fn opened(state: &PageState) -> Self {
+        UrlFollower {
+            edits: state.edits,
+            written: None,
+        }
+    }
+
+    /// For a state whose URL has just been written.
+    pub fn written(state: &PageState) -> Self {
+        UrlFollower {
+            edits: state.edits,
+            written: Some((state.generation, state.revision)),
+        }
+    }
+
+    /// The last URL at the cursor, if only time has passed in live traffic. That saves building the round again.
+    pub fn moved_on(self, state: &PageState, last: &Address) -> Option<Address> {
+        let is_same = self.written == Some((state.generation, state.revision));
+        (is_same && state.is_traffic_running()).then(|| {
+            state.run.with(|run, _| Address {
+                at: Some(LinkedMoment::Time(
+                    run.now().min(state.scenario.limits.time),
+                )),
+                made: Some(Made::of(&run.records()[..run.happened()])),
+                ..last.clone()
+            })
+        })
+    }
+
+    /// Whether Back should return from `new` to `old`. It undoes the visitor's clicks, and not the end of a round.
+    pub fn adds_entry(self, state: &PageState, old: &Address, new: &Address) -> bool {
+        let shows_all_modes = |address: &Address| address.picture == RunPicture::AllModes;
+        let is_edited = state.edits != self.edits;
+        let has_other_card = new.promise.is_some() && old.promise != new.promise;
+        is_edited && (old.playground != new.playground || has_other_card)
+            || state.branches.count() > 1 && shows_all_modes(old) != shows_all_modes(new)
+    }
+}
+
+/// Whether the URL follows a state. It keeps the visitor's own round while an example from another one is shown, and their
+/// own moment during a replay after which the traffic goes on.
+pub fn is_followed(state: &PageState) -> bool {
+    state.own_round.is_none() && !(state.replay.is_some() && state.is_traffic_running())
+}
+
+/// When the URL of a playground plays, outside a figure.
+pub fn play_of(state: &PageState) -> Play {
+    if state.can_pause() {
+        Play::Seen
+    } else {
+        Play::Click
+    }
+}
