@@ -19,17 +19,16 @@ const manual = (name) => readFile(new URL(`../../docs/${name}.md`, import.meta.u
  * match of the selector `on`, and its centre is `offset` pixels from that element's centre.
  */
 const TRAFFIC = {
-  link: 'playground?v=4&whatif=live&mode=semi-sync&at=21000',
+  link: 'playground?v=4&whatif=live&mode=semi-sync&at=20750',
   labels: [
-    { text: 'write', on: '.request-bar.t-asker', nth: 0, offset: [0, -36] },
-    { text: 'on its way', on: '.hop.t-asker', nth: 2, offset: [-72, 46] },
-    { text: 'hidden', on: '.withheld-band', nth: 0, offset: [-92, -22] },
-    { text: 'confirmation', on: '.hop.t-ok:not(.faint)', nth: 1, offset: [124, 0] },
-    { text: 'stale copy', on: '.stale-band', nth: 2, offset: [68, 34] },
-    { text: 'read', on: '.request-bar.of-read', nth: 3, offset: [50, -36] },
-    { text: 'stale read', on: '.stale-read', nth: 0, offset: [-62, 32] },
-    { text: 'broken promise', on: '.request-bar.t-bad', nth: 0, offset: [76, 34] },
-    { text: 'now', on: '.now-line', nth: 0, offset: [170, 16] },
+    { text: 'write', on: '.past .request-bar.t-asker', nth: 0, offset: [0, -40] },
+    { text: 'on its way', on: '.past .hop.t-asker', nth: 2, offset: [-62, 66] },
+    { text: 'hidden', on: '.past .withheld-band', nth: 0, offset: [110, -34] },
+    { text: 'confirmation', on: '.past .hop.t-ok', nth: 0, offset: [100, 56] },
+    { text: 'stale copy', on: '.past .stale-band', nth: 0, offset: [110, -30] },
+    { text: 'read', on: '.past .request-bar.of-read', nth: 0, offset: [0, -40] },
+    { text: 'wrong read', on: '.past .request-bar.t-bad', nth: 0, offset: [-230, 44] },
+    { text: 'now', on: '.now-line', nth: 0, offset: [190, 50] },
   ],
 };
 

@@ -172,7 +172,7 @@ fn check_leaders(status: &Status, trace: &Trace, run: &dyn Run, index: &SceneInd
                 trace.down.contains(&node) && vacancy == Some(Vacancy::Total),
                 &["Leader", "New leader"],
             ),
-            CopyRole::Deposed => (led == 0 && believes, &["Old leader", "Follower"]),
+            CopyRole::Deposed => (led == 0 && believes, &["Old leader"]),
             CopyRole::Follower => (!believes, &["Old leader", "Follower"]),
         };
         let name = &names.nodes[usize::from(node.0)];

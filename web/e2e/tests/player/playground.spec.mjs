@@ -79,17 +79,16 @@ test('its main button leads into live traffic, which flows on under a slider and
   await openAtPayment(page);
   await page.locator('.play').click();
   const [headline, card] = [page.locator('.caption h2'), page.locator('.promise-card').first()];
-  await expect(headline).toHaveText(/^36\s% of all reads are stale/, { timeout: 40_000 });
-  await expect(mode(page, 'Async')).toHaveAccessibleDescription(/^Stale, of all reads: 36\s%/);
+  await expect(headline).toHaveText(/^42\s% of Alice’s reads miss her own write/, { timeout: 40_000 });
+  await expect(mode(page, 'Async')).toHaveAccessibleDescription(/^Reads that miss her write: 42\s%/);
   await slider(page, 'Write W').fill('3');
   await expect(card).toHaveAccessibleName(/^Read your writes ✓ always kept/);
   await page.getByRole('button', { name: '1 copy down can stop it' }).click();
   await expect(page.locator('.conditions')).toContainText('worst case');
-  await expect(page.locator('.stage text', { hasText: 'Read your writes' })).toHaveCount(0);
+  await expect(page.locator('.stage text', { hasText: 'but saw' })).toHaveCount(0);
   await expect(page.locator('.play')).toHaveText('Pause');
   await slider(page, 'Write W').fill('1');
   // Before any fault, only the lag can be the cause.
-  await card.click();
   await page.getByRole('button', { name: 'Why?' }).click();
   await expect(page.getByRole('tabpanel', { name: 'Why' })).toContainText('too late');
   await axe();
@@ -97,13 +96,13 @@ test('its main button leads into live traffic, which flows on under a slider and
   await page.locator('.play').click();
   await page.getByRole('button', { name: 'The leader crashes' }).click();
   // The moment of the click decides whether the crash loses one write or several.
-  await expect(headline).toHaveText(/\d is lost|\d saved writes are lost/, { timeout: 15_000 });
+  await expect(headline).toHaveText(/\d is lost|\d of Alice’s questions are lost/, { timeout: 15_000 });
   await page.getByRole('button', { name: 'Repair' }).click();
   await expect(page.getByRole('button', { name: 'The leader crashes' })).toHaveAttribute('aria-pressed', 'false');
 });
 
 test('the sidebar follows the cursor past a timed fault, and back', { tag: '@desk' }, async ({ page }) => {
-  await page.goto('./#playground?v=4&mode=sync&fault=follower-down@10300&at=10000');
+  await page.goto('./#playground?v=4&mode=sync&fault=follower-down@11500&at=10000');
   const [button, heads] = [page.getByRole('button', { name: 'A follower is down' }), page.locator('.mode-table .heads')];
   await expect(button).toHaveAttribute('aria-pressed', 'false');
   await page.locator('.play').click();
@@ -112,7 +111,7 @@ test('the sidebar follows the cursor past a timed fault, and back', { tag: '@des
   await page.locator('.play').click();
   await page.keyboard.press('Home');
   await expect(button).toHaveAttribute('aria-pressed', 'false');
-  await expect(heads).toContainText('Stale, of all reads');
+  await expect(heads).toContainText('Reads that miss her write');
 });
 
 test('paused traffic follows a drag and the arrow keys, and a red read opens its replay', { tag: ['@desk', '@firefox'] }, async ({ page }) => {
@@ -129,7 +128,28 @@ test('paused traffic follows a drag and the arrow keys, and a red read opens its
   await page.keyboard.press('ArrowRight');
   expect(await now_us(page)).toBeGreaterThan(dragged_us);
   await wrong.click();
-  await expect(page.locator('.promise-card.lit').first()).toContainText(/Read your writes.*Q\d+/);
+  await expect(page.locator('.caption h2')).toContainText('Alice');
+  await expect(page.locator('.caption')).toContainText('replay');
+});
+
+test('the URL follows playing traffic through a card, a fault, a new round, a reload and Back', { tag: ['@desk', '@firefox'] }, async ({ page }) => {
+  await page.goto('./#playground?v=4&mode=sync&fault=follower-down@20000&at=29300');
+  const [fault, card] = [page.getByRole('button', { name: 'A follower is down' }), page.getByRole('tab', { name: 'Monotonic reads' })];
+  const entries = () => page.evaluate(() => history.length);
+  await expect(fault).toHaveAttribute('aria-pressed', 'true');
+  const before = await entries();
+  await page.locator('.play').click();
+  await expect(page).toHaveURL(/follower-down@11200.*at=10\d{3}\D.*play=seen/, { timeout: 20_000 });
+  expect(await entries()).toBe(before);
+  await card.click();
+  await expect(page).toHaveURL(/at=11[3-9]\d\d\D/, { timeout: 20_000 });
+  await page.reload();
+  await expect(card).toHaveAttribute('aria-selected', 'true');
+  await expect(page.locator('.stage text', { hasText: 'crashed' })).toBeVisible();
+  await expect(page.locator('.play')).toHaveText('Pause');
+  await page.goBack();
+  await expect(card).toHaveAttribute('aria-selected', 'false');
+  await expect(fault).toHaveAttribute('aria-pressed', 'true');
 });
 
 test('with reduced motion, live traffic steps and does not scroll, and a violation is spoken', async ({ page }) => {
@@ -147,7 +167,7 @@ test('with reduced motion, live traffic steps and does not scroll, and a violati
     return frames;
   });
   expect(framesOfThreeSteps).toBeGreaterThan(8);
-  await expect(page.getByRole('log')).toContainText(/Read your writes: Alice wrote Q\d+/);
+  await expect(page.getByRole('log')).toContainText(/Alice wrote Question \d+/);
 });
 
 test('on a phone, live traffic is all in sight, and a short drag moves a slider by one', { tag: '@phone' }, async ({ page }) => {

@@ -17,11 +17,18 @@ pub(crate) fn current_role_name(now: &Moment<'_>, node: NodeId) -> String {
     let scenario = now.run.scenario();
     let [old, new] = failover_names();
     let has_begun = now.reference(PartitionId(0)).is_some();
+    let has_deposed_leader =
+        || (now.structure.replicas()).any(|other| now.role(other) == CopyRole::Deposed);
     let name = match (now.role(node), node.0) {
         _ if scenario.is_chain() || !has_begun => return role_name(scenario, node),
         _ if let Some([name, _]) = partition_leader_names(now, node) => name,
-        (CopyRole::Deposed | CopyRole::Follower, 0) => old,
-        (CopyRole::Deposed | CopyRole::Follower, _) | (_, 0) => return role_name(scenario, node),
+        (CopyRole::Deposed, _) => old,
+        // After a second failover, the name goes to the copy that still believes that it leads.
+        (CopyRole::Follower, 0) if has_deposed_leader() => {
+            tr!(context: "the name of a copy", "Follower")
+        }
+        (CopyRole::Follower, 0) => old,
+        (CopyRole::Follower, _) | (_, 0) => return role_name(scenario, node),
         _ => new,
     };
     name.to_owned()
