@@ -119,10 +119,16 @@ impl ModeRows {
         let mode = status.settings.setup.mode;
         let current = table.rows.iter_mut().find(|row| row.mode == mode);
         // The rates are about one lasting fault. A repair, or two faults in a row, can break what they keep.
-        if let Some([gain, _]) = current.and_then(|row| row.cells.as_mut())
-            && gain.tone != Tone::Bad
-            && let Some(rates) = cache.live(settings)
-        {
+        let (Some([gain, price]), Some(rates)) = (
+            current.and_then(|row| row.cells.as_mut()),
+            cache.live(settings),
+        ) else {
+            return table;
+        };
+        if status.leadership.vacancy.is_some() && *price == Cell::outage(Some(0)) {
+            *price = Cell::new(Tone::Warn, tr!(context: "writes", "pause here"));
+        }
+        if gain.tone != Tone::Bad {
             let here = |words| Cell::new(Tone::Bad, format!("✗\u{a0}{words}"));
             *gain = match Columns::of(settings, selection) {
                 Columns::Promise(promise) => match Outlook::of(promise, rates, status) {

@@ -353,8 +353,10 @@ impl OpenRound<'_> {
                 // This round can't remember more, and its past must stay. So the situation strikes in the next one.
                 self.play(next.next_round().in_mode(mode), PLAY_EPISODE, None)
             } else {
-                let is_repaired = next.actions.len() > self.playground.actions.len();
-                let notice = is_repaired.then(|| tr!("Your own faults are repaired.").to_owned());
+                let had_fault =
+                    (self.state.status()).is_some_and(|status| status.settings.has_lasting_fault());
+                let notice = (had_fault && situation != Situation::NothingFails)
+                    .then(|| tr!("One fault at a time: the last one is repaired.").to_owned());
                 let start = Start::Continue(SimTime(now.0.next_multiple_of(1000)));
                 self.edit(next.in_mode(mode), start, notice)
                     .apply(self.state)

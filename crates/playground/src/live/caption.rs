@@ -91,7 +91,7 @@ fn round_news(status: &Status, headline: &Headline) -> String {
         .map(|coming| coming_fault(coming.situation, status.settings.setup.mode));
     let begins = match (status.is_new_round, status.has_coming_action) {
         (false, _) => "",
-        (true, false) => tr!("A new round has begun, with fresh copies."),
+        (true, false) => tr!("A new round has begun."),
         (true, true) => tr!("A new round has begun, and your faults will strike again."),
     };
     sentences(&[begins, &coming.unwrap_or_default()])

@@ -83,8 +83,8 @@ fn why_rarer(
     if share.part == 0 || !share.is_clearly_below(fault_free.lanes[lane]) {
         None
     } else if rates.write_wait_us().is_none() {
-        Some(tr!("This is rarer only because writes fail."))
+        Some(tr!("Rarer than usual, because writes fail."))
     } else {
-        (status.has_copy_down).then(|| tr!("This is rarer, because fewer copies can lag."))
+        (status.has_copy_down).then(|| tr!("Rarer than usual: fewer copies can lag."))
     }
 }

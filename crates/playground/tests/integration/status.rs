@@ -277,7 +277,8 @@ fn each_claim_agrees_with_the_trace_up_to_the_cursor() {
                 .rows
                 .iter()
                 .find(|row| row.mode == playground.setup.mode);
-            let [gain, _] = row.unwrap().cells.as_ref().unwrap();
+            let [gain, price] = row.unwrap().cells.as_ref().unwrap();
+            assert!(status.leadership.vacancy.is_none() || price.words != "go on");
             let claimed = if status.settings.has_lasting_fault() {
                 Promise::NoAckedWriteLost
             } else {

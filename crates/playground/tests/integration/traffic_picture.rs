@@ -707,7 +707,7 @@ fn a_lost_write_and_a_request_that_waits_or_fails_say_why() {
         ✗ Question 13 was “done”, but is lost; Q13 lost
         ✗ Question 20 was “done”, but is lost; Q20 lost
         needs 3, has 2
-        no answer: needs 5, has 4
+        read · no answer: needs 5, has 4
         needs 2, has 1
         crashed, but writes go on
     "#]]

@@ -51,6 +51,13 @@ pub(super) fn since<'a>(context: &'a Context<'_>, from_us: u64) -> impl Iterator
             && (has_trace || hop.kind == HopKind::Write && !is_crowded);
         let is_one_of_many =
             is_crowded && matches!((hop.from, hop.to), (Place::Node(_), Place::Node(_)));
+        // With much lag, the arrows of many writes overlap. Only the newest stand out.
+        let is_overtaken = hop.kind == HopKind::Write
+            && hop.write.is_some_and(|index| {
+                (writes.all[index + 1..].iter())
+                    .take_while(|later| later.begin_us <= due_us.min(now_us))
+                    .any(|later| later.op.client == ALICE)
+            });
         let is_too_late = hop.kind == HopKind::Done
             && write
                 .and_then(|write| write.end)
@@ -63,7 +70,8 @@ pub(super) fn since<'a>(context: &'a Context<'_>, from_us: u64) -> impl Iterator
                 _ if is_unneeded => "t-reader",
                 HopKind::Confirmation | HopKind::Done => "t-ok",
             },
-            is_faint: !is_evidence && (writer != Some(ALICE) || is_unneeded || is_one_of_many),
+            is_faint: !is_evidence
+                && (writer != Some(ALICE) || is_unneeded || is_one_of_many || is_overtaken),
             has_trace,
             due_us,
             lost_us,

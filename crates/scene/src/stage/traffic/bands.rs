@@ -1,5 +1,5 @@
-//! The rows, and on each copy's row a band while the question is stale there, or stored but not shown yet. An answer has such a
-//! band only where it has made a read wrong.
+//! The rows, and on each copy's row a band while a key is stale there, or stored but not shown yet. An answer has the latter
+//! only where it has made a read wrong.
 
 use replication::primitives::ids::{KeyId, NodeId, Place, WriteId};
 use text::tr;
@@ -72,19 +72,10 @@ fn draw_key(
     };
     let (y, h) = (context.layout.key_y(node, key), context.layout.band_h());
     let (about, mut bands) = (About::Key(node, key), Vec::new());
-    let is_drawn = |from_us: u64, until_us: Option<u64>| {
-        let span = from_us..until_us.unwrap_or(u64::MAX);
-        let is_here = |cause: &Served| (cause.node, cause.key) == (node, key);
-        key == QUESTION
-            || (causes.iter()).any(|cause| is_here(cause) && span.contains(&cause.at_us))
-    };
     let spans = Vec::from_iter(history.state.spans(sheet.oldest_us, sheet.now_us));
     let runs = spans.chunk_by(|one, next| one.value.is_stale == next.value.is_stale);
     for run in runs.filter(|run| run[0].value.is_stale && context.now.shows.verdicts) {
         let until_us = run[run.len() - 1].until_us;
-        if !is_drawn(run[0].from_us, until_us) {
-            continue;
-        }
         let area = sheet.span(run[0].from_us, until_us, y, h);
         sheet.add(Layer::Bands, about, "stale-band", Form::Rect(area, 3.0));
         bands.push(Band {
@@ -94,7 +85,10 @@ fn draw_key(
         });
     }
     for (write, from_us, until_us) in withheld(history, sheet) {
-        if !is_drawn(from_us, until_us) {
+        let span = from_us..until_us.unwrap_or(u64::MAX);
+        let is_cause =
+            |cause: &Served| (cause.node, cause.key) == (node, key) && span.contains(&cause.at_us);
+        if key != QUESTION && !causes.iter().any(is_cause) {
             continue;
         }
         let area = sheet.span(from_us, until_us, y, h);
@@ -145,19 +139,32 @@ fn stale_words(context: &Context<'_>, key: KeyId) -> [&'static str; 2] {
     }
 }
 
-/// Writes into each band what it means, at the first place that is free and in sight.
+/// Writes into each band what it means. A line may cross these words only if no other band has them.
 pub(super) fn draw_labels(sheet: &mut Sheet<'_>, bands: &[Band]) {
-    const STEP: f64 = 24.0;
-    for band in bands.iter().filter(|band| band.area.h >= LINE - 1.0) {
-        let _ = band.forms.iter().any(|words| {
-            let text = Text::plain(words, &band.class);
-            let starts = (0..).map(|step| band.area.x + 4.0 + STEP * f64::from(step));
-            let areas = starts.map(|x| text.area(x, band.area.centre().y));
-            let inside = areas.take_while(|area| area.right() <= band.area.right());
-            let spots = Vec::from_iter(inside.map(|area| (area, TextAnchor::Start)));
-            sheet.label_at_best(text, &spots)
-        });
+    let mut said = Vec::new();
+    for may_be_crossed in [false, true] {
+        for band in bands.iter().filter(|band| band.area.h >= LINE - 1.0) {
+            let is_needed = !may_be_crossed || !said.contains(&&band.forms);
+            if is_needed && draw_label(sheet, band, may_be_crossed) {
+                said.push(&band.forms);
+            }
+        }
     }
+}
+
+/// Puts a band's words at the first place that is free and in sight. Returns whether there was any.
+fn draw_label(sheet: &mut Sheet<'_>, band: &Band, may_be_crossed: bool) -> bool {
+    const STEP: f64 = 24.0;
+    band.forms.iter().any(|words| {
+        let text = Text::plain(words, &band.class);
+        let starts = (0..).map(|step| band.area.x + 4.0 + STEP * f64::from(step));
+        let areas = starts.map(|x| text.area(x, band.area.centre().y));
+        let mut inside = areas.take_while(|area| area.right() <= band.area.right());
+        inside.any(|area| {
+            (may_be_crossed || !sheet.is_crossed(area))
+                && sheet.label_in_sight(About::Nothing, text, area, TextAnchor::Start)
+        })
+    })
 }
 
 /// Each write that a copy has withheld from reads for more than a moment, with the beginning of that and its end, if it has

@@ -30,6 +30,8 @@ struct Proof<'a> {
     stale: Served,
     /// The one that contradicts it, with its read.
     witness: Option<(&'a Read, Served)>,
+    /// The write that the read has missed: the one that was seen before, or else the one that its label names.
+    missed: Option<&'a Write>,
 }
 
 impl<'a> Proof<'a> {
@@ -49,25 +51,16 @@ impl<'a> Proof<'a> {
             own.filter_map(|other| Some((other, other.source(key)?)))
                 .find(|(_, source)| source.write == write)
         };
+        let witness = witness.and_then(latest);
+        let missed = match witness {
+            Some((_, seen)) if seen.key == key => seen.write,
+            _ => harm.missed(context.now, key),
+        };
         Some(Proof {
             read,
             stale: read.source(key)?,
-            witness: witness.and_then(latest),
-        })
-    }
-
-    /// The write that the read has missed: the one that was seen before, or else the next one of that key.
-    fn missed(&self, context: &Context<'a>) -> Option<&'a Write> {
-        let (stale, seen) = (self.stale, self.witness.map(|(_, source)| source));
-        let seen = seen.filter(|source| source.key == stale.key);
-        let mut writes = context.history.writes.all.iter();
-        writes.find(|write| match seen {
-            Some(source) => Some(write.id) == source.write,
-            None => {
-                write.key == stale.key
-                    && Some(write.id) > stale.write
-                    && write.begin_us <= stale.at_us
-            }
+            witness,
+            missed: (context.history.writes.all.iter()).find(|write| Some(write.id) == missed),
         })
     }
 }
@@ -79,7 +72,7 @@ pub(super) fn messages(context: &Context<'_>) -> Vec<Seq> {
         return Vec::new();
     };
     let seen = (proof.witness).and_then(|(_, source)| Some((source.write?, source.node)));
-    let missed = (proof.missed(context)).map(|write| (write.id, proof.stale.node));
+    let missed = proof.missed.map(|write| (write.id, proof.stale.node));
     let ends = seen.into_iter().chain(missed);
     Vec::from_iter(ends.flat_map(|(write, node)| route(context, write, node)))
 }
@@ -122,7 +115,7 @@ pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>) {
 
 /// A copy can be behind another one before the write is "done". It is not stale then, so it gets only the outline of a band.
 fn draw_lag(context: &Context<'_>, sheet: &mut Sheet<'_>, proof: &Proof<'_>) -> Option<()> {
-    let (stale, missed) = (proof.stale, proof.missed(context)?);
+    let (stale, missed) = (proof.stale, proof.missed?);
     let key = context.history.copies.of(stale.node).keys[usize::from(stale.key.0)].as_ref()?;
     if *key.state.at(stale.at_us) == KeyState::default() {
         let shown = key.shown.spans(stale.at_us, sheet.now_us).next()?;
@@ -197,9 +190,7 @@ pub(super) fn draw_values(context: &Context<'_>, sheet: &mut Sheet<'_>) -> Optio
     let key = context.history.copies.of(stale.node).keys[usize::from(stale.key.0)].as_ref();
     let withheld = key.and_then(|key| key.state.at(stale.at_us).withheld);
     let is_stale = key.is_some_and(|key| key.state.at(stale.at_us).is_stale);
-    let lacked = proof
-        .missed(context)
-        .filter(|_| !is_stale && withheld.is_none());
+    let lacked = proof.missed.filter(|_| !is_stale && withheld.is_none());
     let old = value(stale);
     let forms = [
         lacked.map(|write| tr!("{new} has not arrived yet", new = now.written(write.id))),

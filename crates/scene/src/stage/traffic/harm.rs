@@ -104,6 +104,19 @@ impl Harm {
         self.named(&Moment::of(run, index), Naming::Long)
     }
 
+    /// The newest write of a key that the read should have seen.
+    pub(super) fn missed(&self, now: &Moment<'_>, key: KeyId) -> Option<WriteId> {
+        let violation = &now.run.violations()[self.violation];
+        let writes = evidence(now, violation).filter_map(|kind| match kind {
+            Kind::Invoked {
+                action: Action::Write { write, key: of, .. },
+                ..
+            } if of == key => Some(write),
+            _ => None,
+        });
+        writes.max()
+    }
+
     pub(super) fn named(&self, now: &Moment<'_>, naming: Naming) -> String {
         let (op, key, witness) = match self.kind {
             HarmKind::Read { op, key, witness } => (op, key, witness),
@@ -121,14 +134,7 @@ impl Harm {
                 _ => None,
             })
         };
-        let missed = evidence(now, violation).filter_map(|kind| match kind {
-            Kind::Invoked {
-                action: Action::Write { write, key: of, .. },
-                ..
-            } if of == key => Some(write),
-            _ => None,
-        });
-        let missed = missed.max().map(|write| naming.of_write(now, write));
+        let missed = (self.missed(now, key)).map(|write| naming.of_write(now, write));
         let who = now.names.client(self.victim);
         let old = seen((op, key)).unwrap_or_default();
         match (self.promise, witness.and_then(seen), missed) {

@@ -279,10 +279,10 @@ fn copy_names(now: &Moment<'_>, node: NodeId) -> Vec<String> {
     // "L" and "F1" would name the first roles, which a failover has changed.
     let short = match (now.role(node), node.0) {
         _ if now.is_leaderless() || now.run.scenario().is_chain() => None,
-        (CopyRole::Deposed | CopyRole::Follower, 0) => {
+        (CopyRole::Deposed, _) | (CopyRole::Follower, 0) => {
             Some(tr!(context: "short for: the old leader", "Ex-leader"))
         }
-        (CopyRole::Deposed | CopyRole::Follower, _) => None,
+        (CopyRole::Follower, _) => None,
         _ => Some(tr!(context: "the name of a copy", "Leader")),
     };
     Vec::from_iter(

@@ -1,6 +1,7 @@
 //! Each read that tests the chosen promise is a pill on its reader's row. A wrong one is red.
 //!
-//! Alice's reads also have a line to each copy that they waited for, and say what she has seen.
+//! Alice's reads also have a line to each copy that they waited for, and say what she has seen. Carol's last one has such
+//! lines while no violation has a label.
 
 use replication::primitives::ids::{KeyId, Place};
 use replication::trace::Outcome;
@@ -69,12 +70,17 @@ pub(super) fn pills<'a>(context: &Context<'a>, sheet: &mut Sheet<'_>) -> Vec<Pil
 }
 
 pub(super) fn draw(context: &Context<'_>, sheet: &mut Sheet<'_>, pills: &[Pill<'_>]) {
-    for pill in pills {
+    let reader = reader_of(context.cast.promise);
+    let last = (pills.iter()).rposition(|pill| pill.read.op.client == reader && pill.end.is_some());
+    for (index, pill) in pills.iter().enumerate() {
         draw_pill(context, sheet, pill);
         let has_failed = (pill.end).is_some_and(|(_, outcome)| outcome != Outcome::Answered);
-        if pill.harm.is_none() && (pill.read.op.client == ALICE || has_failed) {
+        let is_last = Some(index) == last && context.labelled.is_none();
+        let has_lines = pill.read.op.client == ALICE || has_failed || is_last;
+        if pill.harm.is_none() && has_lines {
             let about = About::Request(pill.read.op);
-            for served in counted_lookups(context, pill.read, QUESTION) {
+            let keys = context.cast.keys();
+            for served in keys.flat_map(|key| counted_lookups(context, pill.read, key)) {
                 draw_lookup(context, sheet, (pill.read, served), about, "t-reader", 0.0);
             }
         }
@@ -96,7 +102,9 @@ fn draw_pill(context: &Context<'_>, sheet: &mut Sheet<'_>, pill: &Pill<'_>) {
     sheet.add(Layer::Requests, about, class, form);
     // A refused read is too short to hold its words.
     if matches!(pill.end, None | Some((_, Outcome::Unknown))) && pill.harm.is_none() {
-        let forms = waits::of_read(context, read, pill.end);
+        let mut forms = waits::of_read(context, read, pill.end);
+        // It is as long as a write's bar, and can be taken for one.
+        forms.insert(0, tr!("read · {state}", state = forms[0]));
         let texts = Vec::from_iter(forms.iter().map(|words| Text::plain(words, "t-ink")));
         sheet.sticky_label(area, pill.end.is_some(), &texts, &texts);
     }

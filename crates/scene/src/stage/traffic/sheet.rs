@@ -205,7 +205,7 @@ impl<'a> Sheet<'a> {
     }
 
     /// Whether a line runs through an area of the past.
-    fn is_crossed(&self, area: Rect) -> bool {
+    pub fn is_crossed(&self, area: Rect) -> bool {
         self.lines.iter().any(|[from, to]| {
             let (top, bottom) = (from.y.min(to.y), from.y.max(to.y));
             let x_at = |y: f64| {
