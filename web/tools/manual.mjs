@@ -23,12 +23,12 @@ const TRAFFIC = {
   labels: [
     { text: 'write', on: '.past .request-bar.t-asker', nth: 0, offset: [0, -40] },
     { text: 'on its way', on: '.past .hop.t-asker', nth: 2, offset: [-62, 66] },
-    { text: 'hidden', on: '.past .withheld-band', nth: 0, offset: [110, -34] },
+    { text: 'hidden', on: '.past .withheld-band', nth: 0, offset: [180, 34] },
     { text: 'confirmation', on: '.past .hop.t-ok', nth: 0, offset: [100, 56] },
     { text: 'stale copy', on: '.past .stale-band', nth: 0, offset: [110, -30] },
     { text: 'read', on: '.past .request-bar.of-read', nth: 0, offset: [0, -40] },
-    { text: 'wrong read', on: '.past .request-bar.t-bad', nth: 0, offset: [-230, 44] },
-    { text: 'now', on: '.now-line', nth: 0, offset: [190, 50] },
+    { text: 'wrong read', on: '.past .request-bar.t-bad', nth: 0, offset: [78, 50] },
+    { text: 'now', on: '.now-line', nth: 0, offset: [48, 98] },
   ],
 };
 
