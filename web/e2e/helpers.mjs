@@ -79,8 +79,8 @@ export async function drawFrames(page, count = 30) {
  * @param {Page} page
  */
 export async function settled(page) {
-  const at_us = String(await now_us(page));
   if (await page.locator('.play', { hasText: 'Pause' }).count()) return;
+  const at_us = String(await now_us(page));
   for (const part of await page.locator('.watch [data-at-us]').all()) await expect(part).toHaveAttribute('data-at-us', at_us);
 }
 
