@@ -125,12 +125,14 @@ impl ModeRows {
         ) else {
             return table;
         };
-        if status.leadership.vacancy.is_some() && *price == Cell::outage(Some(0)) {
+        let columns = Columns::of(settings, selection);
+        let never_pauses = columns == Columns::Survival && rates.outage_us() == Some(0);
+        if never_pauses && price.tone == Tone::Ink && status.leadership.vacancy.is_some() {
             *price = Cell::new(Tone::Warn, tr!(context: "writes", "pause here"));
         }
         if gain.tone != Tone::Bad {
             let here = |words| Cell::new(Tone::Bad, format!("✗\u{a0}{words}"));
-            *gain = match Columns::of(settings, selection) {
+            *gain = match columns {
                 Columns::Promise(promise) => match Outlook::of(promise, rates, status) {
                     Outlook::BrokenHere => here(tr!(context: "a promise is broken", "in this run")),
                     outlook => Cell::stale(

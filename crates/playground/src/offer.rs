@@ -35,8 +35,8 @@ const TEXTBOOK_FIXES: [(Promise, &str); 6] = [
 pub enum Harm {
     /// A promise is broken.
     Violation(Promise),
-    /// The payment is lost, overwritten or out of reach, or live traffic has lost a write.
-    LostPayment,
+    /// A write is lost. A payment may also be overwritten, or out of reach.
+    LostWrite,
 }
 
 /// What to try against it.

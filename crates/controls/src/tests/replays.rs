@@ -84,7 +84,7 @@ fn what_a_crashed_leader_has_not_delivered_dies_visibly_and_semi_sync_is_the_cur
             "{names:?}"
         );
         assert_eq!(
-            visitor.offer(Harm::LostPayment),
+            visitor.offer(Harm::LostWrite),
             Some(Remedy::Mode(Mode::SemiSync))
         );
         assert_eq!(

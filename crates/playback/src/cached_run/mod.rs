@@ -100,7 +100,7 @@ impl CachedRun {
         let run = run::open(Arc::clone(self.run.scenario()), self.run.seed());
         let old = mem::replace(self, CachedRun::of(run));
         self.original = old.original;
-        // The captions, and the promises that a figure leaves out, come from the URL, and not from the run.
+        // The captions come from the URL, and not from the run.
         self.index.captions = old.index.captions;
 
         if let Some(original) = &mut self.original {

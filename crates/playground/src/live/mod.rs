@@ -51,7 +51,10 @@ pub(crate) const EARLIER_FAULTS_MS: u64 = 3_000;
 pub(crate) const REPEATED_FAULTS: SimTime = SimTime(WARM_UP.0 + 1_200_000);
 
 /// The index of a promise in [`PICTURED`].
-pub(crate) fn lane_of(promise: Promise) -> usize {
+///
+/// # Panics
+/// If it has no card.
+pub fn lane_of(promise: Promise) -> usize {
     let lane = PICTURED.iter().position(|other| *other == promise);
     lane.expect("the promise has a card")
 }

@@ -5,7 +5,7 @@ use replication::scenario::{Ack, ProtocolKind, QuorumScope, ReadPolicy, Scenario
 use text::tr;
 
 use super::{LiveRates, Outlook, SEEDS};
-use crate::{Mode, Setup};
+use crate::Setup;
 
 /// The headline of a promise.
 pub(super) fn headline(promise: Promise, outlook: &Outlook) -> String {
@@ -82,7 +82,8 @@ fn why_kept(promise: Promise, rates: &LiveRates, round: &Scenario) -> &'static s
 
 fn why_broken(promise: Promise, rates: &LiveRates, round: &Scenario) -> &'static str {
     let (setup, structure) = (Setup::of(round), &round.structure);
-    match (promise, setup.mode) {
+    let is_leaderless = structure.kind == ProtocolKind::Leaderless;
+    match (promise, round.settings.ack) {
         (MonotonicReads, _) if rates.is_never_stale => {
             tr!("Before a write is “done”, one copy can show it while another one does not.")
         }
@@ -95,20 +96,20 @@ fn why_broken(promise: Promise, rates: &LiveRates, round: &Scenario) -> &'static
             tr!("An answer can come before its question, because they are in 2 partitions.")
         }
         (ConsistentPrefix, _) => tr!("An answer can overtake its question on the way to a copy."),
-        (_, Mode::Leaderless) if round.settings.sloppy.is_some() => {
+        _ if is_leaderless && round.settings.sloppy.is_some() => {
             tr!("With a sloppy quorum, even W + R > N is no guarantee.")
         }
-        (_, Mode::Leaderless) => tr!("A stale read misses a write that was already saved."),
+        _ if is_leaderless => tr!("A stale read misses a write that was already saved."),
         _ if rates.fewest_copies == Some(setup.n) => {
             tr!("Every copy has stored a saved write, but may not show it yet.")
         }
         _ if setup.w == 1 => {
             tr!("The leader says “done” at once, before the other copies have the write.")
         }
-        (_, Mode::Majority) => {
+        (_, Ack::Quorum) => {
             tr!("“Done” always waits for a majority. But a read can ask a copy that is behind.")
         }
-        _ if matches!(round.settings.ack, Ack::SemiSync { .. }) => {
+        (_, Ack::SemiSync { .. }) => {
             tr!("“Done” waits for some followers, until a timeout. A read can ask another one.")
         }
         _ => tr!("“Done” waits for only some copies, and a read can ask another one."),

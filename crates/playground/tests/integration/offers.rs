@@ -145,7 +145,7 @@ fn the_whole_search_confirms_each_kind_of_offer_in_the_playground() {
         let playground = linked(link).unwrap().with_worst_seed(&RateCache::default());
         let run = playground.run();
         let harm = match promise {
-            NoAckedWriteLost => Harm::LostPayment,
+            NoAckedWriteLost => Harm::LostWrite,
             _ => Harm::Violation(promise),
         };
         let remedy = remedy(Some(&playground), run.as_ref(), harm).expect(link);

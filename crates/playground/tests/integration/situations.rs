@@ -224,7 +224,7 @@ fn the_monitor_finds_the_lost_payment_with_any_coordinator_and_siblings_cure_it(
             "{coordinator}"
         );
         assert_eq!(
-            offers::remedy(Some(&value), value.run().as_ref(), Harm::LostPayment),
+            offers::remedy(Some(&value), value.run().as_ref(), Harm::LostWrite),
             Some(Remedy::Mode(Mode::SemiSync))
         );
     }

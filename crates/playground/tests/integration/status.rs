@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use playback::episode::{ALICE, BOB};
 use playground::ModeRows;
-use playground::live::{FIRST_IN_SIGHT, Finding, Headline, LiveRates};
+use playground::live::{FIRST_IN_SIGHT, Finding, Headline, LiveRates, Outlook};
 use replication::primitives::ids::{ClientId, NodeId, OpId};
 use replication::scenario::ProtocolKind;
 use replication::scenario::presets::presets;
@@ -184,7 +184,13 @@ fn check_leaders(status: &Status, trace: &Trace, run: &dyn Run, index: &SceneInd
     }
 }
 
-fn check_headline(headline: &Headline, status: &Status, trace: &Trace, run: &dyn Run) {
+fn check_headline(
+    headline: &Headline,
+    chosen: &Card,
+    status: &Status,
+    trace: &Trace,
+    run: &dyn Run,
+) {
     let is_past_loss = |number: &usize| {
         let violation = &run.violations()[*number];
         violation.promise == Promise::NoAckedWriteLost && violation.at.index() < run.happened()
@@ -207,9 +213,15 @@ fn check_headline(headline: &Headline, status: &Status, trace: &Trace, run: &dyn
         Headline::Will(_) => trace.changed_at > SimTime::ZERO,
         Headline::WriteWaits(client) | Headline::ReadWaits(client) => (trace.pending.iter())
             .any(|(op, start)| op.client == *client && start.after_us(1_000_000) <= run.now()),
-        // These are about other runs. The cards have the same outlook, and are checked below.
-        Headline::Now(Finding::LosesWrites | Finding::RequestsFail(_)) | Headline::Promise(_) => {
-            true
+        // This is about other runs, and must give way to a loss in this one.
+        Headline::Now(Finding::LosesWrites) => !status.has_new_loss,
+        Headline::Now(Finding::RequestsFail(_)) => {
+            !status.settings.has_lasting_fault() || trace.requests.iter().any(|(.., ok)| !ok)
+        }
+        Headline::Promise(outlook) => {
+            let is_ticked = *outlook == Outlook::Guaranteed;
+            outlook.is_broken() == (chosen.standing == Standing::Broken)
+                && is_ticked == (chosen.standing == Standing::Guaranteed)
         }
         Headline::Now(Finding::Stale(_) | Finding::NeverStale | Finding::NoneSeen)
         | Headline::Counting => false,
@@ -290,7 +302,8 @@ fn each_claim_agrees_with_the_trace_up_to_the_cursor() {
                 .all(|violation| violation.promise != claimed);
             assert!(is_kept || !gain.words.contains('✓'), "{gain:?}");
             let headline = Headline::at(&status, &selection, run, Some(rates));
-            check_headline(&headline, &status, &trace, run);
+            let chosen = cards.iter().find(|card| card.is_chosen).unwrap();
+            check_headline(&headline, chosen, &status, &trace, run);
             kinds.extend(format!("{headline:?}").split('(').next().map(str::to_owned));
         }
     }

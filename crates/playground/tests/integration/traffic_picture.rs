@@ -275,9 +275,10 @@ impl Drawn<'_> {
                 let is_amber = self
                     .past("stale-band")
                     .any(|mark| mark.shape.bounds().is_some_and(|band| band.contains(point)));
-                // An answer has its band only as evidence.
-                assert!(
-                    is_amber == *is_stale || *is_stale && *key == KeyId(1),
+                let is_drawn = *key == KeyId(0) || self.promise != Promise::ReadYourWrites;
+                assert_eq!(
+                    is_amber,
+                    *is_stale && is_drawn,
                     "{node:?} {key:?} at {at:?} in {}",
                     self.case
                 );

@@ -128,8 +128,9 @@ test('paused traffic follows a drag and the arrow keys, and a red read opens its
   await page.keyboard.press('ArrowRight');
   expect(await now_us(page)).toBeGreaterThan(dragged_us);
   await wrong.click();
-  await expect(page.locator('.caption h2')).toContainText('Alice');
-  await expect(page.locator('.caption')).toContainText('replay');
+  await expect(page.locator('.caption')).toContainText(/Alice.*replay/);
+  await expect(page.locator('.promise-card.lit').first()).toContainText('Read your writes');
+  await expect(page.locator('.stage text', { hasText: /Alice wrote Question \d+, but saw/ })).toBeVisible();
 });
 
 test('the URL follows playing traffic through a card, a fault, a new round, a reload and Back', { tag: ['@desk', '@firefox'] }, async ({ page }) => {
@@ -167,7 +168,7 @@ test('with reduced motion, live traffic steps and does not scroll, and a violati
     return frames;
   });
   expect(framesOfThreeSteps).toBeGreaterThan(8);
-  await expect(page.getByRole('log')).toContainText(/Alice wrote Question \d+/);
+  await expect(page.getByRole('log')).toContainText(/Read your writes: Alice wrote Question \d+/);
 });
 
 test('on a phone, live traffic is all in sight, and a short drag moves a slider by one', { tag: '@phone' }, async ({ page }) => {

@@ -1,8 +1,7 @@
 //! “How often” in live traffic: the chart of the cards' rates. Its points are radio buttons that move the sliders.
 
 use controls::edit::playground::Click;
-use playground::live::{Measure, RateChart};
-use scene::PICTURED;
+use playground::live::{Measure, RateChart, lane_of};
 use scene::picture::geometry::Rect;
 use text::tr;
 use yew::prelude::*;
@@ -18,11 +17,7 @@ use crate::platform::{self, files};
 pub fn TrafficChart(props: &AppProps) -> Html {
     let app = &use_status(&props.app);
     let store = app.store();
-    let measure = use_state_eq(|| {
-        let chosen = store.selection.chosen();
-        let lane = PICTURED.iter().position(|promise| *promise == chosen);
-        lane.map_or(Measure::Stale, Measure::Lane)
-    });
+    let measure = use_state_eq(|| Measure::Lane(lane_of(store.selection.chosen())));
     let saved = use_state(String::new);
     let caveat = use_caveat(store.scenario.clone());
     let in_force = store

@@ -75,7 +75,7 @@ fn current_harm(
             && episode.end == run.now()
             && PaymentResult::of(run).is_some_and(PaymentResult::is_loss)
         {
-            return Some((episode.lost_write_violation(run), Harm::LostPayment));
+            return Some((episode.lost_write_violation(run), Harm::LostWrite));
         }
         violation = violation
             .or_else(|| scene::fresh_harm(run, index).and(scene::harm_on_screen(run, index)));

@@ -15,6 +15,14 @@ use crate::app::player::SLIDER_REST_MS;
 use crate::app::routing;
 use crate::components::widgets::derived::use_deferred;
 
+/// What there is to fix.
+#[derive(Clone, Copy)]
+struct Subject {
+    harm: Harm,
+    /// The index of its violation, if the screen is about one.
+    violation: Option<usize>,
+}
+
 /// The buttons, while there is something to fix.
 #[component]
 pub fn TrafficOffer(props: &AppProps) -> Html {
@@ -22,20 +30,22 @@ pub fn TrafficOffer(props: &AppProps) -> Html {
     let store = app.store();
     // The buttons stay as they are while a slider moves or the rates are counted, so that nothing flickers.
     let last = use_mut_ref(|| (None, None));
-    let is_offered = offers_fixes(&store) && !app.is_exam && store.panel != Some(PanelTab::Fixes);
-    let subject = match (is_offered && !store.is_dragging()).then(|| subject(app)) {
-        Some(Some(subject)) => subject,
-        _ => last.borrow().0.filter(|_| is_offered),
+    let (last_subject, last_remedy) = last.take();
+    let subject = if !offers_fixes(&store) || app.is_exam || store.panel == Some(PanelTab::Fixes) {
+        None
+    } else if store.is_dragging() {
+        last_subject
+    } else {
+        subject(app, last_subject)
     };
     let playground = store.playground().cloned();
-    let harm = subject.map(|(harm, _)| harm);
+    let [harm, last_harm] = [subject, last_subject].map(|subject| Some(subject?.harm));
     let remedy = use_deferred(app, harm, SLIDER_REST_MS, move |open, harm| {
         open.with(|run, index| offer(playground.as_deref(), run, index, harm))
     });
-    let is_same_harm = harm == last.borrow().0.map(|(harm, _): (Harm, _)| harm);
-    let remedy = remedy.or_else(|| last.borrow().1.clone().filter(|_| is_same_harm));
+    let remedy = remedy.or(last_remedy.filter(|_| harm == last_harm));
     last.replace((subject, remedy.clone()));
-    let Some(((_, violation), remedy)) = subject.zip(remedy) else {
+    let Some((Subject { violation, .. }, remedy)) = subject.zip(remedy) else {
         return html! { <div class="offer"></div> };
     };
     let open = |tab| {
@@ -56,31 +66,30 @@ pub fn TrafficOffer(props: &AppProps) -> Html {
     }
 }
 
-/// What there is to fix, with the index of a violation if the screen is about one. The outer `None` means "not known yet".
-fn subject(app: &AppContext) -> Option<Option<(Harm, Option<usize>)>> {
-    let store = app.store();
-    let (status, chosen) = (store.status()?, store.selection.chosen());
-    let harm_of = |promise| match promise {
-        Promise::NoAckedWriteLost => Some(Harm::LostPayment),
-        _ => PICTURED
-            .contains(&promise)
-            .then_some(Harm::Violation(promise)),
-    };
+/// That of the highlighted violation, or else of the headline. It stays the `last` one while the rates are counted.
+fn subject(app: &AppContext, last: Option<Subject>) -> Option<Subject> {
+    let (store, highlighted) = (app.store(), app.highlighted_violation());
+    let status = store.status()?;
+    let rates = store.rates.complete_live(&status.settings);
     app.with(|run, _| {
-        if let Some(index) = app.highlighted_violation() {
-            let harm = harm_of(run.violations().get(index)?.promise);
-            return Some(harm.map(|harm| (harm, Some(index))));
-        }
-        let rates = store.rates.complete_live(&status.settings);
-        match Headline::at(&status, &store.selection, run, rates) {
-            Headline::Counting => None,
-            Headline::WritesAreLost => {
-                Some(Some((Harm::LostPayment, status.losses.first().copied())))
-            }
-            Headline::Promise(outlook) if outlook.is_broken() => {
-                Some(Some((Harm::Violation(chosen), None)))
-            }
-            _ => Some(None),
-        }
+        let (promise, violation) = match highlighted {
+            Some(index) => (run.violations().get(index)?.promise, highlighted),
+            None => match Headline::at(&status, &store.selection, run, rates) {
+                Headline::Counting => return last,
+                Headline::WritesAreLost => {
+                    (Promise::NoAckedWriteLost, status.losses.first().copied())
+                }
+                Headline::Promise(outlook) if outlook.is_broken() => {
+                    (store.selection.chosen(), None)
+                }
+                _ => return None,
+            },
+        };
+        let harm = match promise {
+            Promise::NoAckedWriteLost => Harm::LostWrite,
+            _ if PICTURED.contains(&promise) => Harm::Violation(promise),
+            _ => return None,
+        };
+        Some(Subject { harm, violation })
     })
 }
