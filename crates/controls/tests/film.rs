@@ -57,12 +57,14 @@ fn part_of_page() -> String {
     let round = Arc::new(playground::opening());
     let films = SIZES.map(|(_, size)| film(&round, size, ROUND_START));
     let [captions, cards] = start_and_end(&round, &films[0]);
+    let subject = Playground::default().setup.subject();
     let mut out = format!(
         r#"<div class="figure">
 <div class="heading">
+<p class="subject">{subject}</p>
 <div class="caption">
 {captions}</div>
-<div class="switch activities"><button type="button" aria-pressed="false">Live traffic</button><button type="button" aria-pressed="true">One payment</button></div>
+<div class="switch activities"><button type="button" aria-pressed="true">One payment</button><button type="button" aria-pressed="false">Live traffic</button></div>
 </div>
 <div class="stage">
 "#
@@ -75,14 +77,14 @@ fn part_of_page() -> String {
         };
         let _ = writeln!(
             out,
-            "<svg class=\"scene film {class}\"{display} viewBox=\"0 0 {width} {height}\" data-end-us=\"{}\" role=\"img\" aria-label=\"Alice, Bob, a leader, and the two followers to which it copies each write\">\n{}</svg>",
+            "<svg class=\"scene film {class}\"{display} viewBox=\"0 0 {width} {height}\" data-end-us=\"{}\" role=\"img\" aria-label=\"Alice, a leader, and the two followers to which it copies each write\">\n{}</svg>",
             film.end.0, film.picture
         );
     }
     let _ = write!(
         out,
         r#"</div>
-<div class="transport">
+<div class="transport with-cards">
 <button type="button" class="primary play" hidden><svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d="M2 1h3.6v12H2zM8.4 1H12v12H8.4z" fill="currentColor"/></svg><span>Pause</span></button>
 <p class="loading">The simulation is still loading<span></span>.</p>
 {cards}</div>
@@ -93,28 +95,30 @@ fn part_of_page() -> String {
 }
 
 /// `web/js/page/recording.js` keeps what the visitor does here, and does it again on the page. After a reload, Firefox would
-/// bring the old values back, unless `autocomplete` is off. What has to be measured comes with the program.
+/// bring the old values back, unless `autocomplete` is off. The facts of the sliders come with the program.
 fn sidebar(playground: &Playground) -> String {
     let setup = playground.setup;
-    let modes = ModeRows::of(playground, &Selection::default(), &RateCache::default());
-    let [gain, price] = modes.heads;
-    let mut out = format!(
-        r#"<div class="sidebar tabular">
-<div class="mode-table" role="radiogroup" aria-label="Mode">
-<p class="heads" aria-hidden="true"><b>Mode</b><span>{gain}</span><span>{price}</span></p>
-"#
-    );
-    for ModeRow { mode, notes, .. } in modes.rows {
-        let notes = String::from_iter(notes.iter().map(|note| remark("em", "", note)));
-        let checked = if mode == setup.mode { " checked" } else { "" };
-        let name = mode.name();
+    let tabs = [
+        ("mode", "Mode", setup.mode.name()),
+        ("sliders", "Sliders", &setup.sliders_line()),
+        (
+            "what-if",
+            "What if",
+            Situation::NothingFails.name(setup.mode),
+        ),
+    ];
+    let mut out = "<div class=\"sidebar unfolds\" data-tab=\"mode\">\n<div class=\"sidebar-tabs\" role=\"tablist\" aria-label=\"Main settings\">\n".to_owned();
+    for (id, name, values) in tabs {
+        let is_open = id == "mode";
         let _ = writeln!(
             out,
-            r#"<label><input type="radio" name="early" autocomplete="off"{checked}><strong>{name}</strong>{notes}</label>"#
+            r#"<button type="button" role="tab" data-tab="{id}" aria-selected="{is_open}"><b>{name}</b> <span>{values}</span></button>"#
         );
     }
-    out += &remark("p", "conflicts ", &modes.conflicts.expect("a warning"));
-    out += "\n</div>\n<div class=\"sliders\">\n";
+    out += &format!(
+        "</div>\n{}<div class=\"sliders\">\n",
+        mode_table(playground)
+    );
     for parameter in Parameter::ALL {
         let ([first, now, last], written) =
             (setup.slider_range(parameter), setup.written(parameter));
@@ -135,12 +139,53 @@ fn sidebar(playground: &Playground) -> String {
             r#"<button type="button" aria-pressed="false">{name}</button>"#
         );
     }
-    out + "</div>\n<button type=\"button\" class=\"more-settings\">More settings</button>\n</div>\n"
+    out + r#"</div>
+<div class="sidebar-links"><button type="button">More settings</button><button type="button">All modes</button><button type="button">Diagram</button><button type="button" class="to-tools">Speed 1×</button></div>
+</div>
+"#
 }
 
-fn remark(tag: &str, classes: &str, Cell { tone, words, .. }: &Cell) -> String {
-    let tone = tone.class();
-    format!(r#"<{tag} class="{classes}{tone}" aria-hidden="true">{words}</{tag}>"#)
+fn mode_table(playground: &Playground) -> String {
+    let (selection, mut cache) = (Selection::default(), RateCache::default());
+    while let Some(batch) = ModeRows::next_batch(playground, &selection, &cache) {
+        cache.add(&batch, batch.measure());
+    }
+    let ModeRows { questions, rows } = ModeRows::of(playground, &selection, &cache);
+    let heads =
+        String::from_iter(questions.map(|question| format!("<span>{}</span>", question.head())));
+    let mut out = format!(
+        r#"<div class="mode-table" role="radiogroup" aria-label="Mode">
+<p class="heads" aria-hidden="true"><b>Mode</b>{heads}</p>
+"#
+    );
+    for ModeRow { mode, cells, .. } in rows {
+        let checked = if mode == playground.setup.mode {
+            " checked"
+        } else {
+            ""
+        };
+        let (name, cells) = (
+            mode.name(),
+            String::from_iter(cells.iter().flatten().map(cell)),
+        );
+        let _ = writeln!(
+            out,
+            r#"<div class="mode-row"><label><input type="radio" name="early" autocomplete="off"{checked}><strong>{name}</strong></label>{cells}</div>"#
+        );
+    }
+    out + "</div>\n"
+}
+
+fn cell(cell: &Cell) -> String {
+    let (tone, words) = (cell.tone.class(), &cell.words);
+    let detail =
+        (cell.detail.as_ref()).map_or(String::new(), |detail| format!("<small>{detail}</small>"));
+    let bar = (cell.bar).map_or(String::new(), |percent| {
+        format!(r#"<svg width="{percent}%" height="4"></svg>"#)
+    });
+    format!(
+        r#"<button type="button" class="mode-cell" tabindex="-1"><span class="{tone}">{words}{detail}{bar}</span></button>"#
+    )
 }
 
 /// The captions, and the cards, at the start and at the end of the recording.
@@ -162,13 +207,15 @@ fn start_and_end(round: &Arc<Scenario>, film: &Film) -> [String; 2] {
         let _ = writeln!(cards, r#"<div class="cards" {when}>"#);
         for card in simulation.with(|run, _| payment::cards(Some(run))) {
             let class = match card.standing {
-                Standing::Broken => " broken lit",
+                Standing::Broken => " broken chosen lit",
+                _ if card.is_chosen => " chosen",
                 _ => "",
             };
-            let (title, rate, rule) = (card.promise.title(), card.rate, card.rule);
+            let (title, rate, short, rule) =
+                (card.promise.title(), card.rate, card.short_rate, card.rule);
             let _ = writeln!(
                 cards,
-                r#"<span class="promise-card{class}"><b>{title}</b> <span class="rate">{rate}</span> <small class="rule">{rule}</small></span>"#
+                r#"<span class="promise-card{class}"><b>{title}</b> <span class="rate" data-short="{short}"><span>{rate}</span></span> <small class="rule">{rule}</small></span>"#
             );
         }
         cards += "</div>\n";

@@ -4,6 +4,7 @@
 
 use playback::episode::ROUND_START;
 use replication::primitives::time::SimTime;
+use replication::promise::Promise;
 use replication::scenario::{PlaygroundScene, Scenario};
 use text::tr;
 
@@ -58,12 +59,32 @@ impl Activity {
         }
     }
 
+    /// Its name on the switch.
+    pub fn name(self) -> &'static str {
+        match self {
+            Activity::Payment(Film::Chat) => tr!("One chat"),
+            Activity::Payment(_) => tr!("One payment"),
+            Activity::Live => scene_name(PlaygroundScene::Live),
+        }
+    }
+
     fn of_scene(scene: PlaygroundScene) -> Activity {
         match scene {
             PlaygroundScene::Live => Activity::Live,
             PlaygroundScene::TwoReads => Activity::Payment(Film::TwoReads),
             PlaygroundScene::Chat => Activity::Payment(Film::Chat),
             _ => Activity::Payment(Film::OwnRead),
+        }
+    }
+}
+
+impl Film {
+    /// The promise that it tests.
+    pub fn promise(self) -> Promise {
+        match self {
+            Film::OwnRead => Promise::ReadYourWrites,
+            Film::TwoReads => Promise::MonotonicReads,
+            Film::Chat => Promise::ConsistentPrefix,
         }
     }
 }
@@ -94,7 +115,6 @@ impl Situation {
         match (self, mode) {
             (Self::LeaderCrashes, Mode::Leaderless) => tr!("A copy loses its disk"),
             (Self::LeaderCrashes, Mode::MultiLeader) => tr!("A leader crashes"),
-            (Self::FollowerDown, Mode::Leaderless | Mode::MultiLeader) => tr!("A copy is down"),
             _ => scene_name(self.scene()),
         }
     }
@@ -153,12 +173,13 @@ impl Playground {
         self.in_scene(situation.scene())
     }
 
-    /// The same settings and the same activity in a situation.
+    /// The same settings in a situation, and in the same activity if that can meet it.
     #[must_use]
     pub fn in_situation(&self, situation: Situation) -> Self {
-        match self.activity {
-            Activity::Payment(_) => self.payment_in(situation),
-            Activity::Live => self.traffic_in(situation),
+        if self.activity == Activity::Live && Activity::Live.situations().contains(&situation) {
+            self.traffic_in(situation)
+        } else {
+            self.payment_in(situation)
         }
     }
 
@@ -180,7 +201,7 @@ pub fn scene_name(scene: PlaygroundScene) -> &'static str {
     match scene {
         PlaygroundScene::NothingFails => tr!("Nothing fails"),
         PlaygroundScene::LeaderCrashes => tr!("The leader crashes"),
-        PlaygroundScene::FollowerDown => tr!("A follower is down"),
+        PlaygroundScene::FollowerDown => tr!("A copy is down"),
         PlaygroundScene::NetworkSplits => tr!("The network splits"),
         PlaygroundScene::TwoPay => tr!("Two pay at once"),
         PlaygroundScene::TwoReads => tr!("Bob reads twice"),

@@ -25,9 +25,11 @@ pub struct Card {
     pub standing: Standing,
     /// How often it breaks, with what that is a share of. In a film, what this run shows.
     pub rate: String,
+    /// The same for one line of a phone's card.
+    pub short_rate: String,
     /// What it asks for, or why its rate is not what a student would expect.
     pub rule: String,
-    /// Whether live traffic is about its promise.
+    /// Whether the picture is about its promise.
     pub is_chosen: bool,
     /// While a violation of live traffic lights it: who has just been harmed.
     pub news: Option<String>,
@@ -39,7 +41,7 @@ impl Card {
         match promise {
             Promise::ReadYourWrites => tr!("Alice should see her own question."),
             Promise::MonotonicReads => tr!("What you have seen should not vanish."),
-            _ => tr!("An answer should come after its question."),
+            _ => tr!("An answer should follow its question."),
         }
     }
 }

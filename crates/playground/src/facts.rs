@@ -16,8 +16,7 @@ pub fn slider_fact(
     cache: &RateCache,
 ) -> Option<String> {
     let (playground, service) = (&status.settings, status.service);
-    let (fewest_copies, write_us, read_us) = match cache.of_mode(playground, playground.setup.mode)
-    {
+    let (fewest_copies, write_us, read_us) = match cache.of_settings(playground) {
         Some(Rates::Live(rates)) => {
             let [writes_flow, reads_flow] =
                 [service.write, service.read].map(|last| status.is_steady(last));

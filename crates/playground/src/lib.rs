@@ -10,8 +10,9 @@
 //! | [`payment`] | One payment, played as a film: its result, and how common that is |
 //! | [`live`] | Live traffic: the cards, the rates, and what the settings cost |
 //! | `status` | What is true at the cursor of a run |
-//! | `share`, `rates`, `table` | Measuring either activity over many seeds |
-//! | `caption`, `harm`, `card`, `mode_rows`, `facts`, `summary`, `labels` | The texts that both activities share |
+//! | `share`, `rates` | Measuring either activity over many seeds |
+//! | `mode_rows`, `table` | The table of modes beside the picture, and All modes |
+//! | `caption`, `harm`, `card`, `facts`, `summary`, `labels` | The texts that both activities share |
 //! | `offer` | The fix behind the **Try** button |
 //! | `selection`, [`picture`] | What a figure shows of all that, and what a saved picture does |
 //!
@@ -60,7 +61,7 @@ pub use extras::{Extra, ExtraSource, ExtraStatus};
 pub use facts::slider_fact;
 pub use injections::{INJECTIONS_MAX, Injection};
 pub use labels::ExtraLabel;
-pub use mode_rows::{Cell, ModeRow, ModeRows};
+pub use mode_rows::{Cell, ModeRow, ModeRows, Question};
 pub use offer::{Harm, Remedy, offer};
 pub use rates::{Batch, RateCache, Rates};
 pub use scenario::patches::is_stretched_timeout;

@@ -7,8 +7,8 @@ use replication::promise::Promise;
 use serde::{Deserialize, Serialize};
 
 use crate::live::{self, LiveRates};
-use crate::payment::{self, PaymentRates};
-use crate::{Activity, Mode, Playground};
+use crate::payment::PaymentRates;
+use crate::{Activity, Playground};
 
 /// For how many settings the rates are kept: three tables of all modes, and a chart of twelve copies.
 const CACHED_MAX: usize = 3 * 30 + 12 * 12;
@@ -80,24 +80,21 @@ impl RateCache {
         Some(playground.with_lasting_faults().with_seed(seed.into()))
     }
 
-    /// The rates behind a mode's row, as far as they are measured.
-    pub(crate) fn of_mode(&self, playground: &Playground, mode: Mode) -> Option<&Rates> {
-        self.get(&row_settings(playground, mode)?)
+    /// The rates behind the facts of the sliders. A film has them without the visitor's actions, which are timed for one run.
+    pub(crate) fn of_settings(&self, playground: &Playground) -> Option<&Rates> {
+        match playground.activity {
+            Activity::Payment(_) => self.get(&playground.without_actions()),
+            Activity::Live => self.get(playground),
+        }
     }
 
-    /// The next runs that the page needs: the selected mode, in traffic the same without faults, and then the other modes.
+    /// The next runs that the headline, the cards and the facts need. Live traffic compares with the same without faults.
     pub fn next_batch(&self, playground: &Playground) -> Option<Batch> {
-        self.next_batch_in(playground, &Mode::ALL)
-    }
-
-    /// The next runs of a page that has rows only for these modes.
-    pub fn next_batch_in(&self, playground: &Playground, modes: &[Mode]) -> Option<Batch> {
-        let row = |mode| row_settings(playground, mode);
-        let fault_free = (playground.activity == Activity::Live)
-            .then(|| cache_key(&playground.fault_free_traffic()));
-        let first = row(playground.setup.mode).into_iter().chain(fault_free);
-        let mut all = first.chain(modes.iter().copied().filter_map(row));
-        all.find_map(|settings| self.batch_for(&settings))
+        match playground.activity {
+            Activity::Payment(_) => self.batch_for(&playground.without_actions()),
+            Activity::Live => (self.batch_for(playground))
+                .or_else(|| self.batch_for(&playground.fault_free_traffic())),
+        }
     }
 
     /// The next runs of exactly these settings.
@@ -131,37 +128,25 @@ impl RateCache {
 
     fn next_seeds(&self, settings: &Playground) -> Option<Range<u32>> {
         match settings.activity {
-            Activity::Payment(_) => self.get(settings).is_none().then_some(0..payment::SEEDS),
+            Activity::Payment(_) => self.get(settings).is_none().then(|| settings.film_seeds()),
             Activity::Live => live::next_seeds(self.live(settings).map_or(0, |rates| rates.runs)),
         }
     }
 
     fn get(&self, playground: &Playground) -> Option<&Rates> {
-        let key = has_rates(playground).then(|| cache_key(playground))?;
+        let key = cache_key(playground);
         let entry = self.entries.iter().find(|entry| entry.0 == key)?;
         Some(&entry.1)
     }
 }
 
-/// A card's film has no rates, so its rows have those of Alice's payment. After the visitor's own actions, those would be wrong.
-fn row_settings(playground: &Playground, mode: Mode) -> Option<Playground> {
-    let mut settings = playground.in_mode(mode);
-    if !has_rates(playground) {
-        settings = settings.payment_in(playground.situation);
-    }
-    playground.has_mode_results().then(|| cache_key(&settings))
-}
-
-fn has_rates(playground: &Playground) -> bool {
-    playground.activity == Activity::Live || playground.is_unstaged_payment()
-}
-
 /// The playground without what its rates don't depend on.
 fn cache_key(playground: &Playground) -> Playground {
-    let mut key = Playground {
-        seed: 0,
-        ..playground.with_lasting_faults()
+    let mut key = match playground.activity {
+        Activity::Payment(_) => playground.clone(),
+        Activity::Live => playground.with_lasting_faults(),
     };
+    key.seed = 0;
     if key.other_mode_of_preset().is_some() {
         key.extras.retain(|extra| !extra.is_preset());
     }

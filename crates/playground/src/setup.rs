@@ -2,7 +2,7 @@
 
 use replication::protocol::write_wait::write_quorum;
 use replication::scenario::{Ack, MemberWait, ProtocolKind, Scenario};
-use text::tr;
+use text::{tr, trn};
 
 /// The positions of the slider for the lag, in milliseconds.
 const LAGS_MS: [u32; 19] = [
@@ -168,6 +168,27 @@ impl Setup {
             r,
             lag_ms: lag_ms.unwrap_or_default() as u32,
         }
+    }
+
+    /// What the page is about, for the line above its headline.
+    pub fn subject(self) -> String {
+        let next = match self.mode {
+            Mode::Async => tr!("Async replication"),
+            Mode::SemiSync => tr!("Semi-sync replication"),
+            Mode::Sync => tr!("Sync replication"),
+            Mode::Majority => tr!("Majority replication"),
+            Mode::Leaderless => tr!("Leaderless replication"),
+            Mode::MultiLeader => tr!("Multi-leader replication"),
+        };
+        let n = self.n;
+        let one = trn!(n, "A database with {n} copy", "A database with {n} copies");
+        tr!("{one} · {next}")
+    }
+
+    /// The values of all sliders, in short.
+    pub fn sliders_line(self) -> String {
+        let Setup { n, w, r, .. } = self;
+        format!("N {n} · W {w} · R {r} · {}", self.written(Parameter::Lag))
     }
 
     /// The first position of a slider, its current one and its last one.

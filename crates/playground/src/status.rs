@@ -12,7 +12,7 @@ use scene::{Leadership, PICTURED, SceneIndex};
 
 use crate::live::{Breaks, EARLIER_FAULTS_MS, REPEATED_FAULTS, Request, Requests, WARM_UP};
 use crate::scenario::detection_us;
-use crate::{Activity, Injection, Playground, Selection, Situation, TimedAction};
+use crate::{Activity, Injection, Playground, Situation, TimedAction};
 
 /// For how long the result of a fault stays in the headline, in microseconds. At the usual speed, that is twelve seconds.
 const NEWS_US: u64 = 4_000_000;
@@ -44,8 +44,6 @@ pub struct Status {
     pub losses: Vec<usize>,
     /// Whether one of them has come since the last fault.
     pub has_new_loss: bool,
-    /// Whether the round loses a write at any time, as far as it is simulated.
-    pub loses_write: bool,
     /// The violations of each promise of [`PICTURED`].
     pub breaks: [Breaks; 3],
     /// How the requests have fared since the last fault or repair.
@@ -99,8 +97,7 @@ impl Status {
             is_fault_news: false,
             losses: Vec::new(),
             has_new_loss: false,
-            loses_write: false,
-            breaks: Default::default(),
+            breaks: PICTURED.map(|promise| Breaks::of(run, promise)),
             service: Service::default(),
         };
         if playground.activity == Activity::Live {
@@ -108,7 +105,6 @@ impl Status {
             status.is_new_round = playground.seed != Playground::default().seed
                 && WARM_UP < run.now()
                 && run.now() < REPEATED_FAULTS;
-            status.breaks = PICTURED.map(|promise| Breaks::of(run, promise));
             status.service = Service::since(status.changed_at.unwrap_or_default(), run);
             let detection_us = detection_us(run.scenario(), status.settings.situation());
             let recovered = status.changed_at.map(|at| at.after_us(detection_us));
@@ -124,23 +120,6 @@ impl Status {
     /// The situation that the other activity meets, if the visitor switches to it now.
     pub fn situation(&self) -> Situation {
         self.chosen.unwrap_or(self.settings.situation())
-    }
-
-    /// The settings under which the table of modes compares. A figure with chosen controls is about its crash from the start, because a
-    /// reader would take the ticks for stale reads as the answer to it.
-    pub fn compared_settings<'a>(
-        &'a self,
-        playground: &'a Playground,
-        selection: &Selection,
-    ) -> &'a Playground {
-        let is_about_crash = self.coming.is_some()
-            && selection.controls.is_some()
-            && playground.situation() == Situation::LeaderCrashes;
-        if is_about_crash {
-            playground
-        } else {
-            &self.settings
-        }
     }
 
     /// Whether requests with this last result take as long as the rates say. Those leave out the recovery from a fault.
@@ -213,12 +192,9 @@ impl Status {
         let past = &run.records()[..run.happened()];
         let last_fault = past.iter().rposition(is_fault).unwrap_or(0);
         for (index, violation) in run.violations().iter().enumerate() {
-            if violation.promise == Promise::NoAckedWriteLost {
-                self.loses_write = true;
-                if violation.at.index() < past.len() {
-                    self.losses.push(index);
-                    self.has_new_loss |= violation.at.index() >= last_fault;
-                }
+            if violation.promise == Promise::NoAckedWriteLost && violation.at.index() < past.len() {
+                self.losses.push(index);
+                self.has_new_loss |= violation.at.index() >= last_fault;
             }
         }
     }

@@ -5,13 +5,10 @@ use replication::scenario::{ProtocolKind, ReadPolicy, Scenario};
 use scene::quantity::{listed, wait_words};
 use text::{tr, trn};
 
-use crate::live::TwoWriters;
+use crate::mode_rows::is_stall;
 use crate::payment::reads_then_writes;
 use crate::summary::unbroken;
-use crate::{Activity, Detail, Mode, Playground, RateCache, Situation, Summary};
-
-/// A cell notes the wait if a fault makes it this much longer than twice the usual one, in microseconds.
-const STALL_US: u64 = 500_000;
+use crate::{Activity, Batch, Detail, Mode, Playground, RateCache, Situation, Summary};
 
 /// The table for the visitor's activity, sliders and extras. Its results come from a [`RateCache`].
 pub struct ModeTable {
@@ -31,8 +28,6 @@ pub struct Column {
     pub is_preset: bool,
     /// Its settings while nothing fails.
     pub playground: Playground,
-    /// What becomes of two writers. Traffic has no such situation, so its table says it.
-    pub two_writers: TwoWriters,
     /// Where reads go, unless to any copy.
     reads: String,
     /// How a payment is made if two pay at once.
@@ -55,7 +50,6 @@ impl ModeTable {
             Column {
                 is_preset: preset.is_some(),
                 name: preset.unwrap_or(mode.name()).to_owned(),
-                two_writers: TwoWriters::of(run.scenario()),
                 reads: reads(&playground.round_without_faults().scenario),
                 operation: if reads_then_writes(run.as_ref()) {
                     tr!("read, then write")
@@ -72,13 +66,26 @@ impl ModeTable {
         }
     }
 
+    /// The next runs that the cells of some situations need.
+    pub fn next_batch(
+        playground: &Playground,
+        modes: &[Mode],
+        situations: &[Situation],
+        cache: &RateCache,
+    ) -> Option<Batch> {
+        situations.iter().find_map(|situation| {
+            let row = playground.in_situation(*situation);
+            (modes.iter()).find_map(|mode| cache.batch_for(&row.in_mode(*mode)))
+        })
+    }
+
     /// What the table shows. `None` until all of it is measured.
     pub fn headline(&self, cache: &RateCache) -> Option<String> {
         let mut winners = Vec::new();
         for column in &self.columns {
-            let mut wins = !column.two_writers.is_harm();
-            for situation in self.activity.situations() {
-                wins &= column.is_flawless(*situation, cache)?;
+            let mut wins = true;
+            for situation in Situation::ALL {
+                wins &= column.is_flawless(situation, cache)?;
             }
             winners.extend(wins.then_some(&*column.name));
         }
@@ -140,7 +147,7 @@ impl Column {
                 Some(0) => tr!("writes go on").to_owned(),
                 Some(us) => tr!("no writes for {time}", time = unbroken(&wait_words(us))),
             },
-            _ if wait_us > 2 * self.write_wait_us(cache)? + STALL_US => {
+            _ if is_stall(wait_us, cell.setup) => {
                 tr!("waits {time}", time = unbroken(&wait_words(wait_us)))
             }
             _ => String::new(),

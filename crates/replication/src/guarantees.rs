@@ -199,7 +199,9 @@ impl<'a> Premises<'a> {
             }
             // A read of two partitions is two requests, and a write can come between them.
             Promise::ConsistentPrefix => leader_stays && structure.partitions == 1,
-            Promise::NoAckedWriteLost => leader_stays || is_calm && self.survives_failover(),
+            Promise::NoAckedWriteLost => {
+                leader_stays || is_calm && self.survives_failover() || self.survives_any_election()
+            }
             Promise::NoSilentOverwrite => true,
             _ => false,
         }
@@ -223,10 +225,19 @@ impl<'a> Premises<'a> {
             && (settings.visible != Visible::OnCommit || settings.ack == Ack::Quorum)
     }
 
+    /// Whether a leader answers a read only while a majority still follows it, and then with every committed write.
+    fn leader_confirms_reads(&self) -> bool {
+        self.settings.leader_reads == LeaderReads::Confirmed
+            && self.settings.ack == Ack::Quorum
+            && self.survives_any_election()
+    }
+
     /// Whether each replica that the client may read does so.
     fn reads_show_all_done(&self) -> bool {
         self.reads == ReadPolicy::Leader && self.leader_shows_all_done()
-            || self.is_calm() && self.all_show_when_done()
+            || self.reads == ReadPolicy::Leader && self.leader_confirms_reads()
+            || (self.is_calm() || self.settings.ack == Ack::Sync && self.survives_any_election())
+                && self.all_show_when_done()
     }
 
     /// Whether every replica shows a write before the writer's next read can be there.
@@ -266,6 +277,26 @@ impl<'a> Premises<'a> {
             && is_found
             && self.settings.ack_when != AckWhen::Received
             && self.settings.options.backlog != Backlog::Discarded
+    }
+
+    /// Whether every later leader has each acknowledged write, even if links are cut, and a running leader is replaced.
+    ///
+    /// A replica acknowledges nothing for an old leader once it has voted in a newer epoch. So each election that hears one of
+    /// the write's replicas finds it. A leader that tires of waiting, as in semi-sync, can be alone with a write.
+    fn survives_any_election(&self) -> bool {
+        let (settings, structure) = (self.settings, self.structure);
+        let w = usize::from(least_copies(self.scenario));
+        let meets_every_majority = structure.promotion == Promotion::Majority
+            && w + structure.majority() > structure.nodes.into();
+        let is_found = match settings.ack {
+            Ack::Sync => true,
+            Ack::Quorum | Ack::Standbys { .. } => meets_every_majority,
+            _ => false,
+        };
+        is_found
+            && self.crashed.len() < w
+            && settings.ack_when != AckWhen::Received
+            && settings.options.backlog != Backlog::Discarded
     }
 
     fn with_many_leaders(&self, promise: Promise) -> bool {

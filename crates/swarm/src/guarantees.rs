@@ -27,15 +27,18 @@ pub fn judge(scenario: &Scenario, seed: u64, outcomes: &mut SeedResults) {
     if seed % EVERY != 1 {
         return;
     }
-    // Under the whole script, the core claims next to nothing. So the run has up to two of its crashes.
+    // Under the whole script, the core claims next to nothing. So the run has up to two of its crashes, and half of the runs its cuts.
     let script = scenario.document["script"].as_array().into_iter().flatten();
-    let crashes: Json = script
-        .filter(|entry| entry.get("crash").is_some())
+    let crashes = script.clone().filter(|entry| entry.get("crash").is_some());
+    let has_cuts = seed / EVERY % 2 == 1;
+    let cuts = script.filter(|entry| has_cuts && entry.get("cut").or(entry.get("heal")).is_some());
+    let faults: Json = crashes
         .take((seed % 3) as usize)
+        .chain(cuts)
         .cloned()
         .collect();
     let changes = [
-        ("/script", crashes),
+        ("/script", faults),
         ("/network/loss_percent", json!(0)),
         ("/limits/time_ms", json!(5_000)),
     ];
@@ -51,7 +54,7 @@ pub fn judge(scenario: &Scenario, seed: u64, outcomes: &mut SeedResults) {
             outcomes.held_to.push("what the core guarantees");
             if run.verdict(promise).state == State::Broken {
                 outcomes.wrong.push(format!(
-                    "broken with {} crashes, although guaranteed: {}",
+                    "broken with {} faults and repairs, although guaranteed: {}",
                     scenario.script.len(),
                     promise.name()
                 ));

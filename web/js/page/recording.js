@@ -8,7 +8,7 @@
   const films = [.../** @type {NodeListOf<SVGSVGElement>} */ (still.querySelectorAll('.film'))];
 
   /** The groups of the recording's controls. In each, the page has the same ones in the same order. */
-  const GROUPS = ['.activities button', '.play', '.mode-table input', '.sliders input', '.what-if button', '.more-settings'];
+  const GROUPS = ['.activities button', '.play', '.sidebar-tabs button', '.mode-table input', '.mode-cell', '.sliders input', '.what-if button', '.sidebar-links button'];
   /** @type {Set<Element>} Those that the visitor has used, in the order of their last use. */
   const used = new Set();
   /** @type {Promise<unknown> | undefined} */
@@ -74,9 +74,10 @@
   // Notes what the visitor does with the controls before the program is there.
   function keepMoves() {
     const keep = (/** @type {Event} */ { target }) => {
-      const control = /** @type {HTMLInputElement} */ (target);
+      const control = /** @type {HTMLInputElement} */ (/** @type {Element} */ (target).closest('button, input'));
       used.delete(control);
       used.add(control);
+      if (control.role === 'tab') openTab(control);
       if (control.type !== 'range') return;
       const word = control.dataset.words.split('|')[control.valueAsNumber - Number(control.min)];
       control.previousElementSibling.lastElementChild.textContent = word;
@@ -95,6 +96,11 @@
       const isChanged = input.type === 'range' ? input.value !== input.defaultValue : input.checked && !input.defaultChecked;
       if (isChanged) input.dispatchEvent(new Event('input', { bubbles: true }));
     }
+  }
+
+  function openTab(/** @type {HTMLElement} */ tab) {
+    tab.parentElement.parentElement.dataset.tab = tab.dataset.tab;
+    for (const each of tab.parentElement.children) each.ariaSelected = String(each === tab);
   }
 
   // Removes the recording. The page's own controls get its focus, and repeat the visitor's moves.
@@ -119,7 +125,7 @@
       const own = onPage(control);
       if (own?.type === 'range') {
         own.value = /** @type {HTMLInputElement} */ (control).value;
-        own.dispatchEvent(new Event('input', { bubbles: true }));
+        for (const type of ['input', 'change']) own.dispatchEvent(new Event(type, { bubbles: true }));
       } else own?.click();
     }
   }

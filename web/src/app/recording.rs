@@ -4,6 +4,7 @@
 //! SVG. `web/js/page/recording.js` shows it, and removes it once the app has rendered its own picture.
 
 use std::hint::black_box;
+use std::iter::successors;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -139,4 +140,18 @@ fn visible_recording() -> Option<SvgsvgElement> {
     }
     let element = document.query_selector(".still:not(.elsewhere) .film");
     element.ok().flatten()?.dyn_into().ok()
+}
+
+/// What the cells of the recording's table of modes contain, row by row. Nothing once the recording is gone, or if it is not
+/// in the page's language.
+pub fn table_cells() -> Vec<Html> {
+    let document = platform::document().filter(|_| !text::language::is_translating());
+    let first = document.and_then(|document| document.query_selector(".still .mode-row").ok()?);
+    let rows = successors(first, Element::next_element_sibling);
+    let cells = rows.flat_map(|row| {
+        successors(row.first_element_child(), Element::next_element_sibling).skip(1)
+    });
+    cells
+        .map(|cell| Html::from_html_unchecked(cell.inner_html().into()))
+        .collect()
 }

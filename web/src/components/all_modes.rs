@@ -67,14 +67,11 @@ fn by_situation(app: &AppContext, table: &ModeTable) -> Html {
                         for column in &table.columns { <td>{ wait(app, table, column, Column::read_wait_us) }</td> }
                     </tr>
                 }
-                for situation in table.activity.situations().iter().copied() {
+                for situation in Situation::ALL {
                     <tr>
                         <th scope="row">{ scene_name(situation.scene()) }<small>{ situation.question(table.activity) }</small></th>
                         for column in &table.columns { { cell(app, column, situation) } }
                     </tr>
-                }
-                if table.activity == Activity::Live {
-                    <tr><th scope="row">{ tr!("Two writers") }</th>for column in &table.columns { { two_writers(column) } }</tr>
                 }
             </tbody>
         </>
@@ -84,17 +81,14 @@ fn by_situation(app: &AppContext, table: &ModeTable) -> Html {
 fn by_mode(app: &AppContext, table: &ModeTable) -> Html {
     html! {
         <>
-            <thead><tr><td></td>for situation in table.activity.situations() { <th scope="col">{ scene_name(situation.scene()) }</th> }
-                if table.activity == Activity::Live { <th scope="col">{ tr!("Two writers") }</th> }
-            </tr></thead>
+            <thead><tr><td></td>for situation in Situation::ALL { <th scope="col">{ scene_name(situation.scene()) }</th> }</tr></thead>
             <tbody>
                 for column in &table.columns {
                     // The name of a preset is too long for the first column.
                     if column.is_preset { <tr aria-hidden="true"><th colspan="6">{ &column.name }</th></tr> }
                     <tr>
                         <th scope="row"><div class={column.is_preset.then_some("unseen")}>{ &column.name }</div>{ wait(app, table, column, Column::write_wait_us) }</th>
-                        for situation in table.activity.situations() { { cell(app, column, *situation) } }
-                        if table.activity == Activity::Live { { two_writers(column) } }
+                        for situation in Situation::ALL { { cell(app, column, situation) } }
                     </tr>
                 }
             </tbody>
@@ -124,11 +118,6 @@ fn wait(
             <svg aria-hidden="true"><rect width={format!("{}%", 100 * own_us / longest_us)} height="100%" rx="3"/></svg>
         </span>
     }
-}
-
-fn two_writers(column: &Column) -> Html {
-    let is_harm = column.two_writers.is_harm();
-    html! { <td class={classes!("two-writers", is_harm.then_some("t-bad"))}>if is_harm { { "✗ " } }{ column.two_writers.words() }</td> }
 }
 
 fn cell(app: &AppContext, column: &Column, situation: Situation) -> Html {

@@ -1,6 +1,7 @@
 //! A figure: caption, stage or diagram, and player. A page can have several, because no figure uses
 //! global state.
 
+use playground::Setup;
 use text::tr;
 use yew::prelude::*;
 
@@ -44,6 +45,8 @@ pub fn Figure(props: &Props) -> Html {
         || (app.store().playground()).is_some_and(|playground| {
             !playground.extras.is_empty() || !playground.actions.is_empty()
         });
+    // The text around a figure with chosen controls says what it is about.
+    let has_subject = app.store().is_playground() && app.store().selection.controls.is_none();
     // The full playground prints what is on the screen.
     let has_still = props.is_small || !app.store().is_playground();
     html! {
@@ -52,6 +55,7 @@ pub fn Figure(props: &Props) -> Html {
                 <Late app={app.clone()} view={LateView::AllModes}/>
             } else {
                 <div class={classes!("heading", (!app.store().is_playground()).then_some("of-story"))}>
+                    if has_subject { <p class="subject">{ Setup::of(&app.store().scenario).subject() }</p> }
                     { per_tick(app, RenderGroup::Caption, caption) }
                     if has_lamps { { per_tick(app, RenderGroup::Caption, lamps) } }
                     if app.store().live_traffic().is_some() {

@@ -142,9 +142,14 @@ fn whole(app: &AppContext, is_small: bool) -> Html {
     );
     let has_toolbar = !is_survey && !is_lecture && !store.is_playground();
     let has_more = !is_lecture && !is_small;
+    // A slider reports a change when it is let go.
+    let onchange = {
+        let app = app.clone();
+        move |_| app.release_slider()
+    };
     let toolbar = || html! { <Toolbar app={app.clone()} {has_more}/> };
     html! {
-        <@{routing::landmark_tag("main")} {class} tabindex="-1" data-figure="" data-run-title={store.scenario.title.clone()}>
+        <@{routing::landmark_tag("main")} {class} tabindex="-1" data-figure="" data-run-title={store.scenario.title.clone()} {onchange}>
             if is_lecture { <Late app={app.clone()} view={LateView::Lecture}/> }
             if has_toolbar && !is_small { { toolbar() } }
             if is_survey {
@@ -154,7 +159,7 @@ fn whole(app: &AppContext, is_small: bool) -> Html {
                 { notices(app) }
             }
             if has_toolbar && is_small { { toolbar() } }
-            if !is_survey && store.is_playground() { <Sidebar app={app.clone()} {has_more}/> }
+            if !is_survey && store.is_playground() { <Sidebar app={app.clone()}/> }
             if panel.is_some() {
                 <section class="inspector" aria-label={tr!("Panel")}><Inspector app={app.clone()}/></section>
             }

@@ -7,7 +7,7 @@ use controls::links::address::Address;
 use controls::store::{Intent, PanelTab, RunPicture};
 use gloo_timers::callback::Timeout;
 use playground::live::RateChart;
-use playground::{Batch, Control, Playground, Rates};
+use playground::{Batch, ModeRows, ModeTable, Playground, Rates, Situation};
 use yew::prelude::*;
 
 use super::requests::MeasureRates;
@@ -87,7 +87,17 @@ impl Measuring {
         match self.pending.take().zip(rates) {
             // Storing it would render the page once more under the moving finger.
             Some(((batch, _), _)) if self.has_slid_past(&batch.settings) => {}
-            Some(((batch, _), rates)) => self.app.dispatch(Intent::AddRates(batch, rates.into())),
+            Some(((batch, _), rates)) => {
+                let store = self.app.store();
+                let is_open = store
+                    .playground()
+                    .is_some_and(|open| open.with_seed(0) == batch.settings);
+                self.app.dispatch(Intent::AddRates(batch, rates.into()));
+                // The rates may know a seed that the few runs at the slider's release have not found.
+                if is_open && !store.is_dragging() {
+                    self.app.release_slider();
+                }
+            }
             None => {
                 self.worker.take();
                 self.lacks_worker.set(true);
@@ -121,41 +131,27 @@ impl Measuring {
             .playground()
             .filter(|_| self.pending.borrow().is_none());
         let Some(batch) = idle.and_then(|playground| {
-            let mut modes = store.selection.shown_modes(playground.setup.mode);
-            if store.picture == RunPicture::AllModes {
-                // The first row is usually known from the buttons, so its half may be the larger one.
-                let rows = playground.activity().situations();
-                let (first, second) = rows.split_at(rows.len().div_ceil(2));
+            let (selection, rates) = (&store.selection, &store.rates);
+            let in_force = store.status()?.settings;
+            let of_all_modes = || {
+                let (first, second) = Situation::ALL.split_at(2);
                 let own = if self.is_main { first } else { second };
-                own.iter().find_map(|row| {
-                    store
-                        .rates
-                        .next_batch_in(&playground.in_situation(*row), &modes)
-                })
-            } else {
-                let status = store.status()?;
-                let in_force = &status.settings;
+                let modes = selection.shown_modes(playground.setup.mode);
+                (store.picture == RunPicture::AllModes)
+                    .then(|| ModeTable::next_batch(playground, &modes, own, rates))?
+            };
+            // The faults at the end of the round come next, so that their rates are there in time.
+            let of_sidebar = || {
+                let mut all = [&in_force, playground].into_iter().filter(|_| self.is_main);
+                all.find_map(|settings| ModeRows::next_batch(settings, selection, rates))
+            };
+            let of_chart = || {
                 let has_chart =
                     store.panel == Some(PanelTab::Often) && store.live_traffic().is_some();
-                let of_chart = || {
-                    let chart = has_chart.then(|| RateChart::of(in_force))?;
-                    chart.next_batch(&store.rates, self.is_main.into())
-                };
-                if !store.selection.offers(&Control::Mode) {
-                    modes.clear();
-                }
-                // The faults at the end of the round come next, so that their rates are there in time.
-                let mut of_buttons = [
-                    status.compared_settings(playground, &store.selection),
-                    in_force,
-                    playground,
-                ]
-                .into_iter()
-                .filter(|_| self.is_main);
-                of_buttons
-                    .find_map(|settings| store.rates.next_batch_in(settings, &modes))
-                    .or_else(of_chart)
-            }
+                let chart = has_chart.then(|| RateChart::of(&in_force))?;
+                chart.next_batch(rates, self.is_main.into())
+            };
+            of_all_modes().or_else(of_sidebar).or_else(of_chart)
         }) else {
             return;
         };

@@ -14,7 +14,7 @@ use playback::simulation::{RunLabels, Simulation};
 use playground::live::WARM_UP;
 use playground::{
     ACTIONS_MAX, Action, Activity, ExtraSource, INJECTIONS_MAX, Mode, Parameter, Playground,
-    PlaygroundScene, Situation, Status, scene_name, start_of,
+    PlaygroundScene, Question, Situation, Status, scene_name, start_of,
 };
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
@@ -41,6 +41,10 @@ pub enum Click {
     Situation(Situation, Mode),
     /// Moves one of the sidebar's sliders to a position, and keeps the current event on the screen.
     Slide(Parameter, u32),
+    /// Lets a slider go. If a payment can go wrong with its settings, it gets a seed with which it does.
+    Release,
+    /// A cell of the table of modes. It plays the case whose result it shows.
+    Cell(Mode, Question),
     /// Replaces the playground's value after a change in the panel, possibly by a slider, and keeps the current event on the screen.
     Adjust(Playground, Option<SliderId>),
     /// Adds or removes a fix. A payment plays again, and the timeline compares it with the previous run.
@@ -53,11 +57,9 @@ pub enum Click {
     Card(Promise),
     /// Opens Why in live traffic: at the violation with this index, or else at one of the chosen promise.
     Why(Option<usize>),
-    /// Plays the episode again.
-    Again,
     /// Slowly replays the violation with this index, in live traffic.
     Replay(usize),
-    /// Resumes playback. After a payment's result or a replay, live traffic follows.
+    /// Resumes playback. At a payment's result, the episode plays again.
     Resume,
 }
 
@@ -126,7 +128,14 @@ impl OpenRound<'_> {
             // Live traffic is already open, so its button only resumes it.
             Click::Activity(PlaygroundScene::Live, _) | Click::Resume => self.resume_traffic(),
             Click::Activity(scene, mode) => self.play_scene(scene, mode),
+            // Its result is from a payment, which a figure with only some controls could not leave again.
+            Click::Situation(Situation::TwoPay, _) if self.state.selection.controls.is_some() => {
+                self.stay()
+            }
+            Click::Situation(Situation::TwoPay, mode) => self.play_cell(mode, Question::TwoWriters),
             Click::Situation(situation, mode) => self.inject(situation, mode),
+            Click::Release => self.stay(),
+            Click::Cell(mode, question) => self.play_cell(mode, question),
             Click::Slide(parameter, position) => self.slide(parameter, position),
             Click::Adjust(next, drag) => self.adjust(next, drag),
             Click::Try(next) => self.adjust(next, None),
@@ -138,7 +147,6 @@ impl OpenRound<'_> {
             Click::ShowViolation(promise, _) => replays::show_example(self.state, promise),
             Click::Card(promise) => replays::click_card(self.state, promise),
             Click::Why(violation) => replays::explain(self.state, violation),
-            Click::Again => self.play_again(),
             Click::Replay(violation) => replays::replay(self.state, violation),
         }
     }
@@ -153,16 +161,18 @@ impl OpenRound<'_> {
             }
             Click::Slide(parameter, position) => self.slide(parameter, position),
             Click::Adjust(next, drag) => self.adjust(next, drag),
+            Click::Release => self.show_worst_result(),
+            Click::Cell(mode, question) => self.play_cell(mode, question),
             Click::Try(next) => self.compare_fix(&next),
             Click::Intervene(actions) => self.add_actions(actions),
             Click::ShowViolation(promise, mode) => self.show_violation_in_payment(promise, mode),
-            Click::Again => self.play_again(),
             Click::Replay(violation) => replays::replay(self.state, violation),
             Click::Card(promise) => {
                 self.show_violation_in_payment(promise, self.playground.setup.mode)
             }
             Click::Why(_) => self.dispatch(Intent::ShowPanel(Some(PanelTab::Why))),
-            Click::Resume => self.resume_payment(),
+            Click::Resume if is_at_result(&self.state.run) => self.play_again(),
+            Click::Resume => self.dispatch(Intent::Play(None)),
         }
     }
 
@@ -214,6 +224,34 @@ impl OpenRound<'_> {
         self.play(next.with_worst_seed(&self.state.rates), PLAY_EPISODE, None)
     }
 
+    /// Live traffic plays a cell's case if it can. With two writers of one key, only a payment does.
+    fn play_cell(&self, mode: Mode, question: Question) -> Transition {
+        let is_live = self.playground.activity() == Activity::Live;
+        let settings = self.playground.in_mode(mode);
+        let case = question.example(&settings, &self.state.rates);
+        match question.situation() {
+            None if is_live => {
+                let mut transition = self.adjust(settings, None);
+                transition.state = transition.state.after(Intent::Play(None));
+                transition
+            }
+            None if case.scene() == settings.scene() && settings.actions.is_empty() => {
+                self.compare_modes(mode)
+            }
+            Some(situation)
+                if is_live && situation != Situation::TwoPay && case.actions.is_empty() =>
+            {
+                self.play(settings.traffic_in(situation), PLAY_EPISODE, None)
+            }
+            _ => {
+                let notice = is_live.then(|| {
+                    tr!("Live traffic can’t show this, so you are now in One payment.").to_owned()
+                });
+                self.play(case, PLAY_EPISODE, notice)
+            }
+        }
+    }
+
     fn play_again(&self) -> Transition {
         // This drops the user's faults that were repaired, and moves those after the result to the start.
         let next = self.playground.with_replayable_actions();
@@ -249,6 +287,11 @@ impl OpenRound<'_> {
     fn dispatch(&self, intent: Intent) -> Transition {
         let cursor = CursorTarget::At(self.state.run.now());
         Transition::in_same_run(self.state.after(intent), cursor)
+    }
+
+    /// Changes nothing.
+    fn stay(&self) -> Transition {
+        Transition::in_same_run(self.state.clone(), CursorTarget::At(self.state.run.now()))
     }
 
     // One payment.
@@ -294,14 +337,21 @@ impl OpenRound<'_> {
         }
     }
 
-    fn resume_payment(&self) -> Transition {
-        if !is_at_result(&self.state.run) {
-            self.dispatch(Intent::Play(None))
-        } else if self.state.leads_to_traffic() {
-            self.start_traffic(self.playground.setup.mode)
-        } else {
-            self.play_again()
+    /// Continues the drag, so that Back undoes both.
+    fn show_worst_result(&self) -> Transition {
+        let Some(drag) = self.state.last_slider() else {
+            return self.stay();
+        };
+        let next = self.playground.clone().with_worst_seed(&self.state.rates);
+        if next == *self.playground {
+            return self.stay();
         }
+        let edit = self.edit(next, Start::Hold, Some(self.state.notice.details.clone()));
+        Edit {
+            drag: Some(drag),
+            ..edit
+        }
+        .apply(self.state)
     }
 
     fn start_traffic(&self, mode: Mode) -> Transition {

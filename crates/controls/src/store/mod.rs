@@ -246,19 +246,13 @@ impl PageState {
         Some(run.with(|run, index| Status::at(playground, run, index)))
     }
 
-    /// Whether the play button leads from a payment's result to live traffic. A figure with only some controls would have no
-    /// way back, so it stays with the activity that it opened with.
-    pub fn leads_to_traffic(&self) -> bool {
-        self.selection.controls.is_none()
-            || Activity::of(&self.branches.first().scenario) == Some(Activity::Live)
-    }
-
-    /// The rates that the playground's caption cites. An exam hides them.
+    /// The rates that the playground's caption cites. An exam hides them, and a staged film has none.
     pub fn cited_rates(&self) -> Option<&PaymentRates> {
-        if self.is_exam {
+        let playground = self.playground()?;
+        if self.is_exam || !playground.is_unstaged_payment() {
             return None;
         }
-        self.rates.payment(self.playground()?)
+        self.rates.payment(playground)
     }
 
     /// How far live traffic has come. During a replay, the cursor is elsewhere.
@@ -346,6 +340,11 @@ impl PageState {
     /// Whether a slider is moving. Only the picture follows it at once, and slower components wait until it rests.
     pub fn is_dragging(&self) -> bool {
         self.drag.as_ref().is_some_and(|drag| drag.is_moving)
+    }
+
+    /// The slider whose drag has made the open run, unless something else has happened since.
+    pub fn last_slider(&self) -> Option<SliderId> {
+        Some(self.drag.as_ref()?.slider.clone())
     }
 
     /// Whether an edit by `slider` would continue the drag that made the open run.

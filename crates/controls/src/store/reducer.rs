@@ -110,8 +110,6 @@ impl PageState {
             }
             Intent::ShowPanel(tab) => {
                 self.panel = tab;
-                // The lecture view has no room for the panel.
-                self.is_lecture &= tab.is_none();
                 // Live traffic must not resume while the user reads about the replayed violation.
                 if self.playback == Playback::AfterReplay {
                     self.pause();

@@ -27,7 +27,7 @@ impl Visitor {
         assert!(self.follow_round(), "it is live traffic");
     }
 
-    fn link(&self) -> String {
+    pub(super) fn link(&self) -> String {
         let at = |run: &dyn replication::run::Run| {
             address::of_run(
                 &self.store,
@@ -154,23 +154,18 @@ fn the_buttons_of_two_modes_have_the_measure_of_the_headline_and_the_wait() {
     let visitor = Visitor::at("#knobs=mode&choices=async,sync&lanes=read-your-writes&v=4");
     let (value, selection) = (visitor.value(), &visitor.store.selection);
     let mut rates = RateCache::default();
-    while let Some(batch) = rates.next_batch_in(&value, &selection.shown_modes(Mode::Async)) {
+    while let Some(batch) = ModeRows::next_batch(&value, selection, &rates) {
         rates.add(&batch, batch.measure());
     }
-    let ModeRows {
-        heads,
-        rows,
-        conflicts,
-    } = ModeRows::of(&value, selection, &rates);
+    let ModeRows { questions, rows } = ModeRows::of(&value, selection, &rates);
     let rows = String::from_iter(
         rows.iter()
-            .map(|row| format!("{}: {}\n", row.mode.name(), row.description(heads))),
+            .map(|row| format!("{}: {}\n", row.mode.name(), row.description(questions))),
     );
     expect_test::expect![[r#"
-        Async: Reads that miss her write: 42 % · A write usually waits: 53 ms
-        Sync: Reads that miss her write: ✓ never · A write usually waits: 441 ms · 1 copy down blocks all writes
+        Async: A write waits: 53 ms · Own write missed: 42 % · Leader crashes: data lost · A copy is down: goes on · Two writers: in order
+        Sync: A write waits: 441 ms · Own write missed: never · Leader crashes: safe, then stops · A copy is down: blocks · Two writers: in order
     "#]].assert_eq(&rows);
-    assert_eq!(conflicts, None);
     assert_eq!(rates.live(&value.in_mode(Mode::SemiSync)), None);
 }
 
@@ -178,10 +173,7 @@ fn the_buttons_of_two_modes_have_the_measure_of_the_headline_and_the_wait() {
 fn the_modes_of_a_figure_are_about_its_crash_from_the_start_and_admit_a_loss_by_two_faults() {
     let faults = "fault=leader-crashes";
     let second = format!("{faults}&fault=follower-down@11500");
-    for (faults, at_ms, gain) in [
-        (faults, 10_000, "✓\u{a0}safe"),
-        (&second, 14_000, "✗\u{a0}lost here"),
-    ] {
+    for (faults, at_ms, gain) in [(faults, 10_000, "safe"), (&second, 14_000, "lost here")] {
         let visitor = Visitor::at(&url_of(&format!(
             "mode=majority&knobs=mode&choices=majority&lanes=&v=4&{faults}"
         )));
@@ -190,8 +182,9 @@ fn the_modes_of_a_figure_are_about_its_crash_from_the_start_and_admit_a_loss_by_
         store.run.seek(SimTime(1000 * at_ms));
         let (status, mut rates) = (store.status().unwrap(), RateCache::default());
         rates.complete(&value);
-        let table = ModeRows::at(&status, &value, &store.selection, &rates);
-        assert_eq!(table.rows[0].cells.as_ref().unwrap()[0].words, gain);
+        rates.complete(&value.payment_in(Situation::LeaderCrashes));
+        let table = ModeRows::at(&status, &store.selection, &rates);
+        assert_eq!(table.rows[0].cells[2].as_ref().unwrap().words, gain);
         let caption = store.run.with(|run, index| {
             playground::live::caption(&status, &store.selection, (run, index), &rates)
         });
@@ -321,8 +314,8 @@ fn url_of(parameters: &str) -> String {
 }
 
 #[test]
-fn a_payment_with_only_some_controls_plays_again_and_does_not_lead_into_live_traffic() {
-    let mut visitor = Visitor::at("#playground?knobs=w");
+fn the_round_button_plays_a_payment_again_at_its_result() {
+    let mut visitor = Visitor::at("#playground");
     visitor.click(Click::Resume).finish().click(Click::Resume);
     assert_ne!(visitor.value().activity(), Activity::Live);
     assert!(visitor.store.playback.is_playing() && !is_at_result(&visitor.store.run));

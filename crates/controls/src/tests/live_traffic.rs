@@ -23,7 +23,7 @@ use crate::texts::announcements::ViolationAnnouncer;
 
 fn visitor() -> Visitor {
     let mut visitor = Visitor::new();
-    visitor.click(Click::Resume);
+    visitor.click(Click::Activity(PlaygroundScene::Live, Mode::Async));
     visitor
 }
 

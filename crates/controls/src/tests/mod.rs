@@ -16,4 +16,5 @@ mod stories;
 mod typed_urls;
 mod url_is_screen;
 pub(crate) mod visitor;
+mod worst_case;
 mod written_links;

@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use playback::episode::user_action_times;
-use playground::{Mode, ModeRows, OPENING, Parameter, Setup, Situation};
+use playground::{Mode, OPENING, Parameter, Setup, Situation};
 use replication::fixes::{Fix, candidates};
 use replication::primitives::ids::{ClientId, NodeId};
 use replication::primitives::time::SimTime;
@@ -46,7 +46,7 @@ fn follow(visitor: &mut Visitor, step: &str) {
             Situation::ALL.map(Situation::scene)[usize::from(number(1))],
             value.setup.mode,
         )),
-        "again" => visitor.click(Click::Again),
+        "again" => visitor.click(Click::Resume),
         name => visitor.click(
             match ["N", "W", "R", "lag"]
                 .iter()
@@ -92,15 +92,10 @@ fn known_sequences_give_their_screens() {
         line.split(", ").for_each(|step| follow(&mut visitor, step));
         rates = visitor.measure().store.rates.clone();
         let (value, said, (down, cuts)) = (visitor.value(), visitor.caption(), faults(&visitor));
-        let modes = ModeRows::of(&value, &visitor.store.selection, &rates);
-        let cells = modes.rows.into_iter().filter_map(|row| row.cells);
-        let rows = String::from_iter(
-            cells.map(|[gain, price]| format!(", {} | {}", gain.words, price.words)),
-        );
         let w = Setup::of(&visitor.store.scenario).w;
         writeln!(
             screens,
-            "{line}\n  {}\n  W {w}, down {down:?}, {cuts} cut{rows}",
+            "{line}\n  {}\n  W {w}, down {down:?}, {cuts} cut",
             format!("{} {}", said.headline, said.text).trim_end()
         )
         .unwrap();
@@ -134,12 +129,12 @@ pub(super) fn do_anything(visitor: &mut Visitor, random: &mut Random, presets: &
             Click::Slide(parameter, random.between(first, last))
         }
         5 => match &candidates(&visitor.store.scenario, promise)[..] {
-            [] => Click::Again,
+            [] => Click::Resume,
             fixes => Click::Try(value.with_fix(&pick(random, fixes)).unwrap()),
         },
         6 => Click::Adjust(value.with_preset(&pick(random, presets)).unwrap(), None),
         7 => Click::ShowViolation(promise, value.setup.mode),
-        8 => Click::Again,
+        8 => Click::Resume,
         9 if let Some(parent) = visitor.store.branches.parent() => {
             visitor.enter(story::go_to_branch(&visitor.store, parent.id).unwrap());
             return true;

@@ -1,6 +1,6 @@
 //! Every link that the page writes opens the same run again, without a notice.
 
-use playground::{Mode, OPENING, Parameter, Playground, PlaygroundScene};
+use playground::{Mode, OPENING, Parameter, Playground, PlaygroundScene, Question};
 use replication::fixes::candidates;
 use replication::primitives::ids::{ClientId, NodeId, Place, RegionId};
 use replication::primitives::time::SimTime;
@@ -102,7 +102,7 @@ fn any_click(visitor: &Visitor, random: &mut Random, presets: &[Preset]) -> Opti
             random,
             &[
                 Click::ShowViolation(promise, mode),
-                Click::Again,
+                Click::Cell(mode, Question::BigSide),
                 Click::Resume,
             ],
         ),

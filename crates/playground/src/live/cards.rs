@@ -23,8 +23,9 @@ pub fn cards(
         .then(|| cache.complete_live(&playground.fault_free_traffic()))
         .flatten();
     let card = |promise: Promise| {
-        let (standing, rate) = match rates {
-            Some(rates) => rate(promise, Outlook::of(promise, rates, status)),
+        let outlook = rates.map(|rates| Outlook::of(promise, rates, status));
+        let (standing, rate) = match &outlook {
+            Some(outlook) => rate(promise, outlook),
             None => (Standing::Untested, "…".to_owned()),
         };
         let steady = rates.filter(|rates| rates.is_complete() && !status.is_recovering);
@@ -36,6 +37,7 @@ pub fn cards(
         Card {
             promise,
             standing,
+            short_rate: outlook.and_then(short_rate).unwrap_or_else(|| rate.clone()),
             rate,
             rule: note.unwrap_or(Card::usual_rule(promise)).to_owned(),
             is_chosen: promise == selection.chosen(),
@@ -45,9 +47,9 @@ pub fn cards(
     selection.cards().into_iter().map(card).collect()
 }
 
-fn rate(promise: Promise, outlook: Outlook) -> (Standing, String) {
+fn rate(promise: Promise, outlook: &Outlook) -> (Standing, String) {
     let is_alices = promise == Promise::ReadYourWrites;
-    let rate = match &outlook {
+    let rate = match outlook {
         Outlook::Breaks(percent) | Outlook::WillBreak(percent) => {
             let percent = unbroken(percent);
             match (matches!(outlook, Outlook::Breaks(_)), is_alices) {
@@ -69,6 +71,18 @@ fn rate(promise: Promise, outlook: Outlook) -> (Standing, String) {
         _ => Standing::Broken,
     };
     (standing, rate)
+}
+
+/// The headline says what the chosen rate is a share of. `None` if the rate is short as it is.
+fn short_rate(outlook: Outlook) -> Option<String> {
+    Some(match outlook {
+        Outlook::Breaks(percent) => tr!("broken in {percent}", percent = unbroken(&percent)),
+        Outlook::WillBreak(_) => tr!(context: "a promise", "will break").to_owned(),
+        Outlook::BrokenHere => tr!(context: "a promise", "broken here").to_owned(),
+        Outlook::Unseen => tr!(context: "a promise", "kept so far").to_owned(),
+        Outlook::Untested => tr!(context: "result of a mode", "no reads").to_owned(),
+        Outlook::Guaranteed => return None,
+    })
 }
 
 /// Says why, if a fault has made violations rarer. Students don't expect that.

@@ -18,7 +18,6 @@ mod rates;
 mod requests;
 mod summary;
 mod tolerance;
-mod two_writers;
 
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
@@ -37,7 +36,6 @@ pub use rates::{LiveRates, SEEDS};
 pub use requests::{Request, RequestResult, Requests};
 pub use summary::Finding;
 pub use tolerance::Tolerance;
-pub use two_writers::TwoWriters;
 
 /// Where playback of a round begins.
 pub const WARM_UP: SimTime = SimTime(10_000_000);

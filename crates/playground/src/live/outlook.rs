@@ -7,7 +7,7 @@ use replication::run::Run;
 use scene::stage::traffic::is_drawn_read;
 
 use super::{FIRST_IN_SIGHT, LiveRates, lane_of};
-use crate::Status;
+use crate::{Activity, Status};
 
 /// What the rates say about a promise, unless the round on the screen contradicts them.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,12 +41,13 @@ impl Breaks {
         let own = run.violations().iter().enumerate();
         let mut own = own.filter(|(_, violation)| violation.promise == promise);
         let has_any = own.clone().next().is_some();
+        let is_film = Activity::of(run.scenario()) != Some(Activity::Live);
         let last = own.rfind(|(_, violation)| {
-            violation.at.index() < run.happened() && is_drawn_read(run, violation)
+            violation.at.index() < run.happened() && (is_film || is_drawn_read(run, violation))
         });
         let last = last.map(|(index, _)| violation_time(run, index));
         Breaks {
-            last: last.filter(|at| *at >= FIRST_IN_SIGHT),
+            last: last.filter(|at| is_film || *at >= FIRST_IN_SIGHT),
             has_any,
         }
     }

@@ -11,26 +11,36 @@ use crate::{Activity, Card, Film, Standing};
 
 /// The cards at the cursor of a film. Without a run, as in a picture for an exam, they give no verdict.
 pub fn cards(run: Option<&dyn Run>) -> [Card; 3] {
-    let is_chat =
-        run.and_then(|run| Activity::of(run.scenario())) == Some(Activity::Payment(Film::Chat));
+    let film = match run.and_then(|run| Activity::of(run.scenario())) {
+        Some(Activity::Payment(film)) => Some(film),
+        _ => None,
+    };
     PICTURED.map(|promise| {
         let standing = run.map_or(Standing::Untested, |run| standing(run, promise));
         let rate = match standing {
-            Standing::Broken => tr!("✗ in this run"),
+            Standing::Broken => tr!("broken in this run"),
             Standing::Guaranteed => tr!("✓ always kept"),
             Standing::Lucky => tr!("kept in this run"),
             Standing::Untested => tr!("show me"),
         };
         let rule = match promise {
-            Promise::ReadYourWrites if !is_chat => tr!("Alice should see her own payment."),
+            Promise::ReadYourWrites if film != Some(Film::Chat) => {
+                tr!("Alice should see her own payment.")
+            }
             _ => Card::usual_rule(promise),
         };
         Card {
             promise,
             standing,
             rate: rate.to_owned(),
+            short_rate: if standing == Standing::Broken {
+                tr!(context: "a promise", "broken here")
+            } else {
+                rate
+            }
+            .to_owned(),
             rule: rule.to_owned(),
-            is_chosen: false,
+            is_chosen: film.is_some_and(|film| film.promise() == promise),
             news: None,
         }
     })

@@ -36,7 +36,7 @@ impl Playground {
 
     /// Whether chance alone decides its result, so that other seeds can be compared with it. The other films' reads and the
     /// visitor's actions are timed for one run.
-    pub(crate) fn is_unstaged_payment(&self) -> bool {
+    pub fn is_unstaged_payment(&self) -> bool {
         self.activity == Activity::Payment(Film::OwnRead)
             && !self.is_arranged
             && self.actions.is_empty()

@@ -1,10 +1,13 @@
 //! A payment's results over many seeds. A result is guaranteed, or was never seen to go wrong, or has a rate.
 
+use std::ops::Range;
 use std::sync::Arc;
 
-use playback::episode::{Episode, FinishedOperation};
+use playback::episode::{ALICE, Episode, FinishedOperation};
+use replication::guarantees::is_guaranteed;
+use replication::promise::Promise;
 use replication::run::Run;
-use replication::trace::Outcome;
+use replication::trace::{Kept, Kind, Outcome};
 use serde::{Deserialize, Serialize};
 use text::tr;
 
@@ -15,6 +18,8 @@ use crate::{Detail, Mode, Playground, RateCache, Share, Situation, Summary, run_
 
 /// The runs behind the rates of a payment.
 pub const SEEDS: u32 = 100;
+/// The same for a film whose operations are timed. Chance hardly matters there, and each seed takes trial runs.
+const STAGED_SEEDS: u32 = 16;
 /// How many records a click may simulate to find a seed. The page stands still meanwhile.
 const CLICK_RECORDS_MAX: u32 = 20_000;
 
@@ -25,6 +30,10 @@ pub struct PaymentRates {
     endings: Vec<Option<Ending>>,
     /// Whether any of these results is not guaranteed.
     pub is_unproven: bool,
+    /// Whether no run at all can lose an acknowledged write.
+    pub is_durable: bool,
+    /// Whether some run has kept two concurrent writes side by side, or has merged them.
+    pub has_siblings: bool,
     write_waits: Durations,
     read_waits: Durations,
     /// How long nobody could write in each run.
@@ -35,10 +44,14 @@ impl PaymentRates {
     /// Runs a payment under `runs` seeds, from the playground's own on.
     pub fn measure(playground: &Playground, runs: u32) -> Self {
         // Without a leader, the crash hits the copy that acknowledges first.
-        let script_depends_on_seed = playground.situation == Situation::LeaderCrashes
-            && playground.setup.mode == Mode::Leaderless;
+        let script_depends_on_seed = !playground.is_unstaged_payment()
+            || playground.situation == Situation::LeaderCrashes
+                && playground.setup.mode == Mode::Leaderless;
         let mut round = Arc::new(playground.scenario());
-        let mut rates = Self::default();
+        let mut rates = Self {
+            is_durable: is_guaranteed(&round, Promise::NoAckedWriteLost, ALICE),
+            ..Self::default()
+        };
         for seed in (playground.seed..).take(runs as usize) {
             if script_depends_on_seed && seed != playground.seed {
                 round = Arc::new(playground.with_seed(seed).scenario());
@@ -52,6 +65,15 @@ impl PaymentRates {
         let result = PaymentResult::of(run);
         self.endings.push(result.map(|result| result.ending));
         self.is_unproven |= result.is_none_or(|result| !result.is_guaranteed);
+        self.has_siblings |= (run.records().iter()).any(|record| {
+            matches!(
+                record.kind,
+                Kind::Conflict {
+                    kept: Kept::Both | Kept::Merged,
+                    ..
+                }
+            )
+        });
         if let Some(result) = result {
             self.write_waits.add(result.wait_us);
         }
@@ -157,9 +179,19 @@ impl Playground {
         self.with_seed(self.find_worse_seed(cache).unwrap_or(self.seed))
     }
 
+    /// The seeds behind the rates of its film.
+    pub(crate) fn film_seeds(&self) -> Range<u32> {
+        0..if self.is_unstaged_payment() {
+            SEEDS
+        } else {
+            STAGED_SEEDS
+        }
+    }
+
     /// A seed whose result is worse than that of its own.
     fn find_worse_seed(&self, cache: &RateCache) -> Option<u64> {
-        let run = self.is_unstaged_payment().then(|| self.run())?;
+        let is_comparable = self.is_unstaged_payment() || cache.payment(self).is_some();
+        let run = is_comparable.then(|| self.run())?;
         let own = PaymentResult::of(run.as_ref())?;
         let is_worse = |ending: Ending| !ending.is_good() && ending > own.ending;
         if let Some(rates) = cache.payment(self) {

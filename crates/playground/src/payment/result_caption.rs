@@ -4,7 +4,7 @@ use playback::episode::{Episode, FinishedOperation, user_action_times};
 use replication::primitives::ids::OpId;
 use replication::promise::Promise;
 use replication::run::Run;
-use replication::scenario::PlaygroundScene as Scene;
+use replication::scenario::{PlaygroundScene as Scene, Winner};
 use replication::trace::{Kind, MessageKind, Outcome};
 use scene::Caption;
 use scene::narration::news;
@@ -16,7 +16,7 @@ use super::counterexample::why_kept;
 use super::result::{failed_write, reads_then_writes, tested_promise};
 use super::{Ending, Holders, PaymentResult};
 use crate::caption::Narrator;
-use crate::live::{TwoWriters, quorums_overlap};
+use crate::live::quorums_overlap;
 use crate::{Mode, Setup, ack_rule};
 
 impl Narrator<'_> {
@@ -111,8 +111,9 @@ impl Narrator<'_> {
         } else {
             tr!("Each leader subtracted from its own $100.")
         };
-        let headline = match TwoWriters::of(self.run.scenario()) {
-            TwoWriters::OneIsHidden => tr!("One payment hides the other."),
+        let headline = match self.run.scenario().settings.options.winner {
+            // A tree of revisions keeps the one that loses.
+            Winner::Edit => tr!("One payment hides the other."),
             _ => tr!("One payment overwrites the other."),
         };
         (

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use playback::episode::ALICE;
+use playback::episode::{ALICE, SECOND_PAYMENT};
 use replication::primitives::ids::{NodeId, OpId, Place};
 use replication::scenario::{Ack, ProtocolKind, Scenario, Settings, Trigger};
 use replication::trace::{Kind, MessageKind, Record};
@@ -10,10 +10,14 @@ use serde_json::{Value as Json, json};
 
 use super::payment::payment_delay_ms;
 use crate::setup::minority;
-use crate::{ActionKind, Mode, Playground, Setup, Situation, Target, run_to_end};
+use crate::{
+    Action, ActionKind, Mode, Playground, Setup, Situation, Target, TimedAction, run_to_end,
+};
 
 /// How soon after a writer hears "done" the leader crashes.
 pub(super) const CRASH_AFTER_US: u64 = 1_000;
+/// How long a split goes on after Bob's payment on the other side.
+const HEAL_AFTER_US: u64 = 1_000_000;
 
 /// The situation's entries for the script of this scenario.
 pub(super) fn script(playground: &Playground, fault_free: &Scenario) -> Vec<Json> {
@@ -70,6 +74,29 @@ pub(super) fn script(playground: &Playground, fault_free: &Scenario) -> Vec<Json
         Situation::TwoPay => {
             vec![json!({ "once": after_start(0), "client": "Bob", "add": { "balance": -30 } })]
         }
+    }
+}
+
+impl Playground {
+    /// The payment in a split, in which Bob pays on the other side once that has settled. The network heals after his payment.
+    pub(crate) fn payments_across_split(&self) -> Self {
+        let mut split = self.payment_in(Situation::NetworkSplits);
+        let wait_us = 1000 * settle_ms(&split, &split.round_without_faults().scenario);
+        let bob_pays = json!({ "client": "Bob", "write": { "balance": 70 } });
+        let after_his_payment = Trigger {
+            op: SECOND_PAYMENT,
+            begun: false,
+            wait_us: HEAL_AFTER_US,
+        };
+        let actions = [
+            (split.during_main_write(wait_us), bob_pays),
+            (after_his_payment, json!({ "heal": "all" })),
+        ];
+        split.actions = Vec::from(actions.map(|(when, entry)| TimedAction {
+            when: Some(when),
+            action: Action::of_url_entry(entry.as_object().cloned().unwrap_or_default()),
+        }));
+        split
     }
 }
 

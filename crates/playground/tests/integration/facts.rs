@@ -1,7 +1,7 @@
 //! Tests the facts beside the sliders against runs of live traffic and of payments.
 
 use playback::episode::{BOB, CAROL};
-use playground::live::{Requests, Tolerance, TwoWriters};
+use playground::live::{Requests, Tolerance};
 use replication::scenario::presets::presets;
 use trials::sweep;
 
@@ -142,36 +142,5 @@ fn with_more_machines_than_copies_the_fact_counts_machines() {
     ] {
         let fact = Tolerance::of(&live(&format!("preset={preset}"))).fact();
         assert_eq!(fact, expected);
-    }
-}
-
-#[test]
-fn two_writers_end_as_two_payments_do() {
-    let settings = [
-        "mode=multi-leader&with=(/protocol/conflicts:siblings)",
-        "mode=multi-leader&with=(/protocol/conflicts:merge)",
-        "mode=multi-leader&with=(/writes/policy:home)",
-    ];
-    let all = (MODES.map(|mode| format!("mode={mode}")).into_iter())
-        .chain(settings.map(str::to_owned))
-        .chain(
-            presets()
-                .into_iter()
-                .map(|preset| format!("preset={}", preset.id)),
-        );
-    for parameters in all {
-        let traffic = live(&parameters);
-        let expected = match TwoWriters::of(&traffic.scenario()) {
-            TwoWriters::TakeTurns | TwoWriters::BothStay => Ending::Both,
-            TwoWriters::OneIsRefused => Ending::Refused,
-            TwoWriters::OneIsHidden | TwoWriters::Overwrite => Ending::Conflict,
-        };
-        let result = traffic.payment_in(Situation::TwoPay).result().unwrap();
-        assert_eq!(result.ending, expected, "{parameters}");
-        assert_eq!(
-            TwoWriters::of(&traffic.scenario()) == TwoWriters::OneIsHidden,
-            parameters == "preset=couchdb",
-            "{parameters}"
-        );
     }
 }

@@ -17,6 +17,7 @@ mod failover;
 mod faults;
 mod leaderless;
 mod live;
+mod mode_rows;
 mod offers;
 mod preset_sliders;
 mod promises;

@@ -23,10 +23,7 @@ fn screen(parameters: &str, cache: &mut RateCache) -> String {
     index.update(run.as_ref());
     let status = &Status::at(&whole, run.as_ref(), &index);
     let playground = &status.settings;
-    while let Some(batch) = cache
-        .next_batch(playground)
-        .filter(|batch| batch.settings.setup == playground.setup)
-    {
+    while let Some(batch) = cache.next_batch(playground) {
         let sent = Address::read(&Address::of_playground(&batch.settings).to_string()).unwrap();
         assert_eq!(sent.to_playground().as_ref(), Ok(&batch.settings));
         let rates = batch.measure();
@@ -54,11 +51,11 @@ fn screen(parameters: &str, cache: &mut RateCache) -> String {
         modes: Some(Vec::new()),
         ..all.clone()
     };
-    let modes = ModeRows::at(status, &whole, &only_its_mode, cache);
+    let modes = ModeRows::at(status, &only_its_mode, cache);
     let lines = [
         format!("{headline} {text}"),
         format!("{} {}", summary.sign, summary.description()),
-        modes.rows[0].description(modes.heads),
+        modes.rows[0].description(modes.questions),
         cards.join("; "),
         facts.join("; "),
         tolerance.conditions(setup.mode),

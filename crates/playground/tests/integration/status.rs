@@ -284,23 +284,12 @@ fn each_claim_agrees_with_the_trace_up_to_the_cursor() {
             };
             let cards = playground::live::cards(&status, &selection, run, &cache, &[]);
             check_cards(&cards, &trace, run);
-            let table = ModeRows::at(&status, &playground, &selection, &cache);
-            let row = table
-                .rows
-                .iter()
-                .find(|row| row.mode == playground.setup.mode);
-            let [gain, price] = row.unwrap().cells.as_ref().unwrap();
-            assert!(status.leadership.vacancy.is_none() || price.words != "go on");
-            let claimed = if status.settings.has_lasting_fault() {
-                Promise::NoAckedWriteLost
-            } else {
-                selection.chosen()
-            };
-            let is_kept = run
-                .violations()
-                .iter()
-                .all(|violation| violation.promise != claimed);
-            assert!(is_kept || !gain.words.contains('✓'), "{gain:?}");
+            let table = ModeRows::at(&status, &selection, &cache);
+            let row = (table.rows.iter()).find(|row| row.mode == playground.setup.mode);
+            let rate = row.unwrap().cells[1].as_ref().unwrap();
+            let is_kept =
+                (run.violations().iter()).all(|violation| violation.promise != selection.chosen());
+            assert!(is_kept || rate.words != "never", "{rate:?}");
             let headline = Headline::at(&status, &selection, run, Some(rates));
             let chosen = cards.iter().find(|card| card.is_chosen).unwrap();
             check_headline(&headline, chosen, &status, &trace, run);

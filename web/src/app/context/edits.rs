@@ -59,6 +59,14 @@ impl AppContext {
         }
     }
 
+    /// Lets a payment go wrong if it can, after a slider has set its settings.
+    pub fn release_slider(&self) {
+        let store = self.store();
+        if store.last_slider().is_some() && store.live_traffic().is_none() {
+            self.click(Click::Release);
+        }
+    }
+
     /// From when on a changed setting would apply.
     pub fn scope(&self) -> Scope {
         if self.always_restarts {

@@ -1,8 +1,7 @@
 //! The switch between the playground's two activities.
 
 use controls::edit::playground::Click;
-use playground::{Activity, PlaygroundScene, Setup, scene_name};
-use text::tr;
+use playground::{Activity, Film, PlaygroundScene, Setup};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
@@ -25,7 +24,10 @@ fn switch(app: AppContext) -> Html {
         // The mode and the situation may have changed since this was rendered.
         let onclick = app.callback(move |app| {
             let store = app.store();
-            let payment = store.status().map(|status| status.situation().scene());
+            let payment = store.status().map(|status| match store.live_traffic() {
+                Some(_) => status.situation().scene(),
+                None => status.settings.scene(),
+            });
             if let Some(scene) = scene.or(payment) {
                 app.click(Click::Activity(scene, Setup::of(&store.scenario).mode));
             }
@@ -33,10 +35,15 @@ fn switch(app: AppContext) -> Html {
         html! { <button type="button" aria-pressed={is_pressed.to_string()} {onclick}>{ name }</button> }
     };
     let is_live = playground.activity() == Activity::Live;
+    let film = if is_live {
+        Activity::Payment(Film::OwnRead)
+    } else {
+        playground.activity()
+    };
     html! {
         <div class="switch activities">
-            { side(scene_name(PlaygroundScene::Live), Some(PlaygroundScene::Live), is_live) }
-            { side(tr!("One payment"), None, !is_live) }
+            { side(film.name(), None, !is_live) }
+            { side(Activity::Live.name(), Some(PlaygroundScene::Live), is_live) }
         </div>
     }
 }

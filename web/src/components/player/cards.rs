@@ -106,7 +106,7 @@ fn tab(app: &AppContext, card: Card) -> Html {
 }
 
 /// The arrow keys move the focus, and Enter or Space then chooses. Choosing at once could start a replay on the way.
-fn move_between_tabs(event: &KeyboardEvent) -> Option<()> {
+pub fn move_between_tabs(event: &KeyboardEvent) -> Option<()> {
     let (tab, list) = (
         platform::around(event, "[role=tab]")?,
         platform::around(event, "[role=tablist]")?,
@@ -128,14 +128,19 @@ fn class_of(card: &Card, is_lit: bool) -> Classes {
         Standing::Guaranteed => Some("kept"),
         Standing::Lucky | Standing::Untested => None,
     };
-    classes!("promise-card", standing, is_lit.then_some("lit"))
+    classes!(
+        "promise-card",
+        standing,
+        card.is_chosen.then_some("chosen"),
+        is_lit.then_some("lit")
+    )
 }
 
 fn contents(card: Card) -> Html {
     html! {
         <>
             <b>{ tr(card.promise.title()) }</b>{ " " }
-            <span class="rate">{ card.rate }</span>{ " " }
+            <span class="rate" data-short={card.short_rate}><span>{ card.rate }</span></span>{ " " }
             <small class="rule">{ card.rule }</small>
         </>
     }

@@ -11,8 +11,7 @@ pub mod notices;
 pub mod timeline;
 pub mod tools;
 
-use controls::edit::playground::{Click, is_at_result};
-use playground::{PlaygroundScene, scene_name};
+use controls::edit::playground::is_at_result;
 use replication::primitives::time::SimTime;
 use scene::quantity::{clock, moment};
 use text::tr;
@@ -21,12 +20,12 @@ use yew::prelude::*;
 use crate::app::chunks::{Late, LateView};
 use crate::app::context::{AppContext, RenderGroup};
 use crate::app::routing;
+use crate::components::sidebar::has_links;
 use crate::components::widgets::after_sliding::after_sliding;
 use crate::components::widgets::per_tick::per_tick;
 use crate::platform;
 use controls::store::{PanelTab, RunPicture, StopReason};
 use timeline::Timeline;
-use tools::PlayerTools;
 
 /// The number of places on the scrubber.
 const PLACES: u64 = 2000;
@@ -51,14 +50,12 @@ pub fn transport(app: &AppContext) -> Html {
         })
     };
     let is_at_result = store.is_playground() && !store.can_pause() && is_at_result(simulation);
-    let leads_on = is_at_result && store.leads_to_traffic();
     let (play, picture) = match (
         store.can_pause(),
         store.playback.stop_reason(),
         simulation.end_reason().is_some(),
     ) {
         (true, _, _) => (tr!(context: "button of the player", "Pause"), PAUSE),
-        _ if leads_on => (scene_name(PlaygroundScene::Live), PLAY),
         _ if is_at_result => (tr!("Play again"), AGAIN),
         (false, _, true) => (tr!("Play again"), AGAIN),
         (false, Some(StopReason::Violation | StopReason::Result), _) => {
@@ -74,20 +71,15 @@ pub fn transport(app: &AppContext) -> Html {
         "transport",
         shows_tools(app).then_some("with-tools"),
         is_traffic.then_some("of-traffic"),
+        has_cards(app).then_some("with-cards"),
         (!store.is_playground() && store.scenario.clients.len() > 2).then_some("of-many")
     );
     html! {
         <div {class} role="group" aria-label={tr!(context: "the controls that play a run", "Player")}>
-            <button type="button" class={classes!("primary", "play", leads_on.then_some("leads-on"))} onclick={app.callback(AppContext::toggle_playback)}>
+            <button type="button" class="primary play" title={store.is_playground().then_some(play)} onclick={app.callback(AppContext::toggle_playback)}>
                 <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={picture} fill="currentColor"/></svg>
                 <span>{ play }</span>
             </button>
-            if store.is_playground() && !is_traffic {
-                <button type="button" class="again" title={tr!("Play the same write and read again")} onclick={app.callback(|app| app.click(Click::Again))}>
-                    <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true"><path d={AGAIN} fill="currentColor"/></svg>
-                    <span>{ tr!(context: "button of the player", "Again") }</span>
-                </button>
-            }
             <div class="scrub">
                 if !is_traffic { { after_sliding(app, |app| html! { <Timeline {app}/> }) } }
                 <input
@@ -102,7 +94,7 @@ pub fn transport(app: &AppContext) -> Html {
                 />
             </div>
             <span class={classes!("time", (store.panel == Some(PanelTab::Settings)).then_some("of-settings"))} data-now-us={now.0.to_string()}>{ clock(now.0) }</span>
-            { after_sliding(app, |app| html! { <PlayerTools {app}/> }) }
+            if !has_links(&store) { { tools::player_tools(app) } }
             if is_traffic {
                 <Late app={app.clone()} view={LateView::Cards}/>
             } else if has_cards(app) {

@@ -8,28 +8,19 @@ use crate::app::progress::{self, NextStoryLink};
 use crate::app::routing;
 use crate::components::player::ended::ended;
 use crate::components::player::making::Making;
-use crate::platform;
-use controls::store::{PanelTab, StopReason};
+use crate::components::player::tools::{offers_undo, undo};
+use controls::store::StopReason;
 
 /// The notices that hold at the cursor. Usually there are none.
 pub fn notices(app: &AppContext) -> Html {
     let store = app.store();
-    let undo = {
-        let app = app.clone();
-        Callback::from(move |event: MouseEvent| {
-            let figure = platform::around(&event, "[data-figure]");
-            app.undo();
-            // The button disappears with its run. The next step is to play, so the player gets the focus.
-            platform::focus_on_player(figure);
-        })
-    };
     html! {
         <div class="notice-row">
             <Making app={app.clone()}/>
             { status(app) }
             if let Some(notice) = store.notice.text() { <span class="notice-words">{ notice }</span> }
-            if store.branches.parent().is_some() && store.comparison.is_none() && store.panel != Some(PanelTab::Settings) {
-                <button type="button" class="link" onclick={undo}>{ tr!("Undo your last change") }</button>
+            if offers_undo(&store) {
+                <button type="button" class="link undo" onclick={undo(app)}>{ tr!("Undo your last change") }</button>
                 <button type="button" class="link" onclick={app.callback(AppContext::compare_with_parent)}>{ tr!("Compare with the previous run") }</button>
             }
             if progress::is_at_end(app) && !routing::is_embedded() { <NextStoryLink app={app.clone()}/> }

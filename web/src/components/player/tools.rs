@@ -12,17 +12,24 @@ use super::{idle, shows_tools};
 use crate::app::auto_resume::auto_resume_checkbox;
 use crate::app::context::{AppContext, AppProps};
 use crate::app::routing;
+use crate::components::sidebar::has_links;
+use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
-use controls::store::RunPicture;
+use controls::store::{PageState, PanelTab, RunPicture};
 
 /// Everything in the player but the main button and the time line.
+pub fn player_tools(app: &AppContext) -> Html {
+    after_sliding(app, |app| html! { <PlayerTools {app}/> })
+}
+
 #[component]
-pub fn PlayerTools(props: &AppProps) -> Html {
+fn PlayerTools(props: &AppProps) -> Html {
     let app = &props.app;
     let store = app.store();
     let is_open = use_state_eq(|| false);
     let opener = use_node_ref();
     let is_single = store.comparison.is_none();
+    let is_link = has_links(&store);
     let close = {
         let (is_open, opener) = (is_open.clone(), opener.clone());
         Callback::from(move |()| {
@@ -56,24 +63,47 @@ pub fn PlayerTools(props: &AppProps) -> Html {
                     aria-expanded={is_open.to_string()}
                     onclick={toggle}
                     onkeydown={onkeydown.clone()}
-                >{ speed }</button>
+                >if is_link { { tr!("Speed") }{ " " } }{ speed }</button>
             }
             if shows_tools(app) || *is_open {
                 <div class="player-tools" {onkeydown}>
                     // A player with one row has no room for it beside the time line.
-                    if is_single { { switch(app, close) } }
+                    if is_single && !is_link { { switch(app, close) } }
                     { steps(app) }
                     { speed_slider(app) }
                     if is_single && !routing::is_embedded() && app.with(scene::is_told) { { auto_resume_checkbox(app) } }
                 </div>
             }
-            if is_single { { switch(app, Callback::noop()) } }
+            if is_single && !store.is_playground() { { switch(app, Callback::noop()) } }
+            // On a phone, the notice that has this button is far below the picture.
+            if offers_undo(&store) {
+                <button type="button" class="undo" aria-label={tr!("Undo your last change")} onclick={undo(app)}>{ tr!(context: "button", "Undo") }</button>
+            }
         </>
     }
 }
 
+/// Whether a story has a change to undo. The panel of settings has its own list of runs.
+pub fn offers_undo(store: &PageState) -> bool {
+    store.branches.parent().is_some()
+        && !store.is_playground()
+        && store.comparison.is_none()
+        && store.panel != Some(PanelTab::Settings)
+}
+
+/// The action of a button that undoes the last change.
+pub fn undo(app: &AppContext) -> Callback<MouseEvent> {
+    let app = app.clone();
+    Callback::from(move |event: MouseEvent| {
+        let figure = platform::around(&event, "[data-figure]");
+        app.undo();
+        // The button disappears with its run. The next step is to play, so the player gets the focus.
+        platform::focus_on_player(figure);
+    })
+}
+
 /// The switch between stage and diagram. It calls `then` after each choice.
-pub fn switch(app: &AppContext, then: Callback<()>) -> Html {
+fn switch(app: &AppContext, then: Callback<()>) -> Html {
     let side = |subject: RunPicture, name: &'static str| {
         let then = then.clone();
         let onclick = app.callback(move |app| {

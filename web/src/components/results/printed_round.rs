@@ -6,7 +6,7 @@ use std::rc::Rc;
 use controls::store::RunPicture;
 use playback::simulation::Simulation;
 use playground::picture::key_moment;
-use playground::{Control, ModeRows, Playground, Status, live};
+use playground::{Control, ModeRows, Playground, Question, Status, live};
 use replication::primitives::time::SimTime;
 use scene::Caption;
 use scene::export::frames::Frames;
@@ -97,7 +97,7 @@ fn view(app: &AppContext, drawn: &Drawn) -> Html {
         .unwrap_or_else(|| live::caption(&status, selection, (run, index), rates));
     let has_cards = store.live_traffic().is_some() && !is_compact(&store);
     let cards = has_cards.then(|| live::cards(&status, selection, run, rates, &[]));
-    let has_modes = selection.offers(&Control::Mode) && status.settings.has_mode_results();
+    let has_modes = selection.offers(&Control::Mode);
     html! {
         <div class="printed-still">
             if !app.is_exam { { caption(words) } }
@@ -107,7 +107,7 @@ fn view(app: &AppContext, drawn: &Drawn) -> Html {
                 if let Some(cards) = cards {
                     <ul>for card in cards { <li><b>{ tr(card.promise.title()) }</b>{ card.rate }</li> }</ul>
                 }
-                if has_modes { { results(&ModeRows::at(&status, &drawn.playground, selection, rates)) } }
+                if has_modes { { results(&ModeRows::at(&status, selection, rates)) } }
             }
         </div>
     }
@@ -115,22 +115,17 @@ fn view(app: &AppContext, drawn: &Drawn) -> Html {
 
 /// A column for each mode.
 fn results(modes: &ModeRows) -> Html {
-    let line = |(index, head): (usize, &'static str)| {
-        let cells = modes.rows.iter().map(|row| match &row.cells {
-            Some(cells) => {
-                html! { <td class={cells[index].tone.class()}>{ &cells[index].words }</td> }
-            }
+    let line = |(index, question): (usize, Question)| {
+        let cells = modes.rows.iter().map(|row| match &row.cells[index] {
+            Some(cell) => html! { <td class={cell.tone.class()}>{ cell.text() }</td> },
             None => html! { <td>{ "…" }</td> },
         });
-        html! { <tr><th>{ head }</th>{ for cells }</tr> }
+        html! { <tr><th>{ question.head() }</th>{ for cells }</tr> }
     };
     html! {
         <table>
             <tr><td></td>for row in &modes.rows { <th>{ row.mode.name() }if let Some(quorums) = &row.quorums { <small>{ quorums }</small> }</th> }</tr>
-            { for modes.heads.into_iter().enumerate().map(line) }
-            if let Some(conflicts) = &modes.conflicts {
-                <tr><td class="conflicts" colspan={(modes.rows.len() + 1).to_string()}>{ &conflicts.words }</td></tr>
-            }
+            { for modes.questions.into_iter().enumerate().map(line) }
         </table>
     }
 }

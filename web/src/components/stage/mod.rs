@@ -321,7 +321,7 @@ fn pointer_position(container: &NodeRef, event: &MouseEvent) -> Option<Point> {
     let zoom = platform::zoom(&container);
     Some(Point::new(
         (f64::from(event.client_x()) - bounds.left) / zoom,
-        (f64::from(event.client_y()) - bounds.top) / zoom,
+        (f64::from(event.client_y()) - bounds.top) / zoom + f64::from(container.scroll_top()),
     ))
 }
 

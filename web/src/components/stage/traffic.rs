@@ -9,7 +9,7 @@ use controls::edit::playground::Click;
 use controls::store::Overlay;
 use replication::primitives::time::SimTime;
 use scene::picture::geometry::{Point, Rect};
-use scene::stage::traffic::{Controls, Picture, View, controls};
+use scene::stage::traffic::{Controls, Picture, View, controls, legible_height};
 use text::language::title;
 use text::tr;
 use web_sys::Element;
@@ -60,12 +60,14 @@ pub fn TrafficStage(props: &AppProps) -> Html {
     let store = app.store();
     let container = use_node_ref();
     let layers = use_memo((), |()| LayerRefs::default());
-    let size = use_sight(app, &container);
-    let (width, height) = size;
+    let (width, room) = use_sight(app, &container);
+    let promise = store.selection.chosen();
+    let height = room.max(app.with(|run, index| legible_height(run, index, promise, width)));
+    let (size, scrolls) = ((width, height), height > room);
     let is_measured = width > 0.0;
     let view = View {
         size,
-        promise: store.selection.chosen(),
+        promise,
         selected: app.selected_violation(),
         hides_verdicts: app.is_exam,
     };
@@ -100,7 +102,7 @@ pub fn TrafficStage(props: &AppProps) -> Html {
         }
     };
     html! {
-        <div class={classes!("stage", "of-history", can_drag.then_some("draggable"))} ref={&container} data-stage-ready={is_measured.then_some("")}>
+        <div class={classes!("stage", "of-history", can_drag.then_some("draggable"), scrolls.then_some("scrolls"))} ref={&container} data-stage-ready={is_measured.then_some("")}>
             { svg_layer("past", &[&layers.past]) }
             { svg_layer("present", &[&layers.present]) }
             { svg_layer("moving", &[&layers.wires, &layers.chips]) }

@@ -27,6 +27,8 @@ pub const SPAN_US: u64 = 2_000_000;
 /// The least and the most height of a person's row, and its share of a copy's.
 const PERSON_H: (f64, f64) = (26.0, 76.0);
 const PERSON_SHARE: f64 = 0.66;
+/// The least height at which a copy's row has its name and its values.
+const COPY_H_LEGIBLE: f64 = 18.0;
 /// The most height of a copy's row.
 const COPY_H_MAX: f64 = 132.0;
 /// If the legend would leave less than this for a copy's row, there is none.
@@ -76,13 +78,30 @@ pub struct Layout {
     keys: u8,
 }
 
+/// The height of the strip for the red label, in a picture of this width.
+fn label_h(width: f64) -> f64 {
+    if width < NARROW_W { 22.0 } else { 26.0 }
+}
+
+/// The room for that strip: above Alice, and below Carol.
+fn strips_h(width: f64, people: usize) -> f64 {
+    label_h(width) * people.clamp(1, 2) as f64 + 2.0
+}
+
+/// The least height at which each row has its name and its values.
+pub(super) fn legible_height(now: &Moment<'_>, cast: Cast, width: f64) -> f64 {
+    let people = cast.people().count();
+    let rows_h = PERSON_H.0 * people as f64 + COPY_H_LEGIBLE * f64::from(now.structure.nodes);
+    LEAST.1.max(strips_h(width, people) + rows_h)
+}
+
 impl Layout {
     pub(super) fn of(now: &Moment<'_>, cast: Cast, (width, height): (f64, f64)) -> Layout {
         let size = (width.max(LEAST.0), height.max(LEAST.1));
         let is_narrow = size.0 < NARROW_W;
-        let label_h = if is_narrow { 22.0 } else { 26.0 };
+        let label_h = label_h(width);
         let (people, replicas) = (cast.people().count(), usize::from(now.structure.nodes));
-        let strips_h = label_h * people.clamp(1, 2) as f64 + 2.0;
+        let strips_h = strips_h(width, people);
         let heights = |legend_h: f64| {
             let room = size.1 - strips_h - legend_h;
             let even = room / (PERSON_SHARE * people as f64 + replicas as f64);

@@ -151,6 +151,12 @@ impl Context<'_> {
     }
 }
 
+/// The least height of a run's picture at which each row has its name and its values. A lower window has to scroll.
+pub fn legible_height(run: &dyn Run, index: &SceneIndex, promise: Promise, width: f64) -> f64 {
+    let now = &Moment::of(run, index);
+    layout::legible_height(now, Cast::of(now, promise), width)
+}
+
 impl Traffic {
     /// The picture at the run's cursor.
     pub fn picture(&mut self, run: &dyn Run, index: &SceneIndex, view: View) -> Picture {

@@ -1,0 +1,136 @@
+//! The table beside the picture, which shows the trilemma of writes. Each mode is a row, and each [`Question`] a column.
+//!
+//! A cell answers its question from the rates of its *case*: the same runs, in the same [`RateCache`], as All modes has.
+
+mod cells;
+mod questions;
+
+use replication::promise::Promise;
+use scene::Tone;
+use text::tr;
+
+use crate::live::{Outlook, lane_of};
+use crate::setup::majority;
+use crate::{Activity, Batch, Mode, Playground, RateCache, Selection, Setup, Status};
+pub use cells::Cell;
+pub(crate) use cells::is_stall;
+pub use questions::Question;
+
+/// The table, with the modes that a figure's author has chosen.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ModeRows {
+    /// Its columns.
+    pub questions: [Question; 5],
+    /// In the order of the screen.
+    pub rows: Vec<ModeRow>,
+}
+
+/// The row of one mode.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ModeRow {
+    /// The mode.
+    pub mode: Mode,
+    /// W and R, if neither the mode's name nor a slider says them.
+    pub quorums: Option<String>,
+    /// Its answer to each question, once that is measured.
+    pub cells: [Option<Cell>; 5],
+}
+
+impl ModeRows {
+    /// The table under some settings. Its results come from the `cache`.
+    pub fn of(settings: &Playground, selection: &Selection, cache: &RateCache) -> Self {
+        let questions = Question::columns(settings, selection);
+        let row = |mode| {
+            let own = settings.in_mode(mode);
+            let Setup { n, w, r, .. } = own.setup;
+            let is_chosen = mode == settings.setup.mode;
+            let are_known =
+                selection.controls.is_none() && (is_chosen || [w, r] == [majority(n); 2]);
+            ModeRow {
+                mode,
+                quorums: (mode == Mode::Leaderless && !are_known).then(|| format!("W={w} R={r}")),
+                cells: questions.map(|question| Cell::of(question, &own, cache, is_chosen)),
+            }
+        };
+        let modes = selection.shown_modes(settings.setup.mode);
+        ModeRows {
+            questions,
+            rows: modes.into_iter().map(row).collect(),
+        }
+    }
+
+    /// The table at the cursor of a round. Each case has one fault, so a repair or a second fault can break what all its runs
+    /// keep. The chosen mode then admits that.
+    pub fn at(status: &Status, selection: &Selection, cache: &RateCache) -> Self {
+        let mut table = Self::of(&status.settings, selection, cache);
+        let is_chosen = |row: &&mut ModeRow| row.mode == status.settings.setup.mode;
+        let cells = table.rows.iter_mut().filter(is_chosen);
+        for (question, cell) in (table.questions.iter()).zip(cells.flat_map(|row| &mut row.cells)) {
+            if let Some(cell) = cell {
+                admit(*question, cell, status, cache);
+            }
+        }
+        table
+    }
+
+    /// The next runs that the page needs: those behind the headline and the cards, and then the table's, column by column.
+    pub fn next_batch(
+        settings: &Playground,
+        selection: &Selection,
+        cache: &RateCache,
+    ) -> Option<Batch> {
+        let mut modes = selection.shown_modes(settings.setup.mode);
+        modes.retain(|_| selection.offers(&crate::Control::Mode));
+        let mut questions = Question::columns(settings, selection);
+        if settings.activity == Activity::Live {
+            // A payment is measured much sooner than live traffic.
+            questions.rotate_left(2);
+        }
+        let cases = |question: Question| {
+            (modes.iter()).flat_map(move |mode| question.cases(&settings.in_mode(*mode)))
+        };
+        cache.next_batch(settings).or_else(|| {
+            let mut all = questions.into_iter().flat_map(cases);
+            all.find_map(|case| cache.batch_for(&case))
+        })
+    }
+}
+
+impl ModeRow {
+    /// The row as one text under these questions, for a screen reader.
+    pub fn description(&self, questions: [Question; 5]) -> String {
+        let cells = questions.into_iter().zip(&self.cells);
+        let cells = cells.filter_map(|(question, cell)| Some(cell.as_ref()?.description(question)));
+        let all = self.quorums.clone().into_iter().chain(cells);
+        all.reduce(|one, next| tr!("{one} · {next}"))
+            .unwrap_or_default()
+    }
+}
+
+/// Corrects a cell of the chosen mode that the run on the screen contradicts.
+fn admit(question: Question, cell: &mut Cell, status: &Status, cache: &RateCache) {
+    let is_about_loss = matches!(question, Question::LeaderCrashes | Question::AfterSplit);
+    match question {
+        Question::Rate(promise) if cell.bar.is_none() && cell.tone != Tone::Bad => {
+            if is_broken_here(promise, status, cache) {
+                *cell = Cell::new(
+                    Tone::Bad,
+                    tr!(context: "a promise is broken", "in this run"),
+                );
+            } else if cell.tone == Tone::Ok && status.breaks[lane_of(promise)].has_any {
+                *cell = Cell::unbroken_promise(false);
+            }
+        }
+        _ if is_about_loss && cell.tone != Tone::Bad && !status.losses.is_empty() => {
+            *cell = Cell::new(Tone::Bad, tr!(context: "result of a mode", "lost here"));
+        }
+        _ => {}
+    }
+}
+
+fn is_broken_here(promise: Promise, status: &Status, cache: &RateCache) -> bool {
+    match cache.live(&status.settings) {
+        Some(rates) => Outlook::of(promise, rates, status) == Outlook::BrokenHere,
+        None => status.breaks[lane_of(promise)].last.is_some(),
+    }
+}

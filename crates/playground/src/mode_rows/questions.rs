@@ -1,0 +1,130 @@
+//! The columns of the table of modes, and the runs that answer each.
+
+use replication::promise::Promise;
+use text::tr;
+
+use crate::payment::{Ending, PaymentRates};
+use crate::{Activity, Playground, RateCache, Selection, Situation};
+
+/// What a column asks of each mode.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Question {
+    /// The median latency of a write, under the faults that are in force.
+    WriteWait,
+    /// How often reads break this promise.
+    Rate(Promise),
+    /// Whether an acknowledged write survives the crash of the copy that has acknowledged it.
+    LeaderCrashes,
+    /// Whether writes and reads go on without one copy.
+    CopyDown,
+    /// Whether two writes to one key both count.
+    TwoWriters,
+    /// Whether Alice can write while she is cut off with a minority.
+    SmallSide,
+    /// Whether Bob can write meanwhile.
+    BigSide,
+    /// Whether the acknowledged writes of both sides survive when the split heals.
+    AfterSplit,
+}
+
+impl Question {
+    /// The columns under some settings.
+    pub fn columns(settings: &Playground, selection: &Selection) -> [Question; 5] {
+        let promise = match settings.activity {
+            Activity::Payment(film) => film.promise(),
+            Activity::Live => selection.chosen(),
+        };
+        let [first, second, third] = if settings.situation() == Situation::NetworkSplits {
+            [Self::SmallSide, Self::BigSide, Self::AfterSplit]
+        } else {
+            [Self::LeaderCrashes, Self::CopyDown, Self::TwoWriters]
+        };
+        [Self::WriteWait, Self::Rate(promise), first, second, third]
+    }
+
+    /// The head of its column, for two short lines.
+    pub fn head(self) -> &'static str {
+        match self {
+            Self::WriteWait => tr!(context: "head of a narrow column", "A write waits"),
+            Self::Rate(Promise::ReadYourWrites) => {
+                tr!(context: "head of a narrow column", "Own write missed")
+            }
+            Self::Rate(Promise::MonotonicReads) => {
+                tr!(context: "head of a narrow column", "Time goes back")
+            }
+            Self::Rate(_) => tr!(context: "head of a narrow column", "Out of order"),
+            Self::LeaderCrashes => tr!(context: "head of a narrow column", "Leader crashes"),
+            Self::CopyDown => tr!(context: "head of a narrow column", "A copy is down"),
+            Self::TwoWriters => tr!(context: "head of a narrow column", "Two writers"),
+            Self::SmallSide => tr!(context: "head of a narrow column", "Split: small side"),
+            Self::BigSide => tr!(context: "head of a narrow column", "Split: big side"),
+            Self::AfterSplit => tr!(context: "head of a narrow column", "After the split"),
+        }
+    }
+
+    /// The whole question, for whoever asks.
+    pub fn meaning(self) -> &'static str {
+        match self {
+            Self::WriteWait => tr!("How long does a write usually wait for “done”?"),
+            Self::Rate(Promise::ReadYourWrites) => {
+                tr!("How many of Alice’s reads miss her own write?")
+            }
+            Self::Rate(Promise::MonotonicReads) => tr!("How many reads go back in time?"),
+            Self::Rate(_) => tr!("How many reads show an answer without its question?"),
+            Self::LeaderCrashes => {
+                tr!("A copy says “done”, and then loses its disk. Does the write survive?")
+            }
+            Self::CopyDown => tr!("One copy is down. Do writes and reads go on?"),
+            Self::TwoWriters => tr!("Two people change one value at once. Do both writes count?"),
+            Self::SmallSide => tr!("Can people write if they reach only a minority of the copies?"),
+            Self::BigSide => tr!("Can people write if they reach the other copies?"),
+            Self::AfterSplit => {
+                tr!("The network heals. Do the saved writes of both sides survive?")
+            }
+        }
+    }
+
+    /// What fails in its cases. `None` if it has no fault of its own.
+    pub fn situation(self) -> Option<Situation> {
+        match self {
+            Self::WriteWait | Self::Rate(_) => None,
+            Self::LeaderCrashes => Some(Situation::LeaderCrashes),
+            Self::CopyDown => Some(Situation::FollowerDown),
+            Self::TwoWriters => Some(Situation::TwoPay),
+            Self::SmallSide | Self::BigSide | Self::AfterSplit => Some(Situation::NetworkSplits),
+        }
+    }
+
+    /// The case whose result is the answer for these settings, with a seed that shows it.
+    pub fn example(self, settings: &Playground, cache: &RateCache) -> Playground {
+        self.deciding_case(settings, cache).with_worst_seed(cache)
+    }
+
+    /// After a split, Bob's write matters only if Alice's is acknowledged, and survives without his.
+    pub(super) fn deciding_case(self, settings: &Playground, cache: &RateCache) -> Playground {
+        let mut cases = self.cases(settings);
+        let worst = cache.payment(&cases[0]).and_then(PaymentRates::worst);
+        if worst.is_some_and(|(ending, _)| ending.is_good() || ending == Ending::Stale) {
+            cases.reverse();
+        }
+        cases.swap_remove(0)
+    }
+
+    /// What is run to answer it. A fault's question is put to one payment in both activities, so they have the same answer.
+    pub(super) fn cases(self, settings: &Playground) -> Vec<Playground> {
+        match (self, self.situation()) {
+            (Self::BigSide, _) => vec![settings.payments_across_split()],
+            (Self::AfterSplit, Some(split)) => {
+                vec![settings.payment_in(split), settings.payments_across_split()]
+            }
+            (_, Some(situation)) => vec![settings.payment_in(situation)],
+            _ if settings.activity == Activity::Live => vec![settings.clone()],
+            // Under a fault, Alice reads long after her payment, when no copy lags any more.
+            (Self::Rate(_), _) => vec![Playground {
+                situation: Situation::NothingFails,
+                ..settings.without_actions()
+            }],
+            _ => vec![settings.without_actions()],
+        }
+    }
+}

@@ -1,0 +1,226 @@
+//! Tests each cell of the table of modes against runs of its mode and its situation.
+
+use std::fmt::Write;
+
+use playback::episode::{ALICE, BOB, FinishedOperation};
+use replication::primitives::ids::ClientId;
+use replication::scenario::presets::presets;
+use replication::trace::Kept;
+use scene::Tone;
+
+use super::*;
+
+/// Seeds that no rate has counted.
+const OTHER_SEEDS: std::ops::Range<u64> = 1000..1003;
+
+/// The table of some modes, measured as the worker does, but with at most so many seeds for a cell.
+fn measured(
+    settings: &Playground,
+    selection: &Selection,
+    seeds: u32,
+    cache: &mut RateCache,
+) -> ModeRows {
+    while let Some(batch) = ModeRows::next_batch(settings, selection, cache) {
+        let sent = Address::read(&Address::of_playground(&batch.settings).to_string()).unwrap();
+        assert_eq!(sent.to_playground().as_ref(), Ok(&batch.settings));
+        let fewer = Batch {
+            seeds: 0..seeds.min(batch.seeds.end),
+            ..batch.clone()
+        };
+        cache.add(&batch, fewer.measure());
+    }
+    ModeRows::of(settings, selection, cache)
+}
+
+fn breaks(run: &dyn Run, promise: Promise) -> bool {
+    (run.violations().iter()).any(|violation| violation.promise == promise)
+}
+
+/// Whether a client has heard "done" for a write that began after the warm-up and the last fault.
+fn has_written(run: &dyn Run, client: ClientId) -> bool {
+    let is_fault = |kind| matches!(kind, Kind::Crashed { .. } | Kind::Cut { .. });
+    let fault = run.records().iter().rfind(|record| is_fault(record.kind));
+    let from = fault.map_or(ROUND_START, |fault| fault.at);
+    run.records().iter().any(|record| match record.kind {
+        Kind::Invoked { op, .. } if op.client == client && record.at >= from => {
+            FinishedOperation::of(run, op).is_some_and(FinishedOperation::is_acknowledged_write)
+        }
+        _ => false,
+    })
+}
+
+/// What went wrong in a run, as far as a question asks for that.
+fn goes_wrong(question: Question, run: &dyn Run) -> bool {
+    let loses = breaks(run, Promise::NoAckedWriteLost);
+    let overwrites = breaks(run, Promise::NoSilentOverwrite);
+    match question {
+        Question::WriteWait | Question::CopyDown | Question::SmallSide => !has_written(run, ALICE),
+        Question::BigSide => !has_written(run, BOB),
+        Question::Rate(promise) => breaks(run, promise),
+        Question::LeaderCrashes => loses,
+        Question::TwoWriters => overwrites || !(has_written(run, ALICE) && has_written(run, BOB)),
+        Question::AfterSplit => {
+            let is_kept = |kind| {
+                matches!(
+                    kind,
+                    Kind::Conflict {
+                        kept: Kept::Both | Kept::Merged,
+                        ..
+                    }
+                )
+            };
+            let keeps_both = run.records().iter().any(|record| is_kept(record.kind));
+            loses || overwrites || has_written(run, ALICE) && has_written(run, BOB) && !keeps_both
+        }
+    }
+}
+
+/// Checks the row of the settings' own mode, and returns the words of its cells.
+fn check_row(settings: &Playground) -> Vec<String> {
+    let selection = Selection {
+        modes: Some(Vec::new()),
+        ..Selection::default()
+    };
+    let cache = &mut RateCache::default();
+    let ModeRows { questions, rows } = measured(settings, &selection, 12, cache);
+    let check = |(question, cell): (Question, &Option<Cell>)| {
+        let (cell, example) = (cell.as_ref().unwrap(), question.example(settings, cache));
+        let context = format!(
+            "{}: {question:?} {cell:?}",
+            Address::of_playground(&example)
+        );
+        assert_eq!(example.setup, settings.setup, "{context}");
+        assert_eq!(example.extras, settings.extras, "{context}");
+        let is_rate = matches!(question, Question::Rate(_)) && cell.bar.is_some();
+        let fails = cell.tone == Tone::Bad || ["blocks", "one fails"].contains(&&*cell.words);
+        assert_eq!(
+            goes_wrong(question, example.run().as_ref()),
+            is_rate || fails,
+            "{context}"
+        );
+        let is_certain = ["safe", "never", "in order"].contains(&&*cell.words);
+        for seed in OTHER_SEEDS.filter(|_| is_certain) {
+            let run = example.with_seed(seed).run();
+            assert!(
+                !goes_wrong(question, run.as_ref()),
+                "{context}, seed {seed}"
+            );
+        }
+        if question == Question::AfterSplit && !fails {
+            let both_write = Question::BigSide.example(settings, cache).run();
+            assert!(
+                !goes_wrong(question, both_write.as_ref()),
+                "{context}, if both sides write"
+            );
+        }
+        // Live traffic shows the same cell.
+        let traffic = question.situation().map(|situation| {
+            settings
+                .in_scene(PlaygroundScene::Live)
+                .in_situation(situation)
+        });
+        let is_about_alice = question == Question::CopyDown
+            // With many leaders, live traffic leaves Alice her whole region, which is the big side.
+            || question == Question::SmallSide && settings.setup.mode != Mode::MultiLeader;
+        let is_sure = cell.words == "safe"
+            || is_about_alice && cell.detail.is_none() && cell.words != "no reads";
+        if let Some(traffic) = traffic.filter(|_| is_sure) {
+            let run = traffic.run();
+            assert_eq!(
+                goes_wrong(question, run.as_ref()),
+                fails,
+                "{context}, in live traffic"
+            );
+        }
+        cell.words.clone()
+    };
+    questions
+        .into_iter()
+        .zip(&rows[0].cells)
+        .map(check)
+        .collect()
+}
+
+#[test]
+fn the_table_is_the_trilemma_and_follows_the_film() {
+    let (mut tables, cache) = (String::new(), &mut RateCache::default());
+    for link in [
+        "whatif=nothing-fails",
+        "whatif=network-splits",
+        "whatif=chat",
+    ] {
+        let ModeRows { questions, rows } =
+            measured(&linked(link).unwrap(), &Selection::default(), 4, cache);
+        // The first two columns of a payment have rates, which `tables.txt` has.
+        let columns = if link.ends_with("chat") { 1..2 } else { 2..5 };
+        let heads = Vec::from_iter(
+            questions[columns.clone()]
+                .iter()
+                .map(|question| question.head()),
+        );
+        writeln!(tables, "{}", heads.join(" | ")).unwrap();
+        for row in rows {
+            let cells = Vec::from_iter(row.cells[columns.clone()].iter().flatten().map(Cell::text));
+            writeln!(tables, "  {}: {}", row.mode.name(), cells.join(" | ")).unwrap();
+        }
+    }
+    expect_test::expect![[r#"
+        Leader crashes | A copy is down | Two writers
+          Async: data lost | goes on | in order
+          Semi-sync: safe | goes on | in order
+          Sync: safe, but stops | blocks | in order
+          Majority: safe | goes on | in order
+          Leaderless: safe, no pause | goes on | conflict
+          Multi-leader: data lost | goes on | conflict
+        Split: small side | Split: big side | After the split
+          Async: goes on | goes on | data lost
+          Semi-sync: stalls, 10 s | goes on | data lost
+          Sync: blocks | blocks | safe
+          Majority: blocks | goes on | safe
+          Leaderless: blocks | goes on | safe
+          Multi-leader: goes on | goes on | conflict
+        Out of order
+          Async: possible
+          Semi-sync: possible
+          Sync: possible
+          Majority: possible
+          Leaderless: possible
+          Multi-leader: never
+    "#]]
+    .assert_eq(&tables);
+}
+
+#[test]
+#[ignore = "slow"]
+fn each_cell_agrees_with_runs_of_its_mode_and_situation() {
+    let of_presets = presets()
+        .into_iter()
+        .map(|preset| format!("preset={}", preset.id));
+    let others = [
+        "",
+        "&n=2",
+        "&n=5&lag=1500",
+        "&n=4&lag=5",
+        "&fix=leader_reads",
+        "&with=(/protocol/conflicts:siblings)",
+    ];
+    let of_modes = MODES
+        .iter()
+        .flat_map(|mode| others.map(|other| format!("mode={mode}{other}")));
+    let quorums = [(1, 1), (1, 3), (3, 1)].map(|(w, r)| format!("mode=leaderless&w={w}&r={r}"));
+    let links = Vec::from_iter(of_modes.chain(quorums).chain(of_presets));
+    let mut words = std::collections::BTreeSet::new();
+    for index in trials::sweep(0..links.len() as u64) {
+        let settings = linked(&format!("v=4&{}", links[index as usize]))
+            .unwrap()
+            .with_seed(0);
+        for situation in [Situation::NothingFails, Situation::NetworkSplits] {
+            let row = check_row(&settings.payment_in(situation));
+            eprintln!("ROW {} {row:?}", links[index as usize]);
+            words.extend(row);
+        }
+    }
+    for word in ["safe", "data lost", "goes on", "blocks", "in order"] {
+        assert!(words.contains(word), "{word}: {words:?}");
+    }
+}
