@@ -9,9 +9,10 @@ use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::scenario::{PlaygroundScene, Scenario, Trigger};
 use replication::trace::{Action, Kind, Outcome};
+use scene::FailoverStep;
 
-/// When the visible part of a round starts. Before that, a setup write gives all replicas their initial value.
-pub const ROUND_START: SimTime = SimTime(5_000_000);
+pub use scene::ROUND_START;
+
 /// How long an episode continues after the last change on a replica. This stretch is played slowly.
 const SETTLE_US: u64 = scene::BEAT_US;
 /// The client who makes the round's main write.
@@ -94,7 +95,14 @@ impl Episode {
             // After another action, such as a crash, play on until its effects on the replicas have been seen.
             Some(action_at) => {
                 let settled_at = last_replica_change(run, action_at).after_us(SETTLE_US);
-                last_answer_at.max(settled_at).min(run_end)
+                // An election that fails changes no replica.
+                let failover_end = FailoverStep::all(run)
+                    .last()
+                    .map_or(0, FailoverStep::settled_us);
+                last_answer_at
+                    .max(settled_at)
+                    .max(SimTime(failover_end))
+                    .min(run_end)
             }
         };
         Some(Episode {

@@ -61,12 +61,14 @@ pub use picture::shape::{Form, Shape};
 pub use picture::tone::{Hue, Tone};
 pub use query::indexes::index::{EarlierWait, SceneIndex};
 pub use query::replicas::discards::{DiscardedWrite, discarded_writes};
+pub use query::replicas::failover::{FailoverOutcome, FailoverPhase, FailoverStep};
 pub use query::replicas::leadership::{CopyRole, Leadership, Vacancy};
 pub use query::requests::trip::Trip;
 pub use query::story::beats::{
     BEAT_US, all_lines, beats, beats_of_both, first_breaks, first_of, is_about, is_told,
     own_promises, own_violation, subjects_of, told_breaks, told_lines, told_steps,
 };
+pub use query::story::film::ROUND_START;
 pub use query::story::focus::stale_answers;
 pub use query::story::harm::{PICTURED, fresh_harm, harm_on_screen};
 pub use query::story::role_names::stage_names;

@@ -24,6 +24,14 @@ pub struct SceneOptions {
     pub lasting_harm: bool,
     /// What a failover leaves behind: the old leader's crown, its wiped value, undelivered and discarded writes, and cut wires.
     pub failover_traces: bool,
+    /// The steps of a failover are drawn, and each gets time to be read.
+    pub failover_steps: bool,
+    /// With [`Self::verdicts`], a stale value is amber instead of having the colour of its version.
+    pub amber_stale: bool,
+    /// The time line and the diagram also have what happens before [`crate::ROUND_START`].
+    pub set_up: bool,
+    /// People who have neither steps nor entries in the script are shown too.
+    pub bystanders: bool,
     /// A writer's screen says how long it has waited.
     pub stopwatch: bool,
     /// The bars of W and R.
@@ -74,7 +82,7 @@ pub enum Messages {
 pub enum Notes {
     /// All of them.
     All,
-    /// No epochs, and only timers that decide the result.
+    /// No epochs, only timers that decide the result, and votes only in the steps of a failover.
     Essential,
 }
 
@@ -98,6 +106,10 @@ impl SceneOptions {
         logs: Logs::ForElections,
         lasting_harm: false,
         failover_traces: false,
+        failover_steps: false,
+        amber_stale: false,
+        set_up: true,
+        bystanders: true,
         stopwatch: false,
         quorum_bars: true,
         role_names: true,
@@ -121,6 +133,10 @@ impl SceneOptions {
         logs: Logs::ForSeveralKeys,
         lasting_harm: true,
         failover_traces: true,
+        failover_steps: true,
+        amber_stale: true,
+        set_up: false,
+        bystanders: false,
         stopwatch: true,
         fills_corners: true,
         ..Self::STORY
@@ -129,6 +145,9 @@ impl SceneOptions {
     const TRAFFIC: Self = SceneOptions {
         subject: Subject::Traffic,
         values: Values::Posts,
+        failover_steps: false,
+        set_up: true,
+        bystanders: true,
         steady_clock: true,
         ..Self::FILM
     };

@@ -7,9 +7,9 @@ use replication::primitives::ids::OpId;
 use replication::run::Run;
 use replication::scenario::PlaygroundScene as Scene;
 use replication::trace::{Action, Kind};
-use scene::Caption;
 use scene::narration::news;
 use scene::narration::retold::answer as compare_outcomes;
+use scene::{Caption, FailoverStep};
 use text::language::sentences;
 use text::tr;
 
@@ -35,7 +35,11 @@ impl Narrator<'_> {
     ) -> Caption {
         let is_over = episode.end <= self.run.now();
         let Some(result) = is_over.then(|| PaymentResult::of(self.run)).flatten() else {
-            return violation_caption.unwrap_or_else(|| self.before_result(episode.scene));
+            return violation_caption
+                .or_else(|| {
+                    FailoverStep::at_cursor(self.run).map(|step| self.failover_caption(&step))
+                })
+                .unwrap_or_else(|| self.before_result(episode.scene));
         };
         let how_common = rates.and_then(|rates| rates.frequency(result));
         let has_just_succeeded = self.run.now() == episode.end && is_reliably_fresh(result, rates);
@@ -67,6 +71,12 @@ impl Narrator<'_> {
     }
 
     fn before_result(&self, scene: Scene) -> Caption {
+        if scene == Scene::LeaderCrashes
+            && !self.has_visitor_acted()
+            && let Some(caption) = self.after_failover()
+        {
+            return caption;
+        }
         let text = if self.has_visitor_acted() {
             self.faults_and_rule()
         } else if scene == Scene::NetworkSplits

@@ -6,6 +6,7 @@
 pub(crate) mod caption;
 mod cards;
 mod counterexample;
+mod failover_caption;
 mod holders;
 mod rates;
 mod result;

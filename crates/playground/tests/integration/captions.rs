@@ -1,8 +1,10 @@
 //! Tests that the caption is true of its frame.
 
+use playback::episode::FinishedOperation;
 use playback::simulation::Simulation;
 use playback::violations::violation_at_cursor;
 use scene::Caption;
+use scene::timeline::{Strip, StripSource};
 
 use super::*;
 
@@ -82,4 +84,73 @@ fn no_copy_is_said_to_lack_a_write_that_it_has() {
         }
     }
     assert!(reasons.len() >= 3, "{reasons:?}");
+}
+
+#[test]
+fn a_copy_is_amber_from_the_moment_that_the_writer_hears_done() {
+    let simulation = watch(&opening(), ROUND_START);
+    let episode = simulation.episode().unwrap();
+    let done = simulation.with(|run, _| FinishedOperation::of(run, episode.write).unwrap().end);
+    let amber = |at, has_verdicts| {
+        simulation.seek(at);
+        let stage = simulation.with(|run, index| {
+            if has_verdicts {
+                scene::stage(run, index, 930.0, 370.0, None)
+            } else {
+                scene::stage::without_verdicts(run, index, (930.0, 370.0), None)
+            }
+        });
+        let is_amber = |shape: &scene::Shape| shape.class.contains("v-stale");
+        let actors = stage
+            .actors()
+            .filter(|actor| actor.shapes.iter().any(is_amber));
+        Vec::from_iter(actors.map(|actor| (actor.name.clone(), actor.aria.contains("stale"))))
+    };
+    let (first, second) = (("F1".to_owned(), true), ("F2".to_owned(), true));
+    assert_eq!(amber(SimTime(done.0 - 1), true), []);
+    assert_eq!(amber(done, true), [first.clone(), second.clone()]);
+    assert_eq!(
+        amber(episode.end, true),
+        [first, second, ("Alice".to_owned(), false)]
+    );
+    assert_eq!(amber(episode.end, false), []);
+}
+
+#[test]
+fn a_film_has_bob_only_if_he_has_a_part_and_its_time_line_begins_at_the_payment() {
+    for (parameters, has_bob) in [
+        ("mode=async", false),
+        ("mode=multi-leader&whatif=network-splits", false),
+        ("whatif=two-pay", true),
+        ("whatif=two-reads", true),
+        ("do=(client:Bob,write:(balance:25),during:write)", true),
+    ] {
+        let round = linked(&format!("v=4&{parameters}")).unwrap().scenario();
+        let simulation = watch(&round, SimTime(6_000_000));
+        let end = SimTime(simulation.length_us());
+        simulation.with_pacing(|pacing| {
+            simulation.with(|run, index| {
+                let source = StripSource {
+                    runs: &[(run, index)],
+                    pacing,
+                    end,
+                    is_shown: &|_, _| true,
+                };
+                let strip = Strip::around(&source, ROUND_START, (850.0, 50.0));
+                let shown = [
+                    scene::stage(run, index, 930.0, 370.0, None).people.len() == 2,
+                    strip.lanes.len() == 2,
+                    scene::text_alternative(run, index).concat().contains("Bob"),
+                ];
+                assert_eq!(shown, [has_bob; 3], "{parameters}");
+                let first = &strip.lanes[0].bars[0];
+                assert_ne!(first.label, "writes $100", "{parameters}");
+                assert_eq!(
+                    strip.scale.moment(pacing, 0.0),
+                    strip.scale.moment(pacing, first.from),
+                    "{parameters}"
+                );
+            });
+        });
+    }
 }

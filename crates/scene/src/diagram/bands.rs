@@ -7,6 +7,7 @@ use text::language::joined;
 use text::tr;
 
 use super::axis::Window;
+use crate::phrases::places::everywhere;
 use crate::phrases::places::skew;
 use crate::quantity::duration;
 use crate::query::moment::Moment;
@@ -169,6 +170,7 @@ impl FaultIntervals {
                 .iter()
                 .filter(|(is, of, _)| (*is, *of) == (BandKind::CutOff, place));
             links.for_each(|(.., other)| others.insert(*other));
+            others.clients &= everywhere(now).clients;
             let names: Vec<&str> = others.iter().map(|it| now.place(it)).collect();
             let words = match names.len() {
                 ..=NAMED_MAX => {

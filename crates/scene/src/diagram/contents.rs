@@ -20,7 +20,6 @@ use crate::quantity::moment;
 use crate::query::moment::Moment;
 use crate::query::story::beats::own_promises;
 use crate::query::story::focus::Focus;
-use crate::query::story::values::hue_class;
 use crate::records::Message;
 
 /// The most messages that a diagram draws, and the most operations. More could not be told apart.
@@ -172,7 +171,7 @@ impl DiagramContents {
         // A message may carry several writes. It gets the colour of the one that is missed.
         for (seq, write) in exhibits.carriers() {
             let carriers = contents.passages.iter_mut().filter(|it| it.seq == seq);
-            carriers.for_each(|passage| passage.colour = hue_class(Some(write)));
+            carriers.for_each(|passage| passage.colour = now.hue_class(Some(write)));
         }
         contents
     }
@@ -315,7 +314,11 @@ impl DiagramContents {
             op,
             seq: facts.ended.map_or(facts.invoked, |(seq, _)| seq),
             during: Window::new(now.time_of(facts.invoked), end_us),
-            class: format!("{} {}", failure.map_or(kind, |_| "fails"), hue_class(write)),
+            class: format!(
+                "{} {}",
+                failure.map_or(kind, |_| "fails"),
+                now.hue_class(write)
+            ),
             wordings,
         });
     }
@@ -489,9 +492,9 @@ fn passage(now: &Moment<'_>, seq: Seq) -> Option<Passage> {
     let mut words = words.to_owned();
     if let MessageKind::Answer | MessageKind::Fetched = message.kind {
         let (values, write) = answer(now, sending, &message);
-        (colour, words) = (hue_class(write), values);
+        (colour, words) = (now.hue_class(write), values);
     } else if colour.is_empty() {
-        colour = write.map_or("m-other", |_| hue_class(write));
+        colour = write.map_or("m-other", |_| now.hue_class(write));
     }
     Some(Passage {
         seq,

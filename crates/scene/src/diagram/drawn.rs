@@ -20,7 +20,6 @@ use crate::picture::label::{Face, TextAnchor, fit, width};
 use crate::picture::shape::{Form, Shape};
 use crate::quantity::duration;
 use crate::query::moment::Moment;
-use crate::query::story::values::hue_class;
 
 /// Half the width of a copy's lane, in pixels.
 const HALF_LANE: f64 = 3.0;
@@ -298,7 +297,10 @@ impl<'a> Drafting<'a> {
                 let to = its
                     .get(place + 1)
                     .map_or(right, |next| plan.x(next.from_us));
-                let (line, own) = (path("M# #H#", &[from, y, to]), hue_class(holding.write));
+                let (line, own) = (
+                    path("M# #H#", &[from, y, to]),
+                    self.now.hue_class(holding.write),
+                );
                 let stripes = holding.hidden_by.map(|_| format!("unshown {own}"));
                 parts.extend(stripes.map(|class| Shape::path(class, line.clone())));
                 parts.push(Shape::path(
@@ -525,7 +527,7 @@ impl<'a> Drafting<'a> {
                     );
                     spots.truncate(2);
                 }
-                let class = format!("f-title in-hue {}", hue_class(holding.write));
+                let class = format!("f-title in-hue {}", self.now.hue_class(holding.write));
                 let words = cut(&holding.words, VALUE_MAX + 8);
                 self.room
                     .put(wanted(&words, &class, holding.from_us), &spots);

@@ -8,7 +8,6 @@ use text::tr;
 use super::axis::Window;
 use crate::query::moment::Moment;
 use crate::query::replicas::contents::CopyWrites;
-use crate::query::story::values::hue_class;
 
 /// What a copy holds from a moment on.
 pub(super) struct Holding {
@@ -107,7 +106,7 @@ pub(super) fn holdings(
                 && !writes.is_empty()
                 && held.write.is_none_or(|it| !writes.contains(&it))
             {
-                last.hidden_by = Some(hue_class(held.write));
+                last.hidden_by = Some(now.hue_class(held.write));
             }
         }
     }

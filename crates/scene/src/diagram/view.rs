@@ -11,6 +11,7 @@ use super::why::Exhibits;
 use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
 use crate::query::story::beats::{is_about, is_told, own_promises};
+use crate::query::story::film::film_start;
 
 /// The most messages of a run that is drawn whole, because its author has written each of its steps.
 const FIGURE_MESSAGES_MAX: usize = 120;
@@ -91,7 +92,9 @@ impl DiagramView {
     /// Whether it shows all that happens in a run.
     pub fn is_whole(self, run: &dyn Run, index: &SceneIndex) -> bool {
         let whole = whole(&Moment::of(run, index));
-        !self.is_evidence && self.window.from_us == 0 && self.window.to_us >= whole.to_us
+        !self.is_evidence
+            && self.window.from_us <= whole.from_us
+            && self.window.to_us >= whole.to_us
     }
 
     /// The axis of the whole run, spaced like this view. On it, a step to the side is as long everywhere.
@@ -151,7 +154,8 @@ fn whole(now: &Moment<'_>) -> Window {
     let last_broken = now.run.violations().last();
     let last_us = last_us.max(last_broken.map_or(0, |it| now.time_of(it.at)));
     let unfinished_us = now.run.ended().map_or(now.now_us, |_| 0);
-    Window::new(0, last_us.max(unfinished_us))
+    let end_us = last_us.max(unfinished_us);
+    Window::new(film_start(now.run).0.min(end_us), end_us)
 }
 
 /// All of a short run, or the part of a long one that has the cursor. That part stays while time runs through it. Then
@@ -161,11 +165,12 @@ fn page(now: &Moment<'_>, whole: Window, width: f64) -> Window {
     if sent.len() <= 2 * half || is_short(now, 3 * half) {
         return whole;
     }
-    let cursor = sent.partition_point(|seq| now.time_of(*seq) <= now.now_us);
+    let cursor = sent.partition_point(|seq| now.time_of(*seq) <= now.now_us.max(whole.from_us));
     let first = ((cursor / half).saturating_sub(1) * half).min(sent.len() - 2 * half);
     let from_us = first.checked_sub(1).map_or(0, |it| now.time_of(sent[it]));
     let next = sent.get(first + 2 * half);
-    Window::new(from_us, next.map_or(whole.to_us, |seq| now.time_of(*seq)))
+    let to_us = next.map_or(whole.to_us, |seq| now.time_of(*seq));
+    Window::new(from_us.max(whole.from_us), to_us)
 }
 
 /// The first violation in a window of the story's own promise. If it has none, any other promise counts, unless the
@@ -214,5 +219,6 @@ pub(super) fn evidence_span(exhibits: &Exhibits<'_>) -> Window {
         moments.extend([sending.at.0, shown.map_or(ends_us, |record| record.at.0)]);
     }
     let (first, last) = (moments.iter().min(), moments.iter().max());
-    Window::new(*first.unwrap_or(&0), *last.unwrap_or(&0))
+    let [first_us, last_us] = [first, last].map(|us| *us.unwrap_or(&0));
+    Window::new(first_us.max(film_start(now.run).0).min(last_us), last_us)
 }

@@ -10,6 +10,7 @@ use text::tr;
 use crate::language::is_square;
 use crate::options::{Logs, SceneOptions};
 use crate::picture::label::{Face, width};
+use crate::query::story::film::people_shown;
 
 /// What decides the positions, besides the size.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -70,7 +71,7 @@ impl Cast {
         let mut cast = Cast {
             replicas: usize::from(structure.nodes),
             extras,
-            clients: scenario.clients.len(),
+            clients: people_shown(scenario, shows),
             name_chars: longest(&names.clients),
             replica_name_chars: longest(&names.nodes[..usize::from(structure.nodes)]),
             role_name_widths: has_usual_names(scenario).then(|| {

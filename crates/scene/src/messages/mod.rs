@@ -24,6 +24,7 @@ use crate::picture::label::{Face, fit, width};
 use crate::picture::tone::Hue;
 use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
+use crate::query::replicas::failover::is_of_election;
 use crate::query::requests::refusals::Refusal;
 use crate::query::requests::trip::Trip;
 use crate::query::story::focus::Focus;
@@ -77,7 +78,7 @@ pub fn flights(
     stage: &Stage,
     focus: Option<&Violation>,
 ) -> Vec<Flight> {
-    let moment = Moment::of(run, index);
+    let moment = moment_on(stage, run, index);
     let mut shown: Vec<Seq> = moment.in_flight().to_vec();
     if shown.len() > FLIGHTS_MAX {
         let asks = moment.asks_for_lag();
@@ -102,7 +103,7 @@ pub fn flights_of(
     stage: &Stage,
     focus: Option<&Violation>,
 ) -> Vec<Flight> {
-    flights_among(&Moment::of(run, index), seqs, stage, focus)
+    flights_among(&moment_on(stage, run, index), seqs, stage, focus)
 }
 
 /// A number that changes whenever the messages that are under way may look different: after somebody has dropped or held one up.
@@ -135,6 +136,13 @@ pub fn soon(run: &dyn Run, index: &SceneIndex, until: SimTime) -> Soon {
         }
     }
     soon
+}
+
+/// The run at its cursor, with verdicts only if the stage has them.
+fn moment_on<'a>(stage: &Stage, run: &'a dyn Run, index: &'a SceneIndex) -> Moment<'a> {
+    let moment = Moment::of(run, index);
+    let shows = moment.shows.with_verdicts(stage.has_verdicts);
+    moment.showing(shows)
 }
 
 fn flights_among(
@@ -208,7 +216,9 @@ pub fn marks(run: &dyn Run, index: &SceneIndex, stage: &Stage) -> Vec<LossMark> 
             at: way.at(share),
             since_us: record.at.0,
             until_us: record.at.0 + MARK_US,
-            hue: moment.write_carried(&message).map(Hue::of),
+            hue: moment
+                .write_carried(&message)
+                .map(|write| moment.hue(write)),
             cut,
         })
     };
@@ -248,10 +258,14 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
         None => shape(&message, moment.asks_for_lag()),
     };
     let mut write = moment.write_carried(&message);
+    let mut hue = write.map(|write| moment.hue(write));
     let text = match (shape, write) {
         (ChipShape::Answer, _) => {
             let answered = answered(moment, record, &message);
-            write = answered.iter().filter_map(|(_, held)| held.write).max();
+            let newest = answered.iter().max_by_key(|(_, held)| held.write);
+            write = newest.and_then(|(_, held)| held.write);
+            // It keeps the colour that its copy had.
+            hue = newest.and_then(|(key, held)| moment.hue_of_answer(*key, *held, seq.index()));
             let values = answered
                 .iter()
                 .map(|(key, held)| moment.shown(*key, held.value));
@@ -302,7 +316,7 @@ fn flight(moment: &Moment<'_>, layout: &Layout, focus: &Focus, seq: Seq) -> Opti
         trip: Trip::of(moment, record, &message),
         shape,
         write,
-        hue: write.map(Hue::of),
+        hue,
         tone: tone(shape, bad),
         more: message.carries.entries.saturating_sub(1),
         aria,
@@ -327,6 +341,7 @@ fn is_dot(
         shape,
         ChipShape::Replicate | ChipShape::AckCheck | ChipShape::Repair
     ) || matches!(message.kind, MessageKind::Fetch | MessageKind::Fetched)
+        || moment.shows.failover_steps && is_of_election(message)
         || shape == ChipShape::Compare && layout.cast.replicas > WRITTEN_OUT_MAX;
     let matters = || {
         focus

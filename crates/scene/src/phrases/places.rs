@@ -32,6 +32,11 @@ pub(crate) fn places(moment: &Moment<'_>, these: Places, those: Places) -> Strin
 /// The words of [`places`], and how many names they list. "everybody else" lists none.
 fn side(moment: &Moment<'_>, these: Places, those: Places) -> (String, usize) {
     let all = everywhere(moment);
+    // People who are not shown are not named either.
+    let [these, those] = [these, those].map(|side| Places {
+        clients: side.clients & all.clients,
+        ..side
+    });
     // One side may be a part of the other, as a replica is of its region.
     let mine = Some(minus(these, those))
         .filter(|rest| *rest != Places::default())
@@ -121,7 +126,8 @@ pub(crate) fn cuts(links: &[LinkView]) -> Vec<(Places, Places, bool)> {
     found
 }
 
-fn everywhere(moment: &Moment<'_>) -> Places {
+/// All nodes, and the people who are shown.
+pub(crate) fn everywhere(moment: &Moment<'_>) -> Places {
     let nodes = (0..moment.real_nodes().len()).map(|i| Place::Node(NodeId(i as u8)));
     let clients = (0..moment.clients().len()).map(|i| Place::Client(ClientId(i as u8)));
     nodes.chain(clients).collect()

@@ -40,8 +40,8 @@ impl Tone {
     }
 }
 
-/// The colour of a write, 0 to [`Hue::COUNT`] - 1. The class is `v` and this number. The colour is never the only
-/// sign: the write's number is always near.
+/// The colour of a write, 0 to [`Hue::COUNT`] - 1, or one of the named ones. The colour is never the only
+/// sign: the write's number or value is always near.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Hue(pub u8);
 
@@ -49,9 +49,15 @@ impl Hue {
     /// How many there are.
     pub const COUNT: u32 = 4;
 
+    /// The amber of a stale value, whatever its write.
+    pub const STALE: Hue = Hue(4);
+    /// The colour that is yellow, and the blue that replaces it where amber has a meaning.
+    pub(crate) const YELLOW: Hue = Hue(3);
+    pub(crate) const BLUE: Hue = Hue(5);
+
     /// Its class in style sheets.
     pub fn class(self) -> &'static str {
-        ["v0", "v1", "v2", "v3"][usize::from(self.0 % 4)]
+        ["v0", "v1", "v2", "v3", "v-stale", "v-blue"][usize::from(self.0)]
     }
 
     /// The colour of a write. Of two writes with neighbouring numbers, one is dark and one is light.

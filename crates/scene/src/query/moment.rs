@@ -16,6 +16,7 @@ use crate::options::{Messages, SceneOptions};
 use crate::quantity::listed;
 use crate::query::indexes::index::SceneIndex;
 use crate::query::indexes::trace_index::{OpFacts, TraceIndex};
+use crate::query::story::film::people_shown;
 use crate::records::Message;
 
 /// A run at its cursor.
@@ -206,8 +207,13 @@ impl<'a> Moment<'a> {
         self.nodes.get_or_init(|| self.run.nodes())
     }
 
+    /// The clients that are shown.
     pub fn clients(&self) -> &[ClientView] {
-        self.clients.get_or_init(|| self.run.clients())
+        self.clients.get_or_init(|| {
+            let mut clients = self.run.clients();
+            clients.truncate(people_shown(self.run.scenario(), self.shows));
+            clients
+        })
     }
 
     /// The records of the messages on the wire, the oldest first.

@@ -8,6 +8,7 @@
 
 pub(crate) mod backups;
 mod buttons;
+mod failover_steps;
 pub(crate) mod notes;
 mod pen;
 pub(crate) mod people;
@@ -28,6 +29,7 @@ use crate::picture::geometry::Rect;
 use crate::picture::label::{Face, TextAnchor};
 use crate::query::indexes::index::{EarlierWait, SceneIndex};
 use crate::query::moment::Moment;
+use crate::query::replicas::failover::FailoverStep;
 use crate::query::requests::exchange::Exchange;
 use crate::query::story::focus::Focus;
 use crate::query::story::harm::fresh_harm;
@@ -81,6 +83,8 @@ struct Context<'a> {
     last: Vec<Option<Exchange>>,
     quorums: Quorums,
     changes: Changes,
+    /// The step of a failover that is under way.
+    failover: Option<FailoverStep>,
 }
 
 impl Context<'_> {
@@ -141,6 +145,7 @@ pub(crate) fn stage_with(
 
         last: last.collect(),
         changes: Changes::default(),
+        failover: FailoverStep::at_cursor(run),
     };
     context.changes = Changes::of(&context);
     context.quorums.drop_outdated(&context.changes);
@@ -189,6 +194,7 @@ pub(crate) fn stage_with(
         people,
         signs: signs.pen.shapes,
         layout,
+        has_verdicts: shows.verdicts,
     }
 }
 
@@ -203,6 +209,8 @@ fn draw_mechanisms(
     // What has a fixed place comes first. The rest asks for room, the most urgent first.
     signs.avoid_wires(wires);
     quorums::bars::draw(context, &mut signs.pen);
+    failover_steps::redirect_wire(context, wires);
+    failover_steps::draw_list(context, signs);
     notes::outline_in_sync_set(context.now, nodes, ground, signs);
     arrows::draw(context, wires, signs);
     notes::chain::draw_arrows(context.now, wires, signs);

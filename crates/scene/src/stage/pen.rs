@@ -6,7 +6,7 @@ use crate::layout::Sizes;
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::label::{Face, TextAnchor, fit, lines, width};
 use crate::picture::shape::{Form, Shape};
-use crate::query::story::values::hue_class;
+use crate::query::story::values::class_of;
 
 /// Shapes that are being drawn, from the bottom up.
 pub(super) struct Pen<'a> {
@@ -134,9 +134,9 @@ impl<'a> Pen<'a> {
         (subject, tone): (&str, &str),
         spot: &Spot,
         word: &str,
-        (text, write): &Shown,
+        (text, hue): &Shown,
     ) {
-        let (at, hue) = (spot.at, hue_class(*write));
+        let (at, hue) = (spot.at, class_of(*hue));
         self.tether(tone, spot);
         self.rect(&format!("tag-body {subject} {tone}"), at, 0.5 * at.h);
         let left = Rect {

@@ -31,6 +31,8 @@ pub struct Stage {
     pub signs: Vec<Shape>,
     /// The positions of everything, for messages and buttons.
     pub(crate) layout: Rc<Layout>,
+    /// Whether it has [verdicts](crate::SceneOptions::verdicts), so that its messages may have them too.
+    pub(crate) has_verdicts: bool,
 }
 
 /// A node or a client, with everything that belongs to it.

@@ -135,6 +135,15 @@ impl<'a> Signs<'a> {
             .any(|(other, price)| *price == Price::Solid && other.overlaps(at))
     }
 
+    /// Whether no wire is there either.
+    pub fn is_clear(&self, at: Rect) -> bool {
+        let mut wires = self
+            .ways
+            .iter()
+            .flat_map(|(curve, _)| curve.pieces(PIECES_MAX as u8));
+        self.is_free(at) && !wires.any(|piece| piece.overlaps(at))
+    }
+
     /// Lets later signs cover a place only at a price.
     pub fn avoid(&mut self, at: Rect, price: Price) {
         self.taken.push((at, price));

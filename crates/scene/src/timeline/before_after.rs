@@ -6,7 +6,7 @@ use text::tr;
 
 use super::operations::{LaneOp, STRIP_TYPE, label_width};
 use super::scale::Scale;
-use super::strip::{BarKind, GAP, Strip, StripBar, StripLane, StripSource, lanes_in};
+use super::strip::{BarKind, GAP, LANE_HEIGHT, Strip, StripBar, StripLane, StripSource};
 use crate::picture::label::{Face, fit, width};
 use crate::quantity::wait_words;
 
@@ -41,7 +41,8 @@ impl Strip {
             ])
         };
         let lanes = [ops(0)?, ops(1)?];
-        if lanes_in(strip_h) < 2
+        // It has no marks, so its lanes have the whole height.
+        if strip_h < 2.0 * LANE_HEIGHT
             || lanes
                 .iter()
                 .any(|[write, read]| read.from_us <= write.from_us)
@@ -87,7 +88,7 @@ impl Strip {
             .into_iter()
             .chain(changes)
             .chain([read.from_us]);
-        let mut corners = vec![(0.0, 0.0)];
+        let mut corners = vec![(screen_ms(source.start().0.min(write.from_us)), 0.0)];
         corners.extend(moments.map(|us| (screen_ms(us), axis.x(us - write.from_us))));
         corners.extend([
             (screen_ms(read.until_us), read_bar.until),

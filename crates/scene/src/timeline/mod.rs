@@ -2,6 +2,7 @@
 
 mod alignment;
 mod before_after;
+mod holds;
 mod operations;
 mod pacing;
 mod scale;

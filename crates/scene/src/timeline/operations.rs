@@ -150,7 +150,7 @@ impl<'a> LaneOp<'a> {
         };
         BarLook {
             kind,
-            hue: write.map(Hue::of),
+            hue: write.map(|write| now.hue(write)),
             width: needs(&words),
             words,
             values: (!seen.is_empty()).then(|| values_read(&now, &seen, false)),

@@ -16,6 +16,7 @@ use replication::scenario::Scenario;
 use replication::trace::{Kind, MessageKind, Outcome, Record};
 
 use super::Alignment;
+use super::holds::{Hold, holds};
 use crate::layout::draws_proxy;
 use crate::options::SceneOptions;
 use crate::query::story::beats::BEAT_US;
@@ -64,8 +65,13 @@ pub struct Pacing {
     replayed_us: Range<u64>,
     /// How many times longer its hops take.
     slowdown: f64,
+    /// The stretches that have a pace of their own, and how many of them have begun.
+    holds: Vec<Hold>,
+    holds_begun: usize,
     /// Whether a link has healed in it so far, or a copy has restarted.
     is_repaired: bool,
+    /// Whether a new leader has had no request yet. Nobody waits for the acknowledgements that it gets.
+    is_leader_idle: bool,
     /// The messages in it so far, so that a repeated one gets no time.
     shown: Vec<MessageKey>,
     /// Whether it is live traffic, whose clock is steady, so that more lag looks slower.
@@ -121,15 +127,24 @@ impl Pacing {
                 )
         });
         let longest_ms = EPISODE_MS[usize::from(!times_out)];
+        let mut holds = holds(run);
+        holds.retain(|hold| (from.0..until.0).contains(&hold.span_us.start));
         // Silence does not scale with the hops, so one correction may not be enough.
         for _ in 0..4 {
             pacing = Pacing {
                 replayed_us: from.0..until.0,
                 slowdown,
+                holds: holds.clone(),
                 ..Pacing::default()
             };
             pacing.update(&[run]);
-            let length_ms = (pacing.screen_ms(until) - pacing.screen_ms(from)).max(1.0);
+            let screen_ms = |span_us: &Range<u64>| {
+                pacing.screen_ms(until.min(SimTime(span_us.end)))
+                    - pacing.screen_ms(SimTime(span_us.start))
+            };
+            // The holds come on top, or they would rush the payment.
+            let held_ms: f64 = holds.iter().map(|hold| screen_ms(&hold.span_us)).sum();
+            let length_ms = (screen_ms(&pacing.replayed_us) - held_ms).max(1.0);
             let factor = length_ms.clamp(EPISODE_MS[0], longest_ms) / length_ms;
             if (factor - 1.0).abs() < 0.01 {
                 break;
@@ -165,6 +180,7 @@ impl Pacing {
             *self = Pacing {
                 replayed_us: self.replayed_us.clone(),
                 slowdown: self.slowdown,
+                holds: std::mem::take(&mut self.holds),
                 ..Pacing::aligned(std::mem::take(&mut self.alignment))
             };
             self.read.resize(runs.len(), (0, None));
@@ -174,6 +190,7 @@ impl Pacing {
         self.segments.extend((count > 0).then_some(last));
         while let Some((number, record)) = self.next_record(runs) {
             self.read[number] = (record.seq.index() + 1, Some(*record));
+            self.begin_holds(self.cursor(number, record.at).0);
             if let Some(flight_us) = self.wanted_us(record, runs[number].scenario()) {
                 let sent_us = self.cursor(number, record.at).0;
                 let end_us = self.cursor(number, record.at.after_us(flight_us)).0;
@@ -276,13 +293,21 @@ impl Pacing {
                 self.shown.clear();
                 self.is_repaired = true;
             }
+            match record.kind {
+                Kind::Promoted { .. } => self.is_leader_idle = true,
+                Kind::Invoked { .. } => self.is_leader_idle = false,
+                _ => {}
+            }
             return flight_us.or((is_turn(&record.kind)
                 || matches!(record.kind, Kind::FellBack { .. }))
             .then_some(BEAT_US));
         };
         let key = (from, to, kind, carries.op, carries.write);
-        let is_about_data =
-            carries.op.is_some() || carries.write.is_some() || kind == MessageKind::Ack;
+        let is_about_data = if kind == MessageKind::Ack {
+            !self.is_leader_idle
+        } else {
+            carries.op.is_some() || carries.write.is_some()
+        };
         // The stage leaves out what a new leader sends to the old one in vain.
         let is_hidden =
             (kind, to) == (MessageKind::Append, Place::Node(NodeId(0))) && !self.is_repaired;
@@ -312,6 +337,22 @@ impl Pacing {
                 false => wanted_ms / length_us,
             },
         };
+        self.put_on_wire(hop);
+    }
+
+    /// Treats the holds that begin up to a place of the cursor as hops.
+    fn begin_holds(&mut self, until_us: u64) {
+        while let Some(Hold { span_us, ms_per_us }) = self.holds.get(self.holds_begun).cloned()
+            && span_us.start <= until_us
+        {
+            self.holds_begun += 1;
+            self.extend_to(span_us.start);
+            let end_us = span_us.end;
+            self.put_on_wire(Hop { end_us, ms_per_us });
+        }
+    }
+
+    fn put_on_wire(&mut self, hop: Hop) {
         let covers = |a: &Hop, b: &Hop| a.end_us >= b.end_us && a.ms_per_us >= b.ms_per_us;
         if !self.on_wire.iter().any(|other| covers(other, &hop)) {
             self.on_wire.retain(|other| !covers(&hop, other));

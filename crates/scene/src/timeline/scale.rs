@@ -65,7 +65,12 @@ impl ScaleDemands {
 
     /// The scale that puts the span between `left` and `right`. The rest of the run is squeezed into what is left of
     /// `width` on both sides.
-    pub fn scale(&self, (left, right): (f64, f64), width: f64, end_ms: f64) -> Scale {
+    pub fn scale(
+        &self,
+        (left, right): (f64, f64),
+        width: f64,
+        [start_ms, end_ms]: [f64; 2],
+    ) -> Scale {
         let room = right - left;
         let length_ms = self.moments[self.moments.len() - 1].1 - self.moments[0].1;
         let (mut fits, mut too_much) = (0.0, room / length_ms);
@@ -78,7 +83,7 @@ impl ScaleDemands {
         }
         let factor = room / self.width_at(fits).max(f64::MIN_POSITIVE);
         let places = self.places(fits).into_iter().map(|x| left + x * factor);
-        let mut corners = vec![(0.0, 0.0)];
+        let mut corners = vec![(start_ms, 0.0)];
         corners.extend(self.moments.iter().map(|(_, ms)| *ms).zip(places));
         corners.push((end_ms, width));
         Scale { corners }
@@ -86,9 +91,10 @@ impl ScaleDemands {
 }
 
 impl Scale {
-    /// Where a place of the cursor is, in pixels.
+    /// Where a place of the cursor is, in pixels. What comes before the strip is at its start.
     pub fn x(&self, pacing: &Pacing, cursor: SimTime) -> f64 {
-        self.between(pacing.screen_ms(cursor), |corner| corner)
+        let start_ms = self.corners.first().map_or(0.0, |(ms, _)| *ms);
+        self.between(pacing.screen_ms(cursor).max(start_ms), |corner| corner)
     }
 
     /// The place of the cursor at a pixel.

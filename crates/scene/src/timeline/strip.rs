@@ -16,9 +16,11 @@ use text::msg;
 use super::Pacing;
 use super::operations::{LaneOp, STRIP_TYPE, near};
 use super::scale::{Scale, ScaleDemands};
+use crate::options::SceneOptions;
 use crate::picture::label::{Face, fit, width};
 use crate::picture::tone::Hue;
 use crate::query::indexes::index::SceneIndex;
+use crate::query::story::film::{film_start, people_shown};
 
 /// How many operations of a run the window shows, if there is room. A run with only one more is shown whole.
 const SHOWN: usize = 5;
@@ -26,7 +28,7 @@ const SHOWN: usize = 5;
 const LANES_MAX: usize = 4;
 /// The height that the marks need, and the least height of a lane, in pixels.
 const MARKS_HEIGHT: f64 = 16.0;
-const LANE_HEIGHT: f64 = 17.0;
+pub(super) const LANE_HEIGHT: f64 = 17.0;
 /// The least room between two bars of a lane, and after a name, in pixels.
 pub(super) const GAP: f64 = 4.0;
 /// The share of the strip's width that a margin has, and the limits for that, in pixels.
@@ -129,6 +131,13 @@ struct WindowChoice<'a> {
     margins: (f64, f64),
 }
 
+impl StripSource<'_> {
+    /// The first place of the cursor on the strip.
+    pub(super) fn start(&self) -> SimTime {
+        film_start(self.runs[0].0)
+    }
+}
+
 impl BarKind {
     /// Its class in style sheets.
     pub fn class(self) -> &'static str {
@@ -144,8 +153,12 @@ impl BarKind {
 impl Strip {
     /// The strip around a place of the cursor, for a size in pixels. If it is too low for a lane, it is only a scale.
     pub fn around(source: &StripSource<'_>, cursor: SimTime, size: (f64, f64)) -> Strip {
-        let lanes_max = lanes_in(size.1);
+        let (lanes_max, start) = (lanes_in(size.1), source.start());
+        let cursor = cursor.max(start);
         let mut lanes = all_lanes(source, cursor, size.0 < NARROW);
+        for (_, ops) in &mut lanes {
+            ops.retain(|op| op.until_us > start.0);
+        }
         let calm_us = keep_busiest(&mut lanes, lanes_max, cursor.0);
         let named = |(name, _): &NearLane<'_>| width(name, Face::Plain, STRIP_TYPE) + 2.0 * GAP;
         let names = lanes.iter().map(named).fold(0.0, f64::max);
@@ -155,8 +168,10 @@ impl Strip {
             source,
             lanes: &lanes,
             whole: (
-                0,
-                ends.fold(source.end.0.max(1), |end, op| end.max(op.until_us)),
+                start.0,
+                ends.fold(source.end.0.max(start.0 + 1), |end, op| {
+                    end.max(op.until_us)
+                }),
             ),
             width: size.0,
             margins: match lanes.is_empty() {
@@ -168,7 +183,7 @@ impl Strip {
             },
         };
         let window = choice.around(cursor.0);
-        let first_us = window.0 + u64::from(window.0 > 0);
+        let first_us = if window.0 > start.0 { window.0 + 1 } else { 0 };
         let after_us = Some(window.1).filter(|us| *us < choice.whole.1);
         Strip {
             held_us: first_us.max(calm_us.start)..after_us.unwrap_or(u64::MAX).min(calm_us.end),
@@ -183,13 +198,16 @@ impl Strip {
 }
 
 /// How many lanes a strip of this height has room for.
-pub(super) fn lanes_in(height: f64) -> usize {
+fn lanes_in(height: f64) -> usize {
     LANES_MAX.min(((height - MARKS_HEIGHT) / LANE_HEIGHT) as usize)
 }
 
 /// A lane for each person, or for each of two runs.
 fn all_lanes<'a>(source: &StripSource<'a>, cursor: SimTime, is_narrow: bool) -> Vec<NearLane<'a>> {
-    let people = |run: usize| 0..source.runs[run].0.scenario().clients.len();
+    let people = |run: usize| {
+        let scenario = source.runs[run].0.scenario();
+        0..people_shown(scenario, SceneOptions::of(scenario))
+    };
     // One more than the largest window has, because that one is its border.
     let near = |whose| near(source, whose, cursor, SHOWN + 2);
     if source.runs.len() > 1 {
@@ -313,12 +331,12 @@ impl WindowChoice<'_> {
     fn strip(&self, window: WindowUs) -> Strip {
         let pacing = self.source.pacing;
         let (left, right) = self.edges(window);
-        let end_ms = pacing.screen_ms(SimTime(self.whole.1));
+        let whole_ms = [self.whole.0, self.whole.1].map(|us| pacing.screen_ms(SimTime(us)));
         // Long labels get the room that is left.
         let wider = [2.0, 1.5, 1.2].map(|factor| factor * self.bar_width_max());
         let fits = |width_max: &f64| self.demands(window, *width_max).width() <= right - left;
         let width_max = wider.into_iter().find(fits).unwrap_or(self.bar_width_max());
-        let scale = (self.demands(window, width_max)).scale((left, right), self.width, end_ms);
+        let scale = (self.demands(window, width_max)).scale((left, right), self.width, whole_ms);
         let bar = |op: &LaneOp<'_>| {
             let look = op.look(self.source, self.bar_width_max());
             let [from, until] = [op.from_us, op.until_us].map(|us| scale.x(pacing, SimTime(us)));

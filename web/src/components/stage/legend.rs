@@ -74,7 +74,7 @@ fn messages(are_first: bool) -> Html {
 }
 
 /// The signs of waiting, of quorums, of reads and of mechanisms: what each looks like, what it means, and its picture.
-fn signs() -> [(&'static str, &'static str, Html); 8] {
+fn signs() -> [(&'static str, &'static str, Html); 9] {
     let outline = |class: &'static str| html! { <rect {class} x="-22" y="-10" width="44" height="20" rx="7"/> };
     let slots = html! {
         <>
@@ -88,6 +88,11 @@ fn signs() -> [(&'static str, &'static str, Html); 8] {
             tr!(context: "sign on the stage", "Slots"),
             tr!("A write is “done” when all its slots are filled. Each acknowledgement fills one."),
             slots,
+        ),
+        (
+            tr!("Amber copy"),
+            tr!("In the playground, this copy is stale: it does not show a write that is “done”."),
+            outline("disc v-stale"),
         ),
         (
             tr!("Hollow part of a copy"),

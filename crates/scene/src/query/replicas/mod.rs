@@ -5,6 +5,7 @@ pub(crate) mod behind;
 pub(crate) mod contents;
 pub(crate) mod copies;
 pub(crate) mod discards;
+pub(crate) mod failover;
 pub(crate) mod freshness;
 pub(crate) mod leaders;
 pub(crate) mod leadership;

@@ -14,12 +14,25 @@ const LISTED_MAX: usize = 32;
 /// The first key of live traffic. The other one holds the answers.
 const QUESTION: KeyId = KeyId(0);
 
-/// The class that gives something the colour of a write, or the grey of no write.
-pub(crate) fn hue_class(write: Option<WriteId>) -> &'static str {
-    write.map_or("v-none", |write| Hue::of(write).class())
+/// The class that gives something a colour, or the grey of no write.
+pub(crate) fn class_of(hue: Option<Hue>) -> &'static str {
+    hue.map_or("v-none", Hue::class)
 }
 
 impl Moment<'_> {
+    /// The colour of a write. Where stale values are amber, no write is yellow.
+    pub fn hue(&self, write: WriteId) -> Hue {
+        match Hue::of(write) {
+            Hue::YELLOW if self.shows.amber_stale => Hue::BLUE,
+            hue => hue,
+        }
+    }
+
+    /// The class that gives something the colour of a write, or the grey of no write.
+    pub fn hue_class(&self, write: Option<WriteId>) -> &'static str {
+        class_of(write.map(|write| self.hue(write)))
+    }
+
     /// A value of a key.
     pub fn shown(&self, key: KeyId, value: Value) -> String {
         let is_money =

@@ -242,7 +242,8 @@ fn pile(now: &Moment<'_>, siblings: &[WriteId]) -> Vec<Vec<Piece>> {
 /// Both changes, and the value that they make. A long set has a line for each item.
 fn merged(now: &Moment<'_>, node: &NodeView, key: KeyId, writes: [WriteId; 2]) -> Vec<Vec<Piece>> {
     let held = node.held[usize::from(key.0)];
-    let changes = writes.map(|write| Piece::Value(now.requested(write), Some(write), Fate::Kept));
+    let changes =
+        writes.map(|write| Piece::Value(now.requested(write), Some(now.hue(write)), Fate::Kept));
     if now.is_counted(held.value)
         && let Value::Set(items) = held.value
     {
@@ -254,13 +255,14 @@ fn merged(now: &Moment<'_>, node: &NodeView, key: KeyId, writes: [WriteId; 2]) -
                 matches!(change, Some(Change::Insert(item)) if now.item(item) == name)
             });
             vec![match brought.next() {
-                Some(write) => Piece::Value(name.to_owned(), Some(write), Fate::Kept),
+                Some(write) => Piece::Value(name.to_owned(), Some(now.hue(write)), Fate::Kept),
                 None => Piece::Words(name.to_owned()),
             }]
         };
         return names.into_iter().take(ITEMS_MAX).map(line).collect();
     }
-    let result = Piece::Value(now.shown(key, held.value), held.write, Fate::Kept);
+    let hue = held.write.map(|write| now.hue(write));
+    let result = Piece::Value(now.shown(key, held.value), hue, Fate::Kept);
     // A sum begins with what the counter is without the two changes.
     let first = writes.iter().try_fold(held.value, |sum, write| {
         match (sum, now.index.write(*write)?.change) {

@@ -5,7 +5,7 @@ use super::{Fate, Note, Piece};
 use crate::picture::geometry::{Rect, path};
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::picture::shape::Shape;
-use crate::query::story::values::hue_class;
+use crate::query::story::values::class_of;
 use crate::stage::pen::{Pen, Style, classes, slack};
 use crate::stage::signs::{Signs, Wish};
 
@@ -142,8 +142,8 @@ impl Piece {
                 let style = Style(Face::Plain, size, &format!("tag {tone}"));
                 pen.text(style, at, TextAnchor::Start, words);
             }
-            Piece::Value(text, write, fate) => {
-                let (hue, pill) = (hue_class(*write), at.inset(0.0, 0.12 * size));
+            Piece::Value(text, hue, fate) => {
+                let (hue, pill) = (class_of(*hue), at.inset(0.0, 0.12 * size));
                 let (body, ink) = match fate {
                     Fate::Kept => ("pill", "on-hue"),
                     Fate::Awaited => ("pill hollow", "in-hue"),

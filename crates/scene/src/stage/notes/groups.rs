@@ -13,7 +13,9 @@ use crate::picture::shape::Shape;
 use crate::picture::tone::Tone;
 use crate::quantity::listed;
 use crate::query::moment::Moment;
+use crate::query::replicas::failover::{FailoverOutcome, FailoverPhase};
 use crate::query::story::role_names::stage_name;
+use crate::stage::Context;
 use crate::stage::pen::Pen;
 use crate::stage::picture::Actor;
 use crate::stage::signs::{Price, Signs, Urgency, Wish};
@@ -51,6 +53,25 @@ pub(super) fn notes(now: &Moment<'_>, node: &NodeView) -> Vec<Note> {
         }
     }
     all
+}
+
+/// The ballots of a candidate or of the new leader, in the step of a failover that is about them.
+pub(super) fn in_failover(context: &Context<'_>, node: &NodeView) -> Option<Note> {
+    let (now, step) = (context.now, context.failover.as_ref()?);
+    let note = match (step.phase, step.outcome) {
+        _ if !node.up => return None,
+        (FailoverPhase::Election, FailoverOutcome::NoLeader { voters })
+            if node.id == step.initiator && now.structure.promotion == Promotion::Majority =>
+        {
+            let note = Note::new("votes", Tone::Leader, &[tr!("asks for votes")]);
+            let ballots = (0..now.structure.majority()).map(|place| Piece::Ballot(place < voters));
+            (voters < now.structure.majority()).then(|| ballots.fold(note, Note::with))?
+        }
+        (FailoverPhase::Election, _) if node.role == Role::Candidate => votes(now, node),
+        (FailoverPhase::Redirect, _) if now.is_leader(node.id) => promoted(now, node)?,
+        _ => return None,
+    };
+    Some(note.object().since_us(step.span_us.start))
 }
 
 /// A place for each vote that a candidate needs. It has its own from the start.

@@ -87,7 +87,7 @@ fn units(word: &str) -> Option<f64> {
 }
 
 /// The `d` of an arc that begins at the top of a circle, and goes this share of the way round.
-pub(super) fn arc(centre: Point, r: f64, share: f64) -> String {
+pub(in crate::stage) fn arc(centre: Point, r: f64, share: f64) -> String {
     // Turning a point step by step needs no trigonometry. A step is a 48th of the circle.
     const COS: f64 = 0.991_444_861;
     const SIN: f64 = 0.130_526_192;

@@ -12,7 +12,7 @@ mod conflicts;
 mod drawing;
 mod groups;
 pub(crate) mod health;
-mod icons;
+pub(super) mod icons;
 pub(crate) mod queues;
 mod refusals;
 mod sessions;
@@ -34,7 +34,7 @@ use super::signs::{Price, Signs, Urgency, Wish};
 use crate::options::Notes;
 use crate::picture::geometry::Rect;
 use crate::picture::shape::Shape;
-use crate::picture::tone::Tone;
+use crate::picture::tone::{Hue, Tone};
 use crate::query::moment::Moment;
 use crate::query::requests::handovers::Handed;
 use icons::Icon;
@@ -51,7 +51,7 @@ const SUBJECTS_MAX: usize = 2;
 /// The most pairs of places whose wires notes avoid although they are not there yet.
 const LIKELY_MAX: usize = 25;
 
-/// The subjects that the playground does not draw: timers, votes, refusals and logs.
+/// The subjects that the playground leaves out: timers, votes, refusals and logs. The steps of a failover have their own.
 const LEFT_TO_STORIES: [&str; 10] = [
     "refusal",
     "timeout",
@@ -107,7 +107,7 @@ enum Piece {
     Icon(Icon),
     Words(String),
     /// A value in the colour of its write.
-    Value(String, Option<WriteId>, Fate),
+    Value(String, Option<Hue>, Fate),
     /// A timer, with the share of its time that is left.
     Ring(f64),
     /// An amount, as a multiple of its limit.
@@ -130,7 +130,7 @@ enum Fate {
 impl Piece {
     /// The value of a write.
     fn of(now: &Moment<'_>, write: WriteId, fate: Fate) -> Piece {
-        Piece::Value(now.written(write), Some(write), fate)
+        Piece::Value(now.written(write), Some(now.hue(write)), fate)
     }
 }
 
@@ -263,6 +263,7 @@ pub(super) fn draw(
         });
         if now.shows.notes != Notes::All {
             notes.retain(|note| node.up && is_shown(now, note));
+            notes.extend(groups::in_failover(context, node));
             notes.extend((!node.up).then(|| {
                 Note::new(
                     "crash",

@@ -256,7 +256,7 @@ fn sent_again(now: &Moment<'_>, client: ClientId) -> Option<Note> {
             ],
         ),
     };
-    let value = |write, fate| Piece::Value(now.requested(write), Some(write), fate);
+    let value = |write, fate| Piece::Value(now.requested(write), Some(now.hue(write)), fate);
     let note = Note::new("retry", tone, &wordings)
         .object()
         .since(now.record(facts.invoked))

@@ -140,22 +140,27 @@ fn lease(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     )
 }
 
-/// The failure timeout of whoever would replace a silent leader.
-fn silence(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+/// How long a node that would replace the silent leader still waits for it, in microseconds.
+pub(in crate::stage) fn silence_left_us(now: &Moment<'_>, node: &NodeView) -> Option<u64> {
     let watches = match now.structure.promotion {
         Promotion::Majority => node.role == Role::Follower,
         Promotion::Reachable => node.role == Role::Manager,
     };
-    if !watches || node.paused || now.has_many_leaders() {
+    if !watches || !node.up || node.paused || now.has_many_leaders() {
         return None;
     }
     let leader = now.reference(PartitionId(0))?.node;
     if leader == node.id || !is_out_of_reach(now, leader, node.id) {
         return None;
     }
-    let settings = now.run.settings();
     let is_it = |kind| matches!(kind, TimerKind::Silence(of) if of.is_none_or(|of| of == leader));
-    let left_us = left_us(now, Place::Node(node.id), is_it)?;
+    left_us(now, Place::Node(node.id), is_it)
+}
+
+/// The failure timeout of whoever would replace a silent leader.
+fn silence(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    let left_us = silence_left_us(now, node)?;
+    let (leader, settings) = (now.reference(PartitionId(0))?.node, now.run.settings());
     if let Some(note) = crash(now, leader, node.id, left_us) {
         return Some(note);
     }

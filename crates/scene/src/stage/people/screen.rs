@@ -14,17 +14,18 @@ use super::wrong_read::WrongRead;
 use crate::picture::geometry::{Point, Rect};
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
+use crate::picture::tone::Hue;
 use crate::query::moment::Moment;
 use crate::query::requests::exchange::Exchange;
-use crate::query::story::values::hue_class;
+use crate::query::story::values::class_of;
 use crate::stage::Context;
 use crate::stage::pen::{Pen, Style};
 
 /// The most keys of a read that a screen shows.
 const KEYS_MAX: usize = 6;
 
-/// A value in words, with the write that gives it its colour.
-pub(in crate::stage) type Shown = (String, Option<WriteId>);
+/// A value in words, with its colour.
+pub(in crate::stage) type Shown = (String, Option<Hue>);
 
 /// The violation for which an operation is red.
 pub(in crate::stage) fn harm<'a>(context: &Context<'a>, last: &Exchange) -> Option<&'a Violation> {
@@ -162,7 +163,12 @@ impl PersonScreen<'_> {
         } else {
             body.inset(0.08 * body.w, 0.12 * body.h)
         };
-        pill(pen, at, &(text, Some(write)), is_saved && harm.is_none());
+        pill(
+            pen,
+            at,
+            &(text, Some(now.hue(write))),
+            is_saved && harm.is_none(),
+        );
         if harm.is_some() {
             pen.path("hatch", glyphs::hatch(at));
         }
@@ -298,7 +304,7 @@ pub(in crate::stage) fn shown(now: &Moment<'_>, key: KeyId, held: Held) -> Shown
         }
         value => now.shown(key, value),
     };
-    (text, held.write)
+    (text, now.hue_of_answer(key, held, now.happened))
 }
 
 /// Values side by side, after a word.
@@ -322,9 +328,9 @@ fn row(pen: &mut Pen<'_>, mut at: Rect, word: &str, values: &[Shown]) {
     }
 }
 
-/// A value on the colour of its write. If it is not certain, it is only outlined in that colour.
-fn pill(pen: &mut Pen<'_>, at: Rect, (text, write): &Shown, is_certain: bool) {
-    let (m, hue) = (pen.m, hue_class(*write));
+/// A value on its colour. If it is not certain, it is only outlined in that colour.
+fn pill(pen: &mut Pen<'_>, at: Rect, (text, hue): &Shown, is_certain: bool) {
+    let (m, hue) = (pen.m, class_of(*hue));
     let (body, ink) = if is_certain {
         ("pill", "on-hue")
     } else {

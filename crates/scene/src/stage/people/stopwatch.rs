@@ -8,7 +8,6 @@ use crate::picture::label::{Face, TextAnchor, width};
 use crate::quantity::wait_words;
 use crate::query::moment::Moment;
 use crate::query::requests::exchange::Exchange;
-use crate::query::story::values::hue_class;
 use crate::stage::Context;
 use crate::stage::pen::{Pen, Style};
 
@@ -64,7 +63,7 @@ pub(in crate::stage) fn draw(
         };
         pen.rect("amount", bar, 0.5 * bar.h);
         pen.rect(
-            &format!("elapsed {}", hue_class(write.write())),
+            &format!("elapsed {}", context.now.hue_class(write.write())),
             used,
             0.5 * bar.h,
         );

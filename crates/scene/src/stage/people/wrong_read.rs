@@ -45,9 +45,10 @@ impl WrongRead {
                     op,
                     action: Action::Write { write, .. },
                 },
-            ) if op.client == read.client => {
-                Some(WrongRead::OwnWrite(key, (now.written(write), Some(write))))
-            }
+            ) if op.client == read.client => Some(WrongRead::OwnWrite(
+                key,
+                (now.written(write), Some(now.hue(write))),
+            )),
             (Promise::MonotonicReads, Kind::Saw { op, held, .. }) if op != read => {
                 Some(WrongRead::WentBack(key, shown(now, key, held)))
             }

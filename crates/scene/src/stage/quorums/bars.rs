@@ -131,7 +131,7 @@ fn draw_bars(context: &Context<'_>, pen: &mut Pen<'_>, at: Rect, inequality: &In
     let write = Bar {
         size: inequality.write,
         is_read: false,
-        classes: context.quorums.write_class(),
+        classes: context.quorums.write_class(context.now),
     };
     let (first, second) = match inequality.other {
         Other::Read(size) => {
@@ -147,7 +147,7 @@ fn draw_bars(context: &Context<'_>, pen: &mut Pen<'_>, at: Rect, inequality: &In
         }
         // The earlier write comes first.
         Other::Write(size) => {
-            let classes = write_class(context.quorums.rival);
+            let classes = write_class(context.now, context.quorums.rival);
             (
                 Bar {
                     size,

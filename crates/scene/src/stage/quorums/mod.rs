@@ -18,7 +18,6 @@ use crate::query::indexes::trace_index::OpFacts;
 use crate::query::moment::Moment;
 use crate::query::requests::exchange::Exchange;
 use crate::query::story::focus::Focus;
-use crate::query::story::values::hue_class;
 
 /// How many operations of each client are searched for the last write and the last read.
 const OPS_BACK_MAX: usize = 200;
@@ -37,8 +36,8 @@ pub(super) struct Quorums {
 
 impl Quorums {
     /// The classes of what stands for W, and of the words on it.
-    pub fn write_class(&self) -> (String, String) {
-        write_class(self.write.or(self.last_write))
+    pub fn write_class(&self, now: &Moment<'_>) -> (String, String) {
+        write_class(now, self.write.or(self.last_write))
     }
 
     /// The last read and the last write to a key that it asks for, until the next write sets off.
@@ -119,12 +118,12 @@ impl Quorums {
 }
 
 /// The classes of what stands for the W of a write, and of the words on it. It has the colour of that write.
-pub(super) fn write_class(write: Option<Exchange>) -> (String, String) {
+pub(super) fn write_class(now: &Moment<'_>, write: Option<Exchange>) -> (String, String) {
     match write.and_then(|write| write.write()) {
         None => ("by-w".to_owned(), "on-quorum".to_owned()),
         write => (
-            format!("by-w {}", hue_class(write)),
-            format!("on-hue {}", hue_class(write)),
+            format!("by-w {}", now.hue_class(write)),
+            format!("on-hue {}", now.hue_class(write)),
         ),
     }
 }
@@ -220,7 +219,7 @@ records.rfind(|record| matches!(record.kind, Kind::Served { node: by, op, .. } i
         .iter()
         .all(|word| width(word, Face::Title, m.small) <= cell(0).w);
     let [stored, answered] = if fits { words } else { ["W", "R"] };
-    let (by_w, ink) = context.quorums.write_class();
+    let (by_w, ink) = context.quorums.write_class(now);
     // An empty slot says that a copy has not taken part in an operation. So it needs both.
     let is_copy = |it: Exchange| match it.action {
         Action::Write { key, .. } => now.copies(key).contains(&node),
@@ -229,7 +228,7 @@ records.rfind(|record| matches!(record.kind, Kind::Served { node: by, op, .. } i
     let rival = quorums.rival.filter(|_| quorums.write.is_some());
     let has_rival = (rival.and_then(|it| it.write()))
         .is_some_and(|it| now.index.was_stored(it, node, now.happened));
-    let (by_rival, rival_ink) = write_class(rival);
+    let (by_rival, rival_ink) = write_class(now, rival);
     let slots = [
         (
             rival,

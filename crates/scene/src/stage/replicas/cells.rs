@@ -8,9 +8,10 @@ use crate::options::Logs;
 use crate::picture::geometry::Rect;
 use crate::picture::glyphs;
 use crate::picture::label::TextAnchor;
+use crate::picture::tone::Hue;
 use crate::query::moment::Moment;
 use crate::query::replicas::leaders::entry_at;
-use crate::query::story::values::hue_class;
+use crate::query::story::values::class_of;
 use crate::stage::pen::Pen;
 
 /// The most cells in a row.
@@ -19,7 +20,7 @@ pub(in crate::stage) const COLUMNS: usize = 5;
 /// An entry of a log, or a write.
 pub(in crate::stage) struct Cell {
     pub state: CellState,
-    write: Option<WriteId>,
+    hue: Option<Hue>,
     /// The number of the write or, once a leader has failed, the epoch of the entry: "e2".
     label: String,
 }
@@ -105,7 +106,7 @@ fn log_cells(moment: &Moment<'_>, node: &NodeView, partition: PartitionId) -> Ve
     let has_epochs = has_leader_failed(moment);
     let labelled = |state, write: Option<WriteId>, position: Position| Cell {
         state,
-        write,
+        hue: write.map(|write| moment.hue(write)),
         label: match write {
             Some(write) if !has_epochs => write.0.to_string(),
             _ => format!("e{}", position.epoch),
@@ -155,7 +156,7 @@ fn recent_cells(moment: &Moment<'_>, node: &NodeView) -> Vec<Option<Cell>> {
         };
         Some(Cell {
             state,
-            write: Some(write),
+            hue: Some(moment.hue(write)),
             label: write.0.to_string(),
         })
     };
@@ -197,7 +198,7 @@ pub(in crate::stage) fn draw(
     for (column, cell) in row.iter().enumerate() {
         let Some(Cell {
             state,
-            write,
+            hue,
             ref label,
         }) = *cell
         else {
@@ -208,14 +209,14 @@ pub(in crate::stage) fn draw(
             _ => state,
         };
         let at = Rect::new(left + column as f64 * step, line.y, step, line.h).grown(-0.1 * small);
-        let class = format!("cell {} {}", state.class(), hue_class(write));
+        let class = format!("cell {} {}", state.class(), class_of(hue));
         pen.rect(&class, at, 0.2 * small);
         if state == CellState::Discarded {
             pen.path("hatch", glyphs::hatch(at));
         }
         if state != CellState::Missing {
             let ink = if state == CellState::Filled {
-                format!("number on-hue {}", hue_class(write))
+                format!("number on-hue {}", class_of(hue))
             } else {
                 "number".to_owned()
             };

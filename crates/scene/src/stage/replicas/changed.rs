@@ -112,7 +112,7 @@ impl Changes {
         for node in now.replicas().map(|node| node.id) {
             if it.heard.contains(Place::Node(node)) && has_lost(now, it, node, write) {
                 match explains {
-                    true => self.tag(node, (now.written(write), Some(write)), false),
+                    true => self.tag(node, (now.written(write), Some(now.hue(write))), false),
                     false => return self.gone.push(it.op),
                 }
             }

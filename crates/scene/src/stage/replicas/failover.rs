@@ -10,8 +10,8 @@ use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
 use crate::query::moment::Moment;
 use crate::query::story::beats::BEAT_US;
-use crate::query::story::values::hue_class;
 use crate::stage::Context;
+use crate::stage::failover_steps::CROWN_ARRIVES;
 use crate::stage::pen::Style;
 use crate::stage::picture::Wire;
 use crate::stage::signs::Signs;
@@ -49,10 +49,12 @@ pub(in crate::stage) fn crown_place(context: &Context<'_>, leader: NodeId) -> Po
         (Some((new, at)), Some((old, _)))
             if new == leader && now.shows.failover_traces && !now.has_many_leaders() =>
         {
-            let (from, left) = (
-                top(old),
-                (1.0 - now.since_us(at.0) as f64 / BEAT_US as f64).max(0.0),
-            );
+            let step = context.failover.as_ref();
+            let progress = match step.and_then(|step| step.redirect_progress(now.now_us)) {
+                Some(progress) => progress / CROWN_ARRIVES,
+                None => now.since_us(at.0) as f64 / BEAT_US as f64,
+            };
+            let (from, left) = (top(old), (1.0 - progress).max(0.0));
             to.moved(left * (from.x - to.x), left * (from.y - to.y))
         }
         _ => to,
@@ -200,9 +202,12 @@ pub(in crate::stage) fn draw_undelivered(
             draw_struck_out(context, signs, wire, write, [0.4, 0.5, 0.25, 0.65, 0.8])
         }));
     }
-    _ = dead
-        .iter()
-        .any(|wire| cuts::tag(signs, wire, "t-ink", tr!("never delivered")));
+    // The steps of a failover need the room, and the attention.
+    if context.failover.is_none() {
+        _ = dead
+            .iter()
+            .any(|wire| cuts::tag(signs, wire, "t-ink", tr!("never delivered")));
+    }
 }
 
 fn wire_of(wires: &[Wire], (from, to): (Place, Place)) -> Option<&Wire> {
@@ -220,7 +225,10 @@ fn draw_struck_out(
     along: [f64; 5],
 ) -> bool {
     let m = signs.pen.m;
-    let (text, hue) = (context.now.written(write), hue_class(Some(write)));
+    let (text, hue) = (
+        context.now.written(write),
+        context.now.hue_class(Some(write)),
+    );
     let w = width(&text, Face::Title, m.small);
     let places = along.map(|t| Rect::around(wire.curve.at(t), w + m.small, 1.6 * m.small));
     let Some(at) = places.into_iter().find(|at| signs.is_free(*at)) else {

@@ -1,4 +1,4 @@
-//! A copy is a cylinder in the colour of the version that it holds. A proxy or a failover manager is a box.
+//! A copy is a cylinder in the colour of the version that it holds, or amber if a film shows it as stale. A proxy or a failover manager is a box.
 
 pub(super) mod cells;
 pub(super) mod changed;
@@ -14,14 +14,14 @@ use super::Context;
 use super::pen::{Pen, classes};
 use super::people::waits::Wait;
 use super::picture::Actor;
-use super::quorums;
+use super::{failover_steps, quorums};
 use crate::layout::{Sizes, Stand, failover_names};
 use crate::picture::geometry::Rect;
 use crate::picture::glyphs;
 use crate::picture::label::{Face, TextAnchor, width};
+use crate::picture::tone::Hue;
 use crate::query::moment::Moment;
 use crate::query::story::role_names::current_role_name;
-use crate::query::story::values::hue_class;
 use cells::{Cell, CellState};
 use cylinder::{Cylinder, draw_badge, draw_crown};
 use spoken::{aria, keys_of, with_comma};
@@ -56,6 +56,7 @@ pub(super) fn node(context: &Context<'_>, node: &NodeView) -> Actor {
     if !node.up || is_paused {
         draw_badge(&mut pen, body, node.up);
     }
+    failover_steps::draw_ring(context, &mut pen, node, body);
     let mut wait = (node.up && (leads || is_deposed))
         .then(|| Wait::of_leader(now, node))
         .flatten();
@@ -160,17 +161,23 @@ fn cylinder(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, body: Rec
             }
         }
         let (across, down) = pen.grid_for(disc, parts.iter().map(|(text, ..)| text.as_str()));
-        let label = keys
-            .first()
-            .filter(|_| now.structure.keys == 1)
-            .and_then(|key| now.label(*key));
+        let is_stale = keys.get(row).is_some_and(|key| now.is_amber(node, *key));
+        let label = match keys[..] {
+            _ if is_stale => Some(tr!(context: "a value", "stale")),
+            [key] if now.structure.keys == 1 => now.label(key),
+            _ => None,
+        };
         let has_rows = keys.len() > 1 || unshown.is_some();
         let shown = (0..)
             .zip(parts)
             .map(|(i, part)| (disc.cell(across, down, i), part, false));
         for (at, (ref text, write, is_lost), is_unshown) in unshown.into_iter().chain(shown) {
             let hue = classes(
-                hue_class(write),
+                if is_stale && !is_unshown {
+                    Hue::STALE.class()
+                } else {
+                    now.hue_class(write)
+                },
                 &[(keys.is_empty(), "parked"), (is_unshown, "withheld")],
             );
             top.get_or_insert_with(|| hue.clone());

@@ -86,7 +86,9 @@ pub(in crate::stage) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: us
                 key_and_value = tr!("{name} {value}")
             ),
         });
-        if moment.is_stale(key, &node.held, &node.siblings) {
+        if moment.is_amber(node, key) {
+            parts.push(tr!(context: "a value", "stale").to_owned());
+        } else if moment.is_stale(key, &node.held, &node.siblings) {
             parts.push(tr!("older than what was acknowledged").to_owned());
         }
     }

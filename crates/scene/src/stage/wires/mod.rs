@@ -16,7 +16,6 @@ use super::people::screen;
 use super::picture::Wire;
 use super::replicas::failover;
 use crate::picture::shape::Shape;
-use crate::query::story::values::hue_class;
 use crate::records::is_chatter;
 
 /// The most wires that are shown only because they are cut or slow.
@@ -178,7 +177,7 @@ pub(super) fn wires(context: &Context<'_>) -> Vec<Wire> {
             (why == Use::Write, "write"),
             (
                 why == Use::Write,
-                hue_class(context.quorums.write.and_then(|it| it.write())),
+                now.hue_class(context.quorums.write.and_then(|it| it.write())),
             ),
             (why >= Use::Read, "read"),
             (why == Use::Harm, "bad"),
