@@ -23,7 +23,7 @@ fn distinct<T: PartialEq>(mut frames: Vec<T>) -> Vec<T> {
 }
 
 #[test]
-fn each_cell_sets_off_at_once_has_one_sentence_and_rests_at_its_result_within_twelve_seconds() {
+fn each_cell_sets_off_at_once_and_has_one_sentence_and_twelve_seconds_besides_its_failover() {
     let mut visitor = Visitor::new();
     for (scene, mode) in Situation::ALL
         .map(Situation::scene)
@@ -38,8 +38,16 @@ fn each_cell_sets_off_at_once_has_one_sentence_and_rests_at_its_result_within_tw
             "{scene:?} {mode:?}: {length_ms} ms, {:?}",
             visitor.caption()
         );
+        let steps = visitor
+            .store
+            .run
+            .with(|run, _| scene::FailoverStep::all(run).len());
+        // After a failover, one more sentence says what Alice does then.
+        let sentences_max = if steps == 0 { 1 } else { steps + 2 };
+        let length_ms_max = 12_000.0 + 2_600.0 * steps as f64;
         assert!(
-            said.len() == 1 && (reading_ms(&said[0])..12_000.0).contains(&length_ms),
+            said.len() <= sentences_max
+                && (reading_ms(&said[0])..length_ms_max).contains(&length_ms),
             "{scene:?} {mode:?}: {said:?} in {length_ms} ms"
         );
         assert!(visitor.headline() != said[0] && !visitor.store.can_pause());

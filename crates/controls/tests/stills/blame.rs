@@ -28,7 +28,8 @@ pub fn unfounded(sight: &Sight<'_>) -> Vec<String> {
         };
         for (key, answer) in wrong_answers(sight, node) {
             let is_shown = shown(sight, node, key) == answer;
-            let mut hues = answer.iter().map(|it| hue(*it));
+            // A film draws a stale answer in amber.
+            let mut hues = answer.iter().map(|it| hue(*it)).chain([Hue::STALE.class()]);
             if is_ringed && !is_shown {
                 found.push(format!("{} has a ring, and has changed", copy.name));
             } else if is_wired && !is_shown && !hues.any(has_tag) {

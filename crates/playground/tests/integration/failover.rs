@@ -99,12 +99,12 @@ fn steps_shown(parameters: &str) -> Vec<String> {
             SimTime(step.span_us.start),
             end.min(SimTime(step.span_us.end)),
         );
-        let middle = simulation.with_pacing(|pacing| {
+        let early = simulation.with_pacing(|pacing| {
             let [start_ms, until_ms] = [start, until].map(|at| pacing.screen_ms(at));
             assert!(until_ms - start_ms > 2_400.0, "{parameters}: {step:?}");
-            pacing.moment(start_ms + 1_300.0)
+            pacing.moment(start_ms + 500.0)
         });
-        simulation.seek(middle);
+        simulation.seek(early);
         let (stage, flights) = simulation.with(|run, index| {
             let stage = scene::stage(run, index, 930.0, 370.0, None);
             let flights = scene::flights(run, index, &stage, None);
