@@ -6,7 +6,7 @@
 //!
 //! Widths for text are multiples of `sizes.small`, the size of the smallest font, so that they shrink with it.
 
-use super::{Cast, LINE_MAX, Seat, Sizes, is_phone};
+use super::{Cast, LINE_MAX, Seat, Sizes, TARGET, is_phone};
 use crate::picture::geometry::{Point, Rect};
 
 /// An edge of an area.
@@ -87,7 +87,18 @@ pub(super) fn along(
     for i in 0..count {
         let cell = room.cell(columns, rows, i);
         if is_alone_in_row {
-            seats.push(in_one_line(sizes, cell, person_w, edge));
+            // Without slots, a film's only person has room for the buttons at every size.
+            let has_room = cast.fills_corners
+                && cast.clients == 1
+                && !cast.is_leaderless
+                && !sizes.is_shrunk();
+            let button_h = sizes.button_h.max(if has_room { TARGET } else { 0.0 });
+            seats.push(in_one_line(
+                &Sizes { button_h, ..*sizes },
+                cell,
+                person_w,
+                edge,
+            ));
             continue;
         }
         let at = Rect::around(cell.centre(), card_w.min(cell.w - margin), card_h);
