@@ -17,7 +17,7 @@ export function misfits() {
     const range = document.createRange();
     range.selectNodeContents(text);
     // A line is higher than its letters. The words of one sentence may touch.
-    const sentence = element.closest('h2, .caption p, .slider > span') ?? element;
+    const sentence = element.closest('h2, .caption p, .slider > span, .news') ?? element;
     return [...range.getClientRects()].map(({ left, right, top, bottom }) => ({ sentence, left, right, top: top + 3, bottom: bottom - 3 }));
   }));
   const touching = lines.filter((one) => lines.some((other) => one.sentence !== other.sentence && one.left < other.right + 2 && other.left < one.right + 2 && one.top < other.bottom && other.top < one.bottom));
@@ -25,7 +25,7 @@ export function misfits() {
     ...all('a, button, input, select, summary, .hit').filter((control) => leaves(control, frame)),
     ...all('.stage > .scene:first-child:not(.past) text').filter((label) => leaves(label, stage)),
     ...all('.track .who').filter((name) => name.textContent.endsWith('…')),
-    ...all('html, button:not(.term), .dial, .dial .name, .modes, .lamps, .extras, .sidebar, .mode-table label').filter((box) => Math.max(box.scrollWidth - box.clientWidth, box.scrollHeight - box.clientHeight) > 1),
+    ...all('html, button:not(.term), .dial, .dial .name, .modes, .lamps, .extras, .sidebar, .heading, .mode-table label, .slider .fact, .sidebar-tabs span').filter((box) => Math.max(box.scrollWidth - box.clientWidth, box.scrollHeight - box.clientHeight) > 1),
     ...touching.map(({ sentence }) => sentence),
   ].map((element) => `${element.tagName} ${element.ariaLabel ?? element.textContent.slice(0, 60)}`);
 }

@@ -41,6 +41,8 @@ pub fn transport(app: &AppContext) -> Html {
     let (now, length_us) = (simulation.now(), simulation.length_us());
     // The keys move in equal steps of model time, which is what a screen reader says.
     let place_us = length_us.div_ceil(PLACES).max(1);
+    // What a film has before its payment only sets the balance.
+    let first_us = simulation.episode().map_or(0, |_| app.start_time().0);
     let on_scrub = {
         let app = app.clone();
         Callback::from(move |event: InputEvent| {
@@ -85,7 +87,7 @@ pub fn transport(app: &AppContext) -> Html {
                 <input
                     type="range"
                     aria-label={tr!("Moment of the run")}
-                    min="0"
+                    min={first_us.div_ceil(place_us).to_string()}
                     max={length_us.div_ceil(place_us).to_string()}
                     step="1"
                     value={(now.0 / place_us).to_string()}
