@@ -263,7 +263,7 @@ impl PendingRun {
             url_writer::request_survey(survey);
             app.toggle_survey();
         }
-        if !routing::is_embedded() && !app.store().is_lecture {
+        if !routing::is_embedded() {
             app.show_panel(address.panel);
         }
         self.autoplay(opened);

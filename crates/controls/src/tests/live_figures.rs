@@ -173,7 +173,10 @@ fn the_buttons_of_two_modes_have_the_measure_of_the_headline_and_the_wait() {
 fn the_modes_of_a_figure_are_about_its_crash_from_the_start_and_admit_a_loss_by_two_faults() {
     let faults = "fault=leader-crashes";
     let second = format!("{faults}&fault=follower-down@11500");
-    for (faults, at_ms, gain) in [(faults, 10_000, "safe"), (&second, 14_000, "lost here")] {
+    for (faults, at_ms, gain) in [
+        (faults, 10_000, "safe"),
+        (&second, 14_000, "data lost, here"),
+    ] {
         let visitor = Visitor::at(&url_of(&format!(
             "mode=majority&knobs=mode&choices=majority&lanes=&v=4&{faults}"
         )));
@@ -184,7 +187,7 @@ fn the_modes_of_a_figure_are_about_its_crash_from_the_start_and_admit_a_loss_by_
         rates.complete(&value);
         rates.complete(&value.payment_in(Situation::LeaderCrashes));
         let table = ModeRows::at(&status, &store.selection, &rates);
-        assert_eq!(table.rows[0].cells[2].as_ref().unwrap().words, gain);
+        assert_eq!(table.rows[0].cells[2].as_ref().unwrap().text(), gain);
         let caption = store.run.with(|run, index| {
             playground::live::caption(&status, &store.selection, (run, index), &rates)
         });

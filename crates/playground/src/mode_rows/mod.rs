@@ -109,20 +109,23 @@ impl ModeRow {
 
 /// Corrects a cell of the chosen mode that the run on the screen contradicts.
 fn admit(question: Question, cell: &mut Cell, status: &Status, cache: &RateCache) {
-    let is_about_loss = matches!(question, Question::LeaderCrashes | Question::AfterSplit);
+    let here = |words| Cell {
+        detail: Some(tr!(context: "in the run on the screen", "here").to_owned()),
+        ..Cell::new(Tone::Bad, words)
+    };
+    let has_lost = match question {
+        Question::LeaderCrashes => status.has_new_loss && status.has_copy_down,
+        Question::AfterSplit => status.has_new_loss,
+        _ => false,
+    };
     match question {
-        Question::Rate(promise) if cell.bar.is_none() && cell.tone != Tone::Bad => {
-            if is_broken_here(promise, status, cache) {
-                *cell = Cell::new(
-                    Tone::Bad,
-                    tr!(context: "a promise is broken", "in this run"),
-                );
-            } else if cell.tone == Tone::Ok && status.breaks[lane_of(promise)].has_any {
-                *cell = Cell::unbroken_promise(false);
-            }
+        _ if cell.tone == Tone::Bad || cell.bar.is_some() => {}
+        _ if has_lost => *cell = here(tr!(context: "result of a mode", "data lost")),
+        Question::Rate(promise) if is_broken_here(promise, status, cache) => {
+            *cell = here(tr!(context: "a promise", "broken"));
         }
-        _ if is_about_loss && cell.tone != Tone::Bad && !status.losses.is_empty() => {
-            *cell = Cell::new(Tone::Bad, tr!(context: "result of a mode", "lost here"));
+        Question::Rate(promise) if cell.tone == Tone::Ok => {
+            *cell = Cell::unbroken_promise(!status.breaks[lane_of(promise)].has_any);
         }
         _ => {}
     }

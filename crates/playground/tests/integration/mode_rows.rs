@@ -216,7 +216,6 @@ fn each_cell_agrees_with_runs_of_its_mode_and_situation() {
             .with_seed(0);
         for situation in [Situation::NothingFails, Situation::NetworkSplits] {
             let row = check_row(&settings.payment_in(situation));
-            eprintln!("ROW {} {row:?}", links[index as usize]);
             words.extend(row);
         }
     }
