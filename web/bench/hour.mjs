@@ -16,7 +16,7 @@ const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, ser
 await watchMemory(page);
 await page.addInitScript(installClock);
 await page.goto(site.url);
-await page.locator('button.play', { hasText: 'Live traffic' }).dispatchEvent('click');
+await page.locator('.app:not(.still) .heading .activities button', { hasText: 'Live traffic' }).dispatchEvent('click');
 const cdp = await page.context().newCDPSession(page);
 const first = await after(WARM_UP_MINUTES);
 const last = await after(MINUTES);

@@ -69,7 +69,7 @@ async function table() {
   for (let turn = 0; turn < TURNS; turn += 1) {
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, serviceWorkers: 'block' });
     await page.goto(`${site.url}#playground?v=4&at=key`);
-    await page.locator('.mode-table label > span').nth(11).waitFor({ state: 'attached' });
+    await page.locator('.mode-table[aria-busy=false]').waitFor({ state: 'attached' });
     times.push(await page.getByRole('button', { name: 'All modes' }).evaluate(async (/** @type {HTMLElement} */ button) => {
       const from_ms = performance.now();
       const until = async (cells) => {
@@ -77,8 +77,8 @@ async function table() {
         return performance.now() - from_ms;
       };
       button.click();
-      // The first row is known from the modes' rows.
-      return { first_ms: await until(7), all_ms: await until(30) };
+      // All rows but that of the split are known from the table of modes.
+      return { first_ms: await until(25), all_ms: await until(30) };
     }));
     await page.close();
   }

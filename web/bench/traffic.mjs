@@ -34,7 +34,7 @@ async function busyPercent(/** @type {string} */ url) {
   await page.goto(url);
   await page.locator(':is(.traffic, .cards)[aria-busy=false]').waitFor({ state: 'attached' });
   // An earlier release has other markup.
-  await page.locator('.modes .wait-bar.of-read, .mode-table label > span:last-of-type').nth(5).waitFor({ state: 'attached' });
+  await page.locator('.modes .wait-bar.of-read, .mode-table label > span:last-of-type, .mode-table[aria-busy=false] > .mode-row').nth(5).waitFor({ state: 'attached' });
   await page.locator('.play').click();
   await page.waitForTimeout(1500);
   const { tasks, result: lasted_ms } = await trace(tracing, async () => {

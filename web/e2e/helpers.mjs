@@ -13,11 +13,25 @@ import { expect } from '@playwright/test';
 export async function openTab(page, name) {
   // Until the program has started, a button of the same name stands in for this one.
   const opener = page.getByRole('button', { name: 'More settings' }).and(page.locator('[aria-expanded]'));
-  if (!(await page.locator('.inspector').count())) await opener.click();
+  if (!(await page.locator('.inspector').count())) {
+    await showControls(page, 'Sliders');
+    await opener.click();
+  }
   await page.getByRole('tab', { name }).click();
   const content = page.getByRole('tabpanel', { name });
   await expect(content).not.toBeEmpty();
   return content;
+}
+
+/**
+ * Shows a group of the playground's controls, if they are tabs.
+ * @param {Page} page
+ * @param {'Mode' | 'Sliders' | 'What if'} name
+ */
+export async function showControls(page, name) {
+  await expect(page.locator('.still')).toHaveCount(0);
+  const tab = page.locator('.sidebar-tabs').getByRole('tab', { name });
+  if (await tab.isVisible()) await tab.click();
 }
 
 /**

@@ -57,7 +57,7 @@ function addLabel(target, { text, offset: [dx, dy] }) {
 const PICTURES = {
   async playground(page) {
     await page.goto(`./#${TRAFFIC.link}`);
-    await page.locator('.mode-table label > span').nth(11).waitFor({ state: 'attached' });
+    await page.locator('.mode-table[aria-busy=false]').waitFor({ state: 'attached', timeout: 60_000 });
     await page.mouse.move(0, 0);
     for (const [index, label] of TRAFFIC.labels.entries()) {
       await page.locator(`.stage ${label.on}`).nth(label.nth).evaluate(addLabel, { ...label, text: `${index + 1} ${label.text}` });
@@ -86,7 +86,7 @@ const PICTURES = {
 async function film(page, file) {
   const READING_MS = 2000;
   await page.goto('./#playground?whatif=live');
-  await page.locator('.mode-table label > span').nth(11).waitFor({ state: 'attached' });
+  await page.locator('.mode-table[aria-busy=false]').waitFor({ state: 'attached', timeout: 60_000 });
   const slide = async (/** @type {string} */ name, /** @type {number} */ steps) => {
     for (let step = 0; step < Math.abs(steps); step += 1) {
       await page.getByRole('slider', { name, exact: true }).press(steps > 0 ? 'ArrowRight' : 'ArrowLeft', { delay: 100 });

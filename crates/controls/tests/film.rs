@@ -20,7 +20,7 @@ use replication::scenario::Scenario;
 use scene::export::film::{Film, film};
 
 /// The size of the stage on a desk with a window of 1440 by 900, and on a phone with one of 390 by 844.
-const SIZES: [(&str, (f64, f64)); 2] = [("on-desk", (1100.0, 624.0)), ("on-phone", (378.0, 322.0))];
+const SIZES: [(&str, (f64, f64)); 2] = [("on-desk", (978.0, 618.0)), ("on-phone", (378.0, 366.0))];
 /// The recording is between these lines of the page.
 const BEGIN: &str = "<!-- film: begin -->\n";
 const END: &str = "<!-- film: end -->";

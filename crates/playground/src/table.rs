@@ -2,13 +2,16 @@
 
 use replication::fixes::RealSystem;
 use replication::scenario::{ProtocolKind, ReadPolicy, Scenario};
+use scene::Tone;
 use scene::quantity::{listed, wait_words};
 use text::{tr, trn};
 
 use crate::mode_rows::is_stall;
 use crate::payment::reads_then_writes;
 use crate::summary::unbroken;
-use crate::{Activity, Batch, Detail, Mode, Playground, RateCache, Situation, Summary};
+use crate::{
+    Activity, Batch, Cell, Detail, Mode, Playground, Question, RateCache, Situation, Summary,
+};
 
 /// The table for the visitor's activity, sliders and extras. Its results come from a [`RateCache`].
 pub struct ModeTable {
@@ -75,7 +78,14 @@ impl ModeTable {
     ) -> Option<Batch> {
         situations.iter().find_map(|situation| {
             let row = playground.in_situation(*situation);
-            (modes.iter()).find_map(|mode| cache.batch_for(&row.in_mode(*mode)))
+            let cells = modes.iter().map(|mode| row.in_mode(*mode));
+            let has_notes =
+                *situation == Situation::NetworkSplits && row.activity != Activity::Live;
+            let notes = cells
+                .clone()
+                .filter(|_| has_notes)
+                .map(|cell| cell.payments_across_split());
+            cells.chain(notes).find_map(|case| cache.batch_for(&case))
         })
     }
 
@@ -126,6 +136,12 @@ impl Column {
         cache.complete_live(&self.playground)?.read_wait_us()
     }
 
+    /// Whether a payment is lost after a split in which both sides pay.
+    fn is_harmed_after_split(&self, cache: &RateCache) -> bool {
+        let cell = Cell::of(Question::AfterSplit, &self.playground, cache, false);
+        cell.is_some_and(|cell| cell.tone == Tone::Bad)
+    }
+
     /// Its result in a situation, and a note with the price or the premise of that. The note may be empty.
     pub fn cell(&self, situation: Situation, cache: &RateCache) -> Option<(Summary, String)> {
         let cell = self.playground.in_situation(situation);
@@ -147,6 +163,11 @@ impl Column {
                 Some(0) => tr!("writes go on").to_owned(),
                 Some(us) => tr!("no writes for {time}", time = unbroken(&wait_words(us))),
             },
+            Situation::NetworkSplits
+                if rates.worst()?.0.is_good() && self.is_harmed_after_split(cache) =>
+            {
+                tr!("conflict if Bob pays too").to_owned()
+            }
             _ if is_stall(wait_us, cell.setup) => {
                 tr!("waits {time}", time = unbroken(&wait_words(wait_us)))
             }

@@ -43,7 +43,7 @@
     const icon = button.querySelector('path');
     const PAUSE = ['Pause', icon.getAttribute('d')];
     const PLAY = ['Play', 'M2 0.5L13 7L2 13.5z'];
-    const AGAIN = ['Play again', 'M7 1a6 6 0 1 0 6 6h-2.2A3.8 3.8 0 1 1 7 3.2V6l4.4-3.6L7-1z'];
+    const AGAIN = ['Play again', PLAY[1]];
     const isOver = () => film.getCurrentTime() >= end_s;
 
     const tell = () => {

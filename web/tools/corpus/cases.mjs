@@ -67,7 +67,7 @@ const halfway = (page) => scrub(page, 0.5);
 /** @type {[string, Move][]} */
 const SCENES = [
   ['Nothing fails', (page) => page.getByRole('button', { name: 'One payment' }).click()],
-  ...['The leader crashes', 'A follower is down', 'The network splits', 'Two pay at once'].map((name) => /** @type {[string, Move]} */ ([name, whatIf(name)])),
+  ...['The leader crashes', 'A copy is down', 'The network splits', 'Two pay at once'].map((name) => /** @type {[string, Move]} */ ([name, whatIf(name)])),
   ['two reads', press(/^Monotonic reads/)],
   ['chat', press(/^Consistent prefix/)],
 ];
@@ -97,7 +97,7 @@ export const LIVE = [
     sliders: [slider('Copies N', 5), slider('Lag', 14)],
     'crash of the first copy': [press(/^Crash /i)],
     'crash and restart': [press(/^Crash /i, 1), press(/^Restart /i)],
-    'cut, write and read': [cut, press(/^Let Alice write/), press(/^Let Bob read/)],
+    'cut, write and read': [cut, press(/^Let Alice write/), press(/^Let Alice read/)],
   }).map(([variant, moves]) => /** @type {[string, string, Move[]]} */ ([`${name}, ${variant}`, `mode=${name}`, moves]))),
   ...[
     // A later round has the faults from its start.

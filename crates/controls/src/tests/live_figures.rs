@@ -164,7 +164,7 @@ fn the_buttons_of_two_modes_have_the_measure_of_the_headline_and_the_wait() {
     );
     expect_test::expect![[r#"
         Async: A write waits: 53 ms · Own write missed: 42 % · Leader crashes: data lost · A copy is down: goes on · Two writers: in order
-        Sync: A write waits: 441 ms · Own write missed: never · Leader crashes: safe, then stops · A copy is down: blocks · Two writers: in order
+        Sync: A write waits: 441 ms · Own write missed: never · Leader crashes: safe, but stops · A copy is down: blocks · Two writers: in order
     "#]].assert_eq(&rows);
     assert_eq!(rates.live(&value.in_mode(Mode::SemiSync)), None);
 }

@@ -1,5 +1,6 @@
 //! Words the cells of the table of modes.
 
+use replication::promise::Promise;
 use scene::Tone;
 use scene::quantity::wait_words;
 use text::tr;
@@ -25,7 +26,7 @@ pub struct Cell {
 
 impl Cell {
     /// The answer for a mode's settings, once it is measured. `is_early` accepts the first rounds of live traffic, as the cards do.
-    pub(super) fn of(
+    pub(crate) fn of(
         question: Question,
         settings: &Playground,
         cache: &RateCache,
@@ -61,7 +62,11 @@ impl Cell {
             Question::Rate(_) if !case.is_unstaged_payment() && worst.is_harm() => {
                 Self::new(Tone::Bad, tr!(context: "a promise is broken", "possible"))
             }
-            Question::Rate(_) => Self::rate(rates.share_of(Ending::Stale), !rates.is_unproven),
+            Question::Rate(promise) => {
+                // The two other films route their reads, so what holds in them may not hold in live traffic.
+                let is_guaranteed = !rates.is_unproven && promise == Promise::ReadYourWrites;
+                Self::rate(rates.share_of(Ending::Stale), is_guaranteed)
+            }
             Question::CopyDown | Question::SmallSide | Question::BigSide => {
                 Self::service(rates, setup)
             }

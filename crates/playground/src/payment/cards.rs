@@ -1,5 +1,6 @@
 //! The three cards below a film. They are about this run, and a click on one plays a film that breaks its promise.
 
+use playback::episode::Episode;
 use playback::lamps::{lamp, reading_clients};
 use replication::guarantees::is_guaranteed;
 use replication::promise::Promise;
@@ -15,6 +16,10 @@ pub fn cards(run: Option<&dyn Run>) -> [Card; 3] {
         Some(Activity::Payment(film)) => Some(film),
         _ => None,
     };
+    // Under a fault, the film is about that.
+    let has_situation = run
+        .and_then(Episode::of)
+        .is_some_and(|episode| !episode.is_brief());
     PICTURED.map(|promise| {
         let standing = run.map_or(Standing::Untested, |run| standing(run, promise));
         let rate = match standing {
@@ -40,7 +45,7 @@ pub fn cards(run: Option<&dyn Run>) -> [Card; 3] {
             }
             .to_owned(),
             rule: rule.to_owned(),
-            is_chosen: film.is_some_and(|film| film.promise() == promise),
+            is_chosen: !has_situation && film.is_some_and(|film| film.promise() == promise),
             news: None,
         }
     })

@@ -1,6 +1,7 @@
 //! The caption at the end of a film: the result, and its cause.
 
 use playback::episode::{Episode, FinishedOperation, user_action_times};
+use replication::measure::outage::Outages;
 use replication::primitives::ids::OpId;
 use replication::promise::Promise;
 use replication::run::Run;
@@ -139,8 +140,14 @@ impl Narrator<'_> {
             headline = tr!("{who} can’t read.", who = self.client_name(read));
             cause = sentences(&[tr!("The write is not lost."), &cause]);
         }
-        let vacancy = news::vacancy(self.run, self.index);
-        (headline, sentences(&[&*cause, vacancy]))
+        let mut outages = Outages::default();
+        outages.take(self.run.records(), Some(self.run.scenario()));
+        let is_blocked = (outages.all().last()).is_some_and(|outage| outage.until.is_none());
+        let outage = match news::vacancy(self.run, self.index) {
+            "" if is_blocked => tr!("But new writes are blocked."),
+            vacancy => vacancy,
+        };
+        (headline, sentences(&[&*cause, outage]))
     }
 
     fn paid(&self, episode: Episode, result: PaymentResult) -> (String, String) {

@@ -20,12 +20,10 @@ fn assert_as_lanes(parameters: &str, rest: &str, positions: &[&str], here: usize
     assert_eq!(made, of);
     for (index, position) in positions.iter().enumerate() {
         let there = live(&format!("{rest}&{position}"));
-        assert_eq!(
-            cache
-                .next_batch(&there)
-                .map(|it| it.settings.setup == there.setup
-                    && it.settings.situation() == there.situation()),
-            Some(false),
+        // Under a fault, the cards also compare with the same settings without it.
+        let next = cache.next_batch(&there);
+        assert!(
+            next.is_none_or(|batch| batch.settings.situation() != there.situation()),
             "the page would measure {position} again"
         );
         let rates = cache.complete_live(&there).expect(position);

@@ -185,7 +185,7 @@ fn the_table_is_the_trilemma_and_follows_the_film() {
           Sync: possible
           Majority: possible
           Leaderless: possible
-          Multi-leader: never
+          Multi-leader: not seen
     "#]]
     .assert_eq(&tables);
 }

@@ -117,13 +117,13 @@ test.describe('where the promise of the opening story is broken', () => {
   });
 });
 
-test('the playground keeps the list after Again', { tag: '@rare' }, async ({ page }) => {
+test('the playground keeps the list when the payment plays again', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./');
   await search(page);
   await page.locator('.fix .try').first().click();
   const list = await page.locator('.fix').first().elementHandle();
   await scrub(page, 1);
-  await page.getByRole('button', { name: 'Again', exact: true }).click();
+  await page.getByRole('button', { name: 'Play again' }).click();
   await expect.poll(() => now_us(page)).toBeLessThan(6_000_000);
   await expect(page.locator('.fix').first()).toHaveClass(/applied/);
   expect(await list.evaluate((row) => row.isConnected), 'it is the same list').toBe(true);

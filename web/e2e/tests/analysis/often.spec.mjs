@@ -60,11 +60,11 @@ test('in live traffic it is a chart, whose points move the sliders, and which ca
   expect(await readFile(await (await saving).path(), 'utf8')).toMatch(/N = 2 · Lag 320 ms.*W \+ R ≤ N/s);
 });
 
-test('the map and its promise stay after Again', { tag: '@rare' }, async ({ page }) => {
+test('the map and its promise stay when the payment plays again', { tag: '@rare' }, async ({ page }) => {
   await page.goto('./#playground?mode=async&at=9000&panel=often');
   await page.getByRole('combobox', { name: 'Promise' }).selectOption('Monotonic reads');
   await expect.poll(() => made(page)).toBe(15_000);
-  await page.getByRole('button', { name: 'Again', exact: true }).click();
+  await page.getByRole('button', { name: 'Play again' }).click();
   await expect.poll(() => now_us(page)).toBeLessThan(6_000_000);
   expect(await made(page)).toBe(15_000);
   await expect(page.getByRole('combobox', { name: 'Promise' }).locator(':checked')).toHaveText('Monotonic reads');

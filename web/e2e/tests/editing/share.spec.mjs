@@ -211,7 +211,7 @@ test('of live traffic, Share previews a figure, saves the picture with its cards
   await page.goto('./#playground?v=4&whatif=live&mode=semi-sync&lag=500&fault=follower-down@11000&seed=9&at=15000');
   await expect(page.locator('.cards[aria-busy]')).toHaveAttribute('aria-busy', 'false');
   const { content: picture } = await save(page, 'Picture of the stage (SVG)');
-  expect(picture.toString()).toMatch(/Semi-sync · N = 3 · W = 2 · R = 1 · Lag 500 ms · A follower is down.*Consistent prefix/s);
+  expect(picture.toString()).toMatch(/Semi-sync · N = 3 · W = 2 · R = 1 · Lag 500 ms · A copy is down.*Consistent prefix/s);
   const { content: trace } = await save(page, 'All records: JSON Lines');
   const native = execFileSync(NATIVE, ['run', await page.locator('#share-link').inputValue(), '--json'], { encoding: 'utf8' });
   expect(JSON.parse(native).fingerprint).toBe(JSON.parse(trace.toString().split('\n')[0]).fingerprint);

@@ -45,7 +45,7 @@ test('shows the still while the code is on its way', { tag: ['@rare', '@firefox'
   });
   await page.goto('./', { waitUntil: 'commit' });
 
-  await expect(page.getByRole('img', { name: 'Alice, Bob, a leader, and the two followers' }).filter({ visible: true })).toHaveCount(1);
+  await expect(page.getByRole('img', { name: 'Alice, a leader, and the two followers' }).filter({ visible: true })).toHaveCount(1);
   await expect(page.getByRole('alert')).toHaveCount(0);
   await axe();
 

@@ -84,14 +84,14 @@ test('can be seen again when it is over', { tag: '@rare' }, async ({ page }) => 
   await expect(page.getByRole('button', { name: 'Pause' })).toBeVisible();
 });
 
-test('the page goes on in the same place, and stays stopped if it was', { tag: ['@desk', '@phone', '@slow'] }, async ({ page }) => {
+test('the page goes on in the same place, and stays stopped if it was', { tag: ['@desk', '@phone', '@slow'] }, async ({ page, isMobile }) => {
   const deliver = await openWithoutCode(page);
   await holdAt(page, 3);
   await page.getByRole('button', { name: 'Play' }).focus();
-  const selectors = ['.node .lid', '.chip .k-replicate .body', '.mode-table label', '.slider input', '.what-if button', '.promise-card', '.activities', '.play', '.caption'];
+  const selectors = ['.node .lid', '.chip .k-replicate .body', '.mode-row input', '.mode-cell > span', '.slider input', '.what-if button', '.promise-card', '.activities', '.play', '.caption h2'];
   const all = (within) => Promise.all(selectors.map((selector) => places(page, `${within} ${selector}:visible`)));
   const before = await all('.still');
-  expect(before.map((found) => found.length)).toEqual([3, 2, 6, 4, 4, 3, 1, 1, 1]);
+  expect(before.map((found) => found.length)).toEqual([3, 2, 6, 30, ...(isMobile ? [0, 0] : [4, 4]), 3, 1, 1, 1]);
 
   deliver();
   await expect(page.locator('.still')).toHaveCount(0);
@@ -163,7 +163,7 @@ test('if the recording is over, the page begins at its broken promise', { tag: '
   const first = page.waitForFunction(() => document.querySelector('[data-stage-ready]')?.innerHTML);
   deliver();
   expect(await (await first).jsonValue()).toContain('harmed');
-  await expect(page.locator('.play')).toHaveText('Live traffic');
+  await expect(page.locator('.play')).toHaveText('Play again');
 });
 
 test.describe('where motion is reduced', () => {

@@ -72,3 +72,11 @@ for (const [width, height, least_px] of [[1024, 768, 16], [1440, 900, 24], [1920
     await expect.poll(smallest_px).toBeGreaterThanOrEqual(least_px);
   });
 }
+
+test('the playground keeps its table, and Why opens inside the lecture', async ({ page }) => {
+  await page.goto('./#playground?v=4&view=lecture&at=broken');
+  await expect(page.getByRole('button', { name: 'Async · Leader crashes: data lost' })).toBeInViewport({ ratio: 1 });
+  await page.getByRole('button', { name: 'Why?' }).click();
+  await expect(page.getByRole('tabpanel', { name: 'Why' })).toContainText('too late');
+  await expect(page.locator('.lecture-bar')).toBeVisible();
+});

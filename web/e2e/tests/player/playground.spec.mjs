@@ -1,7 +1,7 @@
 // The home page: a picture, its cards, and the controls beside it.
 import { census } from '../../census.mjs';
 import { test, expect } from '../../fixtures.mjs';
-import { choose, now_us, tabTo } from '../../helpers.mjs';
+import { choose, now_us, showControls, tabTo } from '../../helpers.mjs';
 import { misfits } from '../../misfits.mjs';
 
 /** @typedef {import('@playwright/test').Page} Page */
@@ -9,6 +9,7 @@ import { misfits } from '../../misfits.mjs';
 const mode = (/** @type {Page} */ page, name) => page.getByRole('radio', { name, exact: true });
 const slider = (/** @type {Page} */ page, name) => page.getByRole('slider', { name, exact: true });
 const promise = (/** @type {Page} */ page, name) => page.getByRole('group', { name: 'Promises' }).getByRole('button', { name });
+const cell = (/** @type {Page} */ page, /** @type {string} */ name) => page.locator('.mode-table').getByRole('button', { name });
 const alice = (/** @type {Page} */ page) => page.locator('.stage [data-place=c0]');
 
 /** Opens the home page, and waits until it has played up to Alice's missing payment. */
@@ -29,41 +30,64 @@ async function openAtPayment(/** @type {Page} */ page) {
 /** Waits for the result of a replay in a playground that was paused. */
 async function played(/** @type {Page} */ page) {
   await expect(page.locator('.play')).toHaveText('Pause');
-  await expect(page.locator('.play')).toHaveText('Live traffic', { timeout: 40_000 });
+  await expect(page.locator('.play')).toHaveText('Play again', { timeout: 40_000 });
 }
 
 test('the opening rests on its result, with everything in sight', { tag: ['@desk', '@phone', '@firefox'] }, async ({ page, isMobile, axe }) => {
   await page.setViewportSize(isMobile ? { width: 390, height: 844 } : { width: 1366, height: 650 });
   await arrive(page);
   await expect(page.locator('.caption h2')).toHaveText('Alice’s payment is missing.');
-  await expect(page.locator('.play')).toHaveText('Live traffic');
-  await expect(page.locator('.mode-table label > span')).toHaveCount(12);
+  await expect(page.locator('.play')).toHaveText('Play again');
+  await expect(page.locator('.subject')).toHaveText('A database with 3 copies · Async replication');
+  await expect(page.locator('.mode-cell:not(.outdated) > span')).toHaveCount(30);
   await expect.poll(() => page.evaluate(misfits)).toEqual([]);
   expect(await page.evaluate(() => [scrollX, scrollY])).toEqual([0, 0]);
   await axe();
 });
 
+const WINDOWS = [[1366, 650], [1024, 768], [1920, 1080], [820, 1180], [390, 844], [390, 664], [844, 390]];
+const SCREENS = { 'a payment with a fix': 'whatif=leader-crashes&fix=leader_reads&at=key', 'live traffic in a split': 'mode=leaderless&w=1&r=3&fault=network-splits&at=14000' };
+
 for (const language of ['en', 'es', 'zh']) {
-  test(`in each window, live traffic under a fault is in sight and nothing touches: ${language}`, { tag: language === 'es' ? [] : '@rare' }, async ({ page }) => {
-    await page.goto(`./#playground?v=4&whatif=live&mode=leaderless&w=1&r=3&fault=network-splits&at=14000&lang=${language}`);
-    await expect(page.locator('.mode-table label > span')).toHaveCount(12, { timeout: 30_000 });
-    for (const [width, height] of [[1366, 650], [1920, 1080], [820, 1180], [390, 844]]) {
-      await page.setViewportSize({ width, height });
-      await expect.poll(() => page.evaluate(misfits), `${width}x${height}`).toEqual([]);
-    }
-    await page.setViewportSize({ width: 844, height: 390 });
-    for (const each of await page.locator('.stage, .slider input').all()) await expect(each).toBeInViewport({ ratio: 0.99 });
-  });
+  for (const [screen, parameters] of Object.entries(SCREENS)) {
+    test(`in each window, everything is in sight and nothing touches: ${screen}, ${language}`, { tag: language === 'es' && screen.startsWith('live') ? [] : '@rare' }, async ({ page }) => {
+      await page.goto(`./#playground?v=4&${parameters}&lang=${language}`);
+      await expect(page.locator('.mode-table[aria-busy=false]')).toBeVisible({ timeout: 30_000 });
+      for (const [width, height] of WINDOWS) {
+        await page.setViewportSize({ width, height });
+        await expect.poll(() => page.evaluate(misfits), `${width}x${height}`).toEqual([]);
+        if (height === 844) expect((await page.locator('.stage').boundingBox()).height).toBeGreaterThanOrEqual(0.4 * height);
+        for (const tab of (await page.locator('.sidebar-tabs > :visible').all()).reverse()) {
+          await tab.click();
+          expect(await page.evaluate(misfits), `${width}x${height}`).toEqual([]);
+        }
+      }
+    });
+  }
 }
 
-test('on a phone, the offer lies in the player’s row, and makes room for the keyboard', { tag: '@phone' }, async ({ page }) => {
+test('on a phone, each tab says its values, and nothing covers the time line of a story', { tag: '@phone' }, async ({ page }) => {
   await openAtPayment(page);
-  const [offer, play] = [await page.locator('.offer .best').boundingBox(), await page.locator('.play').boundingBox()];
-  expect(offer.y).toBeCloseTo(play.y, 0);
-  await expect(page.locator('.scrub')).toHaveCSS('opacity', '0');
-  await page.locator('.play').press('Tab');
-  await expect(page.locator('.offer')).toBeHidden();
-  await expect(page.locator('.scrub')).toHaveCSS('opacity', '1');
+  await showControls(page, 'Sliders');
+  await slider(page, 'Write W').fill('3');
+  await showControls(page, 'What if');
+  await page.getByRole('button', { name: 'A copy is down' }).click();
+  await expect(page.locator('.sidebar-tabs > *')).toHaveText(['Mode Sync', 'Sliders N 3 · W 3 · R 1 · 320 ms', 'What if A copy is down']);
+
+  await page.goto('./#leader-crash-async?at=broken');
+  const [offer, timeline] = [await page.locator('.offer .best').boundingBox(), await page.locator('.scrub').boundingBox()];
+  expect(offer.y).toBeGreaterThanOrEqual(timeline.y + timeline.height);
+  await page.locator('.offer .best').click();
+  for (const name of ['Undo', 'Diagram']) await expect(page.getByRole('button', { name })).toBeInViewport({ ratio: 1 });
+});
+
+test('in a low window, each of many copies keeps its name and its values, and the picture scrolls', async ({ page }) => {
+  await page.setViewportSize({ width: 844, height: 340 });
+  await page.goto('./#playground?v=4&n=12&promise=consistent-prefix&at=15000');
+  await expect(page.locator('.stage .present text.name')).toHaveCount(15);
+  await expect(page.locator('.stage .present text.on-hue')).toHaveCount(24);
+  await page.locator('.stage [data-place=n11]').click();
+  await expect(page.locator('.stage .menu')).toContainText('11');
 });
 
 test('the first screen is mostly stage, and has no small type', async ({ page }) => {
@@ -71,16 +95,16 @@ test('the first screen is mostly stage, and has no small type', async ({ page })
   await expect(page.getByRole('button', { name: 'Why?' })).toBeVisible();
   const { stage_percent, sizes } = await census(page);
   expect(stage_percent).toBeGreaterThan(50);
-  await expect(page.locator('.track g text')).toHaveText(['writes $100', 'writes $40', 'reads $100 ✗']);
+  await expect(page.locator('.track g text')).toHaveText(['writes $40', 'reads $100 ✗']);
   expect(sizes[0]).toBeGreaterThanOrEqual(12);
 });
 
-test('its main button leads into live traffic, which flows on under a slider and replays a violation', { tag: ['@desk', '@firefox'] }, async ({ page, axe }) => {
+test('the switch leads into live traffic, which flows on under a slider and replays a violation', { tag: ['@desk', '@firefox'] }, async ({ page, axe }) => {
   await openAtPayment(page);
-  await page.locator('.play').click();
+  await page.getByRole('button', { name: 'Live traffic' }).click();
   const [headline, card] = [page.locator('.caption h2'), page.locator('.promise-card').first()];
   await expect(headline).toHaveText(/^42\s% of Alice’s reads miss her own write/, { timeout: 40_000 });
-  await expect(mode(page, 'Async')).toHaveAccessibleDescription(/^Reads that miss her write: 42\s%/);
+  await expect(mode(page, 'Async')).toHaveAccessibleDescription(/Own write missed: 42\s%/);
   await slider(page, 'Write W').fill('3');
   await expect(card).toHaveAccessibleName(/^Read your writes ✓ always kept/);
   await page.getByRole('button', { name: '1 copy down can stop it' }).click();
@@ -102,16 +126,16 @@ test('its main button leads into live traffic, which flows on under a slider and
 });
 
 test('the sidebar follows the cursor past a timed fault, and back', { tag: '@desk' }, async ({ page }) => {
-  await page.goto('./#playground?v=4&mode=sync&fault=follower-down@11500&at=10000');
-  const [button, heads] = [page.getByRole('button', { name: 'A follower is down' }), page.locator('.mode-table .heads')];
+  await page.goto('./#playground?v=4&mode=sync&fault=network-splits@11500&at=10000');
+  const [button, heads] = [page.getByRole('button', { name: 'The network splits' }), page.locator('.mode-table .heads')];
   await expect(button).toHaveAttribute('aria-pressed', 'false');
   await page.locator('.play').click();
   await expect(button).toHaveAttribute('aria-pressed', 'true');
-  await expect(heads).toContainText('Saved writes');
+  await expect(heads).toContainText('After the split');
   await page.locator('.play').click();
   await page.keyboard.press('Home');
   await expect(button).toHaveAttribute('aria-pressed', 'false');
-  await expect(heads).toContainText('Reads that miss her write');
+  await expect(heads).toContainText('Two writers');
 });
 
 test('paused traffic follows a drag and the arrow keys, and a red read opens its replay', { tag: ['@desk', '@firefox'] }, async ({ page }) => {
@@ -135,7 +159,7 @@ test('paused traffic follows a drag and the arrow keys, and a red read opens its
 
 test('the URL follows playing traffic through a card, a fault, a new round, a reload and Back', { tag: ['@desk', '@firefox'] }, async ({ page }) => {
   await page.goto('./#playground?v=4&mode=sync&fault=follower-down@20000&at=29300');
-  const [fault, card] = [page.getByRole('button', { name: 'A follower is down' }), page.getByRole('tab', { name: 'Monotonic reads' })];
+  const [fault, card] = [page.locator('.what-if').getByRole('button', { name: 'A copy is down' }), page.getByRole('tab', { name: 'Monotonic reads' })];
   const entries = () => page.evaluate(() => history.length);
   await expect(fault).toHaveAttribute('aria-pressed', 'true');
   const before = await entries();
@@ -171,11 +195,11 @@ test('with reduced motion, live traffic steps and does not scroll, and a violati
   await expect(page.getByRole('log')).toContainText(/Read your writes: Alice wrote Question \d+/);
 });
 
-test('on a phone, live traffic is all in sight, and a short drag moves a slider by one', { tag: '@phone' }, async ({ page }) => {
+test('on a phone, a short drag moves a slider by one', { tag: '@phone' }, async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await page.goto('./#playground?v=4&whatif=live&at=12000');
   const copies = slider(page, 'Copies N');
-  for (const each of [page.locator('.stage'), page.locator('.what-if')]) await expect(each).toBeInViewport({ ratio: 0.99 });
+  await showControls(page, 'Sliders');
   const { x, y, width, height } = await copies.boundingBox();
   const at = (/** @type {number} */ n) => [{ x: x + 9 + ((width - 18) * (n - 2)) / 10, y: y + height / 2 }];
   const cdp = await page.context().newCDPSession(page);
@@ -192,13 +216,30 @@ test('a mode plays the payment beside the run before, and the rows follow a slid
   await expect(alice(page)).toContainText(/saving.*53 ms/);
   await expect(page.locator('.track .who')).toHaveText(['Sync', 'Async']);
   await played(page);
-  await expect(mode(page, 'Async')).toHaveAccessibleDescription(/^Her next read is stale: 64\s% · A write usually waits: 51\sms$/);
+  await expect(mode(page, 'Async')).toHaveAccessibleDescription(/^A write waits: 51\sms · Own write missed: 64\s% · Leader crashes: data lost/);
   await expect(page.locator('.figure > [role=status]')).toContainText('Result: fresh. The writer waits 588 ms.');
   await axe();
-  await page.getByRole('button', { name: 'Again', exact: true }).click();
+  await page.locator('.play').click();
   await expect(alice(page)).toContainText(/saving.*53 ms/);
-  await slider(page, 'Lag').fill('0');
-  await expect(page.locator('.mode-table label > span').first()).toHaveText('not seen');
+  await showControls(page, 'Sliders');
+  const dimmed = await slider(page, 'Lag').evaluate(async (/** @type {HTMLInputElement} */ lag) => {
+    lag.value = '0';
+    lag.dispatchEvent(new Event('input', { bubbles: true }));
+    await new Promise(requestAnimationFrame);
+    return document.querySelectorAll('.mode-cell.outdated')[1]?.textContent;
+  });
+  expect(dimmed).toMatch(/^64\s%$/);
+  await expect(page.locator('.mode-cell:not(.outdated)').nth(1)).toHaveText('not seen');
+});
+
+test('a cell plays its case, and a slider that is let go shows the payment going wrong', async ({ page }) => {
+  await page.goto('./#playground?v=4&mode=leaderless&at=key');
+  await expect(alice(page)).toContainText(/sees.*\$40/);
+  await slider(page, 'Read R').press('ArrowLeft');
+  await expect(page.locator('.caption h2')).toHaveText('Alice’s payment is missing.');
+  await cell(page, 'Async · Leader crashes: data lost').click();
+  await expect(mode(page, 'Async')).toBeChecked();
+  await expect(page.locator('.caption h2')).toHaveText('Step 1 of 3: the timeout runs out.');
 });
 
 test('the card of consistent prefix opens the chat, and Back returns to the bank', async ({ page }) => {
@@ -264,13 +305,14 @@ test('the table follows the sliders, a cell plays, and What if leads on from the
   await expect(table.getByRole(isMobile ? 'rowheader' : 'columnheader', { name: 'Semi-sync' })).toBeVisible();
   await expect(table.getByRole('button', { name: 'stale' })).toHaveCount(4);
   await axe();
+  await showControls(page, 'Sliders');
   await slider(page, 'Lag').fill('0');
   await expect(table.getByRole('button', { name: 'fresh' }).first()).toHaveAttribute('title', /^fresh in 100 of 100 runs/);
-  await expect(table.getByRole('button', { name: 'conflict' })).toHaveCount(2);
-  await table.getByRole('button', { name: 'conflict' }).first().click();
-  await expect(mode(page, 'Leaderless')).toBeChecked();
-  await expect(page).toHaveURL(/two-pay/);
-  await page.getByRole('button', { name: 'A copy is down' }).click();
+  await expect(table.getByRole('button', { name: /^conflict/ })).toHaveCount(2);
+  await table.getByRole('button', { name: /^conflict/ }).first().click();
+  await expect(page).toHaveURL(/mode=leaderless.*two-pay/);
+  await showControls(page, 'What if');
+  await page.locator('.what-if').getByRole('button', { name: 'A copy is down' }).click();
   await expect(page).toHaveURL(/mode=leaderless&lag=5&whatif=follower-down/);
   await page.goBack();
   await expect(page).toHaveURL(/two-pay/);
@@ -281,15 +323,14 @@ test('the table follows the sliders, a cell plays, and What if leads on from the
 test('on a large phone, a person’s Write takes one tap', { tag: '@phone' }, async ({ page }) => {
   await page.setViewportSize({ width: 430, height: 932 });
   await openAtPayment(page);
-  await page.getByRole('button', { name: 'Let Bob write' }).tap();
-  await expect(page.locator('.stage [data-place=c1]')).toContainText(/sav.*\$25/);
+  await page.getByRole('button', { name: 'Let Alice write' }).tap();
+  await expect(alice(page)).toContainText(/sav.*\$25/);
   await expect(page.locator('.play')).toHaveText('Pause');
 });
 
 test('a card asks before it changes the mode', { tag: ['@desk', '@phone'] }, async ({ page, axe }) => {
   await openAtPayment(page);
-  await slider(page, 'Write W').fill('3');
-  await expect(alice(page)).toContainText(/sees.*\$40/);
+  await mode(page, 'Sync').check();
   const question = page.getByRole('alertdialog', { name: /did not break with Sync/ });
   await promise(page, 'Read your writes').press('Enter');
   await expect(question.getByRole('button', { name: 'Switch to Async' })).toBeFocused();
@@ -343,6 +384,8 @@ test('the keyboard reaches modes, sliders, cards and the buttons on the stage', 
   await page.keyboard.press('Space');
   await expect(page.locator('.play')).toHaveText('Play');
   await page.keyboard.press('Tab');
+  await expect(cell(page, 'Semi-sync · A write waits')).toBeFocused();
+  await tabTo(page, '.slider input');
   await page.keyboard.press('ArrowRight');
   await expect(page.locator('.stage .node')).toHaveCount(4);
   await expect(slider(page, 'Copies N')).toBeFocused();
@@ -385,7 +428,7 @@ test('when a slider adds shapes to a machine, its name is not drawn again', asyn
 
 test('in a pause, the canvas is cleared although a slider keeps moving', async ({ page }) => {
   await openAtPayment(page);
-  await page.locator('.again').click();
+  await page.locator('.play').click();
   const isCleared = await slider(page, 'Lag').evaluate(async (/** @type {HTMLInputElement} */ lag) => {
     const frame = () => new Promise((done) => requestAnimationFrame(done));
     const post = Worker.prototype.postMessage;

@@ -58,7 +58,7 @@ pub fn transport(app: &AppContext) -> Html {
         simulation.end_reason().is_some(),
     ) {
         (true, _, _) => (tr!(context: "button of the player", "Pause"), PAUSE),
-        _ if is_at_result => (tr!("Play again"), AGAIN),
+        _ if is_at_result => (tr!("Play again"), PLAY),
         (false, _, true) => (tr!("Play again"), AGAIN),
         (false, Some(StopReason::Violation | StopReason::Result), _) => {
             (tr!(context: "button of the player", "Go on"), PLAY)
