@@ -20,7 +20,7 @@ await page.locator('.app:not(.still) .heading .activities button', { hasText: 'L
 const cdp = await page.context().newCDPSession(page);
 const first = await after(WARM_UP_MINUTES);
 const last = await after(MINUTES);
-await page.getByRole('button', { name: 'Pause' }).dispatchEvent('click');
+await page.getByRole('button', { name: 'Pause', exact: true }).dispatchEvent('click');
 await after(1);
 const hour = {
   // If the playground had stopped, its memory would be flat for the wrong reason.

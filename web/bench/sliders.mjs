@@ -38,7 +38,7 @@ async function live(url = site.url) {
   const page = await paused(url);
   await page.locator('.activities').getByRole('button', { name: 'Live traffic' }).click();
   await page.locator(':is(.traffic, .cards)[aria-busy=false]').waitFor();
-  await page.getByRole('button', { name: 'Pause' }).click();
+  await page.getByRole('button', { name: 'Pause', exact: true }).click();
   return page;
 }
 

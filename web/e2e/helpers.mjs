@@ -29,7 +29,7 @@ export async function openTab(page, name) {
  * @param {'Mode' | 'Sliders' | 'What if'} name
  */
 export async function showControls(page, name) {
-  await expect(page.locator('.still')).toHaveCount(0);
+  await expect(page.locator('.still, .awaits')).toHaveCount(0);
   const tab = page.locator('.sidebar-tabs').getByRole('tab', { name });
   if (await tab.isVisible()) await tab.click();
 }

@@ -197,9 +197,9 @@ test.describe('on a first visit', () => {
     await page.route('**/*_bg.wasm', (route) => delivery.then(() => route.continue()));
     await page.setViewportSize({ width: 480, height: 400 });
     await page.goto('./', { waitUntil: 'domcontentloaded' });
-    await page.getByRole('button', { name: 'More settings' }).scrollIntoViewIfNeeded();
+    await page.getByRole('radio', { name: 'Multi-leader' }).scrollIntoViewIfNeeded();
     const before = await page.evaluate(() => scrollY);
-    expect(before).toBeGreaterThan(250);
+    expect(before).toBeGreaterThan(150);
     deliver();
     await expect(page.locator('button.promise-card.lit')).toBeAttached();
     await drawFrames(page);

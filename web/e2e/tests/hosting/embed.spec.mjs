@@ -64,7 +64,7 @@ test('a figure fits its page, plays there, and says what happens', async ({ page
   await figure.locator('.to-tools').click();
   await figure.getByRole('slider', { name: 'Speed' }).fill('0');
   await ask(page, 'play');
-  await expect(figure.getByRole('button', { name: 'Pause' })).toBeVisible();
+  await expect(figure.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
   await ask(page, 'pause');
   await expect(play).toBeVisible();
   await host.close();

@@ -60,7 +60,7 @@ test('it plays in a frame that may only run scripts', { tag: '@rare' }, async ({
   await page.goto(course.url);
   const figure = page.frameLocator('iframe');
   await figure.getByRole('button', { name: 'Play' }).click();
-  await expect(figure.getByRole('button', { name: 'Pause' })).toBeVisible();
+  await expect(figure.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
   await Promise.all([site, course].map((host) => host.close()));
 });
 

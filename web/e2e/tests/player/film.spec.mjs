@@ -68,7 +68,7 @@ test('moves while the code and the font are on their way, and can be stopped', {
   // The recording starts again, because on a slow machine it may already be over.
   await playFrom(page, 0);
   await expect.poll(time).toBeGreaterThan(0.1);
-  await page.getByRole('button', { name: 'Pause' }).press('Enter');
+  await page.getByRole('button', { name: 'Pause', exact: true }).press('Enter');
   const stopped = await time();
   await drawFrames(page, 12);
   expect(await time()).toBe(stopped);
@@ -81,7 +81,7 @@ test('can be seen again when it is over', { tag: '@rare' }, async ({ page }) => 
   await holdAt(page, 6);
   await expect(page.getByRole('heading', { level: 2 }).first()).toContainText('Alice’s payment is missing');
   await page.getByRole('button', { name: 'Play again' }).click();
-  await expect(page.getByRole('button', { name: 'Pause' })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
 });
 
 test('the page goes on in the same place, and stays stopped if it was', { tag: ['@desk', '@phone', '@slow'] }, async ({ page, isMobile }) => {

@@ -1,7 +1,7 @@
 // The panel beside the stage: its room, its address, and the browser's Back.
 import { census } from '../../census.mjs';
 import { test, expect } from '../../fixtures.mjs';
-import { open, openTab } from '../../helpers.mjs';
+import { open, openTab, showControls } from '../../helpers.mjs';
 
 const openName = (page) => page.getByRole('tab', { selected: true });
 
@@ -45,6 +45,7 @@ for (const story of ['playground', 'double-transfer', 'exercise-cart']) {
 
 test('“More settings” shows settings at once, under the whole stage', { tag: '@phone' }, async ({ page }) => {
   await page.goto('./');
+  await showControls(page, 'Sliders');
   await page.getByRole('region', { name: 'Main settings' }).getByRole('button', { name: 'More settings' }).click();
   for (const part of ['.stage', '.play', '#preset', '#reads']) await expect(page.locator(part)).toBeInViewport({ ratio: 0.99 });
 });

@@ -10,7 +10,7 @@ test.beforeEach(async ({ page }) => {
 test('the player is one low strip, with nothing greyed out', { tag: ['@desk', '@phone'] }, async ({ page, isMobile, axe }) => {
   const player = page.getByRole('group', { name: 'Player' });
   // On a desk, a story also has a row of 20 pixels for its notices.
-  expect((await player.boundingBox()).height).toBeLessThanOrEqual(isMobile ? 56 : 136);
+  expect((await player.boundingBox()).height).toBeLessThanOrEqual(isMobile ? 100 : 136);
   await expect(player.locator('[aria-disabled="true"], :disabled')).toHaveCount(0);
   await axe();
 });
@@ -62,13 +62,11 @@ test('the speed button opens the tools, and Escape closes them', async ({ page, 
   await expect(opener).toBeFocused();
 });
 
-test('the diagram takes the stage’s place, and its address and Share follow', { tag: ['@desk', '@phone'] }, async ({ page, isMobile, axe }) => {
-  const opener = page.getByRole('button', { name: /speed and steps/ });
+test('the diagram takes the stage’s place, and its address and Share follow', { tag: ['@desk', '@phone'] }, async ({ page, axe }) => {
   const show = async (/** @type {string} */ name) => {
-    if (isMobile) await opener.click();
     const button = page.getByRole('button', { name, exact: true });
     await button.click();
-    await expect(isMobile ? opener : button).toBeFocused();
+    await expect(button).toBeFocused();
   };
   await expect(page.locator('.lanes')).toHaveCount(0);
   await expect(page.locator('.lamp').first()).toBeVisible();

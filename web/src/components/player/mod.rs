@@ -39,15 +39,16 @@ pub fn transport(app: &AppContext) -> Html {
     let store = app.store();
     let simulation = &app.run();
     let (now, length_us) = (simulation.now(), simulation.length_us());
-    // The keys move in equal steps of model time, which is what a screen reader says.
-    let place_us = length_us.div_ceil(PLACES).max(1);
     // What a film has before its payment only sets the balance.
     let first_us = simulation.episode().map_or(0, |_| app.start_time().0);
+    let span_us = length_us.saturating_sub(first_us);
+    // The keys move in equal steps of model time, which is what a screen reader says.
+    let place_us = span_us.div_ceil(PLACES).max(1);
     let on_scrub = {
         let app = app.clone();
         Callback::from(move |event: InputEvent| {
             if let Some(place) = platform::changed::<u64>(&event) {
-                app.seek(SimTime(place * place_us));
+                app.seek(SimTime(first_us + place * place_us));
             }
         })
     };
@@ -87,10 +88,10 @@ pub fn transport(app: &AppContext) -> Html {
                 <input
                     type="range"
                     aria-label={tr!("Moment of the run")}
-                    min={first_us.div_ceil(place_us).to_string()}
-                    max={length_us.div_ceil(place_us).to_string()}
+                    min="0"
+                    max={span_us.div_ceil(place_us).to_string()}
                     step="1"
-                    value={(now.0 / place_us).to_string()}
+                    value={(now.0.saturating_sub(first_us) / place_us).to_string()}
                     aria-valuetext={moment(now.0)}
                     oninput={on_scrub}
                 />

@@ -142,18 +142,11 @@ fn Row(props: &RowProps) -> Html {
         if !props.has_buttons {
             return html! { <div {class} aria-hidden="true">{ shown.contents.clone() }</div> };
         }
-        let result = row.cells[index]
-            .as_ref()
-            .map(|cell| cell.description(question));
-        let name = tr!(
-            "{one} · {next}",
-            one = mode.name(),
-            next = result.as_deref().unwrap_or(question.head())
-        );
+        let case = tr!("{one} · {next}", one = mode.name(), next = question.head());
         let onclick = on_click.reform(move |_| Click::Cell(mode, question));
         // The arrow keys choose a row, and Tab leads through its cells.
         let tabindex = (!is_chosen).then_some("-1");
-        html! { <button type="button" {class} aria-label={name} title={question.meaning()} {tabindex} {onclick}>{ shown.contents.clone() }</button> }
+        html! { <button type="button" {class} title={question.meaning()} {tabindex} {onclick}><b class="unseen">{ tr!("{name}: {value}", name = case, value = "") }</b>{ shown.contents.clone() }</button> }
     };
     let description = Some(row.description(*questions)).filter(|text| !text.is_empty());
     html! {
