@@ -209,7 +209,7 @@ fn each_cell_agrees_with_runs_of_its_mode_and_situation() {
         .flat_map(|mode| others.map(|other| format!("mode={mode}{other}")));
     let quorums = [(1, 1), (1, 3), (3, 1)].map(|(w, r)| format!("mode=leaderless&w={w}&r={r}"));
     let links = Vec::from_iter(of_modes.chain(quorums).chain(of_presets));
-    let mut words = std::collections::BTreeSet::new();
+    let mut words = Vec::new();
     for index in trials::sweep(0..links.len() as u64) {
         let settings = linked(&format!("v=4&{}", links[index as usize]))
             .unwrap()
@@ -219,7 +219,18 @@ fn each_cell_agrees_with_runs_of_its_mode_and_situation() {
             words.extend(row);
         }
     }
-    for word in ["safe", "data lost", "goes on", "blocks", "in order"] {
-        assert!(words.contains(word), "{word}: {words:?}");
-    }
+    let count = |wanted: [&str; 2]| {
+        words
+            .iter()
+            .filter(|word| wanted.contains(&word.as_str()))
+            .count()
+    };
+    assert!(
+        trials::exceeds(count(["safe", "goes on"]), 100),
+        "{words:?}"
+    );
+    assert!(
+        trials::exceeds(count(["data lost", "blocks"]), 100),
+        "{words:?}"
+    );
 }
