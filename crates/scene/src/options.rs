@@ -1,7 +1,8 @@
 //! What to draw. All other modules read these options, and don't know what kind of run they show.
 
+use replication::primitives::ids::{ClientId, Place};
 use replication::promise::Promise;
-use replication::scenario::{PlaygroundScene, Scenario};
+use replication::scenario::{Does, Intervention, PlaygroundScene, Scenario, Targets};
 
 /// What the scene of a run has, and what it leaves out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -185,4 +186,27 @@ impl SceneOptions {
 /// Whether the picture of live traffic has room for everybody. A saved round may have been edited.
 fn has_traffic_cast(scenario: &Scenario) -> bool {
     scenario.clients.len() <= 3 && scenario.structure.keys <= 2
+}
+
+/// How many of a scenario's clients are shown. Only the last ones can be left out, so that the others keep their numbers.
+pub(crate) fn people_shown(scenario: &Scenario, shows: SceneOptions) -> usize {
+    let mut count = scenario.clients.len();
+    while !shows.bystanders && count > 1 && !has_part(scenario, ClientId(count as u8 - 1)) {
+        count -= 1;
+    }
+    count
+}
+
+/// Whether a client has steps, or the script names it.
+fn has_part(scenario: &Scenario, client: ClientId) -> bool {
+    let is_among = |targets: &Targets| targets.places.contains(Place::Client(client));
+    let does = &scenario.clients[usize::from(client.0)].does;
+    !matches!(does, Does::Steps(steps) if steps.is_empty())
+        || scenario.script.iter().any(|entry| match &entry.does {
+            Intervention::Do { client: actor, .. } => *actor == client,
+            Intervention::Cut { from, to, .. } | Intervention::Slow { from, to, .. } => {
+                is_among(from) || to.as_ref().is_some_and(is_among)
+            }
+            _ => false,
+        })
 }

@@ -8,9 +8,8 @@ use text::language::{is_translating, name};
 use text::tr;
 
 use crate::language::is_square;
-use crate::options::{Logs, SceneOptions};
+use crate::options::{Logs, SceneOptions, people_shown};
 use crate::picture::label::{Face, width};
-use crate::query::story::film::people_shown;
 
 /// What decides the positions, besides the size.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]

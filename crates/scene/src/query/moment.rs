@@ -12,11 +12,10 @@ use replication::scenario::{Names, Options, ProtocolKind, ReadPolicy, Structure}
 use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
 use text::tr;
 
-use crate::options::{Messages, SceneOptions};
+use crate::options::{Messages, SceneOptions, people_shown};
 use crate::quantity::listed;
 use crate::query::indexes::index::SceneIndex;
 use crate::query::indexes::trace_index::{OpFacts, TraceIndex};
-use crate::query::story::film::people_shown;
 use crate::records::Message;
 
 /// A run at its cursor.

@@ -16,11 +16,11 @@ use text::msg;
 use super::Pacing;
 use super::operations::{LaneOp, STRIP_TYPE, near};
 use super::scale::{Scale, ScaleDemands};
-use crate::options::SceneOptions;
+use crate::options::{SceneOptions, people_shown};
 use crate::picture::label::{Face, fit, width};
 use crate::picture::tone::Hue;
 use crate::query::indexes::index::SceneIndex;
-use crate::query::story::film::{film_start, people_shown};
+use crate::query::story::film::film_start;
 
 /// How many operations of a run the window shows, if there is room. A run with only one more is shown whole.
 const SHOWN: usize = 5;
