@@ -58,7 +58,7 @@ fn PlayerTools(props: &AppProps) -> Html {
                     type="button"
                     class="to-tools"
                     ref={opener}
-                    aria-label={tr!("{speed}: speed and steps")}
+                    aria-label={(!is_link).then(|| tr!("{speed}: speed and steps"))}
                     title={tr!("Speed and steps")}
                     aria-expanded={is_open.to_string()}
                     onclick={toggle}
