@@ -195,11 +195,11 @@ test.describe('on a first visit', () => {
     let deliver;
     const delivery = new Promise((resolve) => { deliver = resolve; });
     await page.route('**/*_bg.wasm', (route) => delivery.then(() => route.continue()));
-    await page.setViewportSize({ width: 480, height: 400 });
+    await page.setViewportSize({ width: 480, height: 320 });
     await page.goto('./', { waitUntil: 'domcontentloaded' });
     await page.getByRole('radio', { name: 'Multi-leader' }).scrollIntoViewIfNeeded();
     const before = await page.evaluate(() => scrollY);
-    expect(before).toBeGreaterThan(150);
+    expect(before).toBeGreaterThan(250);
     deliver();
     await expect(page.locator('button.promise-card.lit')).toBeAttached();
     await drawFrames(page);

@@ -30,6 +30,7 @@ test('a tap on the map moves the sliders, and only other settings renew it', { t
   await page.getByRole('combobox', { name: 'Promise' }).selectOption('Consistent prefix');
   await expect(page.getByRole('grid').getByRole('button')).toHaveText(Array(15).fill('–'));
   if (isMobile) return;
+  await page.locator('.sidebar-tabs').getByRole('tab', { name: 'Sliders' }).click();
   await page.getByRole('slider', { name: 'Lag' }).fill('3');
   await expect(field(page, 'lag 20 ms (nearest to your lag)')).toHaveAttribute('aria-current', 'true');
   expect(await made(page)).toBe(15_000);
