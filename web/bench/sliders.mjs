@@ -63,7 +63,7 @@ async function rates() {
   return medians(times);
 }
 
-/** The median times from opening All modes to its first new cell, and to its last. */
+/** The median times from opening All modes to its first cell, and to its last. */
 async function table() {
   const times = [];
   for (let turn = 0; turn < TURNS; turn += 1) {
@@ -77,8 +77,7 @@ async function table() {
         return performance.now() - from_ms;
       };
       button.click();
-      // All rows but that of the split are known from the table of modes.
-      return { first_ms: await until(25), all_ms: await until(30) };
+      return { first_ms: await until(1), all_ms: await until(30) };
     }));
     await page.close();
   }

@@ -224,21 +224,24 @@ impl OpenRound<'_> {
         self.play(next.with_worst_seed(&self.state.rates), PLAY_EPISODE, None)
     }
 
-    /// Live traffic plays a cell's case if it can. With two writers of one key, only a payment does.
+    /// A case stays in the activity if that can show it. Only a payment has two writers of one key.
     fn play_cell(&self, mode: Mode, question: Question) -> Transition {
         let is_live = self.playground.activity() == Activity::Live;
         let settings = self.playground.in_mode(mode);
         let case = question.example(&settings, &self.state.rates);
-        match question.situation() {
-            None if is_live => {
+        match (question, question.situation()) {
+            (_, None) if is_live => {
                 let mut transition = self.adjust(settings, None);
                 transition.state = transition.state.after(Intent::Play(None));
                 transition
             }
-            None if case.scene() == settings.scene() && settings.actions.is_empty() => {
+            (Question::Rate(promise), _) if case.activity() == Activity::Live => {
+                self.play_rate(promise, case)
+            }
+            (_, None) if case.scene() == settings.scene() && settings.actions.is_empty() => {
                 self.compare_modes(mode)
             }
-            Some(situation)
+            (_, Some(situation))
                 if is_live && situation != Situation::TwoPay && case.actions.is_empty() =>
             {
                 self.play(settings.traffic_in(situation), PLAY_EPISODE, None)
@@ -250,6 +253,24 @@ impl OpenRound<'_> {
                 self.play(case, PLAY_EPISODE, notice)
             }
         }
+    }
+
+    /// A staged film shows the rate of its promise in live `traffic`, unless only that breaks it in this mode.
+    fn play_rate(&self, promise: Promise, traffic: Playground) -> Transition {
+        let film = self
+            .playground
+            .in_mode(traffic.setup.mode)
+            .without_actions();
+        if let Some(breaking) = film.with_breaking_seed(promise) {
+            return self.play(breaking, PLAY_EPISODE, None);
+        }
+        if self.state.rates.example(&traffic, promise).is_none() {
+            return self.play(film, PLAY_EPISODE, None);
+        }
+        let notice = tr!("This film can’t show it, so you are now in Live traffic.");
+        let mut transition = self.play(traffic, PLAY_EPISODE, Some(notice.to_owned()));
+        transition.state = transition.state.after(Intent::ChoosePromise(promise));
+        transition
     }
 
     fn play_again(&self) -> Transition {

@@ -164,7 +164,7 @@ fn the_buttons_of_two_modes_have_the_measure_of_the_headline_and_the_wait() {
     );
     expect_test::expect![[r#"
         Async: A write waits: 53 ms · Own write missed: 42 % · Leader crashes: data lost · A copy is down: goes on · Two writers: in order
-        Sync: A write waits: 441 ms · Own write missed: never · Leader crashes: safe, but stops · A copy is down: blocks · Two writers: in order
+        Sync: A write waits: 441 ms · Own write missed: never · Leader crashes: safe · A copy is down: blocks · Two writers: in order
     "#]].assert_eq(&rows);
     assert_eq!(rates.live(&value.in_mode(Mode::SemiSync)), None);
 }
@@ -185,7 +185,9 @@ fn the_modes_of_a_figure_are_about_its_crash_from_the_start_and_admit_a_loss_by_
         store.run.seek(SimTime(1000 * at_ms));
         let (status, mut rates) = (store.status().unwrap(), RateCache::default());
         rates.complete(&value);
-        rates.complete(&value.payment_in(Situation::LeaderCrashes));
+        for situation in [Situation::LeaderCrashes, Situation::NetworkSplits] {
+            rates.complete(&value.payment_in(situation));
+        }
         let table = ModeRows::at(&status, &store.selection, &rates);
         assert_eq!(table.rows[0].cells[2].as_ref().unwrap().text(), gain);
         let caption = store.run.with(|run, index| {

@@ -6,6 +6,7 @@ use replication::promise::Promise;
 
 use super::visitor::Visitor;
 use crate::edit::playground::Click;
+use crate::store::Intent;
 
 fn ending(visitor: &Visitor) -> Ending {
     visitor.result().unwrap().ending
@@ -101,5 +102,31 @@ fn a_cell_plays_its_case_and_leaves_live_traffic_only_if_that_cannot_show_it() {
         let says_switch =
             (visitor.store.notice.text()).is_some_and(|text| text.contains("One payment"));
         assert_eq!(says_switch, was_live && activity != Activity::Live);
+    }
+}
+
+#[test]
+fn the_rate_of_a_chat_plays_the_chat_unless_only_live_traffic_breaks_its_promise() {
+    let promise = Promise::ConsistentPrefix;
+    for (mode, activity) in [
+        (Mode::Sync, Activity::Payment(Film::Chat)),
+        (Mode::MultiLeader, Activity::Live),
+    ] {
+        let mut visitor = Visitor::at("#playground?v=4&whatif=chat");
+        let traffic = visitor
+            .value()
+            .in_mode(mode)
+            .traffic_in(Situation::NothingFails);
+        let batch = visitor.store.rates.next_batch(&traffic).unwrap();
+        let rates = batch.measure().into();
+        visitor.store = visitor.store.after(Intent::AddRates(batch, rates));
+        visitor.click(Click::Cell(mode, Question::Rate(promise)));
+        assert_eq!(
+            (visitor.value().setup.mode, visitor.value().activity()),
+            (mode, activity)
+        );
+        let run = visitor.value().run();
+        assert!((run.violations().iter()).any(|violation| violation.promise == promise));
+        assert!(activity != Activity::Live || visitor.store.selection.chosen() == promise);
     }
 }

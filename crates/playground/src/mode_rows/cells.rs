@@ -1,6 +1,5 @@
 //! Words the cells of the table of modes.
 
-use replication::promise::Promise;
 use scene::Tone;
 use scene::quantity::wait_words;
 use text::tr;
@@ -32,9 +31,9 @@ impl Cell {
         cache: &RateCache,
         is_early: bool,
     ) -> Option<Self> {
-        let setup = settings.setup;
-        if settings.activity == Activity::Live && question.situation().is_none() {
-            let rates = (cache.live(settings)).filter(|rates| is_early || rates.is_complete())?;
+        let (setup, cases) = (settings.setup, question.cases(settings));
+        if cases[0].activity == Activity::Live {
+            let rates = (cache.live(&cases[0])).filter(|rates| is_early || rates.is_complete())?;
             return Some(match question {
                 Question::Rate(promise) => {
                     let lane = lane_of(promise);
@@ -43,52 +42,29 @@ impl Cell {
                 _ => Self::wait(rates.write_wait_us(), setup),
             });
         }
-        if (question.cases(settings).iter()).any(|case| cache.payment(case).is_none()) {
-            return None;
-        }
-        let case = question.deciding_case(settings, cache);
-        let rates = cache.payment(&case)?;
-        let Some((worst, share)) = rates.worst() else {
+        let rates: Vec<_> =
+            (cases.iter().map(|case| cache.payment(case))).collect::<Option<_>>()?;
+        if rates[0].worst().is_none() {
             // All its runs have reached a limit.
             return Some(Self::new(Tone::Muted, "–"));
-        };
-        let failed = rates.failed_writes();
-        Some(match question {
-            Question::WriteWait => {
-                let wait_us = rates.write_wait_us();
-                Self::wait(wait_us.filter(|_| 2 * failed.part < failed.whole), setup)
+        }
+        Some(match (question, &rates[..]) {
+            (Question::WriteWait, [own]) => {
+                let failed = own.failed_writes();
+                Self::wait(
+                    own.write_wait_us()
+                        .filter(|_| 2 * failed.part < failed.whole),
+                    setup,
+                )
             }
-            // Its reads are timed to break the promise, so a share would say nothing.
-            Question::Rate(_) if !case.is_unstaged_payment() && worst.is_harm() => {
-                Self::new(Tone::Bad, tr!(context: "a promise is broken", "possible"))
+            (Question::Rate(_), [own]) => Self::rate(own.share_of(Ending::Stale), !own.is_unproven),
+            (Question::LeaderCrashes, [crash, split]) => Self::leader_crashes(crash, split),
+            (Question::CopyDown, [down, small_side, big_side]) => {
+                Self::copy_down(down, [small_side, big_side], setup)
             }
-            Question::Rate(promise) => {
-                // The two other films route their reads, so what holds in them may not hold in live traffic.
-                let is_guaranteed = !rates.is_unproven && promise == Promise::ReadYourWrites;
-                Self::rate(rates.share_of(Ending::Stale), is_guaranteed)
-            }
-            Question::CopyDown | Question::SmallSide | Question::BigSide => {
-                Self::service(rates, setup)
-            }
-            _ if worst > Ending::Stale => Self::loss(worst, share),
-            Question::TwoWriters => Self::two_writers(rates),
-            Question::LeaderCrashes => Cell {
-                detail: match rates.outage_us() {
-                    Some(0) => Some(tr!(context: "after a crash", "no pause").to_owned()),
-                    Some(_) => None,
-                    None => Some(tr!(context: "after a crash", "but stops").to_owned()),
-                },
-                ..Self::not_lost(rates.is_durable)
-            },
-            // Each side has paid from the same balance, whether or not the copies ever compare the two.
-            Question::AfterSplit if !case.actions.is_empty() && failed.part < failed.whole => {
-                if rates.has_siblings {
-                    Self::two_writers(rates)
-                } else {
-                    Self::new(Tone::Bad, Ending::Conflict.word())
-                }
-            }
-            Question::AfterSplit => Self::not_lost(rates.is_durable),
+            (Question::TwoWriters, [own]) => Self::two_writers(own),
+            (Question::AfterSplit, [alone, with_bob]) => Self::after_split(alone, with_bob),
+            _ => Self::service(rates[0], setup),
         })
     }
 
@@ -116,6 +92,11 @@ impl Cell {
             detail: None,
             bar: None,
         }
+    }
+
+    pub(super) fn with_detail(self, detail: impl Into<String>) -> Self {
+        let detail = Some(detail.into());
+        Cell { detail, ..self }
     }
 
     pub(super) fn unbroken_promise(is_guaranteed: bool) -> Self {
@@ -167,35 +148,65 @@ impl Cell {
             _ if unread.part > 0 => {
                 Self::new(Tone::Warn, tr!(context: "result of a mode", "no reads")).in_runs(unread)
             }
-            Some(us) if is_stall(us, setup) => Cell {
-                detail: Some(unbroken(&wait_words(us))),
-                ..Self::new(Tone::Warn, tr!(context: "result of a mode", "stalls"))
-            },
+            Some(us) if is_stall(us, setup) => {
+                Self::new(Tone::Warn, tr!(context: "result of a mode", "stalls"))
+                    .with_detail(unbroken(&wait_words(us)))
+            }
             _ => Self::new(Tone::Muted, tr!(context: "result of a mode", "goes on")),
         }
     }
 
-    fn loss(ending: Ending, runs: Share) -> Self {
-        let words = match ending {
-            Ending::Lost => tr!(context: "result of a mode", "data lost"),
-            _ => ending.word(),
-        };
-        Self::new(Tone::Bad, words).in_runs(runs)
+    /// A split is what sets two modes apart that both go on without a copy.
+    fn copy_down(down: &PaymentRates, sides: [&PaymentRates; 2], setup: Setup) -> Self {
+        let cell = Self::service(down, setup);
+        let goes_on = |side: &&PaymentRates| Self::service(side, setup).tone == Tone::Muted;
+        if cell.tone == Tone::Muted && sides.iter().all(goes_on) && sides[0].keeps_payment() {
+            return cell.with_detail(tr!(context: "writes go on", "if split too"));
+        }
+        cell
     }
 
-    fn not_lost(is_guaranteed: bool) -> Self {
-        let words = if is_guaranteed {
-            Ending::Safe.word()
+    /// A leader that is only cut off is replaced just as one that has crashed, so "safe" must not hide a loss in a split.
+    fn leader_crashes(crash: &PaymentRates, split: &PaymentRates) -> Self {
+        let cell = Self::survival(crash);
+        match crash.outage_us() {
+            _ if cell.tone == Tone::Bad => cell,
+            _ if split.loss().is_some() => {
+                cell.with_detail(tr!(context: "a write is safe", "not if split"))
+            }
+            Some(0) => cell.with_detail(tr!(context: "after a crash", "no pause")),
+            _ => cell,
+        }
+    }
+
+    /// If both sides pay from the same balance, that is a conflict, whether or not the copies ever compare the two.
+    fn after_split(alone: &PaymentRates, with_bob: &PaymentRates) -> Self {
+        let failed = with_bob.failed_writes();
+        if !alone.keeps_payment() || failed.part == failed.whole {
+            Self::survival(alone)
+        } else if with_bob.has_siblings {
+            Self::two_writers(with_bob)
         } else {
-            tr!(context: "writes", "not lost")
-        };
-        Self::new(Tone::Muted, words)
+            Self::new(Tone::Bad, Ending::Conflict.word())
+        }
     }
 
-    /// No write is overwritten.
+    fn survival(rates: &PaymentRates) -> Self {
+        match rates.loss() {
+            Some((Ending::Lost, runs)) => {
+                Self::new(Tone::Bad, tr!(context: "result of a mode", "data lost")).in_runs(runs)
+            }
+            Some((ending, runs)) => Self::new(Tone::Bad, ending.word()).in_runs(runs),
+            None if rates.is_durable => Self::new(Tone::Muted, Ending::Safe.word()),
+            None => Self::new(Tone::Muted, tr!(context: "writes", "not lost")),
+        }
+    }
+
     fn two_writers(rates: &PaymentRates) -> Self {
         let failed = rates.failed_writes();
-        if failed.part > 0 {
+        if rates.loss().is_some() {
+            Self::survival(rates)
+        } else if failed.part > 0 {
             Self::new(Tone::Warn, tr!(context: "of two writes", "one fails")).in_runs(failed)
         } else if rates.has_siblings {
             Self::new(Tone::Muted, tr!(context: "of two writes", "both kept"))

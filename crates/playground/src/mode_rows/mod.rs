@@ -11,7 +11,7 @@ use text::tr;
 
 use crate::live::{Outlook, lane_of};
 use crate::setup::majority;
-use crate::{Activity, Batch, Mode, Playground, RateCache, Selection, Setup, Status};
+use crate::{Activity, Batch, Control, Mode, Playground, RateCache, Selection, Setup, Status};
 pub use cells::Cell;
 pub(crate) use cells::is_stall;
 pub use questions::Question;
@@ -37,19 +37,18 @@ pub struct ModeRow {
 }
 
 impl ModeRows {
-    /// The table under some settings. Its results come from the `cache`.
-    pub fn of(settings: &Playground, selection: &Selection, cache: &RateCache) -> Self {
+    /// The table under some settings, without its results.
+    pub fn empty(settings: &Playground, selection: &Selection) -> Self {
         let questions = Question::columns(settings, selection);
         let row = |mode| {
-            let own = settings.in_mode(mode);
-            let Setup { n, w, r, .. } = own.setup;
+            let Setup { n, w, r, .. } = settings.in_mode(mode).setup;
             let is_chosen = mode == settings.setup.mode;
             let are_known =
                 selection.controls.is_none() && (is_chosen || [w, r] == [majority(n); 2]);
             ModeRow {
                 mode,
                 quorums: (mode == Mode::Leaderless && !are_known).then(|| format!("W={w} R={r}")),
-                cells: questions.map(|question| Cell::of(question, &own, cache, is_chosen)),
+                cells: Default::default(),
             }
         };
         let modes = selection.shown_modes(settings.setup.mode);
@@ -57,6 +56,17 @@ impl ModeRows {
             questions,
             rows: modes.into_iter().map(row).collect(),
         }
+    }
+
+    /// The same with the results that are in the `cache`.
+    pub fn of(settings: &Playground, selection: &Selection, cache: &RateCache) -> Self {
+        let mut table = Self::empty(settings, selection);
+        for row in &mut table.rows {
+            let (own, is_chosen) = (settings.in_mode(row.mode), row.mode == settings.setup.mode);
+            row.cells =
+                (table.questions).map(|question| Cell::of(question, &own, cache, is_chosen));
+        }
+        table
     }
 
     /// The table at the cursor of a round. Each case has one fault, so a repair or a second fault can break what all its runs
@@ -80,10 +90,10 @@ impl ModeRows {
         cache: &RateCache,
     ) -> Option<Batch> {
         let mut modes = selection.shown_modes(settings.setup.mode);
-        modes.retain(|_| selection.offers(&crate::Control::Mode));
+        modes.retain(|_| selection.offers(&Control::Mode));
         let mut questions = Question::columns(settings, selection);
-        if settings.activity == Activity::Live {
-            // A payment is measured much sooner than live traffic.
+        // A payment is measured much sooner than live traffic.
+        if questions[1].cases(settings)[0].activity == Activity::Live {
             questions.rotate_left(2);
         }
         let cases = |question: Question| {
@@ -109,9 +119,8 @@ impl ModeRow {
 
 /// Corrects a cell of the chosen mode that the run on the screen contradicts.
 fn admit(question: Question, cell: &mut Cell, status: &Status, cache: &RateCache) {
-    let here = |words| Cell {
-        detail: Some(tr!(context: "in the run on the screen", "here").to_owned()),
-        ..Cell::new(Tone::Bad, words)
+    let here = |words| {
+        Cell::new(Tone::Bad, words).with_detail(tr!(context: "in the run on the screen", "here"))
     };
     let has_lost = match question {
         Question::LeaderCrashes => status.has_new_loss && status.has_copy_down,

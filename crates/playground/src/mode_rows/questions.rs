@@ -3,7 +3,7 @@
 use replication::promise::Promise;
 use text::tr;
 
-use crate::payment::{Ending, PaymentRates};
+use crate::payment::PaymentRates;
 use crate::{Activity, Playground, RateCache, Selection, Situation};
 
 /// What a column asks of each mode.
@@ -56,8 +56,8 @@ impl Question {
             Self::LeaderCrashes => tr!(context: "head of a narrow column", "Leader crashes"),
             Self::CopyDown => tr!(context: "head of a narrow column", "A copy is down"),
             Self::TwoWriters => tr!(context: "head of a narrow column", "Two writers"),
-            Self::SmallSide => tr!(context: "head of a narrow column", "Split: small side"),
-            Self::BigSide => tr!(context: "head of a narrow column", "Split: big side"),
+            Self::SmallSide => tr!(context: "head of a narrow column", "Small side writes"),
+            Self::BigSide => tr!(context: "head of a narrow column", "Big side writes"),
             Self::AfterSplit => tr!(context: "head of a narrow column", "After the split"),
         }
     }
@@ -97,34 +97,41 @@ impl Question {
 
     /// The case whose result is the answer for these settings, with a seed that shows it.
     pub fn example(self, settings: &Playground, cache: &RateCache) -> Playground {
-        self.deciding_case(settings, cache).with_worst_seed(cache)
-    }
-
-    /// After a split, Bob's write matters only if Alice's is acknowledged, and survives without his.
-    pub(super) fn deciding_case(self, settings: &Playground, cache: &RateCache) -> Playground {
         let mut cases = self.cases(settings);
-        let worst = cache.payment(&cases[0]).and_then(PaymentRates::worst);
-        if worst.is_some_and(|(ending, _)| ending.is_good() || ending == Ending::Stale) {
-            cases.reverse();
-        }
-        cases.swap_remove(0)
+        let is_about_both = self == Self::AfterSplit
+            && cache
+                .payment(&cases[0])
+                .is_some_and(PaymentRates::keeps_payment);
+        cases
+            .swap_remove(is_about_both.into())
+            .with_worst_seed(cache)
     }
 
-    /// What is run to answer it. A fault's question is put to one payment in both activities, so they have the same answer.
+    /// What is run to answer it: its own case, and then those that qualify the answer.
+    ///
+    /// A fault's question is put to one payment in both activities, so they have the same answer.
     pub(super) fn cases(self, settings: &Playground) -> Vec<Playground> {
-        match (self, self.situation()) {
-            (Self::BigSide, _) => vec![settings.payments_across_split()],
-            (Self::AfterSplit, Some(split)) => {
-                vec![settings.payment_in(split), settings.payments_across_split()]
+        let payment = |situation| settings.payment_in(situation);
+        let split = || payment(Situation::NetworkSplits);
+        match self {
+            Self::WriteWait | Self::Rate(_) if settings.activity == Activity::Live => {
+                vec![settings.clone()]
             }
-            (_, Some(situation)) => vec![settings.payment_in(situation)],
-            _ if settings.activity == Activity::Live => vec![settings.clone()],
+            Self::WriteWait => vec![settings.without_actions()],
             // Under a fault, Alice reads long after her payment, when no copy lags any more.
-            (Self::Rate(_), _) => vec![Playground {
-                situation: Situation::NothingFails,
-                ..settings.without_actions()
-            }],
-            _ => vec![settings.without_actions()],
+            Self::Rate(Promise::ReadYourWrites) => vec![payment(Situation::NothingFails)],
+            // The films of the other promises are staged to break them, so only live traffic has their rates.
+            Self::Rate(_) => vec![settings.traffic_in(Situation::NothingFails)],
+            Self::LeaderCrashes => vec![payment(Situation::LeaderCrashes), split()],
+            Self::CopyDown => vec![
+                payment(Situation::FollowerDown),
+                split(),
+                settings.payments_across_split(),
+            ],
+            Self::TwoWriters => vec![payment(Situation::TwoPay)],
+            Self::SmallSide => vec![split()],
+            Self::BigSide => vec![settings.payments_across_split()],
+            Self::AfterSplit => vec![split(), settings.payments_across_split()],
         }
     }
 }

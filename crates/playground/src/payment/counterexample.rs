@@ -80,7 +80,8 @@ impl Playground {
         why_kept(&film.scenario(), promise, film.last_operation().client)
     }
 
-    fn with_breaking_seed(&self, promise: Promise) -> Option<Playground> {
+    /// The same film with a seed whose result breaks this promise. `None` if none was found.
+    pub fn with_breaking_seed(&self, promise: Promise) -> Option<Playground> {
         if is_guaranteed(&self.scenario(), promise, self.last_operation().client) {
             return None;
         }

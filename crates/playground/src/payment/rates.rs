@@ -102,6 +102,16 @@ impl PaymentRates {
         failed
     }
 
+    /// Whether the payment is always acknowledged, and never lost.
+    pub(crate) fn keeps_payment(&self) -> bool {
+        self.failed_writes().part == 0 && self.loss().is_none()
+    }
+
+    /// The worst way in which runs lose an acknowledged write, and their share.
+    pub(crate) fn loss(&self) -> Option<(Ending, Share)> {
+        self.worst().filter(|(ending, _)| *ending > Ending::Stale)
+    }
+
     /// The median time in which nobody could write. `None` if writes do not resume.
     pub fn outage_us(&self) -> Option<u64> {
         self.outages.median_us()

@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use playback::episode::{ALICE, BOB, FinishedOperation};
+use replication::fixes::candidates;
 use replication::primitives::ids::ClientId;
 use replication::scenario::presets::presets;
 use replication::trace::Kept;
@@ -113,21 +114,43 @@ fn check_row(settings: &Playground) -> Vec<String> {
                 "{context}, if both sides write"
             );
         }
+        let split = |question: Question| {
+            goes_wrong(question, question.example(settings, cache).run().as_ref())
+        };
+        match cell.detail.as_deref() {
+            Some("not if split") => assert!(split(Question::AfterSplit), "{context}"),
+            Some("if split too") => assert!(
+                !split(Question::SmallSide) && !split(Question::BigSide),
+                "{context}"
+            ),
+            _ => {}
+        }
         // Live traffic shows the same cell.
         let traffic = question.situation().map(|situation| {
             settings
                 .in_scene(PlaygroundScene::Live)
                 .in_situation(situation)
         });
-        let is_about_alice = question == Question::CopyDown
-            // With many leaders, live traffic leaves Alice her whole region, which is the big side.
-            || question == Question::SmallSide && settings.setup.mode != Mode::MultiLeader;
-        let is_sure = cell.words == "safe"
-            || is_about_alice && cell.detail.is_none() && cell.words != "no reads";
+        // With many leaders, live traffic leaves Alice her whole region, which can be the big side.
+        let Setup { mode, n, .. } = settings.setup;
+        let has_big_side = mode == Mode::MultiLeader && n % 2 == 1;
+        let her_side = if has_big_side {
+            Question::BigSide
+        } else {
+            Question::SmallSide
+        };
+        let is_about_alice = [Question::CopyDown, her_side].contains(&question);
+        let is_always = cell.words == "goes on" || cell.text() == "blocks";
+        let is_sure = cell.words == "safe" || is_about_alice && is_always;
+        let asked = if is_about_alice {
+            Question::CopyDown
+        } else {
+            question
+        };
         if let Some(traffic) = traffic.filter(|_| is_sure) {
             let run = traffic.run();
             assert_eq!(
-                goes_wrong(question, run.as_ref()),
+                goes_wrong(asked, run.as_ref()),
                 fails,
                 "{context}, in live traffic"
             );
@@ -142,17 +165,13 @@ fn check_row(settings: &Playground) -> Vec<String> {
 }
 
 #[test]
-fn the_table_is_the_trilemma_and_follows_the_film() {
+fn the_table_is_the_trilemma() {
     let (mut tables, cache) = (String::new(), &mut RateCache::default());
-    for link in [
-        "whatif=nothing-fails",
-        "whatif=network-splits",
-        "whatif=chat",
-    ] {
+    for link in ["whatif=nothing-fails", "whatif=network-splits"] {
         let ModeRows { questions, rows } =
             measured(&linked(link).unwrap(), &Selection::default(), 4, cache);
         // The first two columns of a payment have rates, which `tables.txt` has.
-        let columns = if link.ends_with("chat") { 1..2 } else { 2..5 };
+        let columns = 2..5;
         let heads = Vec::from_iter(
             questions[columns.clone()]
                 .iter()
@@ -167,27 +186,45 @@ fn the_table_is_the_trilemma_and_follows_the_film() {
     expect_test::expect![[r#"
         Leader crashes | A copy is down | Two writers
           Async: data lost | goes on | in order
-          Semi-sync: safe | goes on | in order
-          Sync: safe, but stops | blocks | in order
+          Semi-sync: safe, not if split | goes on | in order
+          Sync: safe | blocks | in order
           Majority: safe | goes on | in order
           Leaderless: safe, no pause | goes on | conflict
-          Multi-leader: data lost | goes on | conflict
-        Split: small side | Split: big side | After the split
+          Multi-leader: data lost | goes on, if split too | conflict
+        Small side writes | Big side writes | After the split
           Async: goes on | goes on | data lost
           Semi-sync: stalls, 10 s | goes on | data lost
           Sync: blocks | blocks | safe
           Majority: blocks | goes on | safe
           Leaderless: blocks | goes on | safe
           Multi-leader: goes on | goes on | conflict
-        Out of order
-          Async: possible
-          Semi-sync: possible
-          Sync: possible
-          Majority: possible
-          Leaderless: possible
-          Multi-leader: not seen
     "#]]
     .assert_eq(&tables);
+}
+
+#[test]
+fn a_staged_film_has_the_rate_of_its_promise_in_live_traffic() {
+    let selection = Selection {
+        modes: Some(Vec::new()),
+        promise: Some(Promise::ConsistentPrefix),
+        ..Selection::default()
+    };
+    let (chat, mut cache) = (
+        linked("mode=multi-leader&whatif=chat").unwrap(),
+        RateCache::default(),
+    );
+    let traffic = chat.traffic_in(Situation::NothingFails);
+    let batch = cache.next_batch(&traffic).unwrap();
+    cache.add(&batch, batch.measure());
+    let [of_film, of_traffic] =
+        [chat, traffic].map(|settings| ModeRows::of(&settings, &selection, &cache));
+    assert_eq!(
+        of_film.questions[1],
+        Question::Rate(Promise::ConsistentPrefix)
+    );
+    let rate = of_film.rows[0].cells[1].as_ref();
+    assert!(rate.unwrap().bar.is_some());
+    assert_eq!(rate, of_traffic.rows[0].cells[1].as_ref());
 }
 
 #[test]
@@ -196,24 +233,27 @@ fn each_cell_agrees_with_runs_of_its_mode_and_situation() {
     let of_presets = presets()
         .into_iter()
         .map(|preset| format!("preset={}", preset.id));
-    let others = [
-        "",
-        "&n=2",
-        "&n=5&lag=1500",
-        "&n=4&lag=5",
-        "&fix=leader_reads",
-        "&with=(/protocol/conflicts:siblings)",
-    ];
+    let others = ["", "&n=2", "&n=5&lag=1500", "&n=4&lag=5"];
     let of_modes = MODES
         .iter()
         .flat_map(|mode| others.map(|other| format!("mode={mode}{other}")));
     let quorums = [(1, 1), (1, 3), (3, 1)].map(|(w, r)| format!("mode=leaderless&w={w}&r={r}"));
-    let links = Vec::from_iter(of_modes.chain(quorums).chain(of_presets));
+    let links = of_modes.chain(quorums).chain(of_presets);
+    let mut all = Vec::from_iter(links.map(|link| linked(&format!("v=4&{link}")).unwrap()));
+    for mode in Mode::ALL {
+        let plain = value(Setup::USUAL.in_mode(mode));
+        let fixes = Promise::STANDARD
+            .into_iter()
+            .flat_map(|promise| candidates(&plain.scenario(), promise));
+        for fixed in fixes.filter_map(|fix| plain.with_fix(&fix).ok()) {
+            if !all.contains(&fixed) {
+                all.push(fixed);
+            }
+        }
+    }
     let mut words = Vec::new();
-    for index in trials::sweep(0..links.len() as u64) {
-        let settings = linked(&format!("v=4&{}", links[index as usize]))
-            .unwrap()
-            .with_seed(0);
+    for settings in trials::sweep(all) {
+        let settings = settings.with_seed(0);
         for situation in [Situation::NothingFails, Situation::NetworkSplits] {
             let row = check_row(&settings.payment_in(situation));
             words.extend(row);

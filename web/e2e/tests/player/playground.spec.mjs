@@ -62,6 +62,8 @@ for (const language of ['en', 'es', 'zh']) {
           expect(await page.evaluate(misfits), `${width}x${height}`).toEqual([]);
         }
       }
+      await page.locator('.sidebar-tabs > [data-tab=sliders]').click();
+      for (const each of await page.locator('.stage, .slider input').all()) await expect(each).toBeInViewport({ ratio: 0.99 });
     });
   }
 }
@@ -94,7 +96,7 @@ test('the stage is nearly half of the first screen, which has no small type', as
   await openAtPayment(page);
   await expect(page.getByRole('button', { name: 'Why?' })).toBeVisible();
   const { stage_percent, sizes } = await census(page);
-  expect(stage_percent).toBeGreaterThan(45);
+  expect(stage_percent).toBeGreaterThan(46);
   await expect(page.locator('.track g text')).toHaveText(['writes $40', 'reads $100 ✗']);
   expect(sizes[0]).toBeGreaterThanOrEqual(12);
 });

@@ -10,7 +10,7 @@ test.beforeEach(async ({ page }) => {
 test('the player is one low strip, with nothing greyed out', { tag: ['@desk', '@phone'] }, async ({ page, isMobile, axe }) => {
   const player = page.getByRole('group', { name: 'Player' });
   // On a desk, a story also has a row of 20 pixels for its notices.
-  expect((await player.boundingBox()).height).toBeLessThanOrEqual(isMobile ? 100 : 136);
+  expect((await player.boundingBox()).height).toBeLessThanOrEqual(isMobile ? 98 : 136);
   await expect(player.locator('[aria-disabled="true"], :disabled')).toHaveCount(0);
   await axe();
 });

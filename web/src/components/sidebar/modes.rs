@@ -1,7 +1,7 @@
 //! The table of modes. Each row is a radio button, and each of its cells plays the case that it reports.
 
 use controls::edit::playground::Click;
-use playground::{Cell, ModeRow, ModeRows, PlaygroundScene, Question, RateCache, Setup};
+use playground::{Cell, ModeRow, ModeRows, PlaygroundScene, Question, Setup};
 use text::tr;
 use yew::prelude::*;
 
@@ -34,9 +34,12 @@ pub fn Modes(props: &AppProps) -> Html {
     let Some(status) = store.status() else {
         return Html::default();
     };
-    let table = if app.is_exam {
+    if app.is_exam {
         last.take();
-        ModeRows::of(&status.settings, &store.selection, &RateCache::default())
+    }
+    // Looking the results up would slow a slider down.
+    let table = if app.is_exam || store.is_dragging() {
+        ModeRows::empty(&status.settings, &store.selection)
     } else {
         ModeRows::at(&status, &store.selection, &store.rates)
     };

@@ -37,7 +37,8 @@ impl Acks {
     /// At a leader: those of the oldest write that is under way to it, or else of the last one. `None` if this leader does
     /// not decide when a write is "done": in a chain, and if many leaders have one order.
     pub fn at_leader(now: &Moment<'_>, node: &NodeView) -> Option<Acks> {
-        Acks::of_write(now, node, current_write(now, node.id))
+        let write = current_write(now, node.id).filter(|write| !now.is_set_up(write.invoked));
+        Acks::of_write(now, node, write)
     }
 
     /// The same for a certain write.

@@ -2,9 +2,10 @@
 
 use replication::primitives::time::SimTime;
 use replication::run::Run;
-use replication::trace::{Action, Kind};
+use replication::trace::{Action, Kind, Seq};
 
 use crate::options::SceneOptions;
+use crate::query::moment::Moment;
 
 /// When the visible part of a round starts. Before that, a setup write gives all replicas their initial value.
 pub const ROUND_START: SimTime = SimTime(5_000_000);
@@ -26,4 +27,11 @@ pub(crate) fn film_start(run: &dyn Run) -> SimTime {
         )
     });
     write.map_or(ROUND_START, |record| record.at)
+}
+
+impl Moment<'_> {
+    /// Whether the operation that began with this record only sets the initial value of a film.
+    pub(crate) fn is_set_up(&self, invoked: Seq) -> bool {
+        !self.shows.set_up && (self.record(invoked)).is_some_and(|record| record.at < ROUND_START)
+    }
 }

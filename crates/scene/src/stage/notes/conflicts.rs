@@ -9,6 +9,7 @@ use super::icons::Icon;
 use super::timers::reading;
 use super::{Fate, Note, Piece};
 use crate::picture::tone::Tone;
+use crate::quantity::decimal;
 use crate::query::moment::Moment;
 
 /// The most items of a merged set that are listed.
@@ -117,9 +118,16 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
     } else {
         [there, came]
     };
+    let stamps = [there, came].map(|write| match version(now, write) {
+        Some(Version::Stamp { at_us, .. }) => Some(reading(at_us)),
+        _ => None,
+    });
+    let is_close = stamps[0] == stamps[1];
     let row = |write, fate| {
         let mut row = vec![Piece::of(now, write, fate)];
-        row.extend(version(now, write).map_or(Vec::new(), |it| grounds(now, it, write == came)));
+        row.extend(
+            version(now, write).map_or(Vec::new(), |it| grounds(now, it, write == came, is_close)),
+        );
         row
     };
     let siblings = Moment::all_held(&node.held, &node.siblings, key).filter_map(|held| held.write);
@@ -285,7 +293,7 @@ fn version(now: &Moment<'_>, of: WriteId) -> Option<Version> {
 }
 
 /// What the rule looks at: the order of arrival, a timestamp, a count of edits or a version vector.
-fn grounds(now: &Moment<'_>, version: Version, came_last: bool) -> Vec<Piece> {
+fn grounds(now: &Moment<'_>, version: Version, came_last: bool, is_close: bool) -> Vec<Piece> {
     match version {
         _ if version.wins_by_arrival() => {
             let place = if came_last {
@@ -302,7 +310,12 @@ fn grounds(now: &Moment<'_>, version: Version, came_last: bool) -> Vec<Piece> {
             ]
         }
         Version::Stamp { at_us, .. } => {
-            vec![Piece::Icon(Icon::Clock), Piece::Words(reading(at_us))]
+            // Within one millisecond, only the microseconds say which is later.
+            let time = match u64::try_from(at_us) {
+                Ok(us) if is_close => format!("{} s", decimal(us, 1_000_000)),
+                _ => reading(at_us),
+            };
+            vec![Piece::Icon(Icon::Clock), Piece::Words(time)]
         }
         Version::Revision { .. } => {
             let count = version.edits().unwrap_or(0);

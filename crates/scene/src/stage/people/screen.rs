@@ -93,6 +93,7 @@ pub(in crate::stage) fn draw(
         harm,
         harm_tone: wrong,
         is_outdated: context.changes.is_gone(&last),
+        is_initial: last.write().is_some() && now.is_set_up(last.invoked),
     };
     screen.draw_status(pen, head, at.w);
     match last.action {
@@ -111,6 +112,8 @@ struct PersonScreen<'a> {
     harm_tone: &'static str,
     /// Whether the copies that took part have changed since.
     is_outdated: bool,
+    /// Whether it only shows the balance with which a film begins.
+    is_initial: bool,
 }
 
 impl PersonScreen<'_> {
@@ -122,6 +125,7 @@ impl PersonScreen<'_> {
         let (tone, status) = match harm {
             Some(_) if is_write => (wrong, tr!("saved, but lost")),
             Some(violation) => (wrong, tr(violation.promise.title())),
+            None if self.is_initial => ("t-muted", tr!(context: "on a person’s screen", "balance")),
             None if self.is_outdated && last.ended == Some(Outcome::Answered) => {
                 (tone, tr!(context: "on a person’s screen", "saw earlier"))
             }
@@ -156,7 +160,7 @@ impl PersonScreen<'_> {
             Action::Read { .. } => text,
         };
         let is_long = width(&text, Face::Plain, m.small) > 0.7 * body.w;
-        let at = if stopwatch::is_wanted(now) {
+        let at = if stopwatch::is_wanted(now) && !self.is_initial {
             stopwatch::draw(context, pen, body, &last)
         } else if is_long {
             body

@@ -65,7 +65,7 @@ impl Quorums {
                 now.index
                     .ops_back(client.id, now.happened)
                     .take(OPS_BACK_MAX)
-                    .find(|facts| is_wanted(facts))
+                    .find(|facts| is_wanted(facts) && !now.is_set_up(facts.invoked))
             });
             each.max_by_key(|facts| facts.invoked)
         };
