@@ -80,21 +80,16 @@ impl RateCache {
         Some(playground.with_lasting_faults().with_seed(seed.into()))
     }
 
-    /// The rates behind the facts of the sliders. A film has them without the visitor's actions, which are timed for one run.
+    /// The rates behind the facts of the sliders.
     pub(crate) fn of_settings(&self, playground: &Playground) -> Option<&Rates> {
-        match playground.activity {
-            Activity::Payment(_) => self.get(&playground.without_actions()),
-            Activity::Live => self.get(playground),
-        }
+        self.get(&playground.unstaged())
     }
 
     /// The next runs that the headline, the cards and the facts need. Live traffic compares with the same without faults.
     pub fn next_batch(&self, playground: &Playground) -> Option<Batch> {
-        match playground.activity {
-            Activity::Payment(_) => self.batch_for(&playground.without_actions()),
-            Activity::Live => (self.batch_for(playground))
-                .or_else(|| self.batch_for(&playground.fault_free_traffic())),
-        }
+        let fault_free =
+            (playground.activity == Activity::Live).then(|| playground.fault_free_traffic());
+        (self.batch_for(&playground.unstaged())).or_else(|| self.batch_for(&fault_free?))
     }
 
     /// The next runs of exactly these settings.
@@ -137,6 +132,17 @@ impl RateCache {
         let key = cache_key(playground);
         let entry = self.entries.iter().find(|entry| entry.0 == key)?;
         Some(&entry.1)
+    }
+}
+
+impl Playground {
+    /// The settings whose rates stand for it. A staged film and the visitor's actions in a film are timed for one run, so those
+    /// have the rates of the plain payment.
+    pub(crate) fn unstaged(&self) -> Self {
+        match self.activity {
+            Activity::Payment(_) => self.payment_in(self.situation),
+            Activity::Live => self.clone(),
+        }
     }
 }
 

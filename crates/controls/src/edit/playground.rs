@@ -238,7 +238,8 @@ impl OpenRound<'_> {
             (Question::Rate(promise), _) if case.activity() == Activity::Live => {
                 self.play_rate(promise, case)
             }
-            (_, None) if case.scene() == settings.scene() && settings.actions.is_empty() => {
+            (Question::WriteWait, _) => self.compare_modes(mode),
+            (_, None) if settings.is_unstaged_payment() && case.scene() == settings.scene() => {
                 self.compare_modes(mode)
             }
             (_, Some(situation))

@@ -114,10 +114,8 @@ impl Question {
         let payment = |situation| settings.payment_in(situation);
         let split = || payment(Situation::NetworkSplits);
         match self {
-            Self::WriteWait | Self::Rate(_) if settings.activity == Activity::Live => {
-                vec![settings.clone()]
-            }
-            Self::WriteWait => vec![settings.without_actions()],
+            Self::WriteWait => vec![settings.unstaged()],
+            Self::Rate(_) if settings.activity == Activity::Live => vec![settings.clone()],
             // Under a fault, Alice reads long after her payment, when no copy lags any more.
             Self::Rate(Promise::ReadYourWrites) => vec![payment(Situation::NothingFails)],
             // The films of the other promises are staged to break them, so only live traffic has their rates.

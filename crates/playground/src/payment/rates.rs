@@ -18,8 +18,8 @@ use crate::{Detail, Mode, Playground, RateCache, Share, Situation, Summary, run_
 
 /// The runs behind the rates of a payment.
 pub const SEEDS: u32 = 100;
-/// The same for a film whose operations are timed. Chance hardly matters there, and each seed takes trial runs.
-const STAGED_SEEDS: u32 = 16;
+/// The same for a payment with further operations. Its runs are long, and chance hardly matters in them.
+const LONG_RUN_SEEDS: u32 = 16;
 /// How many records a click may simulate to find a seed. The page stands still meanwhile.
 const CLICK_RECORDS_MAX: u32 = 20_000;
 
@@ -44,9 +44,8 @@ impl PaymentRates {
     /// Runs a payment under `runs` seeds, from the playground's own on.
     pub fn measure(playground: &Playground, runs: u32) -> Self {
         // Without a leader, the crash hits the copy that acknowledges first.
-        let script_depends_on_seed = !playground.is_unstaged_payment()
-            || playground.situation == Situation::LeaderCrashes
-                && playground.setup.mode == Mode::Leaderless;
+        let script_depends_on_seed = playground.situation == Situation::LeaderCrashes
+            && playground.setup.mode == Mode::Leaderless;
         let mut round = Arc::new(playground.scenario());
         let mut rates = Self {
             is_durable: is_guaranteed(&round, Promise::NoAckedWriteLost, ALICE),
@@ -194,7 +193,7 @@ impl Playground {
         0..if self.is_unstaged_payment() {
             SEEDS
         } else {
-            STAGED_SEEDS
+            LONG_RUN_SEEDS
         }
     }
 

@@ -119,10 +119,10 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
         [there, came]
     };
     let stamps = [there, came].map(|write| match version(now, write) {
-        Some(Version::Stamp { at_us, .. }) => Some(reading(at_us)),
+        Some(Version::Stamp { at_us, .. }) => Some(at_us),
         _ => None,
     });
-    let is_close = stamps[0] == stamps[1];
+    let is_close = stamps[0] != stamps[1] && stamps[0].map(reading) == stamps[1].map(reading);
     let row = |write, fate| {
         let mut row = vec![Piece::of(now, write, fate)];
         row.extend(
@@ -155,6 +155,9 @@ pub(super) fn note(now: &Moment<'_>, node: &NodeView) -> Option<Note> {
                 }
                 Some(Version::Revision { .. }) => {
                     [tr!("conflict: more edits win"), tr!("more edits win")]
+                }
+                Some(Version::Stamp { .. }) if is_conflict && stamps[0] == stamps[1] => {
+                    [tr!("the same time: a fixed rule picks one"), tr!("a tie")]
                 }
                 _ if is_conflict => [
                     tr!("conflict: the later timestamp wins"),
