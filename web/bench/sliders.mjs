@@ -73,7 +73,7 @@ async function table() {
     times.push(await page.getByRole('button', { name: 'All modes' }).evaluate(async (/** @type {HTMLElement} */ button) => {
       const from_ms = performance.now();
       const until = async (cells) => {
-        while (document.querySelectorAll('.all-modes button').length < cells) await new Promise(requestAnimationFrame);
+        while (document.querySelectorAll('.all-modes td button').length < cells) await new Promise(requestAnimationFrame);
         return performance.now() - from_ms;
       };
       button.click();
