@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process';
 const FRAMES_PER_S = 6.25;
 
 /** One palette for the whole film, and no dithering: what stands still then costs no bytes. */
-const FILTER = 'split[a][b];[a]palettegen=max_colors=96[palette];[b][palette]paletteuse=dither=none:diff_mode=rectangle';
+const FILTER = 'split[a][b];[a]palettegen=max_colors=64[palette];[b][palette]paletteuse=dither=none:diff_mode=rectangle';
 
 /**
  * Records the page for as long as `play` takes.
