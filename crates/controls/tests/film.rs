@@ -181,7 +181,7 @@ fn cell(cell: &Cell) -> String {
     let detail =
         (cell.detail.as_ref()).map_or(String::new(), |detail| format!("<small>{detail}</small>"));
     let bar = (cell.bar).map_or(String::new(), |percent| {
-        format!(r#"<svg width="{percent}%" height="4"></svg>"#)
+        format!(r#"<svg width="{percent}%" height="4" aria-hidden="true"></svg>"#)
     });
     format!(
         r#"<button type="button" class="mode-cell" tabindex="-1"><span class="{tone}">{words}{detail}{bar}</span></button>"#

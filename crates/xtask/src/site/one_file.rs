@@ -141,7 +141,8 @@ fn packed(file: &Path) -> Result<String, String> {
     let mut packed = Vec::new();
     let written = if file.extension().is_some_and(|end| end == "wasm") {
         let options = zopfli::Options {
-            iteration_count: NonZeroU64::MIN,
+            iteration_count: const { NonZeroU64::new(2).unwrap() },
+            maximum_block_splits: 100,
             ..zopfli::Options::default()
         };
         zopfli::compress(options, zopfli::Format::Gzip, &content[..], &mut packed)

@@ -7,8 +7,18 @@ use std::path::Path;
 
 use crate::site;
 
-/// How the sheets begin whose views are in chunks that no figure loads.
-const PAGE_ONLY: [&str; 4] = ["designs-", "history-", "often-", "practice-"];
+/// How the sheets begin whose views no figure shows.
+const PAGE_ONLY: [&str; 9] = [
+    "designs-",
+    "history-",
+    "inspector-",
+    "landscape-",
+    "lecture-",
+    "often-",
+    "practice-",
+    "settings-",
+    "write-",
+];
 
 /// Each `<link>` of a page, and the file of the site that it names.
 pub(super) fn links(page: &str) -> impl Iterator<Item = (&str, &str)> {

@@ -152,7 +152,7 @@ test('a figure of two modes fits a phone on its side, grows in full screen, and 
 
   await page.emulateMedia({ media: 'print' });
   await expect(figure.getByText(/^Alice’s Question \d+ is lost/)).toBeVisible();
-  await expect(figure.getByRole('row', { name: /^Saved writes/ })).toHaveText(/lost.*safe/);
+  await expect(figure.getByRole('row', { name: /^Leader crashes/ })).toHaveText(/lost.*safe/);
   await page.emulateMedia({ media: null });
   await host.close();
 });

@@ -169,7 +169,7 @@ fn contents(cell: &Cell) -> Html {
         <span class={cell.tone.class()}>
             { &cell.words }
             if let Some(detail) = &cell.detail { <small>{ detail }</small> }
-            if let Some(percent) = cell.bar { <svg width={format!("{percent}%")} height="4"/> }
+            if let Some(percent) = cell.bar { <svg width={format!("{percent}%")} height="4" aria-hidden="true"/> }
         </span>
     }
 }
