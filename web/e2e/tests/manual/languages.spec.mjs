@@ -11,6 +11,7 @@ const ENGLISH = {
 };
 /** The formats and platforms that Share names. */
 const IN_SHARE = /JSON Lines|Jepsen|Moodle|Canvas/g;
+const PLAY = { es: 'Iniciar', zh: '播放' };
 const PLAY_AGAIN = { es: 'Repetir', zh: '重播' };
 /** What is the same in every language: a unit, the tag, two products, and the second person in a search for runs. */
 const NO_WORDS = /\b(ms|qaa|Replicascope|PostgreSQL|Bob)\b/g;
