@@ -65,7 +65,8 @@ impl Extra {
         } else {
             preset.id.clone()
         };
-        let mut changes = preset.changes.clone();
+        // Each mode of the playground shows a failover.
+        let mut changes = preset.clone().with_failover_tool().changes;
         // With many leaders, the regions decide how many nodes there are.
         changes.retain(|(pointer, _)| {
             preset.kind != Mode::MultiLeader.kind() || pointer != "/protocol/nodes"

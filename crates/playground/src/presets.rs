@@ -3,7 +3,7 @@
 //! A corrected preset gets a new *edition*, as in `etcd@7`. A link that names one keeps it.
 
 use replication::scenario::presets::{Preset, named_quorum, without_edition};
-use replication::scenario::{Scenario, ScenarioError};
+use replication::scenario::{Scenario, ScenarioError, fields};
 use text::tr;
 
 use crate::scenario::patches;
@@ -117,6 +117,9 @@ impl Playground {
         };
         let mut scenario = plain.round_without_faults().scenario;
         patches::apply_anyway(self.setup, &preset, &mut scenario);
+        if let Some(protocol) = scenario.document["protocol"].as_object_mut() {
+            protocol.shift_remove(fields::SYSTEM.name());
+        }
         let mut converted = plain.with_settings_of(&scenario);
         for later in &next.extras {
             converted.remove_overwritten(&later.changes);

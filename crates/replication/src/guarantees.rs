@@ -329,8 +329,8 @@ impl<'a> Premises<'a> {
 
     fn without_leader(&self, promise: Promise) -> bool {
         let (settings, n) = (self.settings, self.structure.copies);
-        let is_strict = settings.sloppy.is_none()
-            && !(self.has_deletes && settings.tombstone_expires_us.is_some());
+        let is_strict =
+            !settings.sloppy && !(self.has_deletes && settings.tombstone_expires_us.is_some());
         let overlaps = settings.overlap(self.structure);
         is_strict
             && match promise {

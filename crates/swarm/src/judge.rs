@@ -230,7 +230,7 @@ impl<'a> Facts<'a> {
             && !self.skewed
             && !self.by_arrival()
             && self.overlap()
-            && self.always(|s| s.sloppy.is_none() && s.tombstone_expires_us.is_none())
+            && self.always(|s| !s.sloppy && s.tombstone_expires_us.is_none())
     }
 
     /// Whether every replica computes the same values from the stream.
@@ -538,16 +538,13 @@ fn denials(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut SeedResults) {
     let leaderless =
         facts.kind(ProtocolKind::Leaderless) && safe_disks && !facts.skewed && facts.overlap();
     let stamped = structure.versions == Versions::Timestamps;
-    if leaderless
-        && stamped
-        && facts.always(|s| s.sloppy.is_some() && s.repair == Repair::WriteBack)
-    {
+    if leaderless && stamped && facts.always(|s| s.sloppy && s.repair == Repair::WriteBack) {
         denied(
             "a sloppy quorum reads stale in spite of W + R > N and write_back",
             not_linearizable(run).is_some(),
         );
     }
-    if leaderless && stamped && facts.always(|s| s.sloppy.is_some()) {
+    if leaderless && stamped && facts.always(|s| s.sloppy) {
         denied(
             "a sloppy quorum breaks read your writes in spite of W + R > N",
             broken(run, Promise::ReadYourWrites),
@@ -567,7 +564,7 @@ fn denials(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut SeedResults) {
             not_linearizable(run).is_some(),
         );
     }
-    let forgets = facts.always(|s| s.sloppy.is_none() && s.tombstone_expires_us.is_some());
+    let forgets = facts.always(|s| !s.sloppy && s.tombstone_expires_us.is_some());
     if leaderless && stamped && forgets {
         denied("a deleted value returns once its tombstones are gone", lost);
     }

@@ -15,6 +15,8 @@ const MENTIONS_MAX: usize = 200;
 const FIRST_IN_JSON: u32 = 2;
 const FIRST_IN_TEXT_FORM: u32 = 3;
 const FIRST_WITH_KEYWORD: u32 = 4;
+/// The last edition in which plain PostgreSQL and MySQL came with a failover tool.
+const LAST_WITH_FAILOVER_TOOL: u32 = 9;
 
 /// Opens a story that names no edition with the one that makes most of it true. `usual` is its result in the usual edition.
 /// Unless that is true `enough`, `open` is called for each edition, the newest first, and returns `None` if that fails.
@@ -31,6 +33,18 @@ pub fn best_edition<T, E>(
     open: impl Fn(u32) -> Option<(T, Truth)>,
 ) -> Result<T, E> {
     let mut best = usual;
+    // A story that expects what only a failover causes was written for an edition with the tool.
+    let lacks_failover = || {
+        Preset::named(&preset_of(text)?)
+            .ok()
+            .map(|preset| preset.lacks_failover())
+    };
+    if matches!(best, Ok((_, Truth::FalseVerdict)))
+        && lacks_failover() == Some(true)
+        && let Some((story, Truth::True)) = open(LAST_WITH_FAILOVER_TOOL)
+    {
+        return Ok(story);
+    }
     for edition in (FIRST_IN_JSON..=NEWEST_EDITION).rev() {
         let reached = best.as_ref().ok().map(|(_, truth)| *truth);
         if reached.is_some_and(|truth| truth >= enough || edition < first_edition_of(text)) {
@@ -57,7 +71,7 @@ fn first_edition_of(text: &str) -> u32 {
     }
 }
 
-/// The preset that a text names last, if it names one. Its scenario has only the settings.
+/// The preset that a text names last, if it names one.
 pub fn preset_of(text: &str) -> Option<String> {
     let in_text_form = || resolve::settings::preset_name(&parse::statements(text).ok()?);
     RealSystem::preset_in(text.as_bytes()).or_else(in_text_form)

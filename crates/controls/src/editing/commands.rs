@@ -366,7 +366,7 @@ fn do_talk(run: &dyn Run, one: Place, other: Place) -> bool {
                 let proxied = structure
                     .proxy()
                     .is_some_and(|proxy| a != proxy && b != proxy);
-                !proxied || settings.anti_entropy_us.is_some() || settings.sloppy.is_some()
+                !proxied || settings.anti_entropy_us.is_some() || settings.sloppy
             }
         },
     }

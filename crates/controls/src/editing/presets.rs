@@ -2,20 +2,21 @@
 
 use playground::is_stretched_timeout;
 use replication::scenario::presets::{Preset, has_value, is_default};
-use replication::scenario::{ProtocolKind, Scenario, ScenarioError, limits};
+use replication::scenario::{ProtocolKind, Scenario, ScenarioError, fields, limits};
 use serde_json::Value as Json;
 
 use crate::editing::reshape::{of_kind, of_regions};
 
-/// Whether the current settings are those of a preset. `document` has the parts of the scenario that decide the
-/// settings. An option that it does not name has its default, so a file that is older than an option still has its preset.
-pub fn holds(preset: &Preset, document: &Json) -> bool {
-    let mut changes = preset.changes_in(document);
-    document["protocol"]["kind"] == *preset.kind
-        && changes.all(|(pointer, value)| {
-            has_value(document, pointer, value).unwrap_or_else(|| is_default(pointer, value))
-                || is_stretched_timeout(document, pointer)
-        })
+/// The preset that the settings come from, unless one of them has been changed since. A failover tool is no such change.
+/// `document` has the parts of the scenario that decide the settings. An option that it does not name has its default, so a file
+/// that is older than an option still has its preset.
+pub fn unchanged_preset(document: &Json) -> Option<Preset> {
+    let is_kept = |(pointer, value): &(String, Json)| {
+        [fields::SYSTEM.pointer, fields::FAILOVER_TOOL.pointer].contains(&&**pointer)
+            || has_value(document, pointer, value).unwrap_or_else(|| is_default(pointer, value))
+            || is_stretched_timeout(document, pointer)
+    };
+    Preset::of(document).filter(|preset| preset.changes_in(document).all(is_kept))
 }
 
 /// Whether a preset can be applied within a run. If not, it needs a new run.
@@ -24,6 +25,7 @@ pub(crate) fn fits_in_run(preset: &Preset, scenario: &Scenario) -> bool {
     changed.is_ok_and(|changed| {
         changed.structure == scenario.structure
             && changed.settings.options.acks_to_all == scenario.settings.options.acks_to_all
+            && changed.settings.options.relay_after_us == scenario.settings.options.relay_after_us
     })
 }
 
@@ -101,7 +103,7 @@ mod tests {
                 };
                 assert_eq!(made.structure.kind, kind_named(&preset.kind));
                 let document = made.in_force(SimTime::ZERO);
-                assert!(holds(preset, &document), "{file}: {}", preset.id);
+                assert_eq!(unchanged_preset(&document).as_ref(), Some(preset), "{file}");
             }
         }
     }
@@ -122,8 +124,8 @@ mod tests {
     #[test]
     fn an_edition_counts_as_its_preset_unless_that_was_corrected() {
         let is_same = |name: &str| {
-            let edition = Preset::named(&format!("{name}@3")).unwrap();
-            holds(&Preset::named(name).unwrap(), &edition.fields())
+            let edition = Preset::named(&format!("{name}@9")).unwrap();
+            unchanged_preset(&edition.fields()).is_some()
         };
         assert_eq!(["postgresql", "kafka"].map(is_same), [true, false]);
     }

@@ -39,7 +39,7 @@ fn of_none(board: &Board) -> Knob {
     let spare = u32::from(structure.nodes - n);
     let last = (COPIES_MAX - u32::from(n)).min(6).max(spare);
     let of_spare = |spare: u32| KnobChange::Reshape(Reshape::Spare(spare.into()));
-    let overlap = settings.overlap(structure) && settings.sloppy.is_none();
+    let overlap = settings.overlap(structure) && !settings.sloppy;
     Knob::Group(msg!(context: "group of settings", "Copies"),
         vec![
             Knob::Slider(copies(board, 1, n)),

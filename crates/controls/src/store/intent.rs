@@ -80,8 +80,6 @@ pub enum Intent {
     SetFrontend(Frontend),
     /// Stores the designs (variants of the scenario) that a link to the Compare page has brought.
     SetComparedDesigns(Vec<Arc<Scenario>>),
-    /// Remembers the index of the preset that the user has chosen.
-    ChoosePreset(usize),
     /// Stores the rates that a worker has measured for a batch of seeds.
     AddRates(Batch, Box<Rates>),
 

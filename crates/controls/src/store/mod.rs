@@ -61,8 +61,6 @@ pub struct PageState {
     pub captions: Rc<[FigureCaption]>,
     /// The playground's controls and promises that a link's author has chosen to show, and the chosen card.
     pub selection: Rc<Selection>,
-    /// The index of the preset that the user chose last. The settings alone can't tell, because two presets may be equal.
-    pub last_preset: Option<usize>,
     /// The remedy that has set the sliders or the mode of live traffic, until one of these changes again.
     pub tried_setup: Option<TriedSetup>,
     /// The playground's results over many seeds.
@@ -185,7 +183,6 @@ impl PageState {
             story_text,
             captions: Rc::default(),
             selection: Rc::default(),
-            last_preset: None,
             tried_setup: None,
             rates: Rc::default(),
             playback: Playback::Paused(None),

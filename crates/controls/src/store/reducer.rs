@@ -142,7 +142,6 @@ impl PageState {
             Intent::SetExam(is_exam) => self.is_exam = is_exam,
             Intent::SetFrontend(frontend) => self.frontend = frontend,
             Intent::SetComparedDesigns(designs) => self.compared_designs = designs,
-            Intent::ChoosePreset(index) => self.last_preset = Some(index),
             Intent::AddRates(batch, rates) => Rc::make_mut(&mut self.rates).add(&batch, *rates),
 
             Intent::RestoreBranches(branches, story_text) => {

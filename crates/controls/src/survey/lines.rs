@@ -11,7 +11,7 @@ use text::tr;
 
 use super::real_systems::SYSTEMS;
 use super::{LINES_MAX, Lab, Line, first_runs, has_same_runs, without_words};
-use crate::editing::presets::{holds, on_its_kind};
+use crate::editing::presets::{on_its_kind, unchanged_preset};
 use crate::store::PageState;
 
 /// The longest name of a line, in characters.
@@ -53,10 +53,9 @@ impl Lab {
             return;
         }
         let line = &mut self.lines[self.current];
-        let (name, before) = &line.origin;
-        let id = |preset: Option<Preset>| preset.map(|preset| preset.id);
-        let other = preset_of(settings, name);
-        let other = other.filter(|now| Some(&now.id) != id(preset_of(before, name)).as_ref());
+        let (_, before) = &line.origin;
+        let other = Preset::of(&settings.document);
+        let other = other.filter(|preset| before.preset_name() != Some(&preset.id));
         let kind = settings.structure.kind;
         let another = match other {
             Some(preset) => Some(preset.name),
@@ -202,30 +201,26 @@ impl Lab {
         }
     }
 
-    /// A real system in the world of the other lines.
+    /// A real system in the world of the other lines. It gets a failover tool if it needs one.
     fn line_of(&mut self, preset: &Preset) -> Result<Line, String> {
-        let settings = on_its_kind(preset, &self.base_for(preset));
+        let settings = on_its_kind(&preset.clone().with_failover_tool(), &self.base_for(preset));
         let settings = without_words(Arc::new(settings.map_err(|error| error.to_string())?));
         Ok(self.line(&settings, &preset.name, first_runs()))
     }
 }
 
-/// The name of the visitor's run as a design: the title of its story, and the last change.
+/// The name of the visitor's run as a design: that of its preset or the title of its story, and the last change.
 pub fn name_of(store: &PageState) -> String {
-    match store.branches.parent() {
-        Some(_) => with_change(
-            title(&store.scenario.title),
-            store.branches.current().name.clone(),
-        ),
-        None => store.scenario.title.clone(),
+    let (scenario, branches) = (&store.scenario, &store.branches);
+    let document = scenario.in_force(SimTime(u64::MAX));
+    if let Some(preset) = unchanged_preset(&document) {
+        return preset.name;
     }
-}
-
-/// The real system that has these settings. If several have, it is the one that the design is named after.
-pub(super) fn preset_of(settings: &Scenario, name: &str) -> Option<Preset> {
-    let document = settings.in_force(SimTime::ZERO);
-    let fitting = presets().into_iter().filter(|it| holds(it, &document));
-    fitting.min_by_key(|preset| !name.starts_with(&preset.name))
+    let name = Preset::of(&document).map_or_else(|| scenario.title.clone(), |preset| preset.name);
+    match branches.parent() {
+        Some(_) => with_change(&label_of(&name), branches.current().name.clone()),
+        None => name,
+    }
 }
 
 /// The name of a line for one kind of read.
@@ -233,14 +228,14 @@ fn reads_named(name: &str) -> String {
     tr!("reads of “{name}”", name = text::language::name(name))
 }
 
-/// The name of settings after a change: "Cassandra: W = 2". If that is too long, the change alone.
+/// The name of settings after a change: "Cassandra: W = 2". If that is too long, the change is cut short.
 fn with_change(name: &str, change: String) -> String {
-    let whole = tr!("{name}: {change}");
-    let name = match whole.chars().count() <= NAME_CHARS {
-        true => whole,
-        false => change,
-    };
-    reworded(&name, &|name| name.chars().take(NAME_CHARS).collect())
+    reworded(&tr!("{name}: {change}"), &|whole| {
+        if whole.chars().count() <= NAME_CHARS {
+            return whole.to_owned();
+        }
+        whole.chars().take(NAME_CHARS - 1).chain(['…']).collect()
+    })
 }
 
 /// The name of a design as it is shown. That of a real system or of a shipped story is translated.

@@ -164,7 +164,7 @@ impl Lab {
             label: lines::label_of(name),
             caveat: RealSystem::caveat(settings),
             beyond_the_model: beyond_the_model(&scenario),
-            preset: lines::preset_of(settings, name),
+            preset: crate::editing::presets::unchanged_preset(&settings.document),
             settings: Arc::clone(settings),
             origin: (name.to_owned(), Arc::clone(settings)),
             survey: Survey::new(&scenario, Asked::all()),

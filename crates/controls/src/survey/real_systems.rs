@@ -31,7 +31,8 @@ impl Lab {
         for (id, name) in SYSTEMS {
             let preset = presets.iter().find(|preset| preset.id == id);
             let preset = preset.expect("a test opens each of these presets");
-            let settings = on_its_kind(preset, story).map_err(|error| error.to_string())?;
+            let settings = on_its_kind(&preset.clone().with_failover_tool(), story)
+                .map_err(|error| error.to_string())?;
             lab.push(&Arc::new(settings), name, first_runs());
         }
         *self = lab;

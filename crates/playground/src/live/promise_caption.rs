@@ -96,7 +96,7 @@ fn why_broken(promise: Promise, rates: &LiveRates, round: &Scenario) -> &'static
             tr!("An answer can come before its question, because they are in 2 partitions.")
         }
         (ConsistentPrefix, _) => tr!("An answer can overtake its question on the way to a copy."),
-        _ if is_leaderless && round.settings.sloppy.is_some() => {
+        _ if is_leaderless && round.settings.sloppy => {
             tr!("With a sloppy quorum, even W + R > N is no guarantee.")
         }
         _ if is_leaderless => tr!("A stale read misses a write that was already saved."),
@@ -120,7 +120,7 @@ fn why_broken(promise: Promise, rates: &LiveRates, round: &Scenario) -> &'static
 pub(crate) fn quorums_overlap(round: &Scenario) -> Option<bool> {
     let settings = &round.settings;
     let is_plain = round.structure.kind == ProtocolKind::Leaderless
-        && settings.sloppy.is_none()
+        && !settings.sloppy
         && [settings.write_quorum, settings.read_quorum] == [QuorumScope::All; 2];
     is_plain.then(|| settings.overlap(&round.structure))
 }

@@ -73,7 +73,7 @@ fn discovery_ms(playground: &Playground, round: &Scenario) -> u64 {
         &round.settings,
         playground.situation() == Situation::NetworkSplits,
     );
-    if is_split && settings.sloppy.is_some() {
+    if is_split && settings.sloppy {
         settings.doubt_after_us.min(8 * settings.client_timeout_us) / 1000
     } else {
         0

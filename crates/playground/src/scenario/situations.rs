@@ -193,7 +193,7 @@ pub(crate) fn detection_us(scenario: &Scenario, situation: Situation) -> u64 {
         // An election begins up to half a timeout late.
         _ if scenario.structure.has_one_log() => 3 * settings.failure_timeout_us / 2,
         // Clients that coordinate ask every copy each time, so they have nothing to notice.
-        ProtocolKind::Leaderless if options.clients_coordinate && settings.sloppy.is_none() => 0,
+        ProtocolKind::Leaderless if options.clients_coordinate && !settings.sloppy => 0,
         ProtocolKind::Leaderless => settings.doubt_after_us,
         _ => 0,
     };

@@ -88,7 +88,8 @@ fn each_preset_is_in_force_and_has_its_w() {
             preset.id
         );
         assert!(
-            controls::editing::presets::holds(&preset, &value.scenario().document),
+            controls::editing::presets::unchanged_preset(&value.scenario().document).as_ref()
+                == Some(&preset),
             "{}",
             preset.id
         );

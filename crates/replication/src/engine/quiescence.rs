@@ -221,10 +221,9 @@ fn settle_with_us(
     let round_trip_us = 2 * (network.peer.seldom_more_us() + extra_delay_us);
     // Only `retried_us` grows with the loss rate: it is for work that is repeated until it succeeds.
     let (retried_us, election_us) = match structure.kind {
-        // A follower waits up to one and a half times the timeout before it stands for election.
         _ if structure.has_one_log() => (
             heartbeat_us + settings.resend_us,
-            timeout_us + timeout_us / 2,
+            settings.options.longest_election_wait_us(timeout_us),
         ),
         ProtocolKind::SingleLeader | ProtocolKind::MultiLeader => (0, 0),
         // In each interval, every replica compares itself with one other.

@@ -124,8 +124,9 @@ pub(super) fn changes(
         }
         "more_backups" => one("/backups/every_ms", timeout(settings.backups?.every_us / 4)),
         "longer_hints" => {
-            let expires_us = settings.sloppy?.hint_expires_us;
-            one("/protocol/hint_expires_ms", timeout(10 * expires_us))
+            let longer_ms = timeout(10 * settings.hint_expires_us);
+            (settings.sloppy && longer_ms * 1000 > settings.hint_expires_us).then_some(())?;
+            one("/protocol/hint_expires_ms", longer_ms)
         }
         "higher_r" => {
             let r = if w + r > n { n } else { n - w + 1 };

@@ -60,7 +60,7 @@ mod trial;
 mod variants;
 mod workload;
 
-pub use crate::scenario::recognition::has_unchecked_times;
+pub use crate::scenario::provenance::has_unchecked_times;
 pub use attempt::{
     Attempt, AttemptOutcome, Locks, Refutation, Unsolved, differences, from_the_start, solve,
 };

@@ -312,7 +312,7 @@ fn sets_a_timer(story: &Scenario, changed: &Scenario) -> bool {
     let timers = |Scenario { settings, .. }: &Scenario| {
         [
             settings.anti_entropy_us,
-            settings.sloppy.map(|sloppy| sloppy.hint_expires_us),
+            settings.sloppy.then_some(settings.hint_expires_us),
             settings.backups.map(|backups| backups.every_us),
             Some(settings.failure_timeout_us),
         ]

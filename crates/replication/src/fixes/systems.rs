@@ -15,8 +15,6 @@
 //! fixes, and optionally only in clusters of at least `min_nodes`. If it does less than the fix, `only_for` lists the promises that it
 //! keeps. If several fixes fail only one promise, `not_for` lists them under it. `same_setting` groups the fixes that use one setting.
 //! If W and R can only have some sizes, `levels` has their names. `real_settings_sources.json` has a source for each entry.
-//!
-//! A scenario keeps the settings of its preset, and not the name. Without the name, the system is recognised by them.
 
 use serde::Serialize;
 use serde_json::Value as Json;
@@ -27,9 +25,9 @@ use super::{Fix, TIME_LIMIT, entry_of};
 use crate::primitives::ids::NodeId;
 use crate::promise::Promise;
 use crate::scenario::presets::{Preset, named_quorum};
+use crate::scenario::provenance::why_unchecked;
 use crate::scenario::read::lenient_json;
 use crate::scenario::read::systems::without_edition;
-use crate::scenario::recognition::{nearest_ids, unchecked_preset};
 use crate::scenario::{Scenario, fields, text_of};
 
 /// The real system whose settings a scenario has. Some systems have the same settings: then it is any of them.
@@ -84,9 +82,9 @@ pub(super) enum Effort {
 }
 
 impl RealSystem {
-    /// The system of a scenario, by its settings at the end of its script.
+    /// The system of a scenario, by the name of its preset.
     pub fn of(scenario: &Scenario) -> Self {
-        Self::with_presets(scenario, &nearest_ids(scenario))
+        Self::with_presets(scenario, scenario.preset_name().as_slice())
     }
 
     /// The system of this preset, whatever the scenario has changed.
@@ -94,16 +92,23 @@ impl RealSystem {
         Self::with_presets(scenario, &[preset])
     }
 
-    /// What to say above the verdicts on a scenario with [unchecked times](super::has_unchecked_times): why it does not count as measured, and what
-    /// its preset leaves out.
+    /// What to say above the verdicts: why a scenario has [unchecked times](super::has_unchecked_times) and what its preset
+    /// leaves out, and whether it adds a failover tool.
     #[doc(hidden)]
     pub fn caveat(scenario: &Scenario) -> Option<String> {
-        let (id, why) = unchecked_preset(scenario)?;
-        let preset = Preset::named(&id).ok()?;
-        Some(sentences(&[
-            &tr_with(why, &[("preset", &id)]),
-            tr(&preset.leaves_out),
-        ]))
+        let preset = Preset::named(scenario.preset_name()?).ok()?;
+        let mut caveats = Vec::new();
+        if let Some(why) = why_unchecked(scenario) {
+            caveats.push(tr_with(why, &[("preset", &preset.id)]));
+            caveats.push(tr(&preset.leaves_out).to_owned());
+        }
+        if scenario.adds_failover_tool() {
+            caveats.push(tr!(
+                "{system} replaces no leader by itself. Here a failover tool does that (failover_tool).",
+                system = tr(&preset.system)
+            ));
+        }
+        (!caveats.is_empty()).then(|| sentences(&caveats))
     }
 
     /// Whether the settings are those of no real system.
@@ -153,16 +158,6 @@ impl RealSystem {
         let text = text_of(file)?;
         let document: Json = serde_json::from_str(&lenient_json::as_json(&text).ok()?).ok()?;
         Some(document["preset"].as_str()?.to_owned())
-    }
-
-    /// If it may be any of several systems, and this preset is of one of them: only that one.
-    #[must_use]
-    #[doc(hidden)]
-    pub fn preferring(mut self, preset: &str) -> Self {
-        if self.entries.iter().any(|entry| has_preset(entry, preset)) {
-            self.entries.retain(|entry| has_preset(entry, preset));
-        }
-        self
     }
 
     /// The same system, in which a setting counts only if it keeps this promise.
@@ -593,7 +588,7 @@ mod tests {
     fn each_preset_is_recognised_and_its_settings_get_their_numbers() {
         for preset in presets() {
             let scenario = like(&preset.id);
-            let system = RealSystem::of(&scenario).preferring(&preset.id);
+            let system = RealSystem::of(&scenario);
             assert_eq!(
                 system.entries,
                 RealSystem::named(&scenario, &preset.id).entries
@@ -663,20 +658,6 @@ mod tests {
             let scenario = like("postgresql").with(fields::NAMES.pointer, json!(names));
             assert_eq!(standby_names(&scenario.unwrap()), list);
         }
-    }
-
-    #[test]
-    fn systems_with_the_same_settings_are_all_named_until_one_is_preferred() {
-        let scenario = like("galera@4")
-            .with("/protocol/failure_timeout_ms", 7000.into())
-            .unwrap();
-        let names = |system: &RealSystem| {
-            Vec::from_iter(system.entries.iter().map(|entry| entry["name"].to_string()))
-        };
-        let both = RealSystem::of(&scenario);
-        assert_eq!(names(&both).len(), 2);
-        let one = both.preferring("etcd").preferring("mysql-multi-primary");
-        assert_eq!(names(&one), ["\"MySQL Group Replication\""]);
     }
 
     #[test]

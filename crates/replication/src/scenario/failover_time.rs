@@ -1,13 +1,14 @@
 //! How long a run must be to show a failover. Real systems wait for longer than most scenarios last.
 
 use super::{Intervention, Promotion, Scenario, Scripted, fields, limits};
+use crate::primitives::time::SimTime;
 
 /// How long a run goes on after the last timeout, in microseconds: for the failover itself, and for what it breaks.
 const AFTERWARDS_US: u64 = 5_000_000;
 
 impl Scenario {
     /// How long the others wait after this entry of the script before they give up on a node, in microseconds. An
-    /// election may begin up to half as much later. `None` if the entry is no fault, or if there is no log to take over.
+    /// election may begin later. `None` if the entry is no fault, or if there is no log to take over.
     pub fn patience_us(&self, entry: &Scripted) -> Option<u64> {
         use Intervention::{Crash, Cut, Pause};
         if !matches!(entry.does, Crash { .. } | Pause(_) | Cut { .. })
@@ -31,8 +32,19 @@ impl Scenario {
     pub fn longest_patience_us(&self, entry: &Scripted) -> Option<u64> {
         let patience_us = self.patience_us(entry)?;
         let elects = self.structure.promotion == Promotion::Majority;
-        let is_spread = elects && self.settings_at(entry.at).options.long_timeouts;
-        Some(patience_us + if is_spread { patience_us / 2 } else { 0 })
+        let options = &self.settings_at(entry.at).options;
+        Some(if elects && options.long_timeouts {
+            options.longest_election_wait_us(patience_us)
+        } else {
+            patience_us
+        })
+    }
+
+    /// Whether a leader that fails at this time is replaced without an order.
+    #[doc(hidden)]
+    pub fn fails_over(&self, at: SimTime) -> bool {
+        self.structure.promotion == Promotion::Majority
+            || self.settings_at(at).options.failover_tool
     }
 
     /// When the timeout after a fault has run out at the latest, in microseconds. `None` without `long_timeouts`.
@@ -58,7 +70,12 @@ impl Scenario {
                 } if node.is_first_leader() => {
                     // The silence counts from the last heartbeat.
                     let early = |us: u64| us - self.settings.heartbeat_us.min(us / 2);
-                    replaced_us = self.patience_us(entry).map(|us| entry.at.0 + early(us));
+                    let patience_us = self
+                        .patience_us(entry)
+                        .filter(|_| self.fails_over(entry.at));
+                    replaced_us = patience_us
+                        .map(|us| entry.at.0 + early(us))
+                        .or(Some(u64::MAX));
                 }
                 Intervention::Promote { .. } => replaced_us = replaced_us.map(|_| 0),
                 Intervention::Restart(node) if node.is_first_leader() => {

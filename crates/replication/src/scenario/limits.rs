@@ -60,6 +60,8 @@ pub(crate) const DELIVERIES: usize = 2000;
 pub(crate) const TIME_MS: RangeInclusive<u64> = 0..=3_600_000;
 /// A timeout or an interval, in milliseconds.
 pub const TIMEOUT_MS: RangeInclusive<u64> = 1..=600_000;
+/// How long hints and tombstones can be kept: ten days.
+pub const RETENTION_MS: RangeInclusive<u64> = 1..=864_000_000;
 /// A duration that may be 0, such as a wait or the error of a clock, in milliseconds.
 pub const WAIT_MS: RangeInclusive<u64> = 0..=600_000;
 /// How far ahead of true time a clock may be set, or behind, in milliseconds.

@@ -19,8 +19,8 @@ pub mod pg_stat_replication;
 #[doc(hidden)]
 pub mod pointer;
 pub mod presets;
+pub(crate) mod provenance;
 pub(crate) mod read;
-pub(crate) mod recognition;
 mod rename;
 #[cfg(test)]
 mod tests;

@@ -41,25 +41,21 @@ pub fn presets() -> Vec<Preset> {
     let texts = reader::parse(include_bytes!("../../preset_texts.json"));
     let texts = texts.expect("the texts of the presets are JSON: a test reads them");
     let texts = texts.as_array().into_iter().flatten();
-    let preset = |(system, texts): (systems::System, &Json)| {
+    let preset = |(system, texts): (&systems::System, &Json)| {
         let text = |name: &str| texts[name].as_str().unwrap_or_default().to_owned();
         Preset {
-            id: system.id,
+            id: system.id.clone(),
             system: text("system"),
             name: text("name"),
             claims: text("claims"),
             leaves_out: text("leaves_out"),
             link: text("link"),
             version: text("version"),
-            kind: system.kind,
-            changes: system.changes,
+            kind: system.kind.clone(),
+            changes: system.changes.clone(),
         }
     };
-    systems::systems()
-        .into_iter()
-        .zip(texts)
-        .map(preset)
-        .collect()
+    systems::systems().iter().zip(texts).map(preset).collect()
 }
 
 /// Whether a value is what an option has in a document that does not name it.
@@ -122,10 +118,34 @@ impl Preset {
         let mut all = presets().into_iter();
         let today = all.find(|preset| preset.id == without_edition(name));
         Ok(Preset {
-            id: system.id,
-            changes: system.changes,
+            id: system.id.clone(),
+            changes: system.changes.clone(),
             ..today.expect("a released preset stays: a test names each edition")
         })
+    }
+
+    /// The newest edition of the preset that the settings in a document come from, whatever has been changed since.
+    pub fn of(document: &Json) -> Option<Self> {
+        Self::named(&systems::System::of(document)?.newest().id).ok()
+    }
+
+    /// The same with a failover tool, if the system has none of its own.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn with_failover_tool(mut self) -> Self {
+        for (pointer, value) in &mut self.changes {
+            if pointer == fields::FAILOVER_TOOL.pointer {
+                *value = true.into();
+            }
+        }
+        self
+    }
+
+    /// Whether the system replaces no leader by itself.
+    #[doc(hidden)]
+    pub fn lacks_failover(&self) -> bool {
+        let mut changes = self.changes.iter();
+        changes.any(|(pointer, value)| pointer == fields::FAILOVER_TOOL.pointer && value == false)
     }
 
     /// Its settings as a part of a scenario: the fields that a file with its name gets.
@@ -486,7 +506,7 @@ mod tests {
             assert_eq!(settings.reads, ReadPolicy::Nearest, "{id}");
             assert_eq!(
                 (settings.sloppy, settings.anti_entropy_us),
-                (None, None),
+                (false, None),
                 "{id}"
             );
         }
@@ -495,7 +515,7 @@ mod tests {
             assert_eq!(structure.versions, Versions::Dotted, "{id}");
             assert_eq!(settings.reads_sent_to, ReadsSentTo::All, "{id}");
             assert_eq!(settings.repair, Repair::Background, "{id}");
-            assert!(settings.sloppy.is_some(), "{id}");
+            assert!(settings.sloppy, "{id}");
         }
     }
 }

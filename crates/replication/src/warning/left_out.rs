@@ -1,14 +1,11 @@
 //! Where a scenario asks about something that its preset does not model. A verdict then says little about the real system.
-//!
-//! A scenario keeps the settings of its preset, and not the name. So these warnings go by the settings.
 
 use super::{Warning, WarningKind};
 use crate::primitives::ids::Place;
 use crate::promise::{Promise, State};
-use crate::scenario::recognition::nearest_ids;
 use crate::scenario::{
-    Ack, AckWhen, Intervention, LeaderReads, MemberWait, Promotion, ReplacedLeader,
-    RestartedLeader, Scenario, Target, Targets, Winner, fields,
+    Ack, AckWhen, Intervention, LeaderReads, Promotion, ReplacedLeader, RestartedLeader, Scenario,
+    Target, Winner, fields,
 };
 
 /// What the scenario shows of a limit: the setting to look at, and what to know about it.
@@ -18,9 +15,6 @@ pub(super) fn all(scenario: &Scenario) -> impl Iterator<Item = Warning> {
     let limits = [
         power_cut,
         hand_over,
-        unsent,
-        relay,
-        skipped_turns,
         lock_times,
         wait,
         old_lease,
@@ -37,9 +31,7 @@ pub(super) fn all(scenario: &Scenario) -> impl Iterator<Item = Warning> {
 /// The promises that the real system can break here in a way that the model leaves out. So a run that keeps one of them
 /// shows nothing.
 pub fn beyond_the_model(scenario: &Scenario) -> Vec<Promise> {
-    let loses_writes = hand_over(scenario)
-        .or(unsent(scenario))
-        .or(group_disks(scenario));
+    let loses_writes = hand_over(scenario).or(group_disks(scenario));
     let has_two_leaders = restarted_leader(scenario).is_some();
     let reorders = key_order(scenario).is_some();
     let all = [
@@ -111,56 +103,6 @@ fn hand_over(scenario: &Scenario) -> Limit {
         "Here a planned change of leader waits for the next leader. Kafka does not wait, so it can lose writes with acks=1: for that, set {pointer} to true."
     );
     waits.then_some((pointer, said))
-}
-
-fn unsent(scenario: &Scenario) -> Limit {
-    let network = &scenario.settings.network;
-    let is_assumed = !network.lag.is_known && network.lag.on_the_wire != network.replication;
-    let ends_leader = |does: &Intervention| {
-        is_crash(does) || is_silence(does) || matches!(does, Intervention::Promote { .. })
-    };
-    let pointer = fields::LAG_SPLIT.pointer;
-    let said = format!(
-        "Here followers get a write soon, and the lag only delays when they show it. With Kafka’s acks=1, the lag is at the leader, and more writes are lost: for that, set {pointer} to {{\"unsent\": 1}}."
-    );
-    let is_alone = || scenario.settings.options.ack_leader_alone && has_in_sync_set(scenario);
-    (is_assumed && count(scenario, ends_leader) > 0 && is_alone()).then_some((pointer, said))
-}
-
-/// Whether the script cuts a replica from some of the others, and not from all.
-fn cuts_one_link(scenario: &Scenario) -> bool {
-    let replicas = |side: &Targets| {
-        side.places
-            .iter()
-            .filter(|place| matches!(place, Place::Node(_)))
-            .count()
-            + usize::from(side.leader)
-    };
-    scenario.script.iter().any(|entry| match &entry.does {
-        Intervention::Cut {
-            from, to: Some(to), ..
-        } => {
-            let [near, far] = [from, to].map(replicas);
-            near.min(far) > 0 && near + far < usize::from(scenario.structure.nodes)
-        }
-        _ => false,
-    })
-}
-
-fn relay(scenario: &Scenario) -> Limit {
-    let said = "Here a cut between two members expels one of them, or has no effect. Galera stalls for 3 to 4 s, and then passes their messages through a third member.";
-    (cuts_one_link(scenario) && scenario.settings.options.acks_to_all)
-        .then(|| (fields::ACKS_TO_ALL.pointer, said.to_owned()))
-}
-
-fn skipped_turns(scenario: &Scenario) -> Limit {
-    let said = "Group Replication is slower than this. While a secondary is silent and not yet expelled, each write takes 1 to 2 s. Otherwise many writes take a second round trip.";
-    let is_brief = || scenario.settings.options.waits_for_members == MemberWait::Briefly;
-    (count(scenario, |does| {
-        is_silence(does) || matches!(does, Intervention::Slow { .. })
-    }) > 0
-        && is_brief())
-    .then(|| (fields::WAITS_FOR_MEMBERS.pointer, said.to_owned()))
 }
 
 fn lock_times(scenario: &Scenario) -> Limit {
@@ -250,7 +192,7 @@ fn restarted_leader(scenario: &Scenario) -> Limit {
 fn group_disks(scenario: &Scenario) -> Limit {
     let loses_majority = count(scenario, is_crash) > usize::from(scenario.structure.nodes / 2);
     (loses_majority && is_real_group(scenario)).then_some(())?;
-    let system = match *nearest_ids(scenario).first()? {
+    let system = match scenario.preset_name()? {
         id if id.starts_with("galera") => "Galera",
         id if id.starts_with("mysql-group") || id == "mysql-multi-primary" => "MySQL",
         _ => return None,
@@ -261,13 +203,12 @@ fn group_disks(scenario: &Scenario) -> Limit {
     Some((fields::ACK_WHEN.pointer, said))
 }
 
-/// Anybody can choose CouchDB's rule for conflicts, but only a preset also spells out `long_timeouts`.
 fn key_order(scenario: &Scenario) -> Limit {
-    (scenario.structure.keys > 1).then_some(())?;
-    fields::LONG_TIMEOUTS.written(&scenario.document)?;
     let said = "Here a server’s writes reach another one in their order. CouchDB replicates documents in any order, so an answer can show before its question.";
-    (scenario.settings.options.winner == Winner::Edit)
-        .then(|| (fields::CONFLICTS.pointer, said.to_owned()))
+    (scenario.structure.keys > 1
+        && scenario.settings.options.winner == Winner::Edit
+        && scenario.preset_name() == Some("couchdb"))
+    .then(|| (fields::CONFLICTS.pointer, said.to_owned()))
 }
 
 /// Whether a majority acknowledges writes and elects leaders, with the timeouts of a real system.
@@ -314,7 +255,8 @@ mod tests {
             ("redis-sentinel", json!({}), &[80], &[]),
             ("redis-sentinel", json!({}), &[2, 80], demotion),
             ("postgresql", json!({}), &[80], &[]),
-            ("postgresql", json!({ "flush_ms": 200 }), &[80], flush),
+            ("postgresql", json!({ "flush_ms": 200 }), &[80], &[]),
+            ("postgresql@9", json!({ "flush_ms": 200 }), &[80], flush),
             ("patroni", json!({ "flush_ms": 200 }), &[80], &[]),
         ] {
             let found = places(preset, protocol, &restarts(times_s));
@@ -359,14 +301,13 @@ mod tests {
         let (promote, two) = (of("promote", &["F1"]), of("crash", &["L", "F1"]));
         let group = "mysql-group-replication";
         let (cache, when) = ("/protocol/crash_keeps_cache", "/protocol/ack/when");
-        let (forces, split) = ("/protocol/forces_promote", "/network/lag_split");
+        let forces = "/protocol/forces_promote";
         for (preset, nodes, script, expected) in [
             ("kafka", 3, &crash, &[cache][..]),
             ("kafka", 3, &cut, &[]),
             ("kafka@3", 3, &crash, &[]),
-            ("kafka-acks-1@3", 3, &promote, &[forces, split]),
-            ("kafka-acks-1", 3, &promote, &[split]),
-            ("kafka-acks-1", 3, &none, &[]),
+            ("kafka-acks-1@3", 3, &promote, &[forces]),
+            ("kafka-acks-1", 3, &promote, &[]),
             (
                 "patroni",
                 3,
@@ -374,10 +315,10 @@ mod tests {
                 &["/protocol/leader_lock"],
             ),
             ("patroni", 2, &cut, &[]),
-            (group, 3, &cut, &["/protocol/waits_for_members"]),
+            (group, 3, &cut, &[]),
             ("redis-wait@3", 3, &none, &[when]),
             ("redis-wait", 3, &none, &[]),
-            ("consul", 3, &cut, &["/protocol/fencing"]),
+            ("consul", 3, &cut, &[]),
             ("consul@3", 3, &cut, &["/protocol/fencing"]),
             ("dynamodb-strong", 3, &cut, &[]),
             (group, 3, &two, &[when]),
@@ -399,7 +340,7 @@ mod tests {
         .flat_map(|field| [(field, true), (field, false)])
         {
             assert_eq!(
-                places("consul", json!({ field: value }), &cut),
+                places("consul@9", json!({ field: value }), &cut),
                 ["/protocol/fencing"],
                 "{field}"
             );

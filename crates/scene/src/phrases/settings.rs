@@ -24,7 +24,7 @@ pub fn quorum_words(settings: &Settings, structure: &Structure) -> String {
     let (w, r, n) = (settings.w, settings.r, structure.copies);
     let sum = w + r;
     let finding = match () {
-        () if sum > n && settings.sloppy.is_some() => tr!(
+        () if sum > n && settings.sloppy => tr!(
             "W + R = {sum} > N = {n}: while all copies are up, every read asks at least one copy that has the last acknowledged write."
         ),
         () if sum > n => tr!(
@@ -51,10 +51,10 @@ pub fn quorum_words(settings: &Settings, structure: &Structure) -> String {
         () => "",
     };
     let mut words = vec![finding, keeping, blocks.to_owned()];
-    if let Some(sloppy) = settings.sloppy {
+    if settings.sloppy {
         words.push(tr!(
             "The quorum is sloppy. If a copy is down, another node keeps a hint for it for up to {time}, and the hint counts towards W. So a read can miss the write although W + R > N.",
-            time = duration(sloppy.hint_expires_us)
+            time = duration(settings.hint_expires_us)
         ));
     }
     sentences(&words)
@@ -436,7 +436,10 @@ fn across_fields(before: &Settings, after: &Settings) -> Vec<String> {
         ),
     );
     note(
-        before.failure_timeout_us != after.failure_timeout_us && before.fencing == after.fencing,
+        before.failure_timeout_us != after.failure_timeout_us
+            && before.fencing == after.fencing
+            // Among many leaders, the timeout grows with the distances by itself.
+            && before.network == after.network,
         tr!(
             "a leader is replaced after {time} of silence",
             time = duration(after.failure_timeout_us)

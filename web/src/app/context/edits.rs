@@ -163,12 +163,8 @@ impl AppContext {
     /// Starts a search for changes that would keep a promise in the open run.
     pub fn search_fixes(&self, promise: Promise) {
         let state = self.store();
-        let mut system = RealSystem::of(&state.scenario);
-        if let Some(index) = state.last_preset {
-            system = system.preferring(&presets()[index].id);
-        }
         let search = FixSearch::new(&state.scenario, state.seed, promise);
-        let mut job = Job::new(&state.scenario, state.seed, search.with_system(system));
+        let mut job = Job::new(&state.scenario, state.seed, search);
         job.playground.clone_from(&state.run.playground);
         self.fix_worker.start(job);
     }

@@ -16,7 +16,7 @@ use controls::settings_tab::{groups, in_toolbar, is_found};
 use controls::writing::story_of;
 use playground::Playground;
 use replication::primitives::time::SimTime;
-use replication::scenario::presets::presets;
+use replication::scenario::presets::{Preset, presets};
 use text::language::in_english;
 use text::{msg, tr};
 use yew::prelude::*;
@@ -29,7 +29,7 @@ use branches::Branches;
 use controls::store::PanelTab;
 use draw::in_sight;
 use line::{Group, group_name, line};
-use presets::{Presets, followed};
+use presets::Presets;
 use seed::Seed;
 
 /// So many groups are open at first, unless the story is about a setting in the tab.
@@ -163,7 +163,8 @@ fn SettingsTab(props: &Props) -> Html {
     });
     let first = plain.as_ref().unwrap_or(&story);
     let board = app.with(|run, _| Board::of(&store.scenario, run));
-    let system = followed(app, &presets, &board, first).map(|preset| &*preset.name);
+    let preset = Preset::of(&board.document);
+    let system = preset.as_ref().map(|preset| &*preset.name);
 
     let is_searching = !query.trim().is_empty();
     let english = is_searching.then(|| in_english(|| groups(&store, &board, first)));

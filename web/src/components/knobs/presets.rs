@@ -3,9 +3,8 @@
 use std::rc::Rc;
 
 use controls::edit::common::apply_preset;
-use controls::editing::presets::{holds, kind_named};
+use controls::editing::presets::{kind_named, unchanged_preset};
 use controls::knobs::{Board, open_presets};
-use replication::scenario::Scenario;
 use replication::scenario::presets::Preset;
 use text::language::sentences;
 use text::{msg, tr};
@@ -15,7 +14,6 @@ use super::line::{SettingLine, about_id};
 use crate::app::context::AppContext;
 use crate::components::panels::topbar::is_one_file;
 use crate::platform;
-use controls::store::Intent;
 
 pub const NAME: &str = msg!("Like a real system");
 
@@ -28,26 +26,6 @@ pub struct PresetsProps {
     pub presets: Rc<Vec<Preset>>,
 }
 
-/// The preset that has these settings. Two systems may have the same: then it is the one that the visitor chose last.
-fn holding<'a>(app: &AppContext, presets: &'a [Preset], board: &Board) -> Option<&'a Preset> {
-    let last = app.store().last_preset.map(|place| &presets[place]);
-    let mut all = last.into_iter().chain(presets);
-    all.find(|preset| holds(preset, &board.document))
-}
-
-/// The preset that the settings come from, even if some were changed since. `first` is the scenario before all changes.
-pub fn followed<'a>(
-    app: &AppContext,
-    presets: &'a [Preset],
-    board: &Board,
-    first: &Scenario,
-) -> Option<&'a Preset> {
-    let last = || app.store().last_preset.map(|place| &presets[place]);
-    let earlier = || last().or_else(|| holding(app, presets, &Board::at_start(first)));
-    let is_same_kind = |preset: &&Preset| kind_named(&preset.kind) == board.scenario.structure.kind;
-    holding(app, presets, board).or_else(|| earlier().filter(is_same_kind))
-}
-
 /// A list of presets by system, and on request what the chosen one claims.
 #[component]
 pub fn Presets(props: &PresetsProps) -> Html {
@@ -55,7 +33,11 @@ pub fn Presets(props: &PresetsProps) -> Html {
     let scenario = &app.store().scenario;
     let board = app.with(|run, _| Board::of(scenario, run));
     let open = open_presets(&board, presets);
-    let chosen = holding(app, presets, &board).filter(|preset| open.contains(preset));
+    let chosen = unchanged_preset(&board.document);
+    let chosen = open
+        .iter()
+        .copied()
+        .find(|preset| chosen.as_ref() == Some(preset));
     let field = use_node_ref();
     {
         // The browser would go on showing the visitor's last choice.
@@ -70,12 +52,11 @@ pub fn Presets(props: &PresetsProps) -> Html {
         let (app, presets) = (app.clone(), presets.clone());
         Callback::from(move |event: Event| {
             let id = platform::changed::<String>(&event);
-            if let Some(place) = presets
+            if let Some(preset) = presets
                 .iter()
-                .position(|preset| id.as_ref() == Some(&preset.id))
+                .find(|preset| id.as_ref() == Some(&preset.id))
             {
-                app.dispatch(Intent::ChoosePreset(place));
-                app.edit(&|state| apply_preset(state, &presets[place], app.scope()));
+                app.edit(&|state| apply_preset(state, preset, app.scope()));
             }
         })
     };

@@ -197,9 +197,10 @@ fn of_size(scenario: &Scenario, copies: u64) -> Json {
     // A new copy goes to a replica that holds none. With a sloppy quorum, the number of spare replicas stays the same.
     let spare = u64::from(structure.nodes - structure.copies);
     let more = copies.saturating_sub(structure.copies.into());
-    let rest = match scenario.settings.sloppy {
-        Some(_) => spare,
-        None => spare.saturating_sub(more),
+    let rest = if scenario.settings.sloppy {
+        spare
+    } else {
+        spare.saturating_sub(more)
     };
     let nodes = (copies + rest).min(*limits::NODES.end());
     let mut document = match structure.regions {
@@ -524,10 +525,10 @@ mod tests {
     #[test]
     fn without_spare_nodes_nobody_can_stand_in() {
         let scenario = shipped::one("hinted-handoff");
-        assert!(scenario.settings.sloppy.is_some());
+        assert!(scenario.settings.sloppy);
         let made = Scenario::from_document(of_spare(&scenario, 0)).unwrap();
         assert_eq!(made.structure.nodes, made.structure.copies);
-        assert!(made.settings.sloppy.is_none());
+        assert!(!made.settings.sloppy);
     }
 
     #[test]

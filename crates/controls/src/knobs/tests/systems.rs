@@ -7,7 +7,7 @@ use replication::scenario::presets::presets;
 use trials::shipped;
 
 use crate::edit::common::{Scope, apply_preset};
-use crate::editing::presets::holds;
+use crate::editing::presets::unchanged_preset;
 use crate::store::PageState;
 
 #[test]
@@ -20,7 +20,7 @@ fn from_each_system_to_the_next_the_run_has_its_settings() {
             .unwrap_or_else(|why| panic!("{}: {why:?}", preset.id))
             .state;
         let document = store.scenario.in_force(SimTime::ZERO);
-        assert!(holds(&preset, &document), "{}", preset.id);
+        assert_eq!(unchanged_preset(&document), Some(preset));
     }
 }
 

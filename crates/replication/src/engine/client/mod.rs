@@ -1,4 +1,5 @@
-//! Clients. Each one is a sequential session: it does one thing after another, and never retries by itself.
+//! Clients. Each one is a sequential session: it does one thing after another, and never retries by itself, unless
+//! it has a driver that does: see `driver.rs`.
 //!
 //! An operation ends with an answer or a timeout. After a timeout the outcome is unknown, and stays
 //! so: the write may have happened, and may still.
@@ -10,6 +11,7 @@
 //! within half of the timeout, the client tries the leader that it knew.
 
 pub(crate) mod application;
+mod driver;
 mod library;
 pub(crate) mod pinned;
 
@@ -111,6 +113,7 @@ struct PendingOperation {
     held_until: Option<SimTime>,
     /// Whether the operation comes from the client's list, so that the next step waits for it.
     planned: bool,
+    driver: Option<Box<driver::Driver>>,
 }
 
 /// The part of an operation that concerns one partition, the replica that gets it, and whether only a leader may answer.
@@ -282,6 +285,7 @@ impl Client {
     pub(crate) fn on_wake(&mut self, ctx: &mut ClientCtx<'_>) {
         self.ask_for_lags(ctx);
         self.poll_leader_discovery(ctx);
+        self.poll_for_leader(ctx);
         self.begin_due_operations(ctx);
     }
 
@@ -367,7 +371,9 @@ impl Client {
                     self.ask_all(ctx);
                 }
                 if self.busy.as_ref().is_some_and(|busy| busy.op == op) {
-                    self.end(Outcome::Refused, ctx);
+                    if let Some(outcome) = self.after_rejection(from, ctx) {
+                        self.end(outcome, ctx);
+                    }
                 } else {
                     self.shorten_leader_discovery(ctx);
                 }
@@ -381,13 +387,16 @@ impl Client {
                 }
             }
             Reply::Refused { op } => {
-                if self.busy.as_ref().is_some_and(|busy| busy.op == op) {
-                    self.end(Outcome::Refused, ctx);
+                if self.busy.as_ref().is_some_and(|busy| busy.op == op)
+                    && let Some(outcome) = self.after_rejection(from, ctx)
+                {
+                    self.end(outcome, ctx);
                 }
             }
             Reply::Told { leaders, lags, .. } => {
                 for (i, leader) in leaders.into_iter().enumerate() {
                     self.update_leader(from, PartitionId(i as u8), leader);
+                    self.retry_at(from, PartitionId(i as u8), leader, ctx);
                 }
                 self.shorten_leader_discovery(ctx);
                 self.update_lags(from, &lags, ctx);
@@ -400,6 +409,10 @@ impl Client {
         let Some(busy) = self.busy.as_ref().filter(|busy| busy.op == op) else {
             return;
         };
+        let outcome = busy
+            .driver
+            .as_ref()
+            .map_or(Outcome::Unknown, |driver| driver.failure());
         let parts = busy.parts.clone();
         let silent = parts.iter().fold(0, |bits, (_, node, _)| bits | node.bit());
         self.avoid(silent, &ctx.scenario.structure);
@@ -407,7 +420,7 @@ impl Client {
             self.suspect_leader(partition, node);
         }
         self.ask_all(ctx);
-        self.end(Outcome::Unknown, ctx);
+        self.end(outcome, ctx);
     }
 
     /// It is told that a node has crashed.
@@ -770,6 +783,7 @@ impl Client {
             parts: Vec::new(),
             held_until: None,
             planned,
+            driver: self.start_driver(op, ctx),
         });
         if self.knows_its_leaders(ctx) {
             self.send_out(ctx);

@@ -1,4 +1,6 @@
 //! Connections between nodes. If a process crashes, its machine closes them, and the others notice that at once.
+//!
+//! Gossip, which shows a cut or a pause after a while, is not simulated message by message: its result is delivered here too.
 
 use super::{Event, EventKind, Step, index};
 use crate::primitives::ids::{NodeId, Place};
@@ -46,6 +48,49 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             );
         }
         self.replica(to, |replica, ctx| replica.on_connection(from, is_open, ctx));
+    }
+
+    /// After a fault, or after a node has come back: plans that each node learns whom it can't reach, if that lasts.
+    pub(super) fn begin_gossip(&mut self) {
+        let gossip_us = self.world.settings.options.gossip_us;
+        for to in (0..self.world.nodes.len() as u8).map(NodeId) {
+            if gossip_us > 0
+                && let silent @ 1.. = self.silent_for(to)
+            {
+                self.schedule_after(gossip_us, EventKind::Gossip { to, silent }, None);
+            }
+        }
+    }
+
+    pub(super) fn end_gossip(&mut self, to: NodeId, silent: u16) {
+        let silent = silent & self.silent_for(to);
+        for from in (0..self.world.nodes.len() as u8).map(NodeId) {
+            if silent & from.bit() != 0 && !self.world.nodes[index(to)].paused {
+                self.replica(to, |replica, ctx| replica.on_connection(from, false, ctx));
+            }
+        }
+    }
+
+    /// The replicas from which a node hears nothing, as bits.
+    fn silent_for(&self, to: NodeId) -> u16 {
+        let is_silent = |from: &NodeId| {
+            let machine = &self.world.nodes[index(*from)];
+            machine.replica.is_none()
+                || machine.paused
+                || self
+                    .world
+                    .faults
+                    .is_cut(Place::Node(*from), Place::Node(to))
+        };
+        let others = self
+            .world
+            .scenario
+            .structure
+            .replicas()
+            .filter(|from| *from != to);
+        others
+            .filter(is_silent)
+            .fold(0, |all, from| all | from.bit())
     }
 
     fn between_us(&mut self, from: NodeId, to: NodeId) -> u64 {

@@ -74,6 +74,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                     to,
                     both_ways,
                 });
+                self.begin_gossip();
                 if self.world.scenario.entry_has(entry, "drops_messages") {
                     let crosses = |sender, receiver| from.contains(sender) && to.contains(receiver);
                     self.drop_all(&|way| {
@@ -228,6 +229,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         }
         let crashed = self.record(Kind::Crashed { node, disk_lost });
         self.tell_of_process(node, false, crashed);
+        self.begin_gossip();
         let is_replica = node.0 < self.world.scenario.structure.nodes;
         if !disk_lost && is_replica && !self.world.settings.options.crash_keeps_cache {
             self.lose_cache(node, crashed);
@@ -279,6 +281,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             let restarted = self.record(Kind::Restarted { node });
             self.cause = Some(restarted);
             self.tell_of_process(node, true, restarted);
+            self.begin_gossip();
             for client in &mut self.world.clients {
                 client.on_restart(node);
             }
@@ -291,6 +294,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         if machine.replica.is_some() && !machine.paused {
             machine.paused = true;
             self.record(Kind::Paused { node });
+            self.begin_gossip();
         }
     }
 
@@ -302,6 +306,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         machine.paused = false;
         let waiting = std::mem::take(&mut machine.waiting);
         self.record(Kind::Resumed { node });
+        self.begin_gossip();
         for event in waiting {
             self.cause = event.cause;
             if let EventKind::Timer { timer, .. } = event.what {

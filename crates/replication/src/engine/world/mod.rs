@@ -237,6 +237,11 @@ enum EventKind<R: Replica> {
         to: NodeId,
         is_open: bool,
     },
+    /// A node considers down those of these replicas, as bits, that are still silent.
+    Gossip {
+        to: NodeId,
+        silent: u16,
+    },
     BackUp,
     /// The operation that an entry of the script waited for has come.
     Triggered {
@@ -671,6 +676,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             }
             EventKind::PersistedMeanwhile { node, change } => self.persisted(node, change),
             EventKind::Connection { from, to, is_open } => self.connection(from, to, is_open),
+            EventKind::Gossip { to, silent } => self.end_gossip(to, silent),
             EventKind::BackUp => self.back_up(),
             EventKind::Triggered { index } => self.fire(index),
             EventKind::Crash {

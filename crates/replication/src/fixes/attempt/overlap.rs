@@ -94,7 +94,7 @@ pub(super) fn proves(scenario: &Scenario, goal: &Goal) -> bool {
         && !scenario
             .client_ids()
             .any(|client| scenario.pins_routes(client))
-        && settings.sloppy.is_none()
+        && !settings.sloppy
         && settings.tombstone_expires_us.is_none()
         && (0..structure.keys).map(KeyId).all(overlaps)
 }

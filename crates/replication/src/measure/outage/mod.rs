@@ -21,6 +21,7 @@ use crate::faults::Faults;
 use crate::primitives::ids::{ClientId, KeyId, NodeId, PartitionId, Place, RegionId};
 use crate::primitives::time::SimTime;
 use crate::protocol::routing;
+use crate::protocol::single_leader::skip_after_us;
 use crate::scenario::{
     Ack, AckWhen, Backlog, Intervention, MemberWait, Options, Promotion, ProtocolKind, Quorum,
     Scenario, Settings, Structure,
@@ -66,6 +67,8 @@ pub struct Outages {
     /// The members that have restarted, and that their group has not admitted again, as bits.
     offline: u16,
     links: Faults,
+    /// The members whose cut links have a detour: each with the member that it hears again.
+    detours: Vec<(NodeId, NodeId)>,
     /// The entry of the script that last changed the settings.
     changed: Option<u16>,
 }
@@ -80,8 +83,6 @@ struct Lead {
     serves: bool,
     /// In-sync set: whether "done" does not wait for it.
     is_alone: bool,
-    /// Whether a commit by majority waits for every member.
-    waits_for_members: bool,
     /// Semi-sync: whether the leader acknowledges writes alone.
     fallen_back: bool,
     /// The standbys that it considers down, or the replicas outside its in-sync set, as bits.
@@ -167,7 +168,6 @@ impl Outages {
                     // The first leader has no predecessor whose lease it would have to wait for.
                     serves: !waits || is_first,
                     is_alone: options.ack_leader_alone,
-                    waits_for_members: options.waits_for_members != MemberWait::Majority,
                     fallen_back: false,
                     // A later leader counts a standby only after it has answered.
                     disconnected: match counts_standbys && !is_first {
@@ -203,6 +203,12 @@ impl Outages {
                 connected,
             } => {
                 if connected {
+                    if !self.are_linked(Place::Node(node), Place::Node(of))
+                        && scenario
+                            .is_some_and(|scenario| scenario.settings.options.relay_after_us > 0)
+                    {
+                        self.detours.push((node, of));
+                    }
                     self.offline &= !of.bit();
                     self.update(node, partition, |lead| lead.disconnected &= !of.bit());
                 } else {
@@ -240,7 +246,13 @@ impl Outages {
             }
             Kind::Paused { node } => self.paused |= node.bit(),
             Kind::Resumed { node } => self.paused &= !node.bit(),
-            Kind::Cut { .. } | Kind::Healed { .. } => self.links.follow_cuts(&record.kind),
+            Kind::Cut { .. } | Kind::Healed { .. } => {
+                self.links.follow_cuts(&record.kind);
+                self.detours.retain(|(one, other)| {
+                    let (one, other) = (Place::Node(*one), Place::Node(*other));
+                    self.links.is_cut(one, other) || self.links.is_cut(other, one)
+                });
+            }
             Kind::Changed { script } => {
                 self.changed = Some(script);
                 if let Some(scenario) = scenario
@@ -255,7 +267,6 @@ impl Outages {
                 self.stalled &= options.not_applying;
                 for lead in &mut self.leaders {
                     lead.is_alone = options.ack_leader_alone;
-                    lead.waits_for_members = options.waits_for_members != MemberWait::Majority;
                 }
             }
             _ => return false,
@@ -367,8 +378,7 @@ impl Outages {
     /// that order.
     fn has_order(&self, node: NodeId, structure: &Structure, settings: &Settings) -> bool {
         self.leads_all(|lead| {
-            let is_near =
-                lead.node == node || self.are_linked(Place::Node(node), Place::Node(lead.node));
+            let is_near = lead.node == node || self.reaches(node, lead.node, structure);
             is_near && self.runs(lead.node) && self.meets_its_rule(lead, structure, settings)
         })
     }
@@ -388,7 +398,7 @@ impl Outages {
         let answers = |node: &NodeId| {
             self.runs(*node)
                 && self.offline & node.bit() == 0
-                && self.are_linked(Place::Node(lead.node), Place::Node(*node))
+                && self.reaches(lead.node, *node, structure)
                 && (settings.ack_when != AckWhen::Applied
                     || (self.stopped | self.stalled) & node.bit() == 0)
         };
@@ -404,8 +414,13 @@ impl Outages {
             }
             Ack::Sync => others().all(|node| answers(&node) || self.unchained & node.bit() != 0),
             Ack::Quorum => {
+                let skips_silent = match settings.options.waits_for_members {
+                    MemberWait::Majority => true,
+                    MemberWait::Briefly => skip_after_us(settings) < settings.client_timeout_us,
+                    MemberWait::UntilExpelled => false,
+                };
                 followers + 1 >= structure.majority()
-                    && (!lead.waits_for_members || members().all(|node| answers(&node)))
+                    && (skips_silent || members().all(|node| answers(&node)))
             }
             Ack::Standbys { count, first, list } => {
                 let standbys = list.iter().filter(|node| *node != lead.node);
@@ -414,10 +429,19 @@ impl Outages {
                 asked.take(most).filter(answers).count() >= usize::from(count)
             }
             Ack::InSync { min, .. } => {
-                members().count() + 1 >= min.into()
-                    && (lead.is_alone || members().all(|node| answers(&node)))
+                lead.is_alone
+                    || members().count() + 1 >= min.into() && members().all(|node| answers(&node))
             }
         }
+    }
+
+    /// Whether two replicas are linked, or use a detour that works.
+    fn reaches(&self, one: NodeId, other: NodeId, structure: &Structure) -> bool {
+        let are_linked = |one, other| self.are_linked(Place::Node(one), Place::Node(other));
+        let relays = |via| self.runs(via) && are_linked(one, via) && are_linked(via, other);
+        are_linked(one, other)
+            || (self.detours.contains(&(one, other)) || self.detours.contains(&(other, one)))
+                && structure.replicas().any(relays)
     }
 
     fn runs(&self, node: NodeId) -> bool {
@@ -437,8 +461,7 @@ fn has_a_quorum(
     structure: &Structure,
     settings: &Settings,
 ) -> bool {
-    let may_keep =
-        |node: NodeId| settings.sloppy.is_some() || structure.copies_of(key).any(|of| of == node);
+    let may_keep = |node: NodeId| settings.sloppy || structure.copies_of(key).any(|of| of == node);
     let there = structure
         .replicas()
         .filter(|node| may_keep(*node) && is_reached(*node));

@@ -172,7 +172,7 @@ impl Leaderless {
         let mut places = SmallVec::<(NodeId, NodeId), 3>::new();
         let mut used = copies_of(key, ctx.structure);
         for home in ctx.structure.copies_of(key) {
-            let stand_in = match self.detector.is_doubted(home) && ctx.settings.sloppy.is_some() {
+            let stand_in = match self.detector.is_doubted(home) && ctx.settings.sloppy {
                 true => self.stand_in(key, used, ctx.structure),
                 false => None,
             };
@@ -188,7 +188,7 @@ impl Leaderless {
         if let Some(under_way) = self.writes.get_mut(op) {
             under_way.places = places.clone();
         }
-        if ctx.settings.sloppy.is_some() {
+        if ctx.settings.sloppy {
             ctx.set_timer(Timer::Replace(op), ctx.settings.doubt_after_us);
         }
         for &(home, at) in &places {
@@ -265,7 +265,7 @@ impl Leaderless {
         let Some(under_way) = self.writes.get(op) else {
             return;
         };
-        if ctx.settings.sloppy.is_none() {
+        if !ctx.settings.sloppy {
             return;
         }
         let (key, sent, lacking) = (under_way.key, under_way.sent(op), under_way.lacking());
@@ -306,7 +306,7 @@ impl Leaderless {
 
     /// Whether it keeps hints for copies that are down without counting them. Only with a strict quorum.
     fn keeps_hints(&self, ctx: &Ctx<'_, Self>) -> bool {
-        !self.is_proxy && ctx.settings.sloppy.is_none()
+        !self.is_proxy && !ctx.settings.sloppy
     }
 }
 
@@ -323,9 +323,10 @@ impl Leaderless {
 
     /// Whether enough copies are not considered down. With a sloppy quorum, other nodes count too.
     pub(super) fn within_reach(&self, key: KeyId, need: &Quorum, ctx: &Ctx<'_, Self>) -> bool {
-        let nodes = match ctx.settings.sloppy {
-            None => copies_of(key, ctx.structure),
-            Some(_) => (1 << ctx.structure.nodes) - 1,
+        let nodes = if ctx.settings.sloppy {
+            (1 << ctx.structure.nodes) - 1
+        } else {
+            copies_of(key, ctx.structure)
         };
         need.is_met(self.detector.without_doubted(nodes))
     }

@@ -189,11 +189,5 @@ fn is_expired(hint: &Hint, now: LocalTime, settings: &Settings) -> bool {
 
 /// Hints that were kept at this time or before it are too old.
 fn last_expired(now: LocalTime, settings: &Settings) -> LocalTime {
-    let expires_us = settings
-        .sloppy
-        .map_or(STRICT_EXPIRES_US, |sloppy| sloppy.hint_expires_us);
-    LocalTime(now.0.saturating_sub_unsigned(expires_us))
+    LocalTime(now.0.saturating_sub_unsigned(settings.hint_expires_us))
 }
-
-/// How long a hint is kept under a strict quorum, in microseconds. Scenarios can't change that.
-const STRICT_EXPIRES_US: u64 = 60_000_000;

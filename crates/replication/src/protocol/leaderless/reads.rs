@@ -181,7 +181,7 @@ impl Leaderless {
             },
         );
         ctx.set_timer(Timer::Forget(op), ctx.settings.client_timeout_us);
-        if ctx.settings.sloppy.is_some() {
+        if ctx.settings.sloppy {
             ctx.set_timer(Timer::Replace(op), ctx.settings.doubt_after_us);
         }
         if let (Some(after_us), ReadsSentTo::R) = (
@@ -289,11 +289,11 @@ impl Leaderless {
             }
         }
         let is_gone = |copy: &NodeId| self.detector.is_doubted(*copy);
-        if copies.iter().any(is_gone) && (some || ctx.settings.sloppy.is_some()) {
+        if copies.iter().any(is_gone) && (some || ctx.settings.sloppy) {
             let mut used = copies_of(key, ctx.structure);
             let mut gone: SmallVec<NodeId, NODES_MAX> =
                 copies.iter().copied().filter(is_gone).collect();
-            if ctx.settings.sloppy.is_some() {
+            if ctx.settings.sloppy {
                 for copy in &mut gone {
                     *copy = self.stand_in(key, used, ctx.structure).unwrap_or(*copy);
                     used |= copy.bit();
@@ -422,12 +422,10 @@ impl Leaderless {
                     true => 0,
                     false => ctx.settings.w,
                 };
-                of.want = match ctx.settings.sloppy {
-                    Some(_) => Quorum::any(w.min(there)),
-                    None => {
-                        let among = ctx.settings.write_quorum;
-                        Quorum::new(among, w, of.key, at, ctx.structure)
-                    }
+                of.want = if ctx.settings.sloppy {
+                    Quorum::any(w.min(there))
+                } else {
+                    Quorum::new(ctx.settings.write_quorum, w, of.key, at, ctx.structure)
                 };
                 if of.is_repaired() { 0 } else { copies }
             };
@@ -598,7 +596,7 @@ impl Leaderless {
         let Some(read) = self.reads.get(op).filter(|read| read.phase == Phase::Asks) else {
             return;
         };
-        if ctx.settings.sloppy.is_none() {
+        if !ctx.settings.sloppy {
             return;
         }
         let waits = |of: &&KeyUnderWay| !of.has_enough();

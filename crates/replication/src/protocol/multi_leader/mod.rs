@@ -107,6 +107,8 @@ pub enum Timer {
     Log(single_leader::Timer),
     /// No member has given this operation a place in the order in time. With causal delivery: it has waited for too long.
     Certify(OpId),
+    /// If members relay messages: the next keepalives are due.
+    Keepalive,
 }
 
 /// Tells a client that its write is done.
@@ -223,7 +225,12 @@ impl Replica for MultiLeader {
             } if !is_new => {
                 self.on_peer_counts(peer, &counts, answers, ctx);
             }
-            Body::Replicated { .. } | Body::Log(_) | Body::Certify(_) | Body::Certified(..) => {}
+            Body::Replicated { .. }
+            | Body::Log(_)
+            | Body::Certify(_)
+            | Body::Certified(..)
+            | Body::Keepalive
+            | Body::Relayed { .. } => {}
         }
         if is_new {
             self.ask(peer, ctx);
@@ -308,7 +315,7 @@ impl Replica for MultiLeader {
             Timer::Show(upto) => self.show(upto),
             Timer::Rejoin => self.rejoining = false,
             Timer::Certify(op) => self.causal.iter_mut().for_each(|causal| causal.give_up(op)),
-            Timer::Log(_) => {}
+            Timer::Log(_) | Timer::Keepalive => {}
         }
     }
 
@@ -323,6 +330,7 @@ impl Replica for MultiLeader {
     fn is_unfinished(timer: Timer) -> bool {
         match timer {
             Timer::Log(timer) => SingleLeader::is_unfinished(timer),
+            Timer::Keepalive => false,
             _ => true,
         }
     }

@@ -170,6 +170,17 @@ pub enum Body {
     Certify(Wish),
     /// This is its place.
     Certified(OpId, Placed),
+    /// Our link works.
+    Keepalive,
+    /// This message takes a detour through a third member.
+    Relayed {
+        /// Its author.
+        from: NodeId,
+        /// The member that it is for.
+        to: NodeId,
+        /// The message.
+        message: Box<Envelope>,
+    },
 }
 
 impl Envelope {
@@ -204,6 +215,8 @@ impl Message for Envelope {
             Body::Log(envelope) => envelope.kind(),
             Body::Certify(..) => MessageKind::Certify,
             Body::Certified(..) => MessageKind::Certified,
+            Body::Keepalive => MessageKind::Alive,
+            Body::Relayed { message, .. } => message.kind(),
         }
     }
 
@@ -232,6 +245,8 @@ impl Message for Envelope {
                 ..Carries::default()
             },
             Body::Log(envelope) => envelope.carries(),
+            Body::Keepalive => Carries::default(),
+            Body::Relayed { message, .. } => message.carries(),
             Body::Certify(wish) => Carries {
                 op: Some(wish.op),
                 key: wish.write.map(|(_, key, _)| key),

@@ -56,6 +56,7 @@ use elections::manager::Watch;
 use log::{Entry, Row};
 use reads::Read;
 use replication::in_sync::{Agreed, InSync};
+pub(crate) use replication::turns::skip_after_us;
 use wire::Body;
 pub use wire::Envelope;
 
@@ -185,6 +186,12 @@ struct Leading {
     counts_since: Option<LocalTime>,
     /// Its lock, if the managers keep one.
     lock: Option<Box<elections::lock::Lock>>,
+    /// Until when it has not noticed that it was paused.
+    waking_until: Option<LocalTime>,
+    /// When the latest heartbeat that the witness has answered was sent.
+    witnessed: Option<LocalTime>,
+    /// If it waits only briefly for members: how far its uncommitted entries have come.
+    turns: Option<Box<replication::turns::Turns>>,
     /// How many members a commit waits for, or 0 if any majority is enough.
     awaited: u8,
     /// How many entries meet the ack rule. Entries from before its promotion count too.
@@ -249,6 +256,8 @@ struct Progress {
     /// When it last heard from the follower, and whether it considers the follower connected.
     heard: LocalTime,
     connected: bool,
+    /// When a manager last confirmed that the silent follower runs.
+    vouched: Option<LocalTime>,
     /// The latest heartbeat that the follower answered: which, and when it was sent.
     answered_round: u32,
     answered: Option<LocalTime>,
@@ -273,6 +282,8 @@ pub enum Timer {
     Resend(PartitionId, NodeId),
     /// Semi-sync: the oldest waiting write has waited for too long.
     FallBack(PartitionId),
+    /// An entry has waited for long enough for a silent member.
+    Skip(PartitionId),
     /// An entry can be shown.
     Apply(PartitionId, u32),
     /// The leader's lease runs out, or its predecessor's has.
@@ -413,7 +424,7 @@ impl Replica for SingleLeader {
                 for group in groups {
                     group.force_rejoin();
                     if to == self.id {
-                        group.start_election(ctx);
+                        group.start_ordered_election(ctx);
                     }
                 }
             }
@@ -428,11 +439,15 @@ impl Replica for SingleLeader {
     }
 
     fn on_settings(&mut self, ctx: &mut Ctx<'_, Self>) {
-        if let Part::Replica(groups) = &mut self.part {
-            groups
+        match &mut self.part {
+            Part::Replica(groups) => groups
                 .iter_mut()
                 .filter(|group| group.follower.stalled)
-                .for_each(|group| group.resume_applying(ctx));
+                .for_each(|group| group.resume_applying(ctx)),
+            Part::Manager(watches) => watches
+                .iter_mut()
+                .filter(|watch| watch.is_idle)
+                .for_each(|watch| watch.wait(ctx)),
         }
     }
 
@@ -461,6 +476,7 @@ impl Replica for SingleLeader {
         | Timer::Election(p)
         | Timer::Resend(p, _)
         | Timer::FallBack(p)
+        | Timer::Skip(p)
         | Timer::Apply(p, _)
         | Timer::Lease(p)
         | Timer::Parked(p, _)
@@ -483,7 +499,7 @@ impl Replica for SingleLeader {
     fn is_unfinished(timer: Timer) -> bool {
         match timer {
             Timer::Resend(..) | Timer::FallBack(_) | Timer::Apply(..) => true,
-            Timer::Parked(..) | Timer::Choose(_) => true,
+            Timer::Parked(..) | Timer::Choose(_) | Timer::Skip(_) => true,
             Timer::Heartbeat(_) | Timer::Election(_) | Timer::Lease(_) | Timer::Silence(_) => false,
         }
     }
@@ -700,7 +716,7 @@ impl Group {
             self.observe_epoch(self.epoch + 1, ctx);
             return self.lead(self.in_sync, ctx);
         } else {
-            self.wait_for_leader(ctx);
+            self.watch_leader(ctx);
             // It may have stopped before it had evaluated all statements.
             self.apply(ctx);
         }
@@ -717,6 +733,16 @@ impl Group {
             if self.is_offline(ctx) {
                 return;
             }
+        }
+        if matches!(
+            body,
+            Body::VoteRequest {
+                is_ordered: false,
+                ..
+            }
+        ) && self.sticks_to_leader(ctx)
+        {
+            return;
         }
         // Fencing: a message from an older epoch may come from a leader that was replaced.
         if !body.is_of_any_epoch() {
@@ -769,6 +795,7 @@ impl Group {
             Body::Alive(pulse, kept) if to_this_leader => {
                 if ctx.structure.is_manager(from) {
                     self.renew_lock(from, pulse, ctx);
+                    self.count_witness(pulse, ctx);
                 } else {
                     self.count_answer(from, pulse, ctx);
                 }
@@ -781,11 +808,13 @@ impl Group {
             Body::ReadIndex(op, upto) => self.take_read_index(op, upto, ctx),
             Body::PreVoteRequest { round, last } => self.pre_vote(from, round, last, ctx),
             Body::PreVote { round } => self.count_pre_vote(from, round, ctx),
-            Body::VoteRequest(last) => self.promise(from, epoch, last, ctx),
+            Body::VoteRequest { last, .. } => self.promise(from, epoch, last, ctx),
             Body::Vote { last, in_sync } => self.count_vote(from, epoch, (last, in_sync), ctx),
             Body::Appoint(in_sync) => self.accept_appointment(epoch, in_sync, ctx),
-            Body::HandOver(_) => self.start_election(ctx),
+            Body::HandOver(_) => self.start_ordered_election(ctx),
             Body::Deposed { .. } => self.observe_epoch(epoch, ctx),
+            Body::Session { of, number } => self.on_session(from, of, number, ctx),
+            Body::Inspect { .. } if self.is_loyal(ctx) => {}
             Body::Inspect { round } => {
                 self.follower.lost_lock_in = 0;
                 self.report_log_position(from, round, ctx);
@@ -808,7 +837,7 @@ impl Group {
             Timer::Apply(_, index) => self.ready_up_to(index, ctx),
             Timer::Election(_) => self.on_silence(ctx),
             Timer::FallBack(_) => self.consider_falling_back(ctx),
-            Timer::Lease(_) => self.settle(ctx),
+            Timer::Lease(_) | Timer::Skip(_) => self.settle(ctx),
             Timer::Parked(_, op) => self.give_up_on(op, ctx),
             Timer::Choose(_) if self.role == Role::Candidate => self.end_election(ctx),
             Timer::Choose(_) => self.name_successor(ctx),
@@ -923,7 +952,7 @@ impl Group {
             self.reset_leader(Some(leader));
         }
         self.role = Role::Follower;
-        self.wait_for_leader(ctx);
+        self.watch_leader(ctx);
         true
     }
 

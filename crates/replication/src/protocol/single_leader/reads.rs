@@ -143,7 +143,7 @@ impl Group {
         self.epoch == 1 || self.position(self.committed).epoch == self.epoch
     }
 
-    fn confirmed_round(&self) -> u32 {
+    pub(super) fn confirmed_round(&self) -> u32 {
         let round = |progress: &Progress| i64::from(progress.answered_round);
         self.reached_by_majority(round, i64::from(u32::MAX)) as u32
     }

@@ -111,6 +111,7 @@ impl Group {
         if settings.fencing.is_none()
             && settings.leader_reads == LeaderReads::Local
             && !minds_silence
+            && self.leading.turns.is_none()
         {
             self.leading.rounds = 0;
         }

@@ -15,7 +15,8 @@ use super::{Body, Envelope, Group, GroupCtx, LogChange, Logs, Timer};
 use crate::primitives::ids::{
     Change, Held, KeyId, KeySet, NodeId, OpId, PartitionId, Position, WriteId,
 };
-use crate::scenario::{Settings, Structure};
+use crate::primitives::time::LocalTime;
+use crate::scenario::{MemberWait, Settings, Structure};
 use crate::view::{LogView, Role};
 
 /// A member's part in the order.
@@ -26,6 +27,8 @@ pub(crate) struct OneOrder {
     told: u32,
     /// If members acknowledge to all.
     shared: Option<Box<SharedAcks>>,
+    /// Among equal members: when the run began, or when a majority last answered while it kept the order.
+    with_majority_at: Option<LocalTime>,
 }
 
 /// What a member asks a place for.
@@ -37,6 +40,8 @@ pub struct Wish {
     pub write: Option<(WriteId, KeyId, Change)>,
     /// How many entries the member showed when it took the write.
     pub seen: u32,
+    /// How long the operation has already waited at the member.
+    pub waited_us: u64,
 }
 
 /// What the member hears.
@@ -54,6 +59,22 @@ impl OneOrder {
     /// from the majority, or will soon hear of one.
     pub fn keeper(&self) -> Option<(NodeId, u32)> {
         Some((self.log.leader?, self.log.epoch))
+    }
+
+    /// Whether it has noticed that it is cut off from the majority. Among equal members, a short election does not count.
+    pub(crate) fn is_in_minority(&self, ctx: GroupCtx<'_, '_>) -> bool {
+        if self.log.silence_among_equals_us(ctx).is_none() {
+            return self.keeper().is_none();
+        }
+        let patience_us = ctx.settings.failure_timeout_us + ctx.settings.heartbeat_us;
+        self.with_majority_at
+            .max(self.log.follower.heard)
+            .is_none_or(|at| ctx.now.0 - at.0 >= patience_us as i64)
+    }
+
+    /// Whether it has restarted, and its group has not admitted it yet.
+    pub(crate) fn is_offline(&self, ctx: GroupCtx<'_, '_>) -> bool {
+        self.log.is_offline(ctx)
     }
 
     /// How many members there are, if this one keeps the order. Otherwise 0.
@@ -103,6 +124,7 @@ impl OneOrder {
             });
         }
         let index = log.append(row, ctx);
+        log.shorten_turn(wish.waited_us);
         let (at, against) = (log.position(index), None);
         Some(Placed { at, against })
     }
@@ -137,6 +159,9 @@ impl OneOrder {
             return;
         }
         let heard = log.reached_by_majority(|progress| progress.heard.0, ctx.now.0);
+        if ctx.settings.options.waits_for_members != MemberWait::Majority {
+            self.with_majority_at = Some(LocalTime(heard));
+        }
         if heard.saturating_add(ctx.settings.failure_timeout_us as i64) <= ctx.now.0 {
             log.step_down(ctx);
             log.reset_leader(None);
@@ -156,6 +181,7 @@ impl OneOrder {
             log: Group::new(id, PartitionId(0), structure),
             told: 0,
             shared: None,
+            with_majority_at: None,
         }
     }
 
@@ -171,6 +197,7 @@ impl OneOrder {
     /// It starts, for the first time or again.
     pub fn on_start(&mut self, ctx: GroupCtx<'_, '_>) {
         self.shared = ctx.settings.options.acks_to_all.then(Box::default);
+        self.with_majority_at = (self.log.epoch_at_restart == 0).then_some(ctx.now);
         self.log.start(ctx);
     }
 

@@ -79,7 +79,13 @@ pub(super) enum Body {
     /// This much. A majority has confirmed that I lead.
     ReadIndex(OpId, Position),
     /// Promise me this epoch. In Raft's election: unless your log is newer than mine, which ends here.
-    VoteRequest(Option<Position>),
+    VoteRequest {
+        last: Option<Position>,
+        /// Whether an operator wants this change of leader.
+        is_ordered: bool,
+    },
+    /// Does this replica still run? A manager passes its leader's question on, and the replica's answer back.
+    Session { of: NodeId, number: u32 },
     /// I promise the epoch, and have that on disk. This is the end of my log.
     Vote { last: Position, in_sync: InSync },
     /// Lead this epoch. This is the in-sync set by which you were chosen.
@@ -103,7 +109,10 @@ impl Body {
     pub(super) fn is_of_any_epoch(&self) -> bool {
         matches!(
             self,
-            Body::Inspect { .. } | Body::PreVoteRequest { .. } | Body::PreVote { .. }
+            Body::Inspect { .. }
+                | Body::Session { .. }
+                | Body::PreVoteRequest { .. }
+                | Body::PreVote { .. }
         )
     }
 
@@ -114,7 +123,7 @@ impl Body {
             Body::Append { .. }
                 | Body::Snapshot { .. }
                 | Body::Heartbeat { .. }
-                | Body::VoteRequest(_)
+                | Body::VoteRequest { .. }
                 | Body::Appoint(_)
         )
     }
@@ -149,6 +158,9 @@ pub(super) struct Pulse {
 /// Set in the attempt number of a heartbeat that was sent for a read. (The highest of the 24 bits marks a duplicate.)
 const FOR_READ: u32 = 1 << 22;
 
+/// Set in the attempt number of a question about a session, which keeps it apart from the answers to heartbeats.
+const SESSION: u32 = 1 << 21;
+
 /// The attempt number of a pre-vote. It keeps a round of pre-votes apart from the votes of the epoch with that number.
 const PRE_VOTE: u32 = 1;
 
@@ -170,8 +182,8 @@ impl Message for Envelope {
                 MessageKind::Ack
             }
             Body::Heartbeat { .. } => MessageKind::Heartbeat,
-            Body::Alive(..) => MessageKind::Alive,
-            Body::VoteRequest(_) | Body::PreVoteRequest { .. } => MessageKind::VoteRequest,
+            Body::Alive(..) | Body::Session { .. } => MessageKind::Alive,
+            Body::VoteRequest { .. } | Body::PreVoteRequest { .. } => MessageKind::VoteRequest,
             Body::Vote { .. } | Body::PreVote { .. } => MessageKind::Vote,
             Body::Appoint(_) | Body::HandOver(_) => MessageKind::Appoint,
             Body::Inspect { .. } | Body::AskReadIndex(_) => MessageKind::Inspect,
@@ -226,9 +238,10 @@ impl Message for Envelope {
                 counted(pulse.number, self.epoch | kind)
             }
             Body::Has { upto, .. } => counted(upto.index, repeated(self.epoch, 0)),
+            Body::Session { of, number } => counted(*number, SESSION | u32::from(of.0)),
             Body::Rest { .. } => counted(self.epoch, 0),
             Body::Deposed { count } => counted(*count, 0),
-            Body::VoteRequest(_) | Body::Vote { .. } | Body::Appoint(_) | Body::HandOver(_) => {
+            Body::VoteRequest { .. } | Body::Vote { .. } | Body::Appoint(_) | Body::HandOver(_) => {
                 counted(self.epoch, 0)
             }
             Body::Inspect { round } | Body::Inspected { round, .. } => counted(*round, 0),

@@ -154,8 +154,8 @@ settings! {
         default: "from `network`", knob: CUSTOM;
 
     /// Hint lifetime.
-    HINT_EXPIRES_MS: u64 = "/protocol/hint_expires_ms", ms(limits::TIMEOUT_MS).or(60_000).only(NONE),
-        needs: is(SLOPPY, &["sloppy"]),
+    HINT_EXPIRES_MS: u64 = "/protocol/hint_expires_ms", ms(limits::RETENTION_MS).or(60_000).only(NONE),
+        needs: Condition::AnyOf(&[is(SLOPPY, &["sloppy"]), is(COORDINATOR, &["node"])]),
         knob: slider("hint-expires", msg!("A hint is dropped after"),
             &[200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000, 600_000])
             .note(msg!("After that, the copy gets the write only by a repair.")),
@@ -179,7 +179,7 @@ settings! {
         swarm: between(100, 400).in_percent(60);
 
     /// Lifetime of a [tombstone](#tombstones), from the deletion.
-    TOMBSTONE_EXPIRES_MS: Option<u64> = "/protocol/tombstone_expires_ms", ms(limits::TIMEOUT_MS).or_none().only(NONE),
+    TOMBSTONE_EXPIRES_MS: Option<u64> = "/protocol/tombstone_expires_ms", ms(limits::RETENTION_MS).or_none().only(NONE),
         default: "never",
         needs: is(VERSIONS, &["timestamps"]),
         knob: slider("tombstone-expires", msg!("A tombstone is dropped after"),

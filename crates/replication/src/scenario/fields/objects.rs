@@ -56,7 +56,7 @@ objects! {
         /// Language tag, such as `pt-BR`. The web app uses it unless the user chose another language.
         "language": form(NAME), default: "English";
         /// A [real system's settings](#preset).
-        "preset": form(Named(|| systems::with_editions().map(|system| system.id).collect())), default: "none";
+        "preset": form(Named(systems::names)), default: "none";
         /// Replica [regions](#regions).
         "regions": list(limits::REGIONS, &Object), default: "none";
         /// [Replication protocol](#protocol).

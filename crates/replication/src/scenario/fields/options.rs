@@ -25,7 +25,19 @@ impl Options {
             || self.refuses_stale_reads
             || self.leader_lock
             || self.shares_leader
+            || self.witness
             || self.waits_for_members != MemberWait::Majority
+    }
+
+    /// How much longer than this timeout a follower may wait before it stands for election.
+    pub(crate) fn election_spread_us(&self, timeout_us: u64) -> u64 {
+        timeout_us * u64::from(self.election_spread_percent) / 100
+    }
+
+    /// The longest time from a leader's last message to the start of the election that replaces it, if no vote is split by chance.
+    pub(crate) fn longest_election_wait_us(&self, timeout_us: u64) -> u64 {
+        let elections = 1 + u64::from(self.sticky_leader);
+        elections * (timeout_us + self.election_spread_us(timeout_us))
     }
 
     /// What a replica holds of a key: `held`, or the key's first value if no write has reached the replica.
@@ -120,7 +132,8 @@ options! {
         ],
         swarm: EACH.in_percent(50);
 
-    /// The leader acknowledges alone, like Kafka's `acks=1`. The in-sync set still decides who may lead.
+    /// The leader acknowledges alone, like Kafka's `acks=1`, even with fewer members than `min`. The in-sync set still
+    /// decides who may lead. Without `lag_split`, the lag is at the leader.
     ack_leader_alone, ACK_LEADER_ALONE: bool = "/protocol/ack/leader_alone", flag(false).only(ONE),
         needs: is(ACK_MODE, &["in_sync"]),
         knob: switch("leader-alone", msg!("“Done” does not wait for the set")),
@@ -148,6 +161,50 @@ options! {
             .note(msg!("The operating system keeps its cache, and flushes it later. If this is off, a crash is a power \
                 cut.")),
         change: [msg!("a crash is a power cut"), msg!("a crash stops only the process")],
+        swarm: EACH.in_percent(30);
+
+    /// Time after which every node considers a cut-off or paused replica down, even if it has sent it no request, as with
+    /// Cassandra's gossip. With 0, only an unanswered request shows that.
+    gossip_us, GOSSIP_MS: u64 = "/protocol/gossip_ms", ms(limits::WAIT_MS).or(0).only(NONE),
+        knob: no_knob("Presets set it."),
+        swarm: between(50, 600).in_percent(30);
+
+    /// The managers replace a failed leader. Otherwise only a `promote` does, as in plain PostgreSQL and MySQL.
+    failover_tool, FAILOVER_TOOL: bool = "/protocol/failover_tool", flag(true).only(ONE),
+        needs: is(PROMOTION, &["reachable"]),
+        knob: switch("failover-tool", msg!("A tool replaces a failed leader"))
+            .note(msg!("PostgreSQL and MySQL have no such tool of their own.")),
+        change: [msg!("nobody replaces a failed leader"), msg!("a tool replaces a failed leader")],
+        swarm: EACH.in_percent(15);
+
+    /// The managers promote no follower that lacks more entries than this, counted from the leader's last heartbeat:
+    /// Patroni's `maximum_lag_on_failover`.
+    promotion_lag_max, PROMOTION_LAG_MAX: Option<u32> = "/protocol/promotion_lag_max",
+        whole(limits::ENTRIES).unit(Unit::Entries).or_none().only(ONE),
+        default: "no limit",
+        needs: is(PROMOTION, &["reachable"]),
+        knob: no_knob("Presets set it."),
+        swarm: between(0, 10).in_percent(20);
+
+    /// The manager also has a vote for the leader's lease, and replaces a leader only if most voters miss it, as in a Windows
+    /// cluster. The other voters are the in-sync set. If that has 3, 5 or more members, an odd number, the manager has no vote.
+    witness, WITNESS: bool = "/protocol/witness", flag(false).only(ONE),
+        needs: is(PROMOTION, &["reachable"]),
+        knob: no_knob("Presets turn it on."),
+        swarm: EACH.in_percent(30);
+
+    /// A silent follower that the managers still reach stays in the in-sync set for `ack/timeout_ms`, like a Kafka broker that
+    /// keeps its session. Otherwise it leaves after `failure_timeout_ms`.
+    broker_sessions, BROKER_SESSIONS: bool = "/protocol/broker_sessions", flag(false).only(ONE),
+        needs: is(ACK_MODE, &["in_sync"]),
+        knob: no_knob("Presets turn it on."),
+        swarm: EACH.in_percent(50);
+
+    /// If the leader rejects a request or fails, the client waits for a leader and sends it once more, like MongoDB's drivers.
+    /// The leader recognises a write that it already has. `client_timeout_ms` limits both attempts together. It needs one
+    /// partition, and does not apply to steps with `via` or `ask`, or to clients with a pool.
+    driver_retries, DRIVER_RETRIES: bool = "/protocol/driver_retries", flag(false).only(ONE),
+        knob: no_knob("Presets turn it on."),
         swarm: EACH.in_percent(30);
 
     /// Grace period before a crashed leader is replaced. Capped at `failure_timeout_ms`.
@@ -232,6 +289,13 @@ options! {
         change: [msg!("a leader without a majority goes on"), msg!("a leader without a majority steps down")],
         swarm: EACH.in_percent(50);
 
+    /// A shorter time for `steps_down`, like Consul's leader lease timeout; 0 for none. After a longer pause, such a leader
+    /// takes up to 500 ms to notice, and answers reads meanwhile.
+    step_down_us, STEP_DOWN_MS: u64 = "/protocol/step_down_ms", ms(limits::WAIT_MS).or(0).only(ONE),
+        needs: on(STEPS_DOWN),
+        knob: no_knob("Presets set it."),
+        swarm: between(100, 250).in_percent(20);
+
     /// A leader that steps down rejects pending reads. Otherwise they time out.
     refuses_waiting_reads, REFUSES_WAITING_READS: bool = "/protocol/refuses_waiting_reads", flag(false).only(ONE),
         knob: no_knob("It changes only how soon a reader hears that its read has failed."),
@@ -244,6 +308,19 @@ options! {
             .note(msg!("So a replica that was cut off does not unseat a working leader.")),
         change: [msg!("an election starts without a pre-vote"), msg!("an election starts only after a pre-vote")],
         swarm: EACH.in_percent(50);
+
+    /// A follower waits up to this much longer than `failure_timeout_ms` before it stands for election, at random.
+    election_spread_percent, ELECTION_SPREAD_PERCENT: u32 = "/protocol/election_spread_percent",
+        whole(10..=100).or(50).only(ONE),
+        needs: is(PROMOTION, &["majority"]),
+        knob: no_knob("Presets set it."),
+        swarm: between(50, 100).in_percent(30);
+
+    /// A replica ignores candidates until its own wait for the leader is over, as in Consul. So the first election usually fails.
+    sticky_leader, STICKY_LEADER: bool = "/protocol/sticky_leader", flag(false).only(ONE),
+        needs: is(PROMOTION, &["majority"]),
+        knob: no_knob("Presets turn it on."),
+        swarm: EACH.in_percent(30);
 
     /// Voters reject candidates with older logs, and the winner leads, as in Raft. Otherwise they vote for the first
     /// candidate, which appoints the voter with the best log.
@@ -306,13 +383,21 @@ options! {
         needs: on(LEADER_LOCK),
         knob: no_knob("Presets set it.");
 
+    /// A leader that can't renew its lock goes on while every follower answers, and no follower that hears it is promoted:
+    /// Patroni's `failsafe_mode`.
+    failsafe_mode, FAILSAFE_MODE: bool = "/protocol/failsafe_mode", flag(false).only(ONE),
+        needs: on(LEADER_LOCK),
+        knob: no_knob("A fix turns it on."),
+        swarm: EACH.in_percent(40);
+
     /// Downtime in a switchover while the old leader shuts down. Capped at a quarter of `failure_timeout_ms`.
     switchover_us, SWITCHOVER_MS: u64 = "/protocol/switchover_ms", ms(limits::WAIT_MS).or(0).only(ONE),
         knob: no_knob("Presets set it."),
         swarm: between(0, 100).in_percent(30);
 
-    /// A majority commit waits for: `majority`, any majority; `briefly`, every member, unless silent for two
-    /// heartbeats; `until_expelled`, every member, unless silent for `failure_timeout_ms`.
+    /// A majority commit waits for: `majority`, any majority; `until_expelled`, every member, unless silent for
+    /// `failure_timeout_ms`; `briefly`, the same for at most two heartbeats per write, and then a second round trip to a
+    /// majority, as in Group Replication.
     waits_for_members, WAITS_FOR_MEMBERS: MemberWait = "/protocol/waits_for_members",
         one_of![
             "majority" => MemberWait::Majority, "briefly" => MemberWait::Briefly,
@@ -334,6 +419,20 @@ options! {
         needs: is(CONFLICTS, &["refuse"]),
         knob: no_knob("Presets turn it on."),
         swarm: EACH.in_percent(70);
+
+    /// Members send each other keepalives. After this much silence on a link, they relay its messages through a third member,
+    /// as in Galera. Until then, writes at its ends wait. 0 turns this off.
+    relay_after_us, RELAY_AFTER_MS: u64 = "/protocol/relay_after_ms", ms(limits::WAIT_MS).or(0).only(MANY).fixed(),
+        needs: is(CONFLICTS, &["refuse"]),
+        knob: no_knob("Presets set it."),
+        swarm: between(60, 120).in_percent(40);
+
+    /// A member without a majority answers reads with old data and lets writes wait, as in Group Replication. Otherwise it
+    /// refuses both.
+    minority_reads, MINORITY_READS: bool = "/protocol/minority_reads", flag(false).only(MANY),
+        needs: is(CONFLICTS, &["refuse"]),
+        knob: no_knob("Presets turn it on."),
+        swarm: EACH.in_percent(50);
 
     /// Retry a conflicting write once, as MariaDB does for single statements. Otherwise it is rejected, like a
     /// transaction.

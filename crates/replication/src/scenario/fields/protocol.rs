@@ -15,6 +15,11 @@ settings! {
             "leaderless" => ProtocolKind::Leaderless
         ].required().fixed(), knob: CUSTOM;
 
+    /// The preset that the settings come from, with its edition. `preset` sets it. It changes no run: notes and advice name
+    /// this system.
+    SYSTEM: () = "/protocol/system", form(NAME).nullable().own_reader(),
+        default: "none", knob: no_knob("Choosing a preset sets it.");
+
     /// Replica count, including leaders. With regions, must equal their sum.
     NODES: u32 = "/protocol/nodes", whole(limits::NODES).or(3).fixed().own_reader(),
         default: "3, the number of `names`, or the sum of the regions", knob: CUSTOM;

@@ -4,16 +4,16 @@ use serde_json::Value as Json;
 
 use super::places::{self, Regions};
 use super::reader::{At, Object, Read, listed};
-use super::{declared, delays, pins, reads};
+use super::{declared, delays, pins, reads, systems};
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::{NodeId, RegionId};
 use crate::scenario::fields::{self, KIND};
 use crate::scenario::limits;
 use crate::scenario::presets::named_quorum;
 use crate::scenario::{
-    Ack, AckWhen, Conflicts, Fencing, LeaderReads, NetworkSettings, NodeList, Options, Promotion,
-    ProtocolKind, QuorumScope, ReadPolicy, Settings, Sloppy, Structure, Token, Topology, Visible,
-    WritePolicy,
+    Ack, AckWhen, Conflicts, Fencing, LeaderReads, MemberWait, NetworkSettings, NodeList, Options,
+    Promotion, ProtocolKind, QuorumScope, ReadPolicy, Settings, Structure, Token, Topology,
+    Visible, WritePolicy,
 };
 
 const NODES_MAX: u8 = *limits::NODES.end() as u8;
@@ -99,9 +99,8 @@ pub(crate) fn read(
         repair: fields::REPAIR.get(document),
         anti_entropy_us: fields::ANTI_ENTROPY_MS.get(document),
         tombstone_expires_us: fields::TOMBSTONE_EXPIRES_MS.get(document),
-        sloppy: fields::SLOPPY.get(document).then(|| Sloppy {
-            hint_expires_us: fields::HINT_EXPIRES_MS.get(document),
-        }),
+        sloppy: fields::SLOPPY.get(document),
+        hint_expires_us: fields::HINT_EXPIRES_MS.get(document),
         doubt_after_us: fields::DOUBT_AFTER_MS.get(document),
         writes: WritePolicy::Local,
         network,
@@ -115,6 +114,12 @@ pub(crate) fn read(
         options: Options::of(document),
     };
     heartbeat(document, &mut settings)?;
+    if fields::CLIENT_TIMEOUT_MS.written(document).is_none() {
+        settings.client_timeout_us = usual_client_timeout_us(&settings);
+    }
+    if let Some(at) = fields::SYSTEM.place(document) {
+        systems::named(&at)?;
+    }
     match kind {
         ProtocolKind::SingleLeader => single_leader(document, nodes, &mut settings)?,
         ProtocolKind::MultiLeader => multi_leader(&mut structure, &mut settings),
@@ -164,6 +169,19 @@ fn disk(document: &Json, network: &NetworkSettings) -> Delay {
     Delay::LogNormal {
         median_ms: fields::DISK_MS.given(document).unwrap_or(usual_ms),
         p99_over_p50: jitter.unwrap_or(network.client_jitter()),
+    }
+}
+
+/// Clients outwait what is routine in their system, unless the scenario gives them a timeout.
+fn usual_client_timeout_us(settings: &Settings) -> u64 {
+    /// MongoDB's `serverSelectionTimeoutMS`.
+    const SERVER_SELECTION_US: u64 = 30_000_000;
+    if settings.options.driver_retries {
+        SERVER_SELECTION_US
+    } else if settings.options.waits_for_members == MemberWait::Briefly {
+        settings.client_timeout_us.max(5 * settings.heartbeat_us)
+    } else {
+        settings.client_timeout_us
     }
 }
 
@@ -356,7 +374,7 @@ fn leaderless(document: &Json, structure: &Structure, settings: &mut Settings) -
                 .unwrap_or(copies / 2 + 1),
         };
     }
-    if settings.sloppy.is_some() && copies == structure.nodes {
+    if settings.sloppy && copies == structure.nodes {
         let allowed = "every node holds a copy, so that nobody is left to stand in; strict";
         return Err(fields::SLOPPY.refuse(document, &allowed));
     }

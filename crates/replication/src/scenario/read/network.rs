@@ -43,7 +43,7 @@ pub(crate) fn read(document: &Json, regions: &[String]) -> Read<NetworkSettings>
     Ok(NetworkSettings {
         replication: jittered(lag_ms),
         lag: LagPlaces {
-            is_known: fields::LAG_SPLIT.written(document).is_some(),
+            is_known: fields::LAG_SPLIT.written(document).is_some() || lags_at_leader(document),
             unsent: jittered(unsent),
             on_the_wire: jittered(on_the_wire),
             unapplied: jittered(unapplied),
@@ -73,6 +73,9 @@ pub(crate) fn read(document: &Json, regions: &[String]) -> Read<NetworkSettings>
 fn lag_places(document: &Json, lag_ms: f64, peer_ms: f64) -> Read<[f64; 3]> {
     let on_the_wire = peer_ms.min(lag_ms);
     let Some(at) = fields::LAG_SPLIT.place(document) else {
+        if lags_at_leader(document) {
+            return Ok([lag_ms - on_the_wire, on_the_wire, 0.0]);
+        }
         let half = (lag_ms - on_the_wire) / 2.0;
         return Ok([half, on_the_wire, half]);
     };
@@ -90,6 +93,12 @@ fn lag_places(document: &Json, lag_ms: f64, peer_ms: f64) -> Read<[f64; 3]> {
         return Ok([unsent, on_the_wire, unapplied]);
     }
     Ok(shares.map(|share| lag_ms * share / all))
+}
+
+/// Kafka's followers have nothing to apply. So with `acks=1`, a lagging write has not been fetched yet.
+fn lags_at_leader(document: &Json) -> bool {
+    fields::ACK_LEADER_ALONE.written(document) == Some(&Json::Bool(true))
+        && fields::ACK_MODE.chosen(document) == Some("in_sync")
 }
 
 /// The times in which the lag is higher than usual. Then it is divided like a usual lag of that length.

@@ -17,7 +17,7 @@ use crate::scenario::{fields, pointer};
 
 /// The edition that a bare name stands for. Links record it, so give it a table before you change `presets.json`.
 #[doc(hidden)]
-pub const NEWEST_EDITION: u32 = 9;
+pub const NEWEST_EDITION: u32 = 10;
 
 /// Where a document says how many replicas there are, unless it has regions.
 pub(crate) const NODES: &str = "/protocol/nodes";
@@ -26,20 +26,60 @@ pub(crate) const NODES: &str = "/protocol/nodes";
 const TIME: &str = "/limits/time_ms";
 
 /// The settings of a real system.
-#[derive(Clone)]
 pub(crate) struct System {
-    /// What files and links call it.
+    /// What files and links call it. An older edition has its number.
     pub id: String,
+    /// The same with the number of its edition, even if that is the newest.
+    pub edition_id: String,
     /// The kind of replication that it is for, as files name it.
     pub kind: String,
-    /// JSON pointers, and the values that it puts there.
+    /// JSON pointers, and the values that it puts there. The first one is its name.
     pub changes: Vec<(String, Json)>,
 }
 
+impl System {
+    fn new(
+        name: &str,
+        edition: u64,
+        kind: &Json,
+        settings: impl Iterator<Item = (String, Json)>,
+    ) -> Self {
+        let edition_id = format!("{name}@{edition}");
+        let is_newest = edition == u64::from(NEWEST_EDITION);
+        let own_name = (fields::SYSTEM.pointer.to_owned(), json!(edition_id));
+        System {
+            id: if is_newest { name } else { &edition_id }.to_owned(),
+            edition_id,
+            kind: kind.as_str().unwrap_or_default().to_owned(),
+            changes: [own_name].into_iter().chain(settings).collect(),
+        }
+    }
+
+    /// The value that it puts at a pointer.
+    pub(crate) fn value(&self, pointer: &str) -> Option<&Json> {
+        let change = self.changes.iter().find(|(own, _)| own == pointer);
+        change.map(|(_, value)| value)
+    }
+
+    /// The system that a document's settings come from, if it names one of its own kind.
+    pub(crate) fn of(document: &Json) -> Option<&'static System> {
+        let system = named(&fields::SYSTEM.place(document)?).ok()?;
+        (document["protocol"]["kind"] == *system.kind).then_some(system)
+    }
+
+    /// Its newest edition.
+    pub(crate) fn newest(&self) -> &'static System {
+        let newest = systems()
+            .iter()
+            .find(|it| it.id == without_edition(&self.id));
+        newest.expect("a released preset stays: a test names each edition")
+    }
+}
+
 /// All systems, in the order in which people are shown them.
-pub(crate) fn systems() -> Vec<System> {
+pub(crate) fn systems() -> &'static [System] {
     static ALL: LazyLock<Vec<System>> = LazyLock::new(read_systems);
-    ALL.clone()
+    &ALL
 }
 
 fn read_systems() -> Vec<System> {
@@ -47,23 +87,17 @@ fn read_systems() -> Vec<System> {
     let file = file.expect("the presets are JSON: a test reads them");
     let list = file.as_array().into_iter().flatten();
     let system = |entry: &Json| {
-        let text = |name: &str| entry[name].as_str().unwrap_or_default().to_owned();
-        let changes = entry["changes"].as_object().into_iter().flatten();
-        System {
-            id: text("id"),
-            kind: text("kind"),
-            changes: changes
-                .map(|(pointer, value)| (pointer.clone(), value.clone()))
-                .collect(),
-        }
+        let changes = entry["changes"].as_object().cloned().into_iter().flatten();
+        let name = entry["id"].as_str().unwrap_or_default();
+        System::new(name, NEWEST_EDITION.into(), &entry["kind"], changes)
     };
     list.map(system).collect()
 }
 
-/// All editions, the oldest first. The id of each has its number.
-fn editions() -> Vec<System> {
-    static ALL: LazyLock<Vec<System>> = LazyLock::new(read_editions);
-    ALL.clone()
+/// All editions, the oldest first.
+fn editions() -> impl Iterator<Item = &'static System> {
+    static OLDER: LazyLock<Vec<System>> = LazyLock::new(read_editions);
+    OLDER.iter().chain(systems())
 }
 
 fn read_editions() -> Vec<System> {
@@ -71,38 +105,33 @@ fn read_editions() -> Vec<System> {
     let file = file.expect("the editions are JSON: a test reads them");
     let mut editions = Vec::new();
     for table in file.as_array().into_iter().flatten() {
+        let edition = table["edition"].as_u64().unwrap_or_default();
         for (name, row) in table["presets"].as_object().into_iter().flatten() {
             let pointers = table["settings"].as_array().into_iter().flatten();
             let pointers = pointers.filter_map(Json::as_str).map(str::to_owned);
             let values = row.as_array().into_iter().flatten().cloned();
-            editions.push(System {
-                id: format!("{name}@{}", table["edition"]),
-                kind: table["kind"].as_str().unwrap_or_default().to_owned(),
-                changes: pointers.zip(values).collect(),
-            });
+            editions.push(System::new(
+                name,
+                edition,
+                &table["kind"],
+                pointers.zip(values),
+            ));
         }
     }
-    editions.extend(systems().into_iter().map(|system| System {
-        id: format!("{}@{NEWEST_EDITION}", system.id),
-        ..system
-    }));
     editions
 }
 
-/// All systems as they are today, and then their editions.
-pub(crate) fn with_editions() -> impl Iterator<Item = System> {
-    systems().into_iter().chain(editions())
+/// Every name that `preset` allows.
+pub(crate) fn names() -> Vec<String> {
+    let bare = systems().iter().map(|system| system.id.clone());
+    bare.chain(editions().map(|system| system.edition_id.clone()))
+        .collect()
 }
 
 /// The name of a preset without its edition: `patroni` for `patroni@2`.
 #[doc(hidden)]
 pub fn without_edition(name: &str) -> &str {
     name.split('@').next().unwrap_or(name)
-}
-
-/// The system with this name, in all its editions.
-fn editions_of(name: &str) -> impl Iterator<Item = System> {
-    with_editions().filter(move |system| without_edition(&system.id) == without_edition(name))
 }
 
 /// The document with the settings that its `preset` names. If the document has a field itself, that field stays.
@@ -124,6 +153,12 @@ pub(crate) fn spelled_out(mut document: Json) -> Read<Json> {
     }
     if let Some(fields) = document.as_object_mut() {
         fields.remove("preset");
+    }
+    if system.value(fields::FAILOVER_TOOL.pointer) == Some(&Json::Bool(false))
+        && fields::FAILOVER_TOOL.written(&document).is_none()
+        && describes_failover(&document)
+    {
+        let _ = pointer::put(&mut document, fields::FAILOVER_TOOL.pointer, true.into());
     }
     // Not each system has leases, but a file may read by them.
     if fields::LEADER_READS.chosen(&document) == Some("lease")
@@ -150,6 +185,23 @@ pub(crate) fn spelled_out(mut document: Json) -> Read<Json> {
     Ok(document)
 }
 
+/// Whether a file configures a failover tool, or narrates what one does.
+fn describes_failover(document: &Json) -> bool {
+    let of_tool = [
+        fields::MANAGERS.field,
+        fields::MANAGER_REGION.field,
+        fields::CRASH_TIMEOUT_MS.field,
+        fields::FAILURE_TIMEOUT_MS.field,
+        fields::FENCING.field,
+    ];
+    let entries = |list: &str| document[list].as_array().into_iter().flatten();
+    of_tool
+        .iter()
+        .any(|field| field.written(document).is_some())
+        || entries("narration").any(|line| line["on"] == "promoted")
+            && entries("script").all(|entry| entry.get("promote").is_none())
+}
+
 /// Puts a value into a document. At `/preset`, the value is the name of a system, and all its settings are put there.
 pub(crate) fn put(document: &mut Json, pointer: &str, value: Json) -> Read<()> {
     if pointer == "/reads/policy" {
@@ -172,12 +224,17 @@ pub(crate) fn put(document: &mut Json, pointer: &str, value: Json) -> Read<()> {
 
 fn put_system(document: &mut Json, value: Json) -> Read<()> {
     let system = named(&At::new("/preset", Some(&value)))?;
-    let kind = document.pointer("/protocol/kind");
-    if kind.is_some_and(|kind| *kind != *system.kind) {
-        remove_system(document);
-    }
-    if system.id != without_edition(&system.id) {
-        remove_other_editions(document, &system);
+    if let Some(previous) = System::of(document) {
+        // Within one kind, a system without a read policy leaves the choice as it is.
+        let stays = |pointer: &str| {
+            previous.kind == system.kind
+                && (pointer == fields::READ_POLICY.pointer || system.value(pointer).is_some())
+        };
+        for (pointer, _) in &previous.changes {
+            if !stays(pointer) {
+                pointer::remove(document, pointer);
+            }
+        }
     }
     for (pointer, value) in settings(system, document) {
         pointer::put(document, &pointer, value)?;
@@ -185,81 +242,27 @@ fn put_system(document: &mut Json, value: Json) -> Read<()> {
     Ok(())
 }
 
-/// Removes the settings of the system that a document has, if it has all of one: another kind of replication does not know
-/// them.
-fn remove_system(document: &mut Json) {
-    let has_regions = document.get("regions").is_some();
-    let kind = document.pointer("/protocol/kind");
-    let is_there = |(pointer, value): &(String, Json)| {
-        let is_equal = document
-            .pointer(pointer)
-            .map_or(may_be_missing(pointer), |own| own == value);
-        is_equal || (has_regions && pointer == NODES)
-    };
-    let there = with_editions()
-        .filter(|system| kind.is_some_and(|kind| *kind == *system.kind))
-        .filter(|system| system.changes.iter().all(is_there));
-    if let Some(system) = there.max_by_key(|system| system.changes.len()) {
-        let pointers = system.changes.iter().map(|(pointer, _)| pointer);
-        pointers.for_each(|pointer| pointer::remove(document, pointer));
-    }
-}
-
-/// Removes the settings that other editions have and this one lacks, if a preset has put them into the document. A preset
-/// puts all of them there, and an author only a few.
-fn remove_other_editions(document: &mut Json, edition: &System) {
-    let is_lacking = |pointer: &String| edition.changes.iter().all(|(own, _)| own != pointer);
-    let mut left_over = Vec::new();
-    for other in editions_of(&edition.id) {
-        let pointers = other.changes.into_iter().map(|(pointer, _)| pointer);
-        let lacking: Vec<String> = pointers.filter(is_lacking).collect();
-        if lacking.iter().all(|it| document.pointer(it).is_some()) {
-            left_over.extend(lacking);
-        }
-    }
-    for pointer in left_over {
-        pointer::remove(document, &pointer);
-    }
-}
-
-/// Whether a document can have a system's settings without this one. Released presets had no timeouts and no options.
-pub(crate) fn may_be_missing(pointer: &str) -> bool {
-    let timeouts = [
-        fields::HEARTBEAT_MS,
-        fields::FAILURE_TIMEOUT_MS,
-        fields::DOUBT_AFTER_MS,
-    ];
-    let timeouts = timeouts.iter().map(|field| field.pointer);
-    timeouts
-        .chain(fields::options().map(|field| field.pointer))
-        .any(|it| it == pointer)
-}
-
 /// The system that is named here. If only the edition is wrong, the error lists only the editions of that system.
-pub(crate) fn named(at: &At<'_>) -> Read<System> {
+pub(crate) fn named(at: &At<'_>) -> Read<&'static System> {
     let name = at.as_str().unwrap_or_default();
-    let mut systems = Vec::new();
-    if name != without_edition(name) {
-        systems.extend(editions_of(name));
+    if let Some(system) = systems().iter().find(|system| system.edition_id == name) {
+        return Ok(system);
     }
-    if systems.is_empty() {
-        systems = self::systems();
+    let bare = without_edition(name);
+    let mut choices = Vec::from_iter(systems().iter().map(|system| (&*system.id, system)));
+    if name != bare && choices.iter().any(|(id, _)| *id == bare) {
+        choices.retain(|(id, _)| *id == bare);
+        let own = editions().filter(|system| without_edition(&system.id) == bare);
+        choices.extend(own.map(|system| (&*system.edition_id, system)));
     }
-    let choices = systems.iter().map(|system| (&*system.id, system));
-    let choices: Vec<(&str, &System)> = choices.collect();
-    let mut system = at.one_of(&choices)?.clone();
-    // What was measured for the bare name also holds for its newest edition.
-    if let Some(bare) = name.strip_suffix(&format!("@{NEWEST_EDITION}")) {
-        system.id = bare.to_owned();
-    }
-    Ok(system)
+    at.one_of(&choices)
 }
 
 /// What a system puts into a document, its kind first. If the document has regions, these decide how many replicas
 /// there are. With many leaders, each leader needs a region. If the document has none, it gets three that are near
 /// one another, or one for each of its names. Without a leader, a write takes as long to another copy as the answer takes back, unless the document
 /// says how long.
-fn settings(system: System, document: &Json) -> Vec<(String, Json)> {
+fn settings(system: &System, document: &Json) -> Vec<(String, Json)> {
     let kind = ("/protocol/kind".to_owned(), system.kind.clone().into());
     let has_regions = document.get("regions").is_some();
     let fits = |(pointer, _): &(String, Json)| !(has_regions && pointer == NODES);
@@ -284,7 +287,7 @@ fn settings(system: System, document: &Json) -> Vec<(String, Json)> {
     });
     let near = near.into_iter().flatten();
     let near = near.map(|(pointer, value)| (pointer.to_owned(), value));
-    let changes = system.changes.into_iter().filter(fits);
+    let changes = system.changes.iter().cloned().filter(fits);
     let all = [kind].into_iter().chain(near).chain(even);
     all.chain(changes).collect()
 }
@@ -391,19 +394,19 @@ mod tests {
         for (name, allowed) in [
             (
                 "patroni@1",
-                "patroni, patroni@2, patroni@3, patroni@4, patroni@5, patroni@6, patroni@7, patroni@8, patroni@9",
+                "patroni, patroni@2, patroni@3, patroni@4, patroni@5, patroni@6, patroni@7, patroni@8, patroni@9, patroni@10",
             ),
             (
                 "patroni@",
-                "patroni, patroni@2, patroni@3, patroni@4, patroni@5, patroni@6, patroni@7, patroni@8, patroni@9",
+                "patroni, patroni@2, patroni@3, patroni@4, patroni@5, patroni@6, patroni@7, patroni@8, patroni@9, patroni@10",
             ),
             (
                 "patroni@2@3",
-                "patroni, patroni@2, patroni@3, patroni@4, patroni@5, patroni@6, patroni@7, patroni@8, patroni@9",
+                "patroni, patroni@2, patroni@3, patroni@4, patroni@5, patroni@6, patroni@7, patroni@8, patroni@9, patroni@10",
             ),
             (
                 "couchdb@2",
-                "couchdb, couchdb@3, couchdb@4, couchdb@5, couchdb@6, couchdb@7, couchdb@8, couchdb@9",
+                "couchdb, couchdb@3, couchdb@4, couchdb@5, couchdb@6, couchdb@7, couchdb@8, couchdb@9, couchdb@10",
             ),
         ] {
             let error = format!("/preset: \"{name}\" is not allowed: {allowed}");
@@ -415,14 +418,9 @@ mod tests {
 
     #[test]
     fn a_change_to_an_edition_leaves_nothing_of_another() {
-        // The newest edition is the bare name, which removes nothing.
-        let newest = format!("@{}", super::NEWEST_EDITION);
-        let older = editions()
-            .into_iter()
-            .filter(|it| !it.id.ends_with(&newest));
-        for edition in trials::sweep(older) {
+        for edition in trials::sweep(editions()) {
             let direct = read(named(&edition.id));
-            for other in editions_of(&edition.id) {
+            for other in editions().filter(|other| other.newest().id == edition.newest().id) {
                 let changed = read(named(&other.id)).with("/preset", edition.id.as_str().into());
                 let (from, to) = (&other.id, &edition.id);
                 assert_eq!(changed.unwrap().document, direct.document, "{from}, {to}");

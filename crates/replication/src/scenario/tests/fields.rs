@@ -182,7 +182,7 @@ fn what_is_new_and_left_out_is_as_it_always_was() {
     assert!(scenario.names.regions.is_empty());
 
     let settings = read(leaderless()).settings;
-    assert_eq!((settings.repair, settings.sloppy), (Repair::Off, None));
+    assert_eq!((settings.repair, settings.sloppy), (Repair::Off, false));
     assert_eq!(settings.anti_entropy_us, None);
     assert_eq!(settings.doubt_after_us, 150_000);
 }
@@ -195,10 +195,8 @@ fn every_new_field_of_a_leaderless_system_is_read() {
     });
     let scenario = read(with(&leaderless(), changes));
     let settings = &scenario.settings;
-    let sloppy = Sloppy {
-        hint_expires_us: 5_000_000,
-    };
-    assert_eq!(settings.sloppy, Some(sloppy));
+    assert_eq!(settings.hint_expires_us, 5_000_000);
+    assert_eq!(settings.sloppy, true);
     assert_eq!(settings.doubt_after_us, 80_000);
     assert_eq!(settings.tombstone_expires_us, Some(900_000));
     assert_eq!(settings.anti_entropy_us, Some(700_000));

@@ -142,10 +142,3 @@ pub enum Repair {
     /// W copies have it before the read answers.
     WriteBack,
 }
-
-/// Leaderless: other nodes stand in for copies that are down.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Sloppy {
-    /// After how long a hint is dropped.
-    pub hint_expires_us: u64,
-}

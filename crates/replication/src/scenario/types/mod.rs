@@ -16,7 +16,7 @@ pub use clients::{
     Act, ClientOperation, ClientPlan, Does, Handover, Pool, RandomChanges, Step, When,
 };
 pub use deliveries::Delivery;
-pub use leaderless::{Coordinator, Quorum, QuorumScope, ReadsSentTo, Repair, Sloppy, Versions};
+pub use leaderless::{Coordinator, Quorum, QuorumScope, ReadsSentTo, Repair, Versions};
 pub use multi_leader::{Conflicts, Topology, Winner, WritePolicy};
 pub use network::{LagPlaces, LagSpikes, NetworkSettings};
 pub use reads::{ReadPath, ReadPolicy, Token};

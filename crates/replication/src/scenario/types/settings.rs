@@ -2,7 +2,7 @@
 
 use super::{
     Ack, AckWhen, Fencing, LeaderReads, NetworkSettings, QuorumScope, ReadPath, ReadPolicy,
-    ReadsSentTo, Repair, ReplacedLeader, Sloppy, Stream, Token, Visible, WritePolicy,
+    ReadsSentTo, Repair, ReplacedLeader, Stream, Token, Visible, WritePolicy,
 };
 use crate::primitives::delay::Delay;
 use crate::scenario::Options;
@@ -60,8 +60,10 @@ pub struct Settings {
     pub anti_entropy_us: Option<u64>,
     /// Leaderless: after how long a replica forgets a deletion; `None` for never.
     pub tombstone_expires_us: Option<u64>,
-    /// Leaderless: whether other nodes stand in for copies that are down. `None` for a strict quorum.
-    pub sloppy: Option<Sloppy>,
+    /// Leaderless: whether other nodes stand in for copies that are down.
+    pub sloppy: bool,
+    /// Leaderless: how long a hint is kept.
+    pub hint_expires_us: u64,
     /// Leaderless: after how much silence a coordinator considers a replica down.
     pub doubt_after_us: u64,
     /// Many leaders: which leader a write goes to.

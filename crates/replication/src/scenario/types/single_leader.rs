@@ -164,7 +164,7 @@ pub enum RestartedLeader {
 pub enum MemberWait {
     /// It waits for no particular member: any majority is enough.
     Majority,
-    /// For two heartbeats.
+    /// For two heartbeats in each write, until it is expelled.
     Briefly,
     /// For the failure timeout.
     UntilExpelled,

@@ -1,5 +1,6 @@
 //! Names a run after the change that made it.
 
+use replication::scenario::presets::Preset;
 use replication::scenario::{
     ClientOperation, Conflicts, Intervention, OnTheWire, Promotion, ProtocolKind, Scenario,
     Scripted, Target, Targets, Topology, Versions, Winner,
@@ -32,6 +33,12 @@ fn described(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> (String,
     }
     if before.title != after.title && before.clients != after.clients {
         return (title(&after.title).to_owned(), true);
+    }
+    let new_preset = after
+        .preset_name()
+        .filter(|name| before.preset_name() != Some(name));
+    if let Some(preset) = new_preset.and_then(|name| Preset::named(name).ok()) {
+        return (tr(&preset.name).to_owned(), true);
     }
     if before.structure != after.structure || winner(before) != winner(after) {
         return (structure_words(before, after), true);

@@ -115,7 +115,7 @@ impl Exchange {
                 // A coordinator that is a copy itself, or stands in for one, needs no message.
                 Kind::Stored { node, write, .. } if it.write() == Some(write) => own(node),
                 Kind::HintKept { node, write, .. }
-                    if it.write() == Some(write) && now.run.settings().sloppy.is_some() =>
+                    if it.write() == Some(write) && now.run.settings().sloppy =>
                 {
                     own(node)
                 }

@@ -72,7 +72,7 @@ impl Acks {
     pub fn without_leader(now: &Moment<'_>, exchange: Option<&Exchange>) -> Acks {
         let settings = now.run.settings();
         let eligible = match exchange.map(|exchange| exchange.action) {
-            Some(Action::Write { key, .. }) if settings.sloppy.is_none() => now.copies(key),
+            Some(Action::Write { key, .. }) if !settings.sloppy => now.copies(key),
             _ => now.structure.replicas().collect(),
         };
         Acks {

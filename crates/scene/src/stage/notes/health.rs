@@ -226,13 +226,13 @@ fn hints(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
         key: first.key,
         write: first.write,
     };
-    if let Some((kept, sloppy)) = moment
-        .last_turn(|kind| *kind == kept)
-        .zip(moment.run.settings().sloppy)
+    let settings = moment.run.settings();
+    if settings.sloppy
+        && let Some(kept) = moment.last_turn(|kind| *kind == kept)
     {
         note = note
             .since(kept)
-            .with(ring(moment.since_us(kept.at.0), sloppy.hint_expires_us));
+            .with(ring(moment.since_us(kept.at.0), settings.hint_expires_us));
     }
     // A node without a copy of its own shows the hint in its cylinder.
     if !keys_of(moment, node).is_empty() {

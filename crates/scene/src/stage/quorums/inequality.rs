@@ -46,7 +46,7 @@ impl Inequality {
     /// W + R > N for the settings.
     pub fn of_settings(now: &Moment<'_>) -> Inequality {
         let settings = now.run.settings();
-        let caveat = if settings.sloppy.is_some() {
+        let caveat = if settings.sloppy {
             Some(tr!("no promise: the quorum is sloppy"))
         } else if [settings.write_quorum, settings.read_quorum] != [QuorumScope::All; 2] {
             Some(tr!("but quorums count by region"))

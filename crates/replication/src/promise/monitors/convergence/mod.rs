@@ -104,7 +104,7 @@ impl Convergence {
                 || structure.coordinator == Coordinator::Node
                 || settings.repair != Repair::Off
                 || settings.anti_entropy_us.is_some()
-                || settings.sloppy.is_some()
+                || settings.sloppy
         };
         let changes = scenario
             .script

@@ -44,9 +44,7 @@ enum Payload {
 pub(crate) fn needs_messages(scenario: &Scenario) -> bool {
     let is_volatile = |settings: &Settings| {
         settings.flush_us.is_some() && !scenario.script.is_empty()
-            || settings
-                .sloppy
-                .is_some_and(|sloppy| sloppy.hint_expires_us < scenario.limits.time.0)
+            || settings.sloppy && settings.hint_expires_us < scenario.limits.time.0
     };
     is_volatile(&scenario.settings)
         || scenario.script.iter().any(|entry| match &entry.does {

@@ -5,7 +5,7 @@
 //! A leader says "done" once the place of a write is final. The others apply the write later, so their reads may
 //! still be old. A read can wait for everything that was certified before it (`reads.leader`: `confirmed`).
 //!
-//! A member that can't reach a majority refuses everything, once it has noticed.
+//! A member that can't reach a majority refuses everything, once it has noticed. With `minority_reads` it still answers reads.
 //!
 //! What this leaves out:
 //! - A write is one operation on one key, and not a transaction on many rows.
@@ -15,9 +15,11 @@
 //!   `no_head_start`, it takes one and a half at every member.
 //! - A place is final once a majority has it on disk.
 
+mod relay;
+
 use super::{Body, DiskChange, Envelope, MultiLeader, Timer, acknowledge_write};
 use crate::primitives::ids::{
-    Change as Edit, KeyId, KeySet, NodeId, OpId, RegionId, Version, WriteId,
+    Change as Edit, KeyId, KeySet, NodeId, OpId, PartitionId, RegionId, Version, WriteId,
 };
 use crate::primitives::time::LocalTime;
 use crate::protocol::single_leader::total_order::{OneOrder, Placed, Wish};
@@ -26,6 +28,7 @@ use crate::protocol::{Ctx, Effect, Reply};
 use crate::scenario::LeaderReads;
 use crate::trace::{Kept, Kind};
 use crate::view::{NodeView, Role};
+use relay::Links;
 
 /// A member's part.
 #[derive(Clone, Debug, PartialEq)]
@@ -36,6 +39,8 @@ pub struct Certified {
     open: Vec<Open>,
     /// In which epoch it last asked for places.
     epoch: u32,
+    /// If members relay messages.
+    links: Option<Box<Links>>,
 }
 
 /// An operation that needs a place.
@@ -101,14 +106,35 @@ impl Certified {
             order,
             open: Vec::new(),
             epoch: 0,
+            links: None,
         }
     }
 
     pub(super) fn on_start(&mut self, ctx: MemberCtx<'_, '_>) {
+        self.links = Links::start(self.id, ctx);
         with_log(ctx, |ctx| self.order.on_start(ctx));
     }
 
-    pub(super) fn on_message(&mut self, from: NodeId, message: Envelope, ctx: MemberCtx<'_, '_>) {
+    pub(super) fn on_message(
+        &mut self,
+        neighbour: NodeId,
+        message: Envelope,
+        ctx: MemberCtx<'_, '_>,
+    ) {
+        let (from, message) = match message.body {
+            Body::Relayed { to, .. } if to != self.id => return ctx.send(to, message),
+            Body::Relayed { from, message, .. } => (from, *message),
+            _ => (neighbour, message),
+        };
+        let links = self.links.as_mut();
+        if links.is_some_and(|links| links.hear(neighbour, from, ctx.now)) {
+            ctx.note(Kind::Standby {
+                node: self.id,
+                partition: PartitionId(0),
+                of: from,
+                connected: true,
+            });
+        }
         let Envelope { topic, body, .. } = message;
         match body {
             Body::Log(envelope) => {
@@ -121,7 +147,10 @@ impl Certified {
                 }
             }
             Body::Certified(op, placed) => self.hear(op, topic.attempt, placed),
-            Body::Replicate { .. } | Body::Replicated { .. } => {}
+            Body::Replicate { .. }
+            | Body::Replicated { .. }
+            | Body::Keepalive
+            | Body::Relayed { .. } => {}
         }
         self.go_on(ctx);
     }
@@ -135,6 +164,10 @@ impl Certified {
                     open.is_asked = false;
                 }
             }
+            Timer::Keepalive => self
+                .links
+                .iter_mut()
+                .for_each(|links| links.send_keepalives(ctx)),
             Timer::Resend(_) | Timer::Show(_) | Timer::Rejoin => {}
         }
         self.go_on(ctx);
@@ -153,15 +186,26 @@ impl Certified {
         keys: KeySet,
         ctx: MemberCtx<'_, '_>,
     ) {
-        if self.order.keeper().is_none() {
+        let is_refused = with_log(ctx, |ctx| {
+            if ctx.settings.options.minority_reads {
+                write.is_some() && self.order.is_offline(ctx)
+            } else {
+                self.order.is_in_minority(ctx)
+            }
+        });
+        if is_refused {
             return ctx.reply(op.client, Reply::Refused { op });
         }
         if write.is_none() && ctx.settings.leader_reads != LeaderReads::Confirmed {
             return with_log(ctx, |ctx| self.order.read(op, keys, ctx));
         }
-        let seen = 0;
         self.open.push(Open {
-            wish: Wish { op, write, seen },
+            wish: Wish {
+                op,
+                write,
+                seen: 0,
+                waited_us: 0,
+            },
             keys,
             since: ctx.now,
             attempts: 0,
@@ -259,6 +303,9 @@ impl Certified {
             }
             place += 1;
         }
+        if let Some(links) = &self.links {
+            links.add_detours(ctx);
+        }
     }
 
     /// Whether a write has lost its first conflict for good, and is tried again once this member shows the winner.
@@ -280,6 +327,7 @@ impl Certified {
         if is_first {
             open.wish.seen = shown;
         }
+        open.wish.waited_us = (ctx.now.0 - open.since.0).max(0) as u64;
         open.attempts += 1;
         open.is_asked = true;
         let (wish, attempt) = (open.wish, open.attempts);
@@ -307,7 +355,10 @@ impl Certified {
         let Some(Placed { at, against }) = placed else {
             return false;
         };
-        if self.order.stands(at) != Some(true) {
+        let mut links = self.links.iter();
+        if self.order.stands(at) != Some(true)
+            || !links.all(|links| links.has_heard_all(open.since, ctx))
+        {
             return false;
         }
         if let (Some((came, key, _)), Some(there)) = (wish.write, against) {

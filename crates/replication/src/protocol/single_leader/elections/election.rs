@@ -43,6 +43,15 @@ impl Group {
     }
 
     pub(crate) fn start_election(&mut self, ctx: GroupCtx<'_, '_>) {
+        self.campaign(false, ctx);
+    }
+
+    /// An operator wants it to lead, so voters don't stick to their leader.
+    pub(crate) fn start_ordered_election(&mut self, ctx: GroupCtx<'_, '_>) {
+        self.campaign(true, ctx);
+    }
+
+    fn campaign(&mut self, is_ordered: bool, ctx: GroupCtx<'_, '_>) {
         if self.role == Role::Leader {
             return;
         }
@@ -62,7 +71,7 @@ impl Group {
         ctx.persist(self.change(WhatChanged::Promise { epoch, to: node }));
         let last = self.last_for_voters(ctx);
         for other in ctx.structure.replicas().filter(|other| *other != node) {
-            self.send(other, Body::VoteRequest(last), ctx);
+            self.send(other, Body::VoteRequest { last, is_ordered }, ctx);
         }
         self.wait_for_leader(ctx);
     }

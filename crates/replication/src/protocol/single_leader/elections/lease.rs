@@ -10,6 +10,8 @@
 //! the new epoch, before the promotion. A failover manager asks no majority, so the wait begins when a majority first
 //! answers the new leader.
 
+use super::silence::loyalty_us;
+use super::witness::has_witness;
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
@@ -108,6 +110,7 @@ impl Group {
             let sent = |progress: &Progress| progress.answered.map_or(i64::MIN, |sent| sent.0);
             let answered = match &self.leading.lock {
                 Some(lock) => lock.renewed(ctx.structure).map_or(i64::MIN, |sent| sent.0),
+                None if has_witness(ctx) => self.granted_with_witness(ctx),
                 None => self.reached_by_majority(sent, ctx.now.0),
             };
             if answered > i64::MIN {
@@ -119,7 +122,11 @@ impl Group {
             let holds = ends.is_some_and(|ends| ctx.now.0 < ends)
                 || defect::is(ctx.structure, Defect::FencingForgotten);
             if lease.state == State::Waiting && lease.serves_from.is_none() && holds {
-                let wait_us = lease_us + fencing.clock_error_us as i64;
+                let mut wait_us = lease_us + fencing.clock_error_us as i64;
+                if has_witness(ctx) {
+                    // Most voters had not heard from its predecessor for this long.
+                    wait_us = (wait_us - loyalty_us(ctx.settings) as i64).max(0);
+                }
                 lease.serves_from = Some(LocalTime(after(ctx.now, wait_us)));
             }
             lease.state = match lease.state {

@@ -1,7 +1,7 @@
 //! The leader's lock, which the failover managers keep, as Patroni keeps it in etcd.
 //!
 //! Each heartbeat that most managers answer renews the lock. A leader that can't renew it steps down before it expires: see
-//! `silence.rs`. The standbys have no say.
+//! `silence.rs`. The standbys have no say, except in failsafe mode: then the answers of all of them count as a renewal.
 //!
 //! It is no lease. The program that renews the lock runs beside the database, so after a long pause the database takes writes
 //! until that program has stopped it.
@@ -21,8 +21,6 @@ const WAKING_US: u64 = 500_000;
 pub(crate) struct Lock {
     /// For each manager that has answered: when the latest heartbeat that it answered was sent. The newest comes first.
     answered: Vec<(LocalTime, NodeId)>,
-    /// Until when it has not noticed that it was paused.
-    pub waking_until: Option<LocalTime>,
 }
 
 impl Lock {
@@ -54,24 +52,21 @@ impl Group {
 
     /// If it should have stepped down before now, it was paused. Then it goes on a little longer.
     pub(crate) fn notice_pause(&mut self, ctx: GroupCtx<'_, '_>) {
-        if self.leading.lock.is_some()
+        let options = &ctx.settings.options;
+        if (self.leading.lock.is_some() || options.steps_down && options.step_down_us > 0)
             && self
                 .steps_down_at(ctx.now, ctx.structure, ctx.settings)
                 .is_some_and(|due| due < ctx.now)
-            && let Some(lock) = &mut self.leading.lock
         {
             let waking_us = WAKING_US.min(ctx.settings.heartbeat_us / 4);
-            lock.waking_until = Some(LocalTime(ctx.now.0 + waking_us as i64));
+            self.leading.waking_until = Some(LocalTime(ctx.now.0 + waking_us as i64));
         }
     }
 
     /// Whether it has just woken from such a pause, and hears of no successor yet.
     pub(crate) fn check_waking(&mut self, ctx: GroupCtx<'_, '_>) -> bool {
         self.notice_pause(ctx);
-        self.leading
-            .lock
-            .as_ref()
-            .is_some_and(|lock| Some(ctx.now) < lock.waking_until)
+        Some(ctx.now) < self.leading.waking_until
     }
 
     /// Whether semi-sync may stop waiting. With a lock, the managers must have heard from it since the oldest write began to

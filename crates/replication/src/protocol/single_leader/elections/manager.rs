@@ -13,10 +13,14 @@
 //! A leader that restarts can say so. If it was not replaced yet, the manager then chooses at once, and prefers it. It
 //! leads in a new epoch, so its followers discard whatever it has lost.
 //!
+//! Without `failover_tool`, the manager stands for an operator. It promotes a follower only on an order. A leader that has lost its
+//! role in a crash gets it back, unless it has lost all of its data.
+//!
 //! If there are several managers, see `manager_quorum.rs`.
 
 use super::demotion::epoch_after;
 use super::manager_quorum::Ballot;
+use super::witness::is_quorum;
 use crate::primitives::ids::{NodeId, PartitionId, Place, Position};
 use crate::primitives::ordered::Ordered;
 use crate::protocol::KnownLeader;
@@ -42,8 +46,12 @@ pub(crate) struct Watch {
     /// How far the log of each replica that has answered goes, and its epoch.
     answers: Ordered<NodeId, (Position, u32)>,
     refusals: u32,
+    /// How long the leader's log was at its last heartbeat, if followers may lag only so far behind that.
+    leader_length: u32,
     /// The latest in-sync set that it knows. One that a leader asked it to keep is on its disk.
     pub(crate) in_sync: InSync,
+    /// Whether it watches nobody, because there is no failover tool.
+    pub(crate) is_idle: bool,
     /// Several managers: what they have agreed on.
     pub(crate) ballot: Ballot,
 }
@@ -59,7 +67,9 @@ impl Watch {
             asking_since: None,
             answers: Ordered::default(),
             refusals: 0,
+            leader_length: 0,
             in_sync,
+            is_idle: false,
             ballot: Ballot::default(),
         }
     }
@@ -94,7 +104,12 @@ impl Watch {
                 self.ask(ctx)
             }
             Body::Inspected { round, last, .. } => self.count(from, round, last, epoch, ctx),
-            Body::VoteRequest(_) => self.consider(from, epoch, ctx),
+            Body::Session { of, .. } => {
+                if let Some(to) = if from == of { self.leader } else { Some(of) } {
+                    self.send(to, body, ctx);
+                }
+            }
+            Body::VoteRequest { .. } => self.consider(from, epoch, ctx),
             Body::Vote { in_sync, .. } => {
                 self.in_sync = self.in_sync.max(in_sync);
                 self.count_promise(from, epoch, ctx);
@@ -104,13 +119,22 @@ impl Watch {
                 let count = self.refusals;
                 self.send(from, Body::Deposed { count }, ctx);
             }
-            Body::Heartbeat { pulse, in_sync, .. } => {
+            Body::Heartbeat {
+                pulse,
+                in_sync,
+                newest,
+                ..
+            } => {
                 self.hear_of_leader(from, epoch, ctx);
+                let options = &ctx.settings.options;
+                if options.promotion_lag_max.is_some() {
+                    self.leader_length = newest;
+                }
                 if let Some(asked) = in_sync.filter(|asked| *asked > self.in_sync) {
                     let by = Some((from, pulse));
                     let (partition, what) = (self.partition, WhatChanged::InSync { asked, by });
                     ctx.persist(LogChange { partition, what });
-                } else if in_sync.is_some() || ctx.settings.options.leader_lock {
+                } else if in_sync.is_some() || options.leader_lock || options.witness {
                     self.send(from, Body::Alive(pulse, self.in_sync), ctx);
                 }
             }
@@ -122,7 +146,8 @@ impl Watch {
 
     pub(crate) fn on_timer(&mut self, timer: Timer, ctx: GroupCtx<'_, '_>) {
         match timer {
-            Timer::Silence(_) => self.ask(ctx),
+            Timer::Silence(_) if ctx.settings.options.failover_tool => self.ask(ctx),
+            Timer::Silence(_) => self.wait(ctx),
             Timer::Choose(_) => self.choose(ctx),
             _ => {}
         }
@@ -148,13 +173,16 @@ impl Watch {
 
     /// Starts the wait for the leader's next heartbeat.
     pub(crate) fn wait(&mut self, ctx: GroupCtx<'_, '_>) {
-        let patience_us = ctx.settings.failure_timeout_us;
-        ctx.set_timer(Timer::Silence(self.partition), patience_us);
+        self.is_idle = !ctx.settings.options.failover_tool;
+        if !self.is_idle {
+            let patience_us = ctx.settings.failure_timeout_us;
+            ctx.set_timer(Timer::Silence(self.partition), patience_us);
+        }
     }
 
     /// The process of a node has crashed.
     pub(crate) fn on_closed(&mut self, node: NodeId, ctx: GroupCtx<'_, '_>) {
-        if self.is_content_with(node) {
+        if self.is_content_with(node) && ctx.settings.options.failover_tool {
             let wait_us = ctx
                 .settings
                 .options
@@ -251,6 +279,9 @@ impl Watch {
         let heard = self.answers.iter().map(|(_, (_, epoch))| *epoch).max();
         let heard = heard.unwrap_or(0);
         let Some(to) = self.best(heard, ctx) else {
+            if !ctx.settings.options.failover_tool && !self.answers.is_empty() {
+                return self.asking_since = None;
+            }
             // Nobody who may lead has answered yet.
             let later_us = ctx.settings.heartbeat_us;
             return ctx.set_timer(Timer::Choose(self.partition), later_us);
@@ -262,17 +293,34 @@ impl Watch {
 
     /// The next leader, of those that have answered. `heard` is their highest epoch.
     fn best(&self, heard: u32, ctx: GroupCtx<'_, '_>) -> Option<NodeId> {
-        let rule = ctx.settings.options.restarted_leader;
+        let options = &ctx.settings.options;
+        let rule = options.restarted_leader;
         let last = self
             .leader
             .filter(|_| rule != RestartedLeader::Waits && heard <= self.epoch);
+        let lag_max = options.promotion_lag_max.unwrap_or(u32::MAX);
         let among = |only: Option<NodeId>| {
             let logs = self.answers.iter().map(|(node, (last, _))| (node, *last));
-            let logs = logs.filter(|(node, _)| only.is_none_or(|only| *node == only));
+            let logs = logs.filter(|(node, log)| {
+                only.is_none_or(|only| *node == only)
+                    && self.leader_length.saturating_sub(log.index) <= lag_max
+            });
             self.in_sync
                 .choose(logs, last.unwrap_or(self.id), ctx.settings)
         };
-        among(last.filter(|_| rule == RestartedLeader::Overwrites)).or_else(|| among(None))
+        if !options.failover_tool {
+            let has_data = |node| self.answers.get(node).is_some_and(|(log, _)| log.index > 0);
+            let is_all_empty = !ctx.structure.replicas().any(has_data);
+            return among(Some(last?)).filter(|leader| has_data(*leader) || is_all_empty);
+        }
+        let best =
+            among(last.filter(|_| rule == RestartedLeader::Overwrites)).or_else(|| among(None));
+        let answered = self
+            .answers
+            .iter()
+            .fold(0, |all, (node, _)| all | node.bit());
+        let has_quorum = !options.witness || is_quorum(self.in_sync.members(), answered, true);
+        best.filter(|best| has_quorum || Some(*best) == self.leader)
     }
 
     /// This replica does not lead. If it did and has restarted since, the manager may not have noticed yet.

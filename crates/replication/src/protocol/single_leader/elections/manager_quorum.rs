@@ -73,7 +73,11 @@ impl Watch {
         };
         for other in ctx.structure.managers() {
             if other != self.id && self.ballot.by & other.bit() == 0 {
-                self.send_in(epoch, other, Body::VoteRequest(None), ctx);
+                let request = Body::VoteRequest {
+                    last: None,
+                    is_ordered: false,
+                };
+                self.send_in(epoch, other, request, ctx);
             }
         }
         // Perhaps a question is lost, or another manager has not noticed yet.

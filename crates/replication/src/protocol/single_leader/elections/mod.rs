@@ -9,3 +9,4 @@ pub(super) mod manager;
 pub(super) mod manager_quorum;
 pub(super) mod shared_leader;
 pub(super) mod silence;
+pub(super) mod witness;

@@ -4,23 +4,86 @@
 //! leader too. (Ongaro, "Consensus: bridging theory and practice", 2014, sections 9.6 and 6.2.) A leader that misses a
 //! majority may step down. That is no lease: a paused leader does not notice its pause.
 
-use crate::primitives::ids::{NodeId, Position};
+use crate::primitives::ids::{NodeId, Place, Position};
 use crate::primitives::rng::DrawAddress;
 use crate::primitives::time::LocalTime;
 use crate::protocol::drawn_part_us;
+use crate::protocol::single_leader::replication::turns::skip_after_us;
 use crate::protocol::single_leader::{Body, Group, GroupCtx, Timer};
-use crate::scenario::{Backlog, Promotion, RestartedLeader, Settings, Structure};
+use crate::scenario::{
+    Backlog, Conflicts, MemberWait, Promotion, RestartedLeader, Settings, Structure,
+};
 use crate::trace::Kind;
 use crate::view::Role;
 
 /// When a node was last heard from, if its connection has closed.
 const NEVER: LocalTime = LocalTime(i64::MIN);
 
+/// How long a loyal follower waits for its leader. A manager has counted from a heartbeat, which may be older than its last news.
+pub(super) fn loyalty_us(settings: &Settings) -> u64 {
+    settings.failure_timeout_us - settings.heartbeat_us
+}
+
 impl Group {
     /// Stands for election unless it hears from a leader in time.
     pub(crate) fn wait_for_leader(&mut self, ctx: GroupCtx<'_, '_>) {
         let timeout_us = ctx.settings.failure_timeout_us;
-        self.stand_after(timeout_us, timeout_us / 2, ctx);
+        let spread_us = ctx.settings.options.election_spread_us(timeout_us);
+        self.stand_after(timeout_us, spread_us, ctx);
+    }
+
+    /// The same for a follower that may know its leader. Among equal members, that leader's failure must cost no more than any
+    /// other's. So they stand as soon as a commit would stop waiting for it, one after another.
+    pub(crate) fn watch_leader(&mut self, ctx: GroupCtx<'_, '_>) {
+        let Some((silence_us, leader)) = self.silence_among_equals_us(ctx).zip(self.leader) else {
+            return self.wait_for_leader(ctx);
+        };
+        let rank = u64::from(self.id.0 - u8::from(leader < self.id));
+        self.stand_after(silence_us + 2 * rank * self.slow_round_trip_us(ctx), 0, ctx);
+    }
+
+    /// How long the member that keeps the order may be silent. `None` unless all members take writes, and commits wait for all.
+    pub(crate) fn silence_among_equals_us(&self, ctx: GroupCtx<'_, '_>) -> Option<u64> {
+        let settings = ctx.settings;
+        match (ctx.structure.conflicts, settings.options.waits_for_members) {
+            (Conflicts::Refuse, MemberWait::UntilExpelled) => Some(settings.failure_timeout_us),
+            (Conflicts::Refuse, MemberWait::Briefly) => {
+                let least_us = settings.heartbeat_us + 2 * self.slow_round_trip_us(ctx);
+                Some(
+                    skip_after_us(settings)
+                        .max(least_us)
+                        .min(settings.failure_timeout_us),
+                )
+            }
+            _ => None,
+        }
+    }
+
+    fn slow_round_trip_us(&self, ctx: GroupCtx<'_, '_>) -> u64 {
+        let network = &ctx.settings.network;
+        let slow_us = network.slow_round_trip_us(Place::Node(self.id), ctx.structure);
+        slow_us.min(ctx.settings.failure_timeout_us / 4)
+    }
+
+    /// Whether it ignores candidates, because its own wait for the leader is not over.
+    pub(crate) fn sticks_to_leader(&self, ctx: GroupCtx<'_, '_>) -> bool {
+        ctx.settings.options.sticky_leader
+            && self.leader.is_some()
+            && self.candidate.missing == 0
+            && !self.inherits_leader(ctx)
+    }
+
+    /// Whether it does not offer itself to a manager, because it still hears its leader.
+    pub(crate) fn is_loyal(&self, ctx: GroupCtx<'_, '_>) -> bool {
+        let options = &ctx.settings.options;
+        (options.witness || options.failsafe_mode && options.leader_lock)
+            && self.role == Role::Follower
+            && self.has_heard_leader(loyalty_us(ctx.settings), ctx.now)
+    }
+
+    fn has_heard_leader(&self, within_us: u64, now: LocalTime) -> bool {
+        let is_recent = |at: LocalTime| now.0 - at.0 < within_us as i64;
+        self.leader.is_some() && self.follower.heard.is_some_and(is_recent)
     }
 
     /// The wait is longer by a random part of `spread_us`, so that two followers seldom stand at once. If a manager
@@ -51,7 +114,7 @@ impl Group {
             self.ask_for_lock(ctx);
         } else if !self.may_stand(ctx) {
             self.wait_for_leader(ctx);
-        } else if ctx.settings.options.pre_vote {
+        } else if ctx.settings.options.pre_vote || self.silence_among_equals_us(ctx).is_some() {
             self.ask_for_pre_votes(ctx);
         } else {
             self.start_election(ctx);
@@ -63,6 +126,7 @@ impl Group {
         let has_lock = ctx.settings.options.leader_lock && ctx.structure.managers > 0;
         if has_lock != self.leading.lock.is_some() {
             (self.leading.lock, self.leading.counts_since) = (has_lock.then(Box::default), None);
+            self.leading.waking_until = None;
         }
         if !ctx.settings.options.steps_down && !has_lock {
             self.leading.counts_since = None;
@@ -85,7 +149,14 @@ impl Group {
     ) -> Option<LocalTime> {
         let since = self.leading.counts_since?;
         let lock = self.leading.lock.as_deref();
+        let options = &settings.options;
         let heard = match lock {
+            Some(lock) if options.failsafe_mode => {
+                let others = structure.replicas().filter(|node| *node != self.id);
+                let heard = others.map(|node| self.leading.progress[usize::from(node.0)].heard);
+                let by_all = heard.min().unwrap_or(now);
+                lock.renewed(structure).unwrap_or(since).max(by_all).0
+            }
             Some(lock) => lock.renewed(structure).unwrap_or(since).0,
             None => self.reached_by_majority(|progress| progress.heard.0, now.0),
         };
@@ -94,13 +165,15 @@ impl Group {
         if structure.managers > 0 && patience_us >= 3 * heartbeat_us {
             patience_us -= heartbeat_us;
         }
-        if let Some(retry_us @ 1..) = lock.map(|_| settings.options.lock_retry_us) {
+        if let Some(retry_us @ 1..) = lock.map(|_| options.lock_retry_us) {
             // Patroni enforces `loop_wait + 2 * retry_timeout <= ttl`.
             let retry_us_max = settings.failure_timeout_us.saturating_sub(heartbeat_us) / 2;
             patience_us = patience_us.min(heartbeat_us + retry_us.min(retry_us_max));
         }
-        Some(LocalTime(heard.max(since.0) + patience_us as i64))
-            .max(lock.and_then(|lock| lock.waking_until))
+        if options.steps_down && options.step_down_us > 0 {
+            patience_us = patience_us.min(options.step_down_us.max(2 * heartbeat_us));
+        }
+        Some(LocalTime(heard.max(since.0) + patience_us as i64)).max(self.leading.waking_until)
     }
 
     pub(crate) fn may_stand(&self, ctx: GroupCtx<'_, '_>) -> bool {
@@ -135,8 +208,12 @@ impl Group {
         last: Option<Position>,
         ctx: GroupCtx<'_, '_>,
     ) {
-        let is_recent = |at: LocalTime| ctx.now.0 - at.0 < ctx.settings.failure_timeout_us as i64;
-        let has_leader = self.leader.is_some() && self.follower.heard.is_some_and(is_recent);
+        // Among equals, the first to ask does not wait longer than the others, whose last heartbeat may have come later.
+        let silence_us = self.silence_among_equals_us(ctx);
+        let silence_us = silence_us.map_or(ctx.settings.failure_timeout_us, |us| {
+            us - ctx.settings.heartbeat_us / 2
+        });
+        let has_leader = self.has_heard_leader(silence_us, ctx.now) || self.sticks_to_leader(ctx);
         if self.role == Role::Leader || has_leader || self.is_outside(ctx) {
             return;
         }

@@ -11,7 +11,8 @@ use std::cmp::Reverse;
 use super::members;
 use crate::primitives::ids::{NodeId, Position};
 use crate::primitives::time::LocalTime;
-use crate::protocol::single_leader::{Group, GroupCtx, Progress, WhatChanged};
+use crate::protocol::single_leader::elections::witness::has_witness;
+use crate::protocol::single_leader::{Body, Group, GroupCtx, Progress, WhatChanged};
 use crate::scenario::{Ack, Settings, Structure};
 use crate::trace::Kind;
 use crate::view::Role;
@@ -43,6 +44,11 @@ impl InSync {
             members: structure.replicas().fold(0, |all, node| all | node.bit()),
             ..InSync::default()
         }
+    }
+
+    /// Its members, as bits.
+    pub(crate) fn members(self) -> u16 {
+        self.members
     }
 
     /// The next leader: the replica with the longest log among those that may lead. Among equals it is `first`.
@@ -88,13 +94,20 @@ impl Agreed {
         self.asked.members & node.bit() != 0
     }
 
+    /// The members of the set that it has asked for, and of the agreed one if there is one, as bits.
+    pub(crate) fn sets(&self) -> impl Iterator<Item = u16> {
+        [self.asked.members, self.members]
+            .into_iter()
+            .filter(|members| *members != 0)
+    }
+
     /// Whether enough keepers keep a set of this leader.
     pub(crate) fn seek_agreement(&self) -> bool {
         self.members != 0
     }
 
     /// Whether a write can be taken: there are enough members.
-    pub(crate) fn is_enough(&self, min: u8) -> bool {
+    fn is_enough(&self, min: u8) -> bool {
         let members = match self.members {
             0 => self.asked.members,
             members => members,
@@ -124,7 +137,55 @@ impl Group {
         } else {
             0
         };
-        counted.fold(own, u32::min)
+        let held = counted.fold(own, u32::min);
+        if self.has_enough_members(settings) {
+            return held;
+        }
+        // With too few members, none of its own writes is committed. Its no-op is, or it could not answer reads.
+        let uncommitted = self.log.range(self.committed as usize..self.log.len());
+        let mut own_entries = uncommitted.filter(|entry| entry.position.epoch == self.epoch);
+        let first_write = own_entries.find(|entry| entry.row.is_some());
+        first_write.map_or(held, |entry| held.min(entry.position.index - 1))
+    }
+
+    /// Whether the set has its minimum size, or there is no set.
+    pub(crate) fn has_enough_members(&self, settings: &Settings) -> bool {
+        match settings.ack {
+            Ack::InSync { min, .. } => self.leading.agreed.is_enough(min),
+            _ => true,
+        }
+    }
+
+    /// Asks the managers about each member that has not answered the previous heartbeat.
+    pub(crate) fn ask_about_sessions(&self, ctx: GroupCtx<'_, '_>) {
+        if !ctx.settings.options.broker_sessions || !matches!(ctx.settings.ack, Ack::InSync { .. })
+        {
+            return;
+        }
+        let overdue = LocalTime(ctx.now.0 - 3 * ctx.settings.heartbeat_us as i64 / 2);
+        for (of, progress) in ctx.structure.replicas().zip(&self.leading.progress) {
+            if of != self.id && progress.connected && progress.heard <= overdue {
+                let number = self.leading.beats;
+                for manager in ctx.structure.managers() {
+                    self.send(manager, Body::Session { of, number }, ctx);
+                }
+            }
+        }
+    }
+
+    /// A manager asks whether this replica runs, or says that another one does.
+    pub(crate) fn on_session(
+        &mut self,
+        manager: NodeId,
+        of: NodeId,
+        number: u32,
+        ctx: GroupCtx<'_, '_>,
+    ) {
+        if of == self.id {
+            self.send(manager, Body::Session { of, number }, ctx);
+        } else if let Some(progress) = self.leading.progress.get_mut(usize::from(of.0)) {
+            progress.vouched = Some(ctx.now);
+        }
     }
 
     /// Counts the previous leader's silence from when this replica last heard from it, so that a dead leader leaves
@@ -178,6 +239,9 @@ impl Group {
             progress.connected && (has_all || asked.members & 1 << node != 0)
         });
         let wanted = wanted.fold(self.id.bit(), |all, (node, _)| all | 1 << node);
+        // Without a quorum, it can't take anybody's vote away.
+        let is_frozen = has_witness(ctx) && !self.leading.lease.is_held();
+        let wanted = wanted | if is_frozen { asked.members } else { 0 };
         if wanted != members {
             self.ask_to_keep(asked.number, wanted, ctx);
         }

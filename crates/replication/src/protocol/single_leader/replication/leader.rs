@@ -4,6 +4,7 @@ use smallvec::SmallVec;
 
 use super::members;
 use crate::primitives::ids::{KeyId, NodeId, OpId, Position, Version, WriteId};
+use crate::primitives::time::LocalTime;
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::single_leader::log::{Entry, Row};
 use crate::protocol::single_leader::recovery::rejoin;
@@ -41,9 +42,10 @@ impl Group {
         if let Some((earlier, index)) = self.same_write(row) {
             return self.recognise(op, write, earlier, index, ctx);
         }
-        if let Ack::InSync { min, .. } = ctx.settings.ack
-            && !self.leading.agreed.is_enough(min)
-        {
+        if ctx.settings.options.driver_retries && self.answers_retry(row, ctx) {
+            return;
+        }
+        if !ctx.settings.options.ack_leader_alone && !self.has_enough_members(ctx.settings) {
             return ctx.reply(op.client, Reply::Refused { op });
         }
         if ctx.settings.options.row_locks && self.is_locked(key) {
@@ -82,6 +84,25 @@ impl Group {
         Some((entry.write()?, entry.position.index))
     }
 
+    /// Whether it already has this write, or a later one of its client, as MongoDB knows from a session's transaction number.
+    /// The client hears "done" once the existing entry meets the ack rule.
+    fn answers_retry(&mut self, Row { op, write, .. }: Row, ctx: GroupCtx<'_, '_>) -> bool {
+        if self.leading.blocked.iter().any(|row| row.op == op) {
+            return true;
+        }
+        let of_client = |entry: &Entry| {
+            let row = entry.row.filter(|row| row.op.client == op.client)?;
+            Some((entry.position, row))
+        };
+        let Some((position, latest)) = self.log.iter().rev().find_map(of_client) else {
+            return false;
+        };
+        if latest.op == op && self.leading.pending.iter().all(|pending| pending.op != op) {
+            self.await_entry(op, write, position.index, ctx);
+        }
+        latest.write >= write
+    }
+
     /// Appends nothing. The client hears "done" once the existing entry meets the ack rule.
     fn recognise(
         &mut self,
@@ -97,13 +118,17 @@ impl Group {
             write,
             earlier,
         });
+        self.await_entry(op, earlier, index, ctx);
+    }
+
+    fn await_entry(&mut self, op: OpId, write: WriteId, index: u32, ctx: GroupCtx<'_, '_>) {
         let pending = &mut self.leading.pending;
         let place = pending.partition_point(|other| other.index <= index);
         pending.insert(
             place,
             Pending {
                 op,
-                write: earlier,
+                write,
                 index,
                 since: ctx.now,
             },
@@ -133,6 +158,7 @@ impl Group {
             row,
         };
         self.take([entry].into(), ctx);
+        self.begin_turn(position.index, ctx);
         self.evaluate(position.index, ctx);
         self.stream_to_all(ctx);
         position.index
@@ -146,6 +172,7 @@ impl Group {
         self.leading.beats += 1;
         self.send_heartbeats(self.leading.beats, false, ctx);
         ctx.set_timer(Timer::Heartbeat(self.partition), ctx.settings.heartbeat_us);
+        self.ask_about_sessions(ctx);
         self.mind_standbys(ctx);
         self.watch_majority(ctx);
         // The rules may have changed since the last time.
@@ -167,7 +194,7 @@ impl Group {
     }
 
     /// Sends an extra heartbeat to these nodes, as bits, so that they learn what is committed.
-    fn announce_commit(&mut self, receivers: u16, ctx: GroupCtx<'_, '_>) {
+    pub(crate) fn announce_commit(&mut self, receivers: u16, ctx: GroupCtx<'_, '_>) {
         self.leading.beats += 1;
         self.send_heartbeats_to(receivers, self.leading.beats, false, ctx);
     }
@@ -192,6 +219,7 @@ impl Group {
         let answer = for_read
             || rejoin::needs_majority(ctx)
             || ctx.settings.options.steps_down
+            || ctx.settings.options.failsafe_mode && ctx.settings.options.leader_lock
             || members::patience_us(ctx).is_some()
             || settings.fencing.is_some()
             || settings.leader_reads != LeaderReads::Local
@@ -270,7 +298,7 @@ impl Group {
             }
             _ => self.reached_by_majority(persisted, i64::from(self.persisted)) as u32,
         };
-        let held = held.min(self.held_by_members(ctx));
+        let held = self.agreed_by_members(held, ctx);
         let commits = held > self.committed && self.position(held).epoch == epoch;
         if commits {
             self.committed = held;
@@ -342,7 +370,11 @@ impl Group {
                 }
                 Ack::SemiSync { .. } => counted || index <= self.leading.timed_out,
                 Ack::InSync { .. } if ctx.settings.options.ack_leader_alone => true,
-                Ack::InSync { .. } => counted && self.leading.agreed.seek_agreement(),
+                Ack::InSync { .. } => {
+                    counted
+                        && self.leading.agreed.seek_agreement()
+                        && self.has_enough_members(settings)
+                }
                 _ => counted,
             }
     }
@@ -443,11 +475,11 @@ impl Group {
             let Some(progress) = self.leading.progress.get(usize::from(of.0)) else {
                 continue;
             };
-            let silent = progress
-                .heard
-                .0
-                .saturating_add(ctx.settings.failure_timeout_us as i64)
-                <= ctx.now.0;
+            let is_over = |since: LocalTime, us| since.0.saturating_add_unsigned(us) <= ctx.now.0;
+            let timeout_us = ctx.settings.failure_timeout_us;
+            let has_session = matches!(ctx.settings.ack, Ack::InSync { timeout_us, .. } if !is_over(progress.heard, timeout_us))
+                && progress.vouched.is_some_and(|at| !is_over(at, timeout_us));
+            let silent = is_over(progress.heard, timeout_us) && !has_session;
             let sent_all = !progress.probing && progress.next > length;
             let connected = !silent
                 && (progress.connected || sent_all)

@@ -1,24 +1,36 @@
 //! A group whose commits wait for every member, as in Galera and MySQL Group Replication.
 //!
-//! A majority is still needed, so this only delays a commit. A silent replica is no longer waited for after a timeout. It is a
-//! member again once it has all that is committed.
+//! A majority is still needed, so this only delays a commit. A silent replica is expelled after the failure timeout. It is a
+//! member again once it has all that is committed. For a group that waits only briefly, see `turns.rs`.
 
+use super::turns::takes_turns;
 use crate::protocol::single_leader::{Group, GroupCtx};
 use crate::scenario::{Ack, AckWhen, MemberWait};
 use crate::trace::Kind;
 
-/// How long a commit waits for a silent member; `None` if any majority is enough.
+/// After how much silence a member is expelled; `None` if any majority is enough.
 pub(crate) fn patience_us(ctx: GroupCtx<'_, '_>) -> Option<u64> {
     match (ctx.settings.ack, ctx.settings.options.waits_for_members) {
-        (Ack::Quorum, MemberWait::Briefly) => Some(2 * ctx.settings.heartbeat_us),
-        (Ack::Quorum, MemberWait::UntilExpelled) => Some(ctx.settings.failure_timeout_us),
+        (Ack::Quorum, MemberWait::Briefly | MemberWait::UntilExpelled) => {
+            Some(ctx.settings.failure_timeout_us)
+        }
         _ => None,
     }
 }
 
 impl Group {
+    /// How many of the entries that a majority has may be committed.
+    pub(crate) fn agreed_by_members(&mut self, by_majority: u32, ctx: GroupCtx<'_, '_>) -> u32 {
+        let by_members = self.held_by_members(ctx);
+        if takes_turns(ctx.settings) {
+            self.end_turns(by_majority, by_members, ctx)
+        } else {
+            by_majority.min(by_members)
+        }
+    }
+
     /// Expels and admits members. Returns how many entries all other members have, or `u32::MAX` if none is waited for.
-    pub(crate) fn held_by_members(&mut self, ctx: GroupCtx<'_, '_>) -> u32 {
+    fn held_by_members(&mut self, ctx: GroupCtx<'_, '_>) -> u32 {
         let Some(patience_us) = patience_us(ctx) else {
             self.leading.awaited = 0;
             return u32::MAX;

@@ -6,3 +6,4 @@ pub(super) mod leader;
 pub(super) mod members;
 pub(super) mod shared_acks;
 pub(super) mod stream;
+pub(super) mod turns;

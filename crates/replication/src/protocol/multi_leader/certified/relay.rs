@@ -1,0 +1,115 @@
+//! Galera's answer to one broken link: after a short silence, a third member relays the messages.
+//!
+//! Members send each other keepalives, so each knows which of its links work. A member answers a client only after it has heard
+//! from all the others, so a broken link stalls both of its ends until the detour is in use.
+
+use super::MemberCtx;
+use crate::primitives::ids::{NodeId, PartitionId};
+use crate::primitives::rng::Topic;
+use crate::primitives::time::LocalTime;
+use crate::protocol::Effect;
+use crate::protocol::multi_leader::wire::Incarnation;
+use crate::protocol::multi_leader::{Body, Envelope, Timer};
+
+/// Set in the attempt number of a keepalive, which keeps it apart from the answers to heartbeats.
+const KEEPALIVE: u32 = 1 << 21;
+
+/// What a member knows of its links.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Links {
+    id: NodeId,
+    /// By member.
+    peers: Vec<Peer>,
+    keepalives: u32,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Peer {
+    /// When a message last came over the link itself.
+    heard_directly: LocalTime,
+    /// When one last came, over any route.
+    heard: LocalTime,
+}
+
+impl Links {
+    /// The links of a member that starts now. `None` if members don't relay.
+    pub(super) fn start(id: NodeId, ctx: MemberCtx<'_, '_>) -> Option<Box<Self>> {
+        if ctx.settings.options.relay_after_us == 0 {
+            return None;
+        }
+        ctx.set_timer(Timer::Keepalive, ctx.settings.heartbeat_us);
+        let peer = Peer {
+            heard_directly: ctx.now,
+            heard: ctx.now,
+        };
+        let peers = vec![peer; usize::from(ctx.structure.nodes)];
+        Some(Box::new(Links {
+            id,
+            peers,
+            keepalives: 0,
+        }))
+    }
+
+    pub(super) fn send_keepalives(&mut self, ctx: MemberCtx<'_, '_>) {
+        self.keepalives += 1;
+        let topic = Topic {
+            attempt: KEEPALIVE,
+            ..Topic::counted(self.keepalives, PartitionId(0))
+        };
+        for other in ctx.structure.replicas().filter(|other| *other != self.id) {
+            let (life, body) = (Incarnation::FIRST, Body::Keepalive);
+            ctx.send(other, Envelope { life, topic, body });
+        }
+        ctx.set_timer(Timer::Keepalive, ctx.settings.heartbeat_us);
+    }
+
+    /// A message of `author` has come over the link from `neighbour`. Returns whether it is the first one to take a detour.
+    pub(super) fn hear(&mut self, neighbour: NodeId, author: NodeId, now: LocalTime) -> bool {
+        self.peers[usize::from(neighbour.0)] = Peer {
+            heard_directly: now,
+            heard: now,
+        };
+        let peer = &mut self.peers[usize::from(author.0)];
+        let was_direct = peer.heard == peer.heard_directly;
+        peer.heard = now;
+        was_direct && peer.heard != peer.heard_directly
+    }
+
+    /// Whether it has heard from every member since then, except those that are silent for long enough to be expelled.
+    pub(super) fn has_heard_all(&self, since: LocalTime, ctx: MemberCtx<'_, '_>) -> bool {
+        let expelled = LocalTime(ctx.now.0 - ctx.settings.failure_timeout_us as i64);
+        self.others()
+            .all(|(_, peer)| peer.heard >= since || peer.heard <= expelled)
+    }
+
+    /// Sends a second copy of each message for a silent link through the member that was heard last. Call this once after every event.
+    pub(super) fn add_detours(&self, ctx: MemberCtx<'_, '_>) {
+        let silent_since = LocalTime(ctx.now.0 - ctx.settings.options.relay_after_us as i64);
+        let is_silent =
+            |node: NodeId| self.peers[usize::from(node.0)].heard_directly <= silent_since;
+        let best = self.others().max_by_key(|(_, peer)| peer.heard_directly);
+        let Some((via, _)) = best.filter(|(via, _)| !is_silent(*via)) else {
+            return;
+        };
+        for index in 0..ctx.effects.len() {
+            if let Effect::Send(to, message) = &ctx.effects[index]
+                && *to != self.id
+                && is_silent(*to)
+                && !matches!(message.body, Body::Relayed { .. })
+            {
+                let (life, topic) = (message.life, message.topic);
+                let body = Body::Relayed {
+                    from: self.id,
+                    to: *to,
+                    message: Box::new(message.clone()),
+                };
+                ctx.send(via, Envelope { life, topic, body });
+            }
+        }
+    }
+
+    fn others(&self) -> impl Iterator<Item = (NodeId, &Peer)> {
+        let peers = (0..).map(NodeId).zip(&self.peers);
+        peers.filter(|(node, _)| *node != self.id)
+    }
+}

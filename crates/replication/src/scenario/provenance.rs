@@ -1,0 +1,146 @@
+//! The preset that a scenario's settings come from, and how far its measurements apply to them.
+
+use serde_json::Value as Json;
+use text::msg;
+
+use super::measured::server_of;
+use super::presets::is_default;
+use super::read::systems::System;
+use super::{Scenario, fields};
+use crate::primitives::time::SimTime;
+
+impl Scenario {
+    /// The name of the preset that its settings come from at the end of its script, without the edition.
+    pub fn preset_name(&self) -> Option<&'static str> {
+        Some(&System::of(&self.in_force(SimTime(u64::MAX)))?.newest().id)
+    }
+
+    /// Whether a tool replaces its leader, although the system of its preset has none.
+    #[doc(hidden)]
+    pub fn adds_failover_tool(&self) -> bool {
+        let end = SimTime(u64::MAX);
+        let own = System::of(&self.in_force(end))
+            .and_then(|system| system.newest().value(fields::FAILOVER_TOOL.pointer));
+        own == Some(&Json::Bool(false)) && self.fails_over(end)
+    }
+}
+
+/// Whether a scenario's times and outages rest on a preset that was never compared with a real server. An earlier edition of
+/// a preset that has been corrected since is such a one, and so is a preset whose timeouts were changed.
+pub fn has_unchecked_times(scenario: &Scenario) -> bool {
+    why_unchecked(scenario).is_some()
+}
+
+/// The template of a sentence that says which of these it is.
+pub(crate) fn why_unchecked(scenario: &Scenario) -> Option<&'static str> {
+    let document = scenario.in_force(SimTime(u64::MAX));
+    let edition = System::of(&document)?;
+    let newest = edition.newest();
+    let is_corrected = |(pointer, value): &(String, Json)| match edition.value(pointer) {
+        _ if [fields::SYSTEM.pointer, fields::FAILOVER_TOOL.pointer].contains(&&**pointer) => false,
+        Some(own) => own != value,
+        None => !is_default(pointer, value),
+    };
+    let is_retimed =
+        |(pointer, value): &(String, Json)| has_other_timeout(&document, pointer, value);
+    if newest.changes.iter().any(is_corrected) {
+        Some(msg!(
+            "This is an older edition of the preset {preset}, which has been corrected since."
+        ))
+    } else if server_of(&newest.id).is_none() {
+        Some(msg!(
+            "The preset {preset} was not checked against a real server."
+        ))
+    } else if newest.changes.iter().any(is_retimed) {
+        Some(msg!(
+            "With these timeouts, the preset {preset} was not checked against a real server."
+        ))
+    } else {
+        None
+    }
+}
+
+/// Whether a setting of a preset is a timeout or contains one, and the document has changed that.
+fn has_other_timeout(document: &Json, pointer: &str, value: &Json) -> bool {
+    // A file with its own `failure_timeout_ms` also gets a crash timeout, even if it has no use for one.
+    let is_idle = pointer == fields::CRASH_TIMEOUT_MS.pointer
+        && document["protocol"]["notice_crashes"] != true;
+    let is_timeout = pointer.ends_with("_ms") && pointer != fields::FLUSH_MS.pointer && !is_idle;
+    let timeout = |value: &Json| {
+        if is_timeout {
+            value.as_f64()
+        } else {
+            value["timeout_ms"].as_f64()
+        }
+    };
+    let both = document
+        .pointer(pointer)
+        .and_then(timeout)
+        .zip(timeout(value));
+    both.is_some_and(|(own, usual)| own != usual)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::fixes::RealSystem;
+    use crate::scenario::presets::presets;
+
+    fn like(preset: &str) -> Scenario {
+        let clients = json!([{ "name": "Ann", "does": [{ "read": ["x"] }] }]);
+        Scenario::from_document(
+            json!({ "version": 1, "title": "T", "preset": preset, "clients": clients }),
+        )
+        .unwrap()
+    }
+
+    #[test]
+    fn times_are_unchecked_unless_these_settings_have_met_their_server() {
+        for preset in presets() {
+            assert_eq!(
+                has_unchecked_times(&like(&preset.id)),
+                preset.measured_against().is_none(),
+                "{}",
+                preset.id
+            );
+        }
+        assert_eq!(
+            ["patroni@4", "postgresql@4"].map(|id| has_unchecked_times(&like(id))),
+            [true, false]
+        );
+    }
+
+    #[test]
+    fn a_scenario_keeps_the_name_of_its_preset_whatever_is_changed() {
+        let like_scylladb = like("cassandra").with_all([
+            ("/protocol/crash_keeps_cache", json!(false)),
+            ("/protocol/tombstone_expires_ms", Json::Null),
+        ]);
+        let saved = like_scylladb.unwrap().to_text();
+        let opened = Scenario::from_bytes(saved.as_bytes()).unwrap();
+        assert_eq!(opened.preset_name(), Some("cassandra"));
+        assert_eq!(like("kafka@9").preset_name(), Some("kafka"));
+        let unnamed = like("etcd").with("/protocol/system", Json::Null).unwrap();
+        assert_eq!(unnamed.preset_name(), None);
+    }
+
+    #[test]
+    fn a_preset_with_other_timeouts_no_longer_counts_as_measured() {
+        for (id, pointer, value, is_unchecked) in [
+            ("patroni", "/protocol/failure_timeout_ms", 120_000, true),
+            ("patroni", "/protocol/failure_timeout_ms", 30_000, false),
+            ("patroni", "/network/replication_lag_ms", 7, false),
+            ("etcd", "/protocol/heartbeat_ms", 50, true),
+            ("mysql-after-sync", "/protocol/ack/timeout_ms", 500, true),
+        ] {
+            let caveat = RealSystem::caveat(&like(id).with(pointer, json!(value)).unwrap());
+            assert_eq!(
+                caveat.map(|said| said.starts_with("With these timeouts")),
+                is_unchecked.then_some(true),
+                "{id}: {pointer}"
+            );
+        }
+    }
+}
