@@ -45,7 +45,7 @@ mod tests {
 
     #[test]
     fn unsure_promise_is_not_reported_as_kept() {
-        let text = "leader a followers b, c  preset consul\nApp writes x = 1\ncut a from b, c\nwait\nApp reads x from b";
+        let text = "leader a followers b, c  preset consul@9\nApp writes x = 1\ncut a from b, c\nwait\nApp reads x from b";
         let scenario = controls::writing::read(text).unwrap();
         let seed = scenario.seed;
         let mut cached = CachedRun::of(run::open(Arc::new(scenario), seed));

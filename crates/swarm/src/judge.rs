@@ -8,7 +8,7 @@ use replication::primitives::ids::{
 use replication::primitives::time::SimTime;
 use replication::promise::monitors::linearizable::{Judgement, linearizable};
 use replication::promise::{Promise, State, Violation};
-use replication::run::{self, Run};
+use replication::run::{self, Role, Run};
 use replication::scenario::{
     Ack, AckWhen, Backlog, ClientOperation, Conflicts, Does, Intervention, LeaderReads, Options,
     Promotion, ProtocolKind, QuorumScope, ReadPolicy, Repair, ReplacedLeader, Scenario, Settings,
@@ -642,12 +642,21 @@ fn convergence(facts: &Facts<'_>, run: &dyn Run, outcomes: &mut SeedResults) {
             apart.get_or_insert(key);
         }
     }
+    // Under some options, a leader that has failed is never replaced.
+    let has_leaders = || {
+        (0..usize::from(structure.partitions)).all(|partition| {
+            let mut logs = nodes.iter().filter_map(|node| node.logs.get(partition));
+            logs.any(|log| log.role == Role::Leader)
+        })
+    };
     let demanded = match structure.kind {
         // If a replaced leader continues, it has writes that the new leader misses.
         ProtocolKind::SingleLeader => {
             facts.deterministic()
                 && facts.always(|s| s.replaced_leader == ReplacedLeader::Follows)
                 && facts.leaders_can_stay()
+                && (!facts.ever(|o| !o.failover_tool || o.promotion_lag_max.is_some())
+                    || has_leaders())
         }
         ProtocolKind::MultiLeader => !facts.by_arrival(),
         ProtocolKind::Leaderless => facts.always(|s| s.anti_entropy_us.is_some()),

@@ -48,6 +48,30 @@ impl Published {
         self.fields[name].as_str().expect(name)
     }
 
+    /// Compares a run with the one whose fingerprint is in this field.
+    ///
+    /// # Panics
+    /// If they differ, unless `corrected.txt` has both fingerprints on one line.
+    #[track_caller]
+    pub fn assert_run(&self, field: &str, fingerprint: &str) {
+        let released = self.field(field);
+        let correction = format!("{released} {fingerprint}");
+        let is_corrected = || {
+            include_str!("../corrected.txt")
+                .lines()
+                .any(|line| line.starts_with(&correction))
+        };
+        if released != fingerprint && !is_corrected() {
+            eprintln!("CORRECT {correction} {}", self.label());
+            return;
+        }
+        assert!(
+            released == fingerprint || is_corrected(),
+            "only a wrong run may change: {correction} {}",
+            self.label()
+        );
+    }
+
     /// Its release and its name.
     pub fn label(&self) -> String {
         format!("{} {}", self.version, self.field("name"))

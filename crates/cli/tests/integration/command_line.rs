@@ -436,8 +436,8 @@ fn the_settings_of_an_edition_can_be_printed() {
     let given = replicascope(&["presets", "patroni@2"], b"");
     let fields: Json = serde_json::from_str(&given.stdout).expect("one object");
     assert_eq!(fields["protocol"]["fencing"], true);
-    let wrong = replicascope(&["presets", "patroni@10"], b"");
-    let error = "replicascope: \"patroni@10\" is not allowed: patroni, patroni@2, patroni@3, patroni@4, patroni@5, patroni@6, patroni@7, patroni@8, patroni@9\n";
+    let wrong = replicascope(&["presets", "patroni@1"], b"");
+    let error = "replicascope: \"patroni@1\" is not allowed: patroni, patroni@2, patroni@3, patroni@4, patroni@5, patroni@6, patroni@7, patroni@8, patroni@9, patroni@10\n";
     assert_eq!((wrong.exit, &*wrong.stderr), (Some(2), error));
 }
 

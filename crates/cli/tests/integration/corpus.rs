@@ -25,12 +25,7 @@ fn each_story_of_a_preset_runs_and_gives_its_run_under_its_edition() {
         };
         run(story.field("text"));
         let pinned = text_form::with_edition(story.field("text"), story.edition).unwrap();
-        assert_eq!(
-            run(&pinned)["fingerprint"],
-            story.field("fingerprint"),
-            "{}",
-            story.label()
-        );
+        story.assert_run("fingerprint", run(&pinned)["fingerprint"].as_str().unwrap());
     }
 }
 

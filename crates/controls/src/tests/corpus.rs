@@ -135,12 +135,7 @@ fn each_story_opens_and_gives_its_run_under_its_edition() {
             if let Some(text) = text_form::with_edition(text_of(&address), story.edition) {
                 saved = open(&story, &address, &text);
             }
-            assert_eq!(
-                fingerprint_of(&saved.opened.scenario),
-                story.field("fingerprint"),
-                "{}",
-                story.label()
-            );
+            story.assert_run("fingerprint", &fingerprint_of(&saved.opened.scenario));
         }
     }
     assert_eq!(older, NEED_THEIR_EDITION);
@@ -191,12 +186,7 @@ fn each_link_of_the_playground_opens_whole_and_only_corrections_change_its_run()
                     && value.setup.mode != Mode::Leaderless
             });
             if keeps_run {
-                assert_eq!(
-                    fingerprint_of(&scenario),
-                    made.field(expected),
-                    "{}",
-                    made.label()
-                );
+                made.assert_run(expected, &fingerprint_of(&scenario));
             }
             assert_eq!(opened.at, address.at, "{}", made.label());
             if let Some(value) = &opened.playground {

@@ -448,7 +448,7 @@ mod tests {
                 Leader,
             ),
             ("etcd", Ack::Quorum, Majority, false, Confirmed, Leader),
-            ("consul", Ack::Quorum, Majority, true, Lease, Leader),
+            ("consul", Ack::Quorum, Majority, false, Local, Leader),
         ] {
             let Scenario {
                 settings,

@@ -8,7 +8,6 @@ use replication::promise::{Promise, State};
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 use replication::trace::Kind;
-use replication::warning::of_scenario;
 use serde_json::{Value as Json, json};
 
 fn ran(mut document: Json, seed: u64) -> Box<dyn Run> {
@@ -113,22 +112,37 @@ fn the_stall_of_galera_counts_as_an_outage_each_time_that_a_member_goes() {
 }
 
 #[test]
-fn a_cut_of_one_link_in_galera_gets_a_warning() {
-    for (others, is_warned) in [
-        (json!(["node-2"]), true),
-        (json!(["node-2", "node-3"]), false),
+fn galera_stalls_at_any_cut_link_and_then_relays_without_an_election() {
+    for (one, other) in [
+        ("node-1", "node-2"),
+        ("node-1", "node-3"),
+        ("node-2", "node-3"),
     ] {
-        let run = busy(
-            "galera",
-            &[json!({ "at_ms": 5_000, "cut": "node-1", "from": others })],
+        let writer =
+            json!({ "name": "A", "region": one, "random": { "keys": ["x"], "writes_per_s": 10 } });
+        let scenario = Scenario::from_document(json!({
+            "version": 1, "title": "T", "preset": "galera", "clients": [writer],
+            "network": { "client_timeout_ms": 20_000 }, "limits": { "time_ms": 15_000 },
+            "script": [{ "at_ms": 2_500, "cut": one, "from": other }],
+        }));
+        let mut run = run::open(Arc::new(scenario.unwrap()), 1);
+        run.seek(SimTime(u64::MAX));
+        let waited_ms = measure_run(run.as_ref()).writers_waited_ms;
+        assert!(
+            (2_400..5_000).contains(&waited_ms),
+            "{one}, {other}: {waited_ms}"
         );
-        let warnings = of_scenario(run.scenario(), 0..1, u32::MAX);
-        assert_eq!(
-            warnings
-                .iter()
-                .any(|warning| warning.pointer == "/protocol/acks_to_all"),
-            is_warned
-        );
+        let is_upheaval = |kind| {
+            matches!(
+                kind,
+                Kind::Suspected { .. }
+                    | Kind::Standby {
+                        connected: false,
+                        ..
+                    }
+            )
+        };
+        assert!(!run.records().iter().any(|record| is_upheaval(record.kind)));
     }
 }
 

@@ -111,7 +111,9 @@ fn a_standby_that_crashes_is_dropped_at_once_and_a_silent_one_after_the_timeout(
 fn a_manager_replaces_a_crashed_leader_sooner_than_a_silent_one() {
     let outage_s = |fault: &str| {
         let script = json!([{ "at_ms": 1000, fault: "L" }]);
-        measure_run(ran("postgresql", &[&json!([write(0, 1)])], &script, AS_IT_IS).as_ref()).rto_ms
+        let with_tool = json!({ "/protocol/failover_tool": true });
+        measure_run(ran("postgresql", &[&json!([write(0, 1)])], &script, &with_tool).as_ref())
+            .rto_ms
             / 1000
     };
     assert_eq!((outage_s("crash"), outage_s("pause")), (5, 59));
@@ -141,12 +143,12 @@ fn a_master_that_restarts_empty_empties_its_replicas() {
 #[test]
 fn a_leader_that_restarts_with_its_data_goes_on_without_a_failover() {
     let script = json!([{ "at_ms": 2000, "crash": "L" }, { "at_ms": 3000, "restart": "L" }]);
-    // SQL Server also waits until its old lease is over.
+    // SQL Server also needs a new lease.
     for (preset, away_s) in [
         ("postgresql", 1),
         ("patroni", 1),
         ("mysql", 1),
-        ("sql-server-synchronous", 4),
+        ("sql-server-synchronous", 2),
     ] {
         let run = ran(preset, &[&json!([write(0, 1)])], &script, AS_IT_IS);
         assert_eq!(leaders(run.as_ref()), [0, 0], "{preset}");
@@ -165,6 +167,7 @@ fn a_new_leader_applies_its_backlog_first_or_later_or_never() {
         let changes = json!({
             "/protocol/backlog": backlog, "/protocol/failure_timeout_ms": 600, "/network/client_timeout_ms": 300,
             "/network/replication_lag_ms": 5000, "/network/lag_split": { "unapplied": 1 }, "/reads/policy": "leader",
+            "/protocol/waits_for_members": "majority",
         });
         let script = json!([{ "at_ms": 1000, "crash": "L" }]);
         let run = ran(
@@ -329,4 +332,73 @@ fn a_short_run_without_faults_comes_to_rest_in_spite_of_long_timeouts() {
         state(&json!({ "/protocol/long_timeouts": false })),
         State::Unknown
     );
+}
+
+/// A client that writes all the time, with the usual timeout of its preset.
+fn busy(preset: &str, writes_per_s: u64, script: &Json, end_s: u64) -> Box<dyn Run> {
+    let writer = json!({ "name": "A", "random": { "keys": ["x"], "writes_per_s": writes_per_s } });
+    let scenario = Scenario::from_document(json!({
+        "version": 1, "title": "T", "preset": preset, "clients": [writer], "script": script,
+        "network": { "client_ms": 1, "replication_lag_ms": 200 }, "limits": { "time_ms": 1000 * end_s },
+    }));
+    let mut run = run::open(Arc::new(scenario.expect("valid")), 1);
+    run.seek(SimTime(u64::MAX));
+    run
+}
+
+#[test]
+fn mongodbs_driver_hides_a_failover_and_does_each_write_once() {
+    for fault in [
+        json!({ "crash": "L" }),
+        json!({ "pause": "L" }),
+        json!({ "cut": "L", "from": ["F1", "F2"] }),
+    ] {
+        let mut entry = fault.clone();
+        entry["at_ms"] = 1000.into();
+        let run = busy("mongodb", 20, &json!([entry]), 25);
+        let (mut done, mut appended) = (0, Vec::new());
+        let leader = leaders(run.as_ref())[1];
+        for record in run.records() {
+            match record.kind {
+                Kind::Ended { outcome, .. } => {
+                    assert!(
+                        matches!(outcome, Outcome::Written { .. }),
+                        "{fault}: {outcome:?}"
+                    );
+                    done += 1;
+                }
+                Kind::Appended {
+                    node,
+                    write: Some(write),
+                    ..
+                } if node.0 == leader => appended.push(write),
+                _ => {}
+            }
+        }
+        assert!(
+            done > 50 && appended.is_sorted_by(|one, next| one < next),
+            "{fault}"
+        );
+    }
+}
+
+#[test]
+fn patroni_promotes_no_standby_that_is_too_far_behind() {
+    let script = json!([{ "at_ms": 0, "cut": "L", "from": ["F1", "F2"] }, { "at_ms": 10_500, "crash": "L" }]);
+    let promoted = |writes_per_s| leaders(busy("patroni", writes_per_s, &script, 45).as_ref());
+    assert_eq!([20, 150].map(promoted), [vec![0, 1], vec![0]]);
+}
+
+#[test]
+fn with_acks_1_kafka_loses_what_lags() {
+    let script = json!([{ "at_ms": 2000, "crash": "L" }]);
+    let lost = measure_run(busy("kafka-acks-1", 100, &script, 15).as_ref()).acked_writes_lost;
+    assert!((10..40).contains(&lost), "{lost}");
+}
+
+#[test]
+fn consuls_first_election_fails() {
+    let script = json!([{ "at_ms": 1000, "crash": "L" }]);
+    let outage_ms = measure_run(busy("consul", 1, &script, 25).as_ref()).rto_ms;
+    assert!((10_000..20_000).contains(&outage_ms), "{outage_ms}");
 }

@@ -121,7 +121,9 @@ fn patronis_quorum_mode_promotes_no_standby_that_may_lack_a_write() {
     let down = json!([{ "at_ms": 500, "crash": "F1" }, { "at_ms": 510, "crash": "L" }]);
     // PostgreSQL's own `ANY 1` does not limit who is promoted.
     for (preset, expected) in [("patroni", State::Kept), ("postgresql", State::Broken)] {
-        let scenario = after_write_to_two(preset, &down);
+        let scenario =
+            after_write_to_two(preset, &down).with("/protocol/failover_tool", json!(true));
+        let scenario = Arc::new(scenario.unwrap());
         assert_eq!(trial(&scenario, 1).of(promise).state, State::Broken);
         let quorum = setting(&scenario, promise, "quorum").unwrap();
         let fixed = Arc::new(quorum.applied_to(&scenario).unwrap());

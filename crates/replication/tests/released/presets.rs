@@ -21,9 +21,9 @@ const EIGHTH: &str = include_str!("presets-of-92d97091.txt");
 
 const NINTH: &str = include_str!("presets-of-e4e1d5b6.txt");
 
-/// The presets whose runs in e4e1d5b6 were wrong, with their fingerprints since the correction. The changelog names each
+/// The presets and editions whose runs were wrong, with their fingerprints since the correction. The changelog names each
 /// correction. A preset is here only if its correction shows in these scenarios.
-const CORRECTED: &[&str] = &[];
+const CORRECTED: &str = include_str!("presets-corrected.txt");
 
 /// No fault, a crash, and a crash with a restart after the longest timeouts.
 fn scenarios(preset: &Preset) -> [Json; 3] {
@@ -49,10 +49,10 @@ fn scenarios(preset: &Preset) -> [Json; 3] {
     [quiet, crashes, returns]
 }
 
-/// The lines of `released` as they are now, if they differ. `edition` comes after each name.
+/// The lines of `released` as they are now, if they differ from those and from [`CORRECTED`]. `edition` comes after each name.
 fn changed(released: &str, edition: &str) -> Vec<String> {
     let now = |then: &str| {
-        let (name, _) = then.split_once(' ').expect("a name");
+        let (name, released) = then.split_once(' ').expect("a name");
         let preset = Preset::named(&format!("{name}{edition}")).expect(name);
         let fingerprints = scenarios(&preset).map(|document| {
             let scenario = Scenario::from_document(document).expect(name);
@@ -61,7 +61,12 @@ fn changed(released: &str, edition: &str) -> Vec<String> {
             run.seek(SimTime(u64::MAX));
             fingerprint(run.records())
         });
-        Some(format!("{name} {}", fingerprints.join(" "))).filter(|now| now != then)
+        let now = format!("{name}{edition} {}", fingerprints.join(" "));
+        let mut corrections = CORRECTED.lines();
+        let corrected = corrections.find(|line| line.starts_with(&format!("{name}{edition} ")));
+        let expected =
+            corrected.map_or_else(|| format!("{name}{edition} {released}"), str::to_owned);
+        (now != expected).then_some(now)
     };
     released.lines().filter_map(now).collect()
 }
@@ -108,5 +113,5 @@ fn the_ninth_edition_gives_the_runs_of_e4e1d5b6() {
 
 #[test]
 fn a_bare_name_changes_only_to_correct_a_wrong_result() {
-    assert_eq!(changed(NINTH, ""), CORRECTED, "see CONTRIBUTING.md");
+    assert_eq!(changed(NINTH, ""), [""; 0], "see CONTRIBUTING.md");
 }

@@ -567,7 +567,7 @@ fn what_real_systems_do_is_drawn_while_it_lasts() {
             35_000,
             59_000,
         ),
-        ("postgresql", &crash, "timeout", 3000, 900),
+        ("postgresql@9", &crash, "timeout", 3000, 900),
         ("mongodb-w1", &cut, "step-down", 7000, 900),
         (
             "patroni",

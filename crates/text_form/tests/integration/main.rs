@@ -10,6 +10,7 @@ mod formulas;
 mod hints;
 mod levels;
 mod lint;
+mod presets;
 mod sentences;
 mod slips;
 mod suggest;

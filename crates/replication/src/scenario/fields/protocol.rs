@@ -15,11 +15,6 @@ settings! {
             "leaderless" => ProtocolKind::Leaderless
         ].required().fixed(), knob: CUSTOM;
 
-    /// The preset that the settings come from, with its edition. `preset` sets it. It changes no run: notes and advice name
-    /// this system.
-    SYSTEM: () = "/protocol/system", form(NAME).nullable().own_reader(),
-        default: "none", knob: no_knob("Choosing a preset sets it.");
-
     /// Replica count, including leaders. With regions, must equal their sum.
     NODES: u32 = "/protocol/nodes", whole(limits::NODES).or(3).fixed().own_reader(),
         default: "3, the number of `names`, or the sum of the regions", knob: CUSTOM;
@@ -29,6 +24,11 @@ settings! {
     NAMES: () = "/protocol/names", list(1..=*limits::NODES.end() as usize, &NAME).fixed().own_reader(),
         default: "L, F1, F2; A, B, C; or those of the regions",
         knob: no_knob("Names change nothing that happens.");
+
+    /// The preset that the settings come from, with its edition. `preset` sets it. It changes no run: notes and advice name
+    /// this system.
+    SYSTEM: () = "/protocol/system", form(NAME).nullable().own_reader(),
+        default: "none", knob: no_knob("Choosing a preset sets it.");
 
     /// Median time to persist.
     DISK_MS: f64 = "/protocol/disk_ms", float_ms(limits::WORK_MS).or(1),

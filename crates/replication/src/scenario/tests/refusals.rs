@@ -234,8 +234,8 @@ fn a_refusal_of_a_new_leaderless_field_names_what_is_allowed() {
     /protocol/quorum: "sloppy" is not allowed: every node holds a copy, so that nobody is left to stand in; strict
 /protocol/quorum = "loose"
     /protocol/quorum: "loose" is not allowed: strict, sloppy
-/protocol/hint_expires_ms = 600001
-    /protocol/hint_expires_ms: 600001 is not allowed: a whole number from 1 to 600000
+/protocol/hint_expires_ms = 864000001
+    /protocol/hint_expires_ms: 864000001 is not allowed: a whole number from 1 to 864000000
 /protocol/doubt_after_ms = 0
     /protocol/doubt_after_ms: 0 is not allowed: a whole number from 1 to 600000
 /protocol/anti_entropy_ms = 0
@@ -244,8 +244,8 @@ fn a_refusal_of_a_new_leaderless_field_names_what_is_allowed() {
     /protocol/flush_ms: 0 is not allowed: a whole number from 1 to 600000
 /protocol/speculative_retry_ms = 0
     /protocol/speculative_retry_ms: 0 is not allowed: a whole number from 1 to 600000
-/protocol/tombstone_expires_ms = 600001
-    /protocol/tombstone_expires_ms: 600001 is not allowed: a whole number from 1 to 600000
+/protocol/tombstone_expires_ms = 864000001
+    /protocol/tombstone_expires_ms: 864000001 is not allowed: a whole number from 1 to 864000000
 /protocol/versions = "vectors"
     /protocol/versions: "vectors" is not allowed: timestamps, dotted, version_vectors
 /protocol/legs = "lan"
