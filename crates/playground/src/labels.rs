@@ -100,28 +100,17 @@ impl Playground {
             (ExtraStatus::Adapted, _) => tr!("but with your mode and sliders").to_owned(),
             _ => tr!("off: it does not fit this mode or these sliders").to_owned(),
         };
-        let assumption = assumption(&extra).filter(|_| is_on);
-        let remarks = assumption.into_iter().chain([&*remark]);
+        let adds_tool = is_on && extra.is_preset() && round.scenario.adds_failover_tool();
+        let remarks = adds_tool
+            .then(|| tr!("with a failover tool"))
+            .into_iter()
+            .chain([&*remark]);
         ExtraLabel {
             name,
             remark: Vec::from_iter(remarks.filter(|remark| !remark.is_empty())).join(" · "),
             is_on,
             without,
         }
-    }
-}
-
-/// What the model has for a preset, and the real system lacks.
-fn assumption(extra: &Extra) -> Option<&'static str> {
-    if !extra.is_preset() {
-        None
-    } else if extra.sets("/protocol/replaced_leader", "goes_on") {
-        // Such a server does not know of failovers, so it makes none.
-        Some(tr!("with a failover tool"))
-    } else if extra.sets("/protocol/conflicts", "refuse") {
-        Some(tr!("simplified: one copy orders all writes"))
-    } else {
-        None
     }
 }
 

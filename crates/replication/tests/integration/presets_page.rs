@@ -44,7 +44,7 @@ fn row(preset: &Preset, first: &Preset) -> String {
     let differences: Vec<String> = preset
         .changes
         .iter()
-        .filter(|change| !first.changes.contains(change))
+        .filter(|change| !first.changes.contains(change) && change.0 != "/protocol/system")
         .map(|(pointer, value)| setting(pointer, value))
         .collect();
     format!(
