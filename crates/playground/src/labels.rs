@@ -8,7 +8,7 @@ use scene::quantity::wait_words;
 use text::tr;
 
 use crate::live::{Request, Requests};
-use crate::{Activity, Extra, ExtraSource, ExtraStatus, Playground, Round, Setup, Situation};
+use crate::{Activity, ExtraSource, ExtraStatus, Playground, Round, Setup, Situation};
 
 /// From how many payments the price of a fix is taken. One round of live traffic has more requests than that.
 const PRICE_SEEDS: u64 = 12;

@@ -26,7 +26,7 @@ fn a_client_that_gives_up_is_left_out_of_the_search_but_not_of_its_answer() {
 
 #[test]
 fn a_run_does_not_say_kept_of_what_its_preset_leaves_out() {
-    let text = "leaders a, b, c  preset galera\nApp writes x = 1\na crashes\nb crashes\na restarts\nb restarts\nwait\n";
+    let text = "leaders a, b, c  preset galera\nApp writes x = 1 gets done\na crashes\nb crashes\na restarts\nb restarts\nwait\n";
     for seeds in [&[][..], &["--seeds", "0..20"]] {
         let given = replicascope(&[&["run", "-"], seeds].concat(), text.as_bytes());
         let line = given

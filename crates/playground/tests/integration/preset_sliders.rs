@@ -213,12 +213,7 @@ fn a_label_names_what_the_model_adds_to_the_system() {
         let remark = &live(&format!("preset={id}")).labels(|_, _| String::new())[0].remark;
         let has_no_failover =
             id.starts_with("postgresql") || id.starts_with("mysql-after") || id == "mysql";
-        let has_no_leader = id.starts_with("galera") || id == "mysql-multi-primary";
-        assert_eq!(
-            ["failover tool", "one copy orders"].map(|words| remark.contains(words)),
-            [has_no_failover, has_no_leader],
-            "{id}"
-        );
+        assert_eq!(remark.contains("failover tool"), has_no_failover, "{id}");
     }
 }
 

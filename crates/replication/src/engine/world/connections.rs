@@ -3,7 +3,7 @@
 //! Gossip, which shows a cut or a pause after a while, is not simulated message by message: its result is delivered here too.
 
 use super::{Event, EventKind, Step, index};
-use crate::primitives::ids::{NodeId, Place};
+use crate::primitives::ids::{NodeId, Place, Places};
 use crate::primitives::rng::Draw;
 use crate::protocol::Replica;
 use crate::trace::{MessageKind, Seq, Sink};
@@ -67,6 +67,23 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         for from in (0..self.world.nodes.len() as u8).map(NodeId) {
             if silent & from.bit() != 0 && !self.world.nodes[index(to)].paused {
                 self.replica(to, |replica, ctx| replica.on_connection(from, false, ctx));
+            }
+        }
+    }
+
+    /// The links between these two sides are about to be healed. Gossip soon shows that to their ends.
+    pub(super) fn gossip_after_healing(&mut self, one: Places, other: Places) {
+        if self.world.settings.options.gossip_us == 0 {
+            return;
+        }
+        let nodes = (0..self.world.nodes.len() as u8).map(NodeId);
+        for (from, to) in nodes.clone().flat_map(|from| nodes.clone().map(move |to| (from, to))) {
+            let [sender, receiver] = [from, to].map(Place::Node);
+            let is_healed = one.contains(sender) && other.contains(receiver)
+                || other.contains(sender) && one.contains(receiver);
+            if is_healed && self.world.faults.is_cut(sender, receiver) {
+                let (way_us, is_open) = (self.between_us(from, to), true);
+                self.schedule_after(way_us, EventKind::Connection { from, to, is_open }, None);
             }
         }
     }

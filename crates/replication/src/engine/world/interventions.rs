@@ -87,6 +87,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             }
             Intervention::Heal { from, to } => {
                 let (from, to) = self.link(*from, *to);
+                self.gossip_after_healing(from, to);
                 self.world.faults.heal(from, to);
                 self.world.faults.heal(to, from);
                 self.tell_of_links(false);

@@ -1,10 +1,11 @@
 //! Reads: who may answer one, what a leader does first, and session tokens.
 
+use super::replication::turns::takes_turns;
 use super::{Body, Group, GroupCtx, Progress, Timer};
 use crate::primitives::ids::{Held, KeyId, KeySet, NodeId, OpId, Position, Version};
 use crate::protocol::defect::{self, Defect};
 use crate::protocol::{Items, Reply};
-use crate::scenario::{LeaderReads, ReadPolicy, Settings, Token, Visible};
+use crate::scenario::{Backlog, LeaderReads, ReadPolicy, Settings, Token, Visible};
 use crate::trace::Kind;
 use crate::view::Role;
 
@@ -132,7 +133,11 @@ impl Group {
     /// sure that it still leads.
     fn must_wait(&self, read: &Read, settings: &Settings) -> bool {
         let knows = settings.visible != Visible::OnCommit || self.may_read();
-        let serves = self.leading.lease.is_held() || !read.by_leader;
+        // Group Replication holds every read at a new primary. Elsewhere, it answers as a follower until it has caught up.
+        let is_held_back = takes_turns(settings)
+            && settings.options.backlog == Backlog::AppliedFirst
+            && self.leading.backlog > 0;
+        let serves = self.leading.lease.is_held() || !(read.by_leader || is_held_back);
         let confirmed =
             settings.leader_reads != LeaderReads::Confirmed || self.confirmed_round() >= read.round;
         !(knows && serves && confirmed && self.committed >= read.barrier)

@@ -105,7 +105,8 @@ impl Watch {
             }
             Body::Inspected { round, last, .. } => self.count(from, round, last, epoch, ctx),
             Body::Session { of, .. } => {
-                if let Some(to) = if from == of { self.leader } else { Some(of) } {
+                let to = if from == of { self.leader } else { Some(of) };
+                if let Some(to) = to.filter(|to| *to != from) {
                     self.send(to, body, ctx);
                 }
             }
