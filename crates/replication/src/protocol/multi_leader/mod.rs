@@ -302,6 +302,12 @@ impl Replica for MultiLeader {
         }
     }
 
+    fn on_settings(&mut self, ctx: &mut Ctx<'_, Self>) {
+        if let Some(certified) = &mut self.certified {
+            certified.on_settings(ctx);
+        }
+    }
+
     fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_, Self>) {
         if let Some(certified) = &mut self.certified {
             return certified.on_timer(timer, ctx);

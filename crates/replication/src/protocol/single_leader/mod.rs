@@ -442,7 +442,6 @@ impl Replica for SingleLeader {
         match &mut self.part {
             Part::Replica(groups) => groups
                 .iter_mut()
-                .filter(|group| group.follower.stalled)
                 .for_each(|group| group.resume_applying(ctx)),
             Part::Manager(watches) => watches
                 .iter_mut()

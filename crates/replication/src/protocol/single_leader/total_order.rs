@@ -209,6 +209,11 @@ impl OneOrder {
         self.log.on_message(from, envelope, ctx);
     }
 
+    /// The settings have changed.
+    pub fn on_settings(&mut self, ctx: GroupCtx<'_, '_>) {
+        self.log.resume_applying(ctx);
+    }
+
     /// A timer goes off.
     pub fn on_timer(&mut self, timer: Timer, ctx: GroupCtx<'_, '_>) {
         self.log.on_timer(timer, ctx);

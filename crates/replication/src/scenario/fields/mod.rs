@@ -81,7 +81,7 @@ macro_rules! options {
             pub winner: crate::scenario::Winner,
             /// Leaderless: whether each client is its own coordinator. It follows from `/protocol/coordinator`.
             pub clients_coordinate: bool,
-            /// One leader: the replicas in `/protocol/not_applying`, as bits.
+            /// The replicas in `/protocol/not_applying`, as bits.
             pub not_applying: u16,
             /// By key, what copies hold before its first write. Empty if the scenario has no `start`.
             pub first_values: Vec<crate::primitives::ids::Value>,

@@ -155,9 +155,9 @@ settings! {
         needs: is(STREAM, &["write_ahead_log"]), knob: CUSTOM;
 
     /// Followers whose replay is paused, even across restarts. They still store and acknowledge writes, and serve old
-    /// data. Toggle with `set` in the script.
-    NOT_APPLYING: () = "/protocol/not_applying", list(0..=REPLICAS, &NAME).only(ONE),
-        default: "none", knob: no_knob("It is a fault, which a story's script sets.");
+    /// data. Toggle with `set` in the script. With many leaders, it can name any member.
+    NOT_APPLYING: () = "/protocol/not_applying", list(0..=REPLICAS, &NAME).only(ONE | MANY),
+        default: "none", needs: ONE_LOG, knob: no_knob("It is a fault, which a story's script sets.");
 
     /// Disjoint groups of keys, each stored in its first key's partition.
     TOGETHER: () = "/protocol/together",

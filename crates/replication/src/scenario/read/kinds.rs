@@ -125,6 +125,13 @@ pub(crate) fn read(
         ProtocolKind::MultiLeader => multi_leader(&mut structure, &mut settings),
         ProtocolKind::Leaderless => leaderless(document, &structure, &mut settings)?,
     }
+    if let Some(at) = fields::NOT_APPLYING.place(document) {
+        let names = places::node_names(document, &structure, &regions.names);
+        let stopped = listed_nodes(&at, &names[..usize::from(nodes)], 0)?;
+        if structure.has_one_log() {
+            settings.options.not_applying = stopped.iter().fold(0, |all, node| all | node.bit());
+        }
+    }
     Ok((structure, settings))
 }
 
@@ -218,23 +225,12 @@ fn single_leader(document: &Json, nodes: u8, settings: &mut Settings) -> Read<()
         _ => Visible::OnAck,
     });
     settings.fencing = fencing(document, settings.heartbeat_us)?;
-    settings.options.not_applying = not_applying(document, nodes)?;
     if let Some(at) = fields::UPGRADED.place(document) {
         for node in replicas(document, &at, nodes, 0)? {
             settings.upgraded |= node.bit();
         }
     }
     Ok(())
-}
-
-/// Reads which replicas have stopped applying, as bits.
-fn not_applying(document: &Json, nodes: u8) -> Read<u16> {
-    let Some(at) = fields::NOT_APPLYING.place(document) else {
-        return Ok(0);
-    };
-    Ok(replicas(document, &at, nodes, 0)?
-        .iter()
-        .fold(0, |all, node| all | node.bit()))
 }
 
 /// Reads a list of at least `least` replicas, in a system with one leader and `nodes` replicas.
@@ -245,6 +241,11 @@ fn replicas(document: &Json, at: &At<'_>, nodes: u8, least: usize) -> Read<Vec<N
     };
     let mut names: Vec<String> = (0..nodes).map(name).collect();
     pins::rename(document, &mut names);
+    listed_nodes(at, &names, least)
+}
+
+/// Reads a list of at least `least` of these names.
+fn listed_nodes(at: &At<'_>, names: &[String], least: usize) -> Read<Vec<NodeId>> {
     let choices = names.iter().map(String::as_str).zip((0..).map(NodeId));
     let choices: Vec<(&str, NodeId)> = choices.collect();
     let mut list = Vec::new();

@@ -28,7 +28,7 @@ fn values(field: &Field, scenario: &Scenario) -> Vec<Json> {
             ]
         }
         (FieldForm::Either(_), "w" | "r") => vec![json!(1), json!(3), json!("all")],
-        (_, "of" | "upgraded") => vec![json!([names.nodes.get(1)])],
+        (_, "of" | "upgraded" | "not_applying") => vec![json!([names.nodes.get(1)])],
         (_, "together") => vec![json!([names.keys])],
         (_, "manager_region") => vec![json!(names.regions.last())],
         (_, "homes") => {

@@ -49,7 +49,8 @@ pub(crate) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
                 .said(tr!("its disk is lost")),
         );
     }
-    if node.up && node.role != Role::Leader && moment.options().not_applying & node.id.bit() != 0 {
+    let applies_others_writes = node.role != Role::Leader || moment.has_many_leaders();
+    if node.up && applies_others_writes && moment.options().not_applying & node.id.bit() != 0 {
         let wordings = [
             tr!("stopped applying"),
             tr!(context: "state of a replica", "stopped"),

@@ -155,6 +155,14 @@ impl Certified {
         self.go_on(ctx);
     }
 
+    pub(super) fn on_settings(&mut self, ctx: MemberCtx<'_, '_>) {
+        let shown = self.order.shown_upto();
+        with_log(ctx, |ctx| self.order.on_settings(ctx));
+        if self.order.shown_upto() > shown {
+            self.go_on(ctx);
+        }
+    }
+
     pub(super) fn on_timer(&mut self, timer: Timer, ctx: MemberCtx<'_, '_>) {
         match timer {
             Timer::Log(timer) => with_log(ctx, |ctx| self.order.on_timer(timer, ctx)),

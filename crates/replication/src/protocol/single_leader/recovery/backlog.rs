@@ -4,7 +4,7 @@
 //! entries are shown only after the backlog. If the replica had stopped applying, its backlog is all that it has not shown.
 
 use crate::protocol::single_leader::{Group, GroupCtx};
-use crate::scenario::Backlog;
+use crate::scenario::{Backlog, ProtocolKind};
 use crate::view::Role;
 
 impl Group {
@@ -34,15 +34,19 @@ impl Group {
     }
 
     /// Whether a stall holds it back. A promotion ends one, unless the new leader serves beside its backlog.
+    /// Among many leaders, the one that keeps the order applies the others' writes like any member.
     pub(crate) fn can_stall(&self, ctx: GroupCtx<'_, '_>) -> bool {
         self.role != Role::Leader
+            || ctx.structure.kind == ProtocolKind::MultiLeader
             || self.leading.backlog > 0 && ctx.settings.options.backlog == Backlog::ServedStale
     }
 
     /// The settings have changed, which may end its stall.
     pub(crate) fn resume_applying(&mut self, ctx: GroupCtx<'_, '_>) {
-        self.apply(ctx);
-        self.ready_up_to(self.ready, ctx);
+        if self.follower.stalled {
+            self.apply(ctx);
+            self.ready_up_to(self.ready, ctx);
+        }
     }
 
     /// Whether it may not serve yet because of its backlog.
