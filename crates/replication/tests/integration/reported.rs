@@ -347,3 +347,43 @@ fn kafka_loses_a_write_in_an_unclean_election_and_only_there() {
     let cause = "F2 was outside the in-sync set, so this was an unclean election.";
     assert!(said.ends_with(cause) && !said.contains("flush"), "{said}");
 }
+
+#[test]
+fn group_replication_a_stale_read_at_the_new_primary_names_the_failover() {
+    let read_from_f1 =
+        |wait_ms: u64, key: &str| json!({ "wait_ms": wait_ms, "read": [key], "ask": ["F1"] });
+    for (field, value) in [("apply_ms", json!(30_000)), ("not_applying", json!(["F1"]))] {
+        let scenario = read(json!({
+            "version": 1, "title": "A backlog",
+            "protocol": { "kind": "single_leader", "nodes": 2, "promotion": "reachable", "backlog": "served_stale", field: value },
+            "clients": [
+                { "name": "Old", "does": [{ "write": { "x": 1 } }, { "read": ["x"], "ask": ["L"] }, read_from_f1(5000, "x")] },
+                { "name": "New", "does": [{ "wait_ms": 6000, "write": { "y": 2 }, "via": "F1" }, read_from_f1(0, "y")] },
+            ],
+            "script": [{ "at_ms": 1000, "crash": "L" }],
+            "watch": ["sequential"],
+        }));
+        let mut run = replication::run::open(scenario, 1);
+        run.seek(replication::primitives::time::SimTime(u64::MAX));
+        let mut broken = Vec::new();
+        for violation in run.violations() {
+            let sentence = &violation.sentence;
+            assert!(
+                sentence.contains("F1 had become leader at")
+                    && sentence.contains("had not applied its backlog"),
+                "{sentence}"
+            );
+            broken.push(violation.promise);
+        }
+        let count = |promise| broken.iter().filter(|broken| **broken == promise).count();
+        assert_eq!(count(Promise::ReadYourWrites), 2, "a write of each leader");
+        for promise in [
+            Promise::MonotonicReads,
+            Promise::Causal,
+            Promise::Linearizable,
+            Promise::Sequential,
+        ] {
+            assert!(count(promise) > 0, "{promise:?}");
+        }
+    }
+}

@@ -8,6 +8,7 @@ use crate::primitives::time::SimTime;
 use crate::promise::Case;
 use crate::promise::explain::cause::{Cause, Missing, Since};
 use crate::promise::explain::evidence::Look;
+use crate::promise::explain::obstacle::Obstacle;
 use crate::promise::explain::words;
 use crate::promise::read_value::Shown;
 use crate::trace::{Kind, Record, Seq};
@@ -201,9 +202,23 @@ impl Lacking {
         })
     }
 
+    /// Whether a change of leader is a cause.
+    pub fn follows_failover(&self) -> bool {
+        self.replicas.iter().any(|(_, cause)| {
+            matches!(
+                cause,
+                Cause::LeftBehind { .. }
+                    | Cause::Backlog { .. }
+                    | Cause::Hindered(Obstacle::Replaced { .. } | Obstacle::OldLeader { .. })
+            )
+        })
+    }
+
     /// Whether one of them had the write on its disk.
     pub fn is_on_disk(&self) -> bool {
-        let is_there = |(_, cause): &(Look, Cause)| matches!(cause, Cause::NotShown { .. });
+        let is_there = |(_, cause): &(Look, Cause)| {
+            matches!(cause, Cause::NotShown { .. } | Cause::Backlog { .. })
+        };
         self.replicas.iter().any(is_there)
     }
 

@@ -8,6 +8,7 @@ use crate::promise::Case;
 use crate::promise::explain::evidence::{Look, STEPS_MAX};
 use crate::promise::explain::obstacle::Obstacle;
 use crate::promise::explain::words;
+use crate::scenario::{Backlog, ProtocolKind};
 use crate::trace::{Carries, Kind, MessageKind, Record, Seq};
 
 /// What the word "later" in a sentence refers to.
@@ -86,6 +87,13 @@ pub(crate) enum Cause {
     Persisting { arrived: Seq },
     /// The write was on the disk, but reads did not show it yet.
     NotShown { persisted: Seq },
+    /// The replica had become the leader, and had not applied its backlog. The write is part of that, or the replica has
+    /// `acknowledged` it since, and shows it only after the backlog.
+    Backlog {
+        had: Seq,
+        promoted: Seq,
+        acknowledged: Option<Seq>,
+    },
     /// The write may have been sent: the records do not name everything that a message carried.
     Unclear { sent: Seq },
     /// The search went too far back and was given up.
@@ -346,8 +354,46 @@ impl Cause {
             Cause::NotSent => {
                 Obstacle::of(case, node, missing, invoked, before).map_or(cause, Cause::Hindered)
             }
+            Cause::NotShown { persisted: had } => {
+                Cause::backlog(case, node, missing, had, before).unwrap_or(cause)
+            }
+            Cause::Stopped { stopped } if case.scenario.has_stopped_applying(node, now) => {
+                Cause::backlog(case, node, missing, stopped, before).unwrap_or(cause)
+            }
             _ => cause,
         }
+    }
+
+    /// The backlog, if that is why a replica does not show a write that it `had`.
+    fn backlog(
+        case: &Case<'_>,
+        node: NodeId,
+        missing: Missing,
+        had: Seq,
+        before: Seq,
+    ) -> Option<Self> {
+        let (Version::Log(position), ProtocolKind::SingleLeader) =
+            (missing.version, case.scenario.structure.kind)
+        else {
+            return None;
+        };
+        let promotion = case.leads_since(node, case.scenario.partition_of(missing.key), before)?;
+        let acknowledged = if position.epoch < promotion.epoch {
+            None
+        } else {
+            // Without a backlog, a leader shows a write when it acknowledges it, or when it commits it.
+            let acknowledged = case.index.acknowledged(missing.write)?;
+            let options = &case.scenario.settings.options;
+            let is_behind_backlog = options.backlog == Backlog::ServedStale
+                && case.at(promotion.seq) > SimTime::ZERO
+                && acknowledged < before;
+            Some(is_behind_backlog.then_some(acknowledged)?)
+        };
+        Some(Cause::Backlog {
+            had,
+            promoted: promotion.seq,
+            acknowledged,
+        })
     }
 
     /// Corrects the cause that a sending suggests, if somebody has dropped or delayed the message since.
@@ -393,7 +439,7 @@ impl Cause {
             Cause::Gap { .. } => 1,
             Cause::InFlight { .. } => 2,
             Cause::Persisting { .. } => 3,
-            Cause::NotShown { .. } | Cause::Stopped { .. } => 4,
+            Cause::NotShown { .. } | Cause::Backlog { .. } | Cause::Stopped { .. } => 4,
         }
     }
 
@@ -473,6 +519,11 @@ impl Cause {
                 further = delayed;
                 (Some(sent), Some(paused), Some(resumed))
             }
+            Cause::Backlog {
+                had,
+                promoted,
+                acknowledged,
+            } => (Some(had), Some(promoted), acknowledged),
             Cause::Hindered(obstacle) => {
                 let [one, two] = obstacle.evidence();
                 (one, two, None)
@@ -614,6 +665,10 @@ impl Cause {
             Cause::NotShown { .. } => {
                 tr!("{replica} had stored {write}, but did not show it yet")
             }
+            Cause::Backlog { promoted, .. } => tr!(
+                "{replica} had become leader at {when}, but had not applied its backlog yet, so it did not show {write}",
+                when = words::moment(case.at(promoted))
+            ),
             Cause::Unclear { sent } => tr!(
                 "{write} may have been among what was sent to {replica} at {when}",
                 when = words::moment(case.at(sent))

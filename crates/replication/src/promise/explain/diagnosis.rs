@@ -3,15 +3,26 @@
 use serde::{Deserialize, Serialize};
 use text::language::sentences;
 
+use super::answer::Lacking;
+use super::cause::{Missing, Since};
 use super::evidence::in_order;
 use super::guard::FailedGuard;
-use crate::primitives::ids::{KeyId, NodeId, Version};
-use crate::promise::{Case, Violation};
+use super::words;
+use crate::primitives::ids::{KeyId, NodeId, Version, covers};
+use crate::promise::read_value::Shown;
+use crate::promise::{Case, Promise, Violation};
 use crate::scenario::{ReadPolicy, Scenario};
 use crate::trace::{Action, Kind, Record, Seq};
 
 /// Gives a violation its causes. If a guard should have prevented it, the explanation also says why that failed.
 pub(crate) fn diagnose(violation: &mut Violation, case: &Case<'_>) {
+    // These monitors list the operations, and don't say why a read was stale.
+    if matches!(
+        violation.promise,
+        Promise::Sequential | Promise::NoStaleRefill
+    ) {
+        name_failover(violation, case);
+    }
     let evidence = Vec::from_iter(
         violation
             .evidence
@@ -24,6 +35,38 @@ pub(crate) fn diagnose(violation: &mut Violation, case: &Case<'_>) {
         violation.sentence = sentences(&[&violation.sentence, &guard.sentence(case)]);
         violation.evidence = in_order(violation.evidence.iter().copied().chain(guard.evidence()));
     }
+}
+
+/// If a read of the evidence misses one of its writes because of a failover, adds that to the explanation.
+fn name_failover(violation: &mut Violation, case: &Case<'_>) -> Option<()> {
+    let records = violation
+        .evidence
+        .iter()
+        .filter_map(|seq| case.record(*seq));
+    let missed = |saw: &Record, invoked: Seq| {
+        let (Kind::Saw { key, held, .. }, (write, written, _)) = (saw.kind, case.write(invoked)?)
+        else {
+            return None;
+        };
+        let Kind::Acknowledged { version, .. } = case.record(case.index.acknowledged(write)?)?.kind
+        else {
+            return None;
+        };
+        let missing = Missing {
+            write,
+            key,
+            version,
+        };
+        let is_missed = key == written && invoked < saw.seq && !covers(held.version, Some(version));
+        let lacking = is_missed.then(|| Lacking::of(case, Shown::of(&[*saw]), missing))?;
+        lacking.follows_failover().then_some((lacking, missing))
+    };
+    let (lacking, missing) = (records.clone().rev())
+        .find_map(|saw| records.clone().find_map(|invoked| missed(saw, invoked.seq)))?;
+    let clause = lacking.describe_causes(case, missing, Since::Answered)?;
+    violation.sentence = sentences(&[&violation.sentence, &words::full_stop(&clause)]);
+    violation.evidence = in_order(violation.evidence.iter().copied().chain(lacking.evidence()));
+    Some(())
 }
 
 /// A set of causes.

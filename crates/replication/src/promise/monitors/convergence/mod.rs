@@ -382,6 +382,7 @@ impl MissingCause {
             | Cause::Gap { .. }
             | Cause::Persisting { .. }
             | Cause::NotShown { .. }
+            | Cause::Backlog { .. }
             | Cause::Stopped { .. }
             | Cause::Waited { .. } => return MissingCause::default(),
             _ => {}
