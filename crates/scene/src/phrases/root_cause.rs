@@ -104,30 +104,59 @@ impl Case<'_> {
                 false => tr!("{who} saw {number} when it was not yet acknowledged."),
             });
             let replicas = self.now.structure.replicas();
-            let mut holders = replicas.filter(|node| self.has_stored(*node, write, saw));
+            let mut holders = replicas.filter(|node| self.last_stored(*node, write, saw).is_some());
             if let (Some(only), None) = (holders.next(), holders.next()) {
                 let who = self.now.names.node(only);
-                words.push(tr!("Only {who} had stored {number}."));
+                words.push(if run.scenario().settings.flush_us.is_some() {
+                    tr!("Only {who} had {number}.")
+                } else {
+                    tr!("Only {who} had stored {number}.")
+                });
             }
         }
         words
     }
 
-    fn has_stored(&self, node: NodeId, write: WriteId, before: &Record) -> bool {
+    fn last_stored(&self, node: NodeId, write: WriteId, before: &Record) -> Option<&Record> {
         let mut earlier = self.past[..before.seq.index()].iter();
-        earlier.any(|record| match record.kind {
-            Kind::Persisted {
-                node: at,
-                write: Some(of),
-                ..
-            }
-            | Kind::Stored {
-                node: at,
-                write: of,
-                ..
-            } => (at, of) == (node, write),
-            _ => false,
-        })
+        earlier.rfind(|record| stores(record, node, write))
+    }
+
+    /// What a replica had of the violation's writes when it stopped. A crash loses those that were not flushed.
+    fn holdings(&self, node: NodeId, stop: &Record) -> Vec<String> {
+        let later = self.now.run.records()[stop.seq.index()..].iter();
+        let effects = later
+            .take_while(|record| record.at == stop.at)
+            .filter(|record| record.cause == Some(stop.seq));
+        let last_flush = effects.clone().find_map(|record| match record.kind {
+            Kind::Restored { as_of, .. } => Some(as_of),
+            _ => None,
+        });
+        let (mut on_disk, mut in_memory) = (Vec::new(), Vec::new());
+        for write in self.writes() {
+            let Some(stored) = self.last_stored(node, write, stop) else {
+                continue;
+            };
+            let is_lost = last_flush.is_some_and(|flush| flush <= stored.at)
+                && !effects.clone().any(|record| stores(record, node, write));
+            let list = if is_lost {
+                &mut in_memory
+            } else {
+                &mut on_disk
+            };
+            list.push(self.now.number(write));
+        }
+        let (who, mut words) = (self.now.names.node(node), Vec::new());
+        if !on_disk.is_empty() {
+            words.push(tr!("{who} had stored {writes}.", writes = listed(&on_disk)));
+        }
+        if !in_memory.is_empty() {
+            words.push(tr!(
+                "{who} had {writes} only in memory.",
+                writes = listed(&in_memory)
+            ));
+        }
+        words
     }
 
     /// What happens in the record of a fault, and when. If it stops a replica, also what that had, and what it does later.
@@ -143,13 +172,7 @@ impl Case<'_> {
         let (time, event) = (moment(record.at.0), event.unwrap_or_default());
         let mut words = vec![tr!(context: "a moment, and what happens then", "At {time}: {event}")];
         if let Kind::Crashed { node, .. } | Kind::Paused { node } = record.kind {
-            let writes = self.writes().into_iter();
-            let stored = writes.filter(|write| self.has_stored(node, *write, record));
-            let stored = Vec::from_iter(stored.map(|write| now.number(write)));
-            if !stored.is_empty() {
-                let (who, writes) = (now.names.node(node), listed(&stored));
-                words.push(tr!("{who} had stored {writes}."));
-            }
+            words.extend(self.holdings(node, record));
             words.extend(self.aftermath(node, record));
         }
         sentences(&words)
@@ -228,4 +251,10 @@ impl Case<'_> {
         }
         words
     }
+}
+
+/// Whether a record puts a write on a replica's disk, or into the disk's cache.
+fn stores(record: &Record, replica: NodeId, wanted: WriteId) -> bool {
+    matches!(record.kind, Kind::Persisted { node, write: Some(write), .. } | Kind::Stored { node, write, .. }
+        if (node, write) == (replica, wanted))
 }

@@ -236,3 +236,24 @@ fn the_steps_of_some_stories() {
     "#]]
     .assert_eq(&said);
 }
+
+#[test]
+fn a_write_that_was_not_flushed_was_only_in_memory() {
+    for (wait, expected) in [
+        ("", "A had #1 only in memory."),
+        ("wait 2 seconds\n", "A had stored #1."),
+    ] {
+        let text = format!(
+            "leader A followers B\nset /protocol/flush_ms = 1000\nAnn writes x = 1 reaching nobody\n{wait}A crashes\nwait"
+        );
+        let scenario = text_form::read(&text).expect("a story").scenario;
+        let watched = Watched::of(scenario).at_ms(60_000);
+        let (run, violation) = (watched.run(), &watched.run().violations()[0]);
+        let cause = Reruns::default().root_cause(run, violation);
+        let words = scene::root_cause_words(run, &watched.index, violation, &cause);
+        assert!(
+            words.culprits.iter().any(|fault| fault.contains(expected)),
+            "{words:?}"
+        );
+    }
+}
