@@ -252,7 +252,7 @@ impl DiagramContents {
         let end_us = facts.ended.map_or(u64::MAX, |(seq, _)| now.time_of(seq));
         let (kind, write, wordings) = match facts.action {
             Action::Write { write, key, change } => {
-                let value = cut(&now.asked_by(write), VALUE_MAX);
+                let value = cut(&now.requested(write), VALUE_MAX);
                 let (named, short) = (now.named(key, &value), now.with_key(key, &value, keys));
                 let wordings = match change {
                     Change::Set(Value::Absent) => verb_only(

@@ -3,7 +3,6 @@
 use replication::facts::grown;
 use replication::primitives::ids::{Change, KeyId, KeySet, NodeId, Value, Version, WriteId};
 use replication::trace::Kind;
-use text::tr;
 
 use super::axis::Window;
 use crate::query::moment::Moment;
@@ -178,35 +177,16 @@ impl MadeValues {
         let facts = facts.filter(|it| !now.merges(write) && !matches!(it.change, Change::Call(_)));
         let computed = self.value(write);
         let made = facts.and_then(|facts| Some(now.shown(facts.key, facts.value.or(computed)?)));
-        made.unwrap_or_else(|| now.asked_by(write))
+        made.unwrap_or_else(|| now.requested(write))
     }
 }
 
 impl Moment<'_> {
-    /// What a write asks for. A blank follows the sign of a change, so that it can't be taken for a value: "− $60".
-    pub(super) fn asked_by(&self, write: WriteId) -> String {
-        let words = self.requested(write);
-        match self.index.write(write).map(|facts| facts.change) {
-            Some(Change::Add(_)) => words.replacen('+', "+ ", 1).replacen('−', "− ", 1),
-            _ => words,
-        }
-    }
-
     /// A value. It has its key's name if a diagram is about several `keys`.
     pub(super) fn with_key(&self, key: KeyId, value: &str, keys: KeySet) -> String {
         match keys.iter().count() {
             0 | 1 => value.to_owned(),
             _ => self.named(key, value),
-        }
-    }
-
-    /// "x = 1", or "cart + milk".
-    pub(super) fn named(&self, key: KeyId, value: &str) -> String {
-        let is_change = value.starts_with("+ ") || value.starts_with("− ");
-        let key = self.names.key(key);
-        match is_change {
-            true => tr!(context: "a key and its value", "{key} {value}"),
-            false => tr!("{key} = {value}"),
         }
     }
 }

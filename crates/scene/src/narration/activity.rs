@@ -121,10 +121,10 @@ fn operation(now: &Moment<'_>, last: &Exchange) -> String {
         (_, Some(Outcome::Unknown)) => tr!("{who} gets no answer."),
         (_, Some(Outcome::Refused | Outcome::PositionLost)) => tr!("{who}’s request is refused."),
         (Action::Write { write, key, .. }, _) => {
-            let value = now.cited_write(write);
             if !is_done(now, last) {
-                return tr!("{who} writes {value}.");
+                return tr!("{who} writes {value}.", value = now.cited_request(write));
             }
+            let value = now.cited_write(write);
             let mut lacking = now.copies(key);
             let acked = now.truth(key).filter(|acked| acked.write == write);
             lacking.retain(|copy| {

@@ -408,3 +408,16 @@ fn a_leader_says_what_it_has_not_sent_yet() {
     );
     assert_eq!(texts(&leader.shapes, "tag"), ["1 write not sent"]);
 }
+
+#[test]
+fn a_payment_is_labelled_as_a_change_and_not_as_the_balance() {
+    // Each of many leaders has its own result, so there the label stays after "done".
+    for (system, ms) in [("leader A followers B", 30), ("leaders A, B  merge", 70)] {
+        let text = format!("{system}\nstart balance = 100\nAnn removes 60 from balance");
+        let scenario = text_form::read(&text).expect("a story").scenario;
+        let stage = look(&Watched::of(scenario).at_ms(ms), (1366.0, 460.0));
+        let mut amounts = Vec::from_iter(labels(&stage).into_iter().map(|(text, _)| text));
+        amounts.retain(|text| text.contains("60"));
+        assert_eq!(amounts, ["balance − 60"], "{system}");
+    }
+}

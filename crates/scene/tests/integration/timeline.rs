@@ -239,8 +239,8 @@ fn a_payment_that_is_sent_again_shows_its_amount_each_time() {
     let run = Stripped::of(whole("scenarios/the-lost-done.json", &[]));
     let strip = run.around(SimTime(1_500_000), DESK);
     let mut payments = labels(&strip);
-    payments.retain(|label| label.contains("−$60"));
-    let tries = ["writes −$60 ?", "writes −$60"];
+    payments.retain(|label| label.contains("− $60"));
+    let tries = ["writes − $60 ?", "writes − $60"];
     assert_eq!(payments, [tries, tries].concat());
 }
 

@@ -19,6 +19,11 @@ pub(crate) fn class_of(hue: Option<Hue>) -> &'static str {
     hue.map_or("v-none", Hue::class)
 }
 
+/// Whether these words are a change, as [`Moment::change`] puts it.
+fn is_change(words: &str) -> bool {
+    words.starts_with("+ ") || words.starts_with("− ")
+}
+
 impl Moment<'_> {
     /// The colour of a write. Where stale values are amber, no write is yellow.
     pub fn hue(&self, write: WriteId) -> Hue {
@@ -66,12 +71,30 @@ impl Moment<'_> {
         (self.shows.values == Values::WithKeys).then(|| self.names.key(key))
     }
 
-    /// "room: Alice", or only the value if that would be wider than `room`, in type of size 1.
+    /// "room: Alice" or "balance − $60", or only the value if that would be wider than `room`, in type of size 1.
     pub fn labelled(&self, key: KeyId, value: String, room: f64) -> String {
-        let whole = self.label(key).map(|name| tr!("{name}: {value}"));
-        whole
-            .filter(|it| width(it, Face::Title, 1.0) <= room)
+        self.with_label(key, &value)
+            .filter(|whole| width(whole, Face::Title, 1.0) <= room)
             .unwrap_or(value)
+    }
+
+    /// A change always names what it changes. A value does so only if keys are shown.
+    fn with_label(&self, key: KeyId, value: &str) -> Option<String> {
+        if is_change(value) {
+            Some(self.named(key, value))
+        } else {
+            self.label(key).map(|name| tr!("{name}: {value}"))
+        }
+    }
+
+    /// "x = 1", or "cart + milk".
+    pub(crate) fn named(&self, key: KeyId, value: &str) -> String {
+        let key = self.names.key(key);
+        if is_change(value) {
+            tr!(context: "a key and its value", "{key} {value}")
+        } else {
+            tr!("{key} = {value}")
+        }
     }
 
     /// A question or an answer of live traffic in full, where there is room for that.
@@ -100,7 +123,15 @@ impl Moment<'_> {
 
     /// A write in a sentence, by what the stage shows of it.
     pub fn cited_write(&self, write: WriteId) -> String {
-        let value = self.written(write);
+        self.cite_write(write, self.written(write))
+    }
+
+    /// The same for a write that may have no result yet.
+    pub(crate) fn cited_request(&self, write: WriteId) -> String {
+        self.cite_write(write, self.requested(write))
+    }
+
+    fn cite_write(&self, write: WriteId, value: String) -> String {
         let Some(facts) = self.index.write(write) else {
             return value;
         };
@@ -108,9 +139,8 @@ impl Moment<'_> {
             Change::Set(value) if let Some(post) = self.post(facts.key, value) => post,
             // A bare value would not say what it is.
             Change::Set(Value::Number(_) | Value::Text(_)) | Change::Add(_)
-                if self.shows.values == Values::WithKeys =>
+                if let Some(value) = self.with_label(facts.key, &value) =>
             {
-                let value = tr!("{name}: {value}", name = self.names.key(facts.key));
                 tr!("“{value}”")
             }
             Change::Set(Value::Number(_)) | Change::Add(_) | Change::Call(_) => value,
@@ -126,7 +156,7 @@ impl Moment<'_> {
         count > 1 && chars > LISTED_MAX
     }
 
-    /// What a write asks for: "$40", "−$60", "+ milk".
+    /// What a write asks for: "$40", "− $60", "+ milk". A blank follows the sign of a change, so that it can't be taken for a value.
     pub fn requested(&self, write: WriteId) -> String {
         let facts = self.index.write(write);
         facts.map_or_else(String::new, |facts| self.change(facts.key, facts.change))
@@ -137,10 +167,8 @@ impl Moment<'_> {
         match change {
             Change::Set(Value::Absent) => tr!(context: "a write that deletes", "erase").to_owned(),
             Change::Set(value) => self.shown(key, value),
-            Change::Add(by) => {
-                let sign = if by < 0 { "" } else { "+" };
-                format!("{sign}{}", self.shown(key, Value::Number(by)))
-            }
+            Change::Add(by @ ..0) => self.shown(key, Value::Number(by)).replacen('−', "− ", 1),
+            Change::Add(by) => format!("+ {}", self.shown(key, Value::Number(by))),
             Change::Insert(item) => format!("+ {}", self.item(item)),
             Change::Remove(item) => format!("− {}", self.item(item)),
             Change::Call(Function::Now) => "NOW()".to_owned(),
