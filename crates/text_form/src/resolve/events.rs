@@ -243,10 +243,10 @@ impl Program {
             .find_map(|entry| entry["set"][NOT_APPLYING].as_array());
         let mut stopped = last.cloned().unwrap_or_default();
         let has_stopped = stopped.iter().any(|other| other == node);
-        if self.system != System::OneLeader {
-            return Err(
-                span.error("“stops applying” and “applies again” are allowed only with “leader”")
-            );
+        if self.system != System::OneLeader && !self.refuses_conflicts {
+            return Err(span.error(
+                "“stops applying” and “applies again” are allowed only with “leader”, and with “leaders” that refuse conflicts, as Galera does",
+            ));
         }
         if has_stopped == stops {
             let state = if stops {

@@ -12,6 +12,7 @@
 
 mod events;
 mod levels;
+mod preset;
 mod pronouns;
 mod regions;
 mod scenario_errors;
@@ -53,6 +54,8 @@ pub(crate) struct Program {
     pub source_map: Vec<(String, Span)>,
     /// The pairs of endpoints whose link is cut after the statements that are lowered so far.
     cuts: Vec<[String; 2]>,
+    /// With many leaders: whether they apply one common log.
+    refuses_conflicts: bool,
     /// With many leaders: whether a client uses a leader from which its own is cut.
     crosses_a_cut: bool,
 }

@@ -1,14 +1,13 @@
 //! Applies the settings. Keywords such as `sync` and `set` lines override the values of a preset.
 
+use replication::scenario::presets::Preset;
 use replication::scenario::presets::named_quorum;
-use replication::scenario::presets::{Preset, presets, without_edition};
 use serde_json::{Value as Json, json};
-use text::suggestion::nearest;
 
-use super::{Event, Program};
+use super::{Event, Program, preset};
 use crate::diagnostic::{Diagnostic, Span, quoted};
 use crate::parse::keywords::NUMBERS;
-use crate::parse::{ClientAction, Ident, Setting, Spanned, Statement, System};
+use crate::parse::{ClientAction, Setting, Spanned, Statement, System};
 
 /// The default of [`Program::wait_ms`]. It outlasts the default timeouts of the text form.
 const WAIT_MS: u64 = 15_000;
@@ -36,42 +35,24 @@ pub(crate) fn all(statements: &[Spanned<Statement>]) -> impl Iterator<Item = &Sp
 
 /// The name of the preset that is named last.
 pub(crate) fn preset_name(statements: &[Spanned<Statement>]) -> Option<String> {
-    let named = all(statements).filter_map(|setting| match &setting.value {
+    all(statements).filter_map(preset_in).last()
+}
+
+/// The name of the preset that a setting names, with `preset` or with `set`.
+pub(super) fn preset_in(setting: &Spanned<Setting>) -> Option<String> {
+    match &setting.value {
         Setting::Field(pointer, name) if pointer == "/preset" => name.as_str().map(str::to_owned),
         Setting::Preset(word) => Some(word.value.to_lowercase()),
         _ => None,
-    });
-    named.last()
-}
-
-fn preset(word: &Ident, system: System) -> Result<Spanned<Preset>, Diagnostic> {
-    let name = word.value.to_lowercase();
-    let preset = Preset::named(&name).map_err(|error| {
-        let all = presets();
-        let ids: Vec<&str> = all.iter().map(|preset| &*preset.id).collect();
-        let given = quoted(&word.value);
-        word.span.error(match nearest(&name, &ids) {
-            _ if ids.contains(&without_edition(&name)) => error.message,
-            Some(meant) => format!("{given} is not a preset. Did you mean “{meant}”?"),
-            None => format!("{given} is not a preset. Allowed: {}", ids.join(", ")),
-        })
-    })?;
-    let needed = match &*preset.kind {
-        "single_leader" => System::OneLeader,
-        "multi_leader" => System::ManyLeaders,
-        _ => System::Leaderless,
-    };
-    if system == needed {
-        Ok(Spanned {
-            value: preset,
-            span: word.span,
-        })
-    } else {
-        Err(unsupported_setting(&name, system, &[needed], word.span))
     }
 }
 
-fn unsupported_setting(word: &str, system: System, allowed: &[System], span: Span) -> Diagnostic {
+pub(super) fn unsupported_setting(
+    word: &str,
+    system: System,
+    allowed: &[System],
+    span: Span,
+) -> Diagnostic {
     let allowed: Vec<String> = allowed
         .iter()
         .map(|system| quoted(system.keyword()))
@@ -84,15 +65,12 @@ fn unsupported_setting(word: &str, system: System, allowed: &[System], span: Spa
 }
 
 impl<'a> Settings<'a> {
-    pub fn of(statements: &'a [Spanned<Statement>], system: System) -> Result<Self, Diagnostic> {
+    pub fn of(statements: &'a [Spanned<Statement>]) -> Result<Self, Diagnostic> {
         let mut presets = all(statements).filter_map(|setting| match &setting.value {
             Setting::Preset(word) => Some(word),
             _ => None,
         });
-        let preset = presets
-            .next()
-            .map(|word| preset(word, system))
-            .transpose()?;
+        let preset = presets.next().map(preset::named).transpose()?;
         if let Some(duplicate) = presets.next() {
             return Err(duplicate.span.error("a figure has one preset"));
         }
@@ -123,9 +101,9 @@ impl<'a> Settings<'a> {
             Setting::Field(field, value) if field == pointer => Some(value),
             _ => None,
         });
-        // A preset that is named with `set` does not decide how a leader is promoted, only how many managers there
-        // are.
-        let preset_applies = self.has_preset() || pointer == "/protocol/managers";
+        // A preset that is named with `set` does not decide the timeouts, or how a leader is promoted.
+        let preset_applies =
+            self.has_preset() || matches!(pointer, "/protocol/managers" | "/protocol/conflicts");
         let preset = self
             .preset_fields
             .iter()

@@ -8,7 +8,7 @@ use serde_json::{Value as Json, json};
 
 use super::settings::Settings;
 use super::symbols::MANAGER;
-use super::{Program, SymbolTable, regions, symbols};
+use super::{Program, SymbolTable, preset, regions, symbols};
 use crate::diagnostic::{Diagnostic, Span, quoted};
 use crate::parse::{ClientAction, Fault, Ident, IdentList, Spanned, Statement, System};
 
@@ -85,7 +85,8 @@ pub(super) fn declare(
             Statement::Wait(_) | Statement::Fault(_, Fault::TakeOver)
         )
     };
-    let settings = Settings::of(statements, system)?;
+    preset::check_system(statements, system, &symbols, span.to(replicas.span))?;
+    let settings = Settings::of(statements)?;
     let gets_manager = system == System::OneLeader
         && statements.iter().any(fails_over)
         && !settings.has_preset()
@@ -117,6 +118,9 @@ pub(super) fn declare(
             && !settings.has_preset()
             && settings.field("/protocol/failure_timeout_ms").is_none(),
         cuts: Vec::new(),
+        refuses_conflicts: settings
+            .field("/protocol/conflicts")
+            .is_some_and(|rule| rule == "refuse"),
         crosses_a_cut: false,
         source_map: vec![(String::new(), span)],
         events: Vec::new(),

@@ -16,6 +16,7 @@
 //! [`mod@verify`] then compares the final run with each assertion (`gets`, `has`, `reaches`, `takes over`, `expect`),
 //! and [`explain`] finds the cause of a failure in the trace.
 
+mod apply_lag;
 mod arithmetic;
 mod explain;
 mod pins;
@@ -38,6 +39,7 @@ use serde_json::Value as Json;
 use crate::diagnostic::Diagnostic;
 use crate::parse::{Fate, Reply, System};
 use crate::resolve::{Event, MessageId, Operation, Program, UNSCHEDULED_MS};
+use apply_lag::Stall;
 pub use explain::{Cause, Obstacle, ObstacleKind, Quorum, WriteFate};
 use pins::Pin;
 use quiescence::{last_change_ms, last_end_ms, quiet_ms};
@@ -59,6 +61,8 @@ const AFTER_MS: u64 = 40;
 const WORK_MAX: usize = 2_000_000;
 /// The most trace records that one trial run may produce.
 const RECORDS_MAX: u64 = 50_000;
+/// Ends a list of [`false_lines`].
+const END: (bool, usize) = (true, usize::MAX);
 
 /// The times of a program's events, and the run that they lead to.
 pub(crate) struct Schedule {
@@ -81,8 +85,26 @@ struct Scheduler<'a> {
     work: &'a mut usize,
     /// Whether replicas vote as in Raft.
     is_raft: bool,
+    pass: &'a Pass,
+}
+
+/// How one attempt at a schedule differs from the plainest one.
+#[derive(Default)]
+struct Pass {
     /// Whether a line lasts until it has taken effect, even if nothing happens for a while.
     awaits_timers: bool,
+    /// How long all followers take to apply a write.
+    apply_ms: Option<u64>,
+    /// When single replicas stop applying.
+    stalls: Vec<Stall>,
+}
+
+impl Pass {
+    const TIMED: Pass = Pass {
+        awaits_timers: true,
+        apply_ms: None,
+        stalls: Vec::new(),
+    };
 }
 
 /// Schedules all events of a program, and runs it to its end.
@@ -95,36 +117,41 @@ pub(crate) fn schedule_counting_work(
     program: &Program,
     work: &mut usize,
 ) -> Result<Schedule, Diagnostic> {
-    // A saved text must keep its run, so events wait for timers only if that makes more of the text true.
-    let without_timers = schedule_pass(program, work, false)?;
-    if !timers::has_protocol_timers(program, without_timers.run.scenario()) {
-        return Ok(without_timers);
+    // A saved text must keep its run, so another pass counts only if it makes more of the text true.
+    let plain = schedule_pass(program, work, &Pass::default())?;
+    let scenario = plain.run.scenario();
+    if !timers::has_protocol_timers(program, scenario) {
+        return Ok(plain);
     }
-    // A greater list means that more of the text is true: a false `expect` beats a false event, a later line an earlier one,
-    // and the end of the list every line.
-    const END: (bool, usize) = (true, usize::MAX);
-    let false_lines = |schedule: &Schedule| {
-        let verifier = Verifier::of(program, schedule);
-        let lines = verifier
-            .failures()
-            .map(|failure| (failure.event == program.events.len(), failure.error.line));
-        Vec::from_iter(lines.chain([END]))
+    let plain_lines = false_lines(program, &plain);
+    // In Galera, a write begins with a timer. If its line does not wait for that, the next read is old only because it overtakes
+    // the write, and breaks no promise.
+    let may_overtake = scenario.settings.options.no_head_start;
+    if plain_lines == [END] && !may_overtake {
+        return Ok(plain);
+    }
+    let Ok(timed) = schedule_pass(program, work, &Pass::TIMED) else {
+        return Ok(plain);
     };
-    let without = false_lines(&without_timers);
-    if without == [END] {
-        return Ok(without_timers);
-    }
-    let with_timers = schedule_pass(program, work, true).ok();
-    Ok(with_timers
-        .filter(|with_timers| false_lines(with_timers) > without)
-        .unwrap_or(without_timers))
+    let timed_lines = false_lines(program, &timed);
+    Ok(match apply_lag::schedule_with_lag(program, &timed, work) {
+        Some(lagging) if false_lines(program, &lagging) >= plain_lines => lagging,
+        _ if timed_lines > plain_lines => timed,
+        _ => plain,
+    })
 }
 
-fn schedule_pass(
-    program: &Program,
-    work: &mut usize,
-    awaits_timers: bool,
-) -> Result<Schedule, Diagnostic> {
+/// The false lines, each with whether it is an `expect`, and then [`END`]. A greater list means that more of the text is true: a
+/// false `expect` beats a false event, a later line an earlier one, and the end of the list every line.
+fn false_lines(program: &Program, schedule: &Schedule) -> Vec<(bool, usize)> {
+    let verifier = Verifier::of(program, schedule);
+    let lines = verifier
+        .failures()
+        .map(|failure| (failure.event == program.events.len(), failure.error.line));
+    Vec::from_iter(lines.chain([END]))
+}
+
+fn schedule_pass(program: &Program, work: &mut usize, pass: &Pass) -> Result<Schedule, Diagnostic> {
     let mut scheduler = Scheduler {
         program,
         document: program.document.clone(),
@@ -132,8 +159,11 @@ fn schedule_pass(
         pins: Vec::new(),
         work,
         is_raft: false,
-        awaits_timers,
+        pass,
     };
+    if let Some(ms) = pass.apply_ms {
+        scheduler.document["protocol"]["apply_ms"] = ms.into();
+    }
     for (index, event) in program.events.iter().enumerate() {
         if let Event::Message { which, fate, .. } = &event.value {
             scheduler.pins.push((which.clone(), Pin::of(*fate, index)));
@@ -245,7 +275,7 @@ impl Scheduler<'_> {
     /// replies. If this event is such a failed election, schedules a second one and returns its time.
     fn retry_election(&mut self, event: usize, event_end_ms: u64, run: &dyn Run) -> Option<u64> {
         let entry = self.raft_takeover(event)?;
-        let until = if self.awaits_timers {
+        let until = if self.pass.awaits_timers {
             run.now()
         } else {
             at_ms(event_end_ms)
@@ -419,6 +449,7 @@ impl Scheduler<'_> {
     /// Opens a run of the scenario as it is scheduled so far.
     fn open_run(&self, end_ms: u64) -> Result<Box<dyn Run>, Diagnostic> {
         let mut document = self.document.clone();
+        self.add_stalls(&mut document);
         if !self.pins.is_empty() {
             document["deliveries"] = self
                 .pins

@@ -24,7 +24,7 @@ pub(super) fn has_protocol_timers(program: &Program, scenario: &Scenario) -> boo
 impl Scheduler<'_> {
     /// When the latest event takes effect if no other one follows. `None` if it does not within the time of a `wait`.
     pub(super) fn awaited_effect_ms(&mut self, event: usize) -> Result<Option<u64>, Diagnostic> {
-        if !self.awaits_timers {
+        if !self.pass.awaits_timers {
             return Ok(None);
         }
         let mut run = self.open_run(TRIAL_END_MS)?;

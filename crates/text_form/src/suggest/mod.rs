@@ -32,7 +32,7 @@ const WORK_MAX: usize = 2_000_000;
 /// The cost of admitting that an operation gets no answer. Edits that bring it an answer are tried first.
 const NO_ANSWER_COST: u32 = 20;
 
-/// One or two edits that make the first false line of a text true, after the correction of a retry if it has one. They may change the story, so they are never
+/// One or two edits that make the first false line of a text true, after the correction of a retry or of a preset's system if it has one. They may change the story, so they are never
 /// applied automatically.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Suggestion {
@@ -83,9 +83,11 @@ pub struct SuggestionSearch {
     original_unnamed_leaders: usize,
     /// The [`schedule::unanswered_lines`] of the author's own text, from its false line on.
     original_unanswered: Vec<usize>,
-    /// If a line has a syntax error with a known correction: that line, and the description of the edit. The corrected
+    /// If a line has an error with a known correction: that line, and the description of the edit. The corrected
     /// text then counts as the author's own.
     rewording: Option<(usize, String)>,
+    /// Whether that correction alone is worth a suggestion, because the error does not spell it out.
+    offers_rewording: bool,
     best: Option<(Progress, Draft)>,
 }
 
@@ -163,15 +165,12 @@ impl SuggestionSearch {
                 let error = parse::with_hint(&draft.text, error);
                 if let (Some((range, new)), None) = (error.correction, &self.rewording) {
                     let mut text = draft.text;
+                    let line = parse::lines(&text).position(|line| range.end <= line.span.end);
+                    let line = line.map_or(error.line, |index| index + 1);
                     text.replace_range(range, &new);
-                    self.rewording = Some((
-                        error.line,
-                        format!(
-                            "write “{}” in line {}",
-                            text::escape::line(&new),
-                            error.line
-                        ),
-                    ));
+                    let edit = format!("write “{}” in line {line}", text::escape::line(&new));
+                    self.rewording = Some((line, edit));
+                    self.offers_rewording = !error.message.contains(&new);
                     self.queue.insert((0, 0), (Draft::of(&text), before));
                     return;
                 }
@@ -265,11 +264,12 @@ impl SuggestionSearch {
             _ => {}
         }
         let is_best = self.best.as_ref().is_none_or(|(best, _)| progress > *best);
-        if !is_original
-            && is_best
-            && unanswered.is_none()
-            && progress.false_line() != Some(self.original_failed_line)
-        {
+        let is_advance = if is_original {
+            self.offers_rewording
+        } else {
+            unanswered.is_none() && progress.false_line() != Some(self.original_failed_line)
+        };
+        if is_best && is_advance {
             self.best = Some((progress, draft));
         }
     }

@@ -1,9 +1,10 @@
 //! Presets, repair, regions and puzzles.
 
+use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::scenario::presets::presets;
 
-use crate::of_lines;
+use crate::{error_of, of_lines, played};
 
 #[test]
 fn each_preset_gives_all_its_settings() {
@@ -179,4 +180,104 @@ fn one_false_result_leaves_the_run_as_it_is() {
     let (unmet, document) = run(1);
     assert_eq!(unmet, None);
     assert_eq!(run(0), (Some(4), document));
+}
+
+#[test]
+fn a_replica_shows_an_old_value_after_done_unless_its_reads_wait() {
+    const BROKEN: &str = "expect broken linearizable";
+    for system in [
+        "leaders A, B, C  preset galera",
+        "leaders A, B, C  preset mysql-multi-primary",
+        "leader A followers B, C  preset mysql-group-replication",
+        "leader A followers B, C  preset postgresql-on",
+    ] {
+        let start = format!("{system}; start x = 0; Ann writes x = 1 via A gets done");
+        // Without `expect`, so that only the read asks for the lag.
+        let lagging = of_lines(&format!("{start}; Bob reads x from B gets 0"));
+        let run = played(&lagging, lagging.seed);
+        let mut broken = run.violations().iter().map(|violation| violation.promise);
+        assert!(
+            broken.any(|promise| promise == Promise::Linearizable),
+            "{system}"
+        );
+        assert!(lagging.script.is_empty(), "lag is no fault");
+        for lines in [
+            "Bob reads x from C gets 1; Bob reads x from B gets 0; Bob reads x from B gets 1",
+            "B has x = 1; Ann writes x = 2 via A; Ann writes x = 3 via A; Ann reads x from B gets 1",
+        ] {
+            of_lines(&format!("{start}; {lines}; {BROKEN}"));
+        }
+    }
+    for preset in ["galera", "mysql-multi-primary"] {
+        of_lines(&format!(
+            "leaders A, B, C  preset {preset}; Ann writes x = 1 via B gets done; Ann reads x from A gets nothing; {BROKEN}"
+        ));
+    }
+    for (system, faults) in [
+        ("leaders A, B, C  preset galera-sync-wait", ""),
+        ("leader A followers B  preset postgresql-remote-apply", ""),
+        ("leader A followers B, C  preset etcd", ""),
+        (
+            "leader A followers B, C  preset mysql-group-replication",
+            "A crashes; B takes over; ",
+        ),
+    ] {
+        let error = error_of(&format!(
+            "{system}; start x = 0; Ann writes x = 1 via A gets done; {faults}Ann reads x from B gets 0"
+        ));
+        assert!(error.contains("Ann gets 1, not 0"), "{error}");
+    }
+}
+
+#[test]
+fn any_member_of_a_group_can_stop_applying() {
+    for (member, other) in [("A", "B"), ("B", "A")] {
+        of_lines(&format!(
+            "leaders A, B, C  preset galera; {member} stops applying; Ann writes x = 1 via {other} gets done; wait 3 seconds; \
+             {member} has no x; {member} applies again; {member} has x = 1"
+        ));
+    }
+    assert!(error_of("leaders A, B; B stops applying").contains("that refuse conflicts"));
+}
+
+#[test]
+fn a_preset_of_another_system_gets_the_line_that_runs() {
+    for (wrong, right) in [
+        (
+            "leader A followers B, C  preset galera",
+            "leaders A, B, C  preset galera",
+        ),
+        ("leader A  preset galera", "leaders A, B  preset galera"),
+        (
+            "leaderless 3 copies; set /preset = galera",
+            "leaders A, B, C; set /preset = galera",
+        ),
+        (
+            "chain A, B, C; preset etcd",
+            "leader A followers B, C; preset etcd",
+        ),
+        (
+            "leaders A, B  preset cassandra",
+            "leaderless A, B, C  preset cassandra",
+        ),
+        (
+            "leaders A, C, E  preset dynamo",
+            "leaderless A, C, E, B  preset dynamo",
+        ),
+        (
+            "leaders A, B  preset mysql",
+            "leaders A, B  last to arrive wins",
+        ),
+        (
+            "leaders A, B, C  preset mysql-group-replication",
+            "leaders A, B, C  preset mysql-multi-primary",
+        ),
+    ] {
+        let text =
+            |system: &str| format!("{system}; Ann writes x = 1 gets done").replace("; ", "\n");
+        let offer = text_form::suggest(&text(wrong)).expect(wrong);
+        assert_eq!((offer.text, offer.still_false), (text(right), None));
+    }
+    let error = error_of("leaders A, B  preset mysql; Ann writes x = 1");
+    assert!(error.contains("Two asynchronous sources have no preset"));
 }
