@@ -77,7 +77,10 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             return;
         }
         let nodes = (0..self.world.nodes.len() as u8).map(NodeId);
-        for (from, to) in nodes.clone().flat_map(|from| nodes.clone().map(move |to| (from, to))) {
+        for (from, to) in nodes
+            .clone()
+            .flat_map(|from| nodes.clone().map(move |to| (from, to)))
+        {
             let [sender, receiver] = [from, to].map(Place::Node);
             let is_healed = one.contains(sender) && other.contains(receiver)
                 || other.contains(sender) && one.contains(receiver);

@@ -287,7 +287,7 @@ fn settings(system: &System, document: &Json) -> Vec<(String, Json)> {
     });
     let near = near.into_iter().flatten();
     let near = near.map(|(pointer, value)| (pointer.to_owned(), value));
-    let changes = system.changes.iter().cloned().filter(fits);
+    let changes = system.changes.iter().filter(|change| fits(change)).cloned();
     let all = [kind].into_iter().chain(near).chain(even);
     all.chain(changes).collect()
 }
