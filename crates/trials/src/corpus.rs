@@ -61,10 +61,6 @@ impl Published {
                 .lines()
                 .any(|line| line.starts_with(&correction))
         };
-        if released != fingerprint && !is_corrected() {
-            eprintln!("CORRECT {correction} {}", self.label());
-            return;
-        }
         assert!(
             released == fingerprint || is_corrected(),
             "only a wrong run may change: {correction} {}",

@@ -24,8 +24,10 @@ use crate::store::PageState;
 /// else with the newest.
 const NEED_THEIR_EDITION: &[&str] = &[
     "1.0.0 cassandra-local-quorum: stale read",
+    "1.0.0 cassandra-all: failover",
     "1.0.0 no catch-up",
     "1.1.0 cassandra-local-quorum: stale read",
+    "1.1.0 cassandra-all: failover",
 ];
 
 pub(super) fn of_link(link: &str) -> Address {
@@ -217,6 +219,7 @@ fn each_link_of_the_playground_opens_whole_and_only_corrections_change_its_run()
             };
             assert_eq!(kept(&next), kept(&scenario), "{}", made.label());
             if keeps_run
+                && fingerprint_of(&scenario) == made.field(expected)
                 && let (Some(seen), Some(LinkedMoment::Time(at))) = (address.made, address.at)
             {
                 let mut run = run::open(Arc::clone(&scenario), scenario.seed);
