@@ -45,6 +45,10 @@ fn cassandra_remembers_hints_and_deletions_through_a_long_outage() {
 fn cassandra_refuses_a_request_that_can_not_reach_its_level() {
     for (fault, repair) in [
         ("B crashes; C crashes", "B restarts; C restarts"),
+        (
+            "B crashes; C crashes; A crashes; A restarts",
+            "B restarts; C restarts",
+        ),
         ("cut A from B, C; wait 20 seconds", "heal"),
         (
             "B pauses; C pauses; wait 20 seconds",
@@ -154,6 +158,14 @@ fn no_members_crash_is_special_among_many_primaries() {
             );
         }
     }
+}
+
+#[test]
+fn galera_expels_two_members_that_fail_together_at_once() {
+    let waited_ms = longest_wait_ms(
+        "leaders A, B, C, D, E  preset galera; set /network/client_timeout_ms = 60000; A crashes; B crashes; Ann writes x = 1 via C gets done",
+    );
+    assert!((5_000..8_000).contains(&waited_ms), "{waited_ms}");
 }
 
 #[test]

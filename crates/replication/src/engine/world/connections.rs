@@ -50,7 +50,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         self.replica(to, |replica, ctx| replica.on_connection(from, is_open, ctx));
     }
 
-    /// After a fault, or after a node has come back: plans that each node learns whom it can't reach, if that lasts.
+    /// After a fault, or after a pause has ended: plans that each node learns whom it can't reach, if that lasts.
     pub(super) fn begin_gossip(&mut self) {
         let gossip_us = self.world.settings.options.gossip_us;
         for to in (0..self.world.nodes.len() as u8).map(NodeId) {

@@ -282,11 +282,14 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             let restarted = self.record(Kind::Restarted { node });
             self.cause = Some(restarted);
             self.tell_of_process(node, true, restarted);
-            self.begin_gossip();
             for client in &mut self.world.clients {
                 client.on_restart(node);
             }
             self.replica(node, |replica, ctx| replica.on_start(ctx));
+            if self.world.settings.options.gossip_us > 0 {
+                // A node that starts counts only those that it hears from.
+                self.end_gossip(node, u16::MAX);
+            }
         }
     }
 

@@ -379,7 +379,16 @@ impl Outages {
     fn has_order(&self, node: NodeId, structure: &Structure, settings: &Settings) -> bool {
         self.leads_all(|lead| {
             let is_near = lead.node == node || self.reaches(node, lead.node, structure);
-            is_near && self.runs(lead.node) && self.meets_its_rule(lead, structure, settings)
+            // A member that relays also waits until it hears from each of the others.
+            let mut members = structure
+                .replicas()
+                .filter(|it| lead.disconnected & it.bit() == 0);
+            let hears_all = settings.options.relay_after_us == 0
+                || members.all(|member| member == node || self.reaches(node, member, structure));
+            is_near
+                && hears_all
+                && self.runs(lead.node)
+                && self.meets_its_rule(lead, structure, settings)
         })
     }
 

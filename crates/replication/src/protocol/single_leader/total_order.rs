@@ -163,6 +163,7 @@ impl OneOrder {
             self.with_majority_at = Some(LocalTime(heard));
         }
         if heard.saturating_add(ctx.settings.failure_timeout_us as i64) <= ctx.now.0 {
+            self.with_majority_at = None;
             log.step_down(ctx);
             log.reset_leader(None);
         } else if log.committed > self.told {

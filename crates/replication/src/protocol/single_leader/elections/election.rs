@@ -285,6 +285,7 @@ impl Group {
         // An entry of an older epoch is committed only together with a later entry of this epoch.
         self.append(None, ctx);
         self.tick_heartbeat(ctx);
+        self.hurry_members(ctx);
         self.mind_last_leader(ctx);
         self.claim_other_partitions(ctx);
         self.settle(ctx);

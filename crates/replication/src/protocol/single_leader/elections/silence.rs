@@ -59,7 +59,7 @@ impl Group {
         }
     }
 
-    fn slow_round_trip_us(&self, ctx: GroupCtx<'_, '_>) -> u64 {
+    pub(crate) fn slow_round_trip_us(&self, ctx: GroupCtx<'_, '_>) -> u64 {
         let network = &ctx.settings.network;
         let slow_us = network.slow_round_trip_us(Place::Node(self.id), ctx.structure);
         slow_us.min(ctx.settings.failure_timeout_us / 4)

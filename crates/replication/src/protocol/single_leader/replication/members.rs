@@ -29,6 +29,18 @@ impl Group {
         }
     }
 
+    /// It has just been elected among equals. A member that was silent for as long as its predecessor must not get a second
+    /// timeout, so all have only a heartbeat and a slow round trip to answer.
+    pub(crate) fn hurry_members(&mut self, ctx: GroupCtx<'_, '_>) {
+        if !takes_turns(ctx.settings) && self.silence_among_equals_us(ctx).is_some() {
+            let grace_us = ctx.settings.heartbeat_us + self.slow_round_trip_us(ctx);
+            let spent_us = ctx.settings.failure_timeout_us.saturating_sub(grace_us);
+            for progress in &mut self.leading.progress {
+                progress.heard.0 = ctx.now.0 - spent_us as i64;
+            }
+        }
+    }
+
     /// Expels and admits members. Returns how many entries all other members have, or `u32::MAX` if none is waited for.
     fn held_by_members(&mut self, ctx: GroupCtx<'_, '_>) -> u32 {
         let Some(patience_us) = patience_us(ctx) else {
