@@ -1,13 +1,15 @@
-//! Finds the faults that cause a violation, by running the scenario again without them (counterfactual testing).
+//! Finds the faults that cause a violation or a failed request, by running the scenario again without them (counterfactual testing).
 //!
 //! A rerun keeps the seed. It also leaves out the faults that come after the violation, because those may cause another one.
 //! The violation recurs if its promise breaks at any time after the promise's previous violation. A wrong read recurs only in the same
 //! operation or by the same mechanism, so that lag in live traffic does not hide a failover.
+//! A failure recurs if the same operation fails or stalls, or one of the same kind that its client makes meanwhile.
 
 use std::sync::Arc;
 
 use serde_json::{Value as Json, json};
 
+use crate::measure::outage::failure::{Failure, failures};
 use crate::primitives::ids::OpId;
 use crate::primitives::ordered::sort_by_key;
 use crate::primitives::time::SimTime;
@@ -46,8 +48,13 @@ impl Fault {
 pub struct Culprit {
     /// The fault.
     pub fault: Fault,
-    /// The record in which it strikes. For a delivery, that is the sending.
-    pub record: Seq,
+    /// When it strikes, or would.
+    pub at: SimTime,
+    /// The record in which it strikes. For a delivery, that is the sending. `None` if another culprit has preempted it, as with a
+    /// crash of the leader while nobody leads.
+    pub record: Option<Seq>,
+    /// Whether it is one of several culprits of which any one is enough.
+    pub is_redundant: bool,
 }
 
 /// How a violation depends on the faults before it.
@@ -58,9 +65,9 @@ pub enum Dependence {
     NoFaults,
     /// It recurs without all faults.
     Independent,
-    /// It does not recur if any one of the culprits is left out.
+    /// It does not recur if any one of the culprits is left out. The redundant ones count as one.
     Each,
-    /// It recurs without any single fault, but not if all culprits are left out together.
+    /// All culprits are redundant: it recurs without any single fault, but not if all culprits are left out together.
     Together,
     /// No culprit was found, usually because the budget ran out.
     Unknown,
@@ -71,7 +78,7 @@ pub enum Dependence {
 pub struct RootCause {
     /// What the culprits mean.
     pub dependence: Dependence,
-    /// In the order of the run.
+    /// In the order of the run. The redundant ones come last, and the preempted ones last of those.
     pub culprits: Vec<Culprit>,
     /// How many reruns this rests on.
     pub runs: u32,
@@ -79,7 +86,7 @@ pub struct RootCause {
     pub untested: usize,
 }
 
-/// The reruns of one run. Its violations share them, but each has the whole budget, so no result depends on an earlier one.
+/// The reruns of one run. Its violations and failures share them, but each has the whole budget, so no result depends on an earlier one.
 #[derive(Debug, Default)]
 pub struct Reruns(Vec<Rerun>);
 
@@ -91,6 +98,7 @@ struct Rerun {
     /// Its first record that differs from the original's.
     diverges: Option<(Seq, Option<Kind>)>,
     violations: Vec<Signature>,
+    failures: Vec<Failure>,
     /// When a limit cut it short.
     cut_short: Option<SimTime>,
 }
@@ -123,48 +131,80 @@ impl Signature {
 impl Reruns {
     /// The root cause of a violation of `run`, which must be the same run in each call.
     pub fn root_cause(&mut self, run: &dyn Run, violation: &Violation) -> RootCause {
-        let (earlier, later) = faults_around(run, violation.at);
         let own = Signature::of(run, violation);
         let others = run.violations().iter().map(|it| Signature::of(run, it));
         let previous = others.filter(|it| it.promise == own.promise && it.at < own.at);
+        let previous = previous.map(|it| it.at).max();
+        let is_same = |other: &Signature| {
+            let is_alike = own.op.is_none() || other.mechanisms.repeat(own.mechanisms);
+            let is_same_op = own.op.is_some() && other.op == own.op;
+            other.promise == own.promise && (is_same_op || is_alike && Some(other.at) > previous)
+        };
+        self.search(run, violation.at, &|rerun| rerun.violations.iter().any(is_same))
+    }
+
+    /// The same for a request that failed or stalled.
+    pub fn failure_cause(&mut self, run: &dyn Run, own: &Failure) -> RootCause {
+        let is_same = |other: &Failure| {
+            let is_alike = (other.op.client, other.is_write()) == (own.op.client, own.is_write());
+            other.op == own.op || is_alike && other.began < own.ended && own.began < other.ended
+        };
+        self.search(run, own.last, &|rerun| rerun.failures.iter().any(is_same))
+    }
+
+    /// `last` is the record of the harm.
+    fn search(&mut self, run: &dyn Run, last: Seq, recurs: &dyn Fn(&Rerun) -> bool) -> RootCause {
+        let (earlier, later) = faults_around(run, last);
         let mut search = Search {
             reruns: self,
             run,
-            violation,
-            own,
-            previous: previous.map(|it| it.at).max(),
-            later,
+            last,
+            recurs,
+            later: Vec::from_iter(later.into_iter().map(|(_, fault)| fault)),
             used: Vec::new(),
         };
-        let (mut struck, mut culprits, mut untested) = (Vec::new(), Vec::new(), 0);
-        // An entry of the script that does nothing in this run may strike in another one.
-        let mut all = Vec::new();
-        for fault in earlier.into_iter().rev() {
+        let (mut culprits, mut others, mut untested) = (Vec::new(), Vec::new(), 0);
+        for (at, fault) in earlier.into_iter().rev() {
             let Some((rerun, recurs)) = search.without(&[fault]) else {
                 untested += 1;
                 continue;
             };
             let record = search.strike(fault, &search.reruns.0[rerun]);
-            let culprit = record.map(|record| Culprit { fault, record });
-            all.extend((culprit.is_some() || matches!(fault, Fault::Script(_))).then_some(fault));
-            struck.extend(culprit);
-            culprits.extend(culprit.filter(|_| !recurs));
+            let culprit = Culprit {
+                fault,
+                at: record.map_or(at, |seq| run.records()[seq.index()].at),
+                record,
+                is_redundant: recurs,
+            };
+            match (record, fault) {
+                (Some(_), _) if !recurs => culprits.push(culprit),
+                // An entry of the script that does nothing in this run may strike in another one.
+                (Some(_), _) | (None, Fault::Script(_)) => others.push(culprit),
+                (None, Fault::Delivery(_)) => {}
+            }
         }
-        let dependence = if !culprits.is_empty() {
-            Dependence::Each
-        } else if untested > 0 {
-            Dependence::Unknown
-        } else if struck.is_empty() {
-            Dependence::NoFaults
-        } else if search.without(&all).is_some_and(|(_, recurs)| recurs) {
-            Dependence::Independent
-        } else if search.is_prevented(&struck) {
-            culprits = search.minimised(struck);
-            Dependence::Together
-        } else {
-            Dependence::Unknown
+        let has_struck = |all: &[Culprit]| all.iter().any(|culprit| culprit.record.is_some());
+        let is_open = untested == 0 && has_struck(&others);
+        let needs_others = is_open.then(|| search.is_prevented(&others)).flatten();
+        let mut redundant = match needs_others {
+            Some(true) => search.minimised(others),
+            _ => Vec::new(),
         };
-        sort_by_key(&mut culprits, |it| (0, it.record.0.into()));
+        if redundant.len() < 2 || !has_struck(&redundant) {
+            redundant.clear();
+        }
+        let dependence = match needs_others {
+            _ if !culprits.is_empty() => Dependence::Each,
+            _ if !redundant.is_empty() => Dependence::Together,
+            _ if untested == 0 && !is_open => Dependence::NoFaults,
+            Some(false) => Dependence::Independent,
+            _ => Dependence::Unknown,
+        };
+        culprits.extend(redundant.into_iter().map(|culprit| Culprit { is_redundant: true, ..culprit }));
+        sort_by_key(&mut culprits, |it| {
+            let order = it.record.map_or(u32::MAX, |seq| seq.0);
+            (it.is_redundant.into(), order.into())
+        });
         RootCause {
             dependence,
             culprits,
@@ -174,14 +214,14 @@ impl Reruns {
     }
 }
 
-/// The search for one violation.
+/// The search for one violation or failure.
 struct Search<'a> {
     reruns: &'a mut Reruns,
     run: &'a dyn Run,
-    violation: &'a Violation,
-    own: Signature,
-    /// When its promise was last broken before.
-    previous: Option<SimTime>,
+    /// The record of the harm.
+    last: Seq,
+    /// Whether a rerun has the same harm.
+    recurs: &'a dyn Fn(&Rerun) -> bool,
     /// The faults that each rerun leaves out.
     later: Vec<Fault>,
     /// The indexes of the reruns that count towards its budget.
@@ -207,29 +247,22 @@ impl Search<'_> {
             }
             self.used.push(index);
         }
-        let (rerun, own) = (&reruns[index], self.own);
-        let is_same = |other: &Signature| {
-            let is_alike = own.op.is_none() || other.mechanisms.repeat(own.mechanisms);
-            let is_same_op = own.op.is_some() && other.op == own.op;
-            other.promise == own.promise
-                && (is_same_op || is_alike && Some(other.at) > self.previous)
-        };
-        let recurs = rerun.violations.iter().any(is_same);
-        let is_inconclusive = rerun.cut_short.is_some_and(|end| end < own.at);
-        Some((index, recurs || is_inconclusive))
+        let (rerun, at) = (&reruns[index], self.run.records()[self.last.index()].at);
+        let is_inconclusive = rerun.cut_short.is_some_and(|end| end < at);
+        Some((index, (self.recurs)(rerun) || is_inconclusive))
     }
 
-    /// Whether a rerun shows that the violation does not recur without these.
-    fn is_prevented(&mut self, culprits: &[Culprit]) -> bool {
+    /// Whether the harm does not recur without these. `None` if no rerun could be made.
+    fn is_prevented(&mut self, culprits: &[Culprit]) -> Option<bool> {
         let faults = Vec::from_iter(culprits.iter().map(|culprit| culprit.fault));
-        self.without(&faults).is_some_and(|(_, recurs)| !recurs)
+        self.without(&faults).map(|(_, recurs)| !recurs)
     }
 
     /// Puts back each fault with which the violation still does not recur.
     fn minimised(&mut self, mut left_out: Vec<Culprit>) -> Vec<Culprit> {
         for index in (0..left_out.len()).rev() {
             let culprit = left_out.remove(index);
-            if !self.is_prevented(&left_out) {
+            if self.is_prevented(&left_out) != Some(true) {
                 left_out.insert(index, culprit);
             }
         }
@@ -239,7 +272,7 @@ impl Search<'_> {
     /// The record in which a fault strikes: there the rerun without it diverges. `None` if it does no harm before the violation.
     fn strike(&self, fault: Fault, rerun: &Rerun) -> Option<Seq> {
         let (from, instead) = rerun.diverges?;
-        let records = (self.run.records()).get(from.index()..=self.violation.at.index())?;
+        let records = (self.run.records()).get(from.index()..=self.last.index())?;
         let Fault::Script(entry) = fault else {
             // A delivery may also make a message faster.
             let arrival = |kind| match kind {
@@ -287,6 +320,9 @@ impl Rerun {
             violations.extend(own.map(|it| Signature::of(run.as_ref(), it)));
             spent += run.records().len();
         }
+        // The redirected run is the one in which clients find their leader.
+        let served = redirected.as_ref().unwrap_or(&run);
+        let failures = failures(served.scenario(), served.records(), served.now());
         let records = run.records();
         let diverges = first_divergence(original.records(), records);
         let is_limit = |(end, _): &(End, SimTime)| !matches!(end, End::Time | End::Quiet);
@@ -295,6 +331,7 @@ impl Rerun {
             records: spent,
             diverges: diverges.map(|seq| (seq, records.get(seq.index()).map(|it| it.kind))),
             violations,
+            failures,
             cut_short: run.ended().filter(is_limit).map(|(_, at)| at),
         })
     }
@@ -337,8 +374,11 @@ fn following_the_leader(original: &dyn Run, rerun: &dyn Run) -> Option<Scenario>
     Scenario::from_document(document?).ok()
 }
 
+/// Faults, and when they are due.
+type Timetable = Vec<(SimTime, Fault)>;
+
 /// The faults up to a record, in order of time, and those after it.
-fn faults_around(run: &dyn Run, last: Seq) -> (Vec<Fault>, Vec<Fault>) {
+fn faults_around(run: &dyn Run, last: Seq) -> (Timetable, Timetable) {
     let (scenario, records) = (run.scenario(), run.records());
     let script = scenario.script.iter().filter(|entry| is_fault(&entry.does));
     let mut faults = Vec::from_iter(script.map(|entry| (entry.at, Fault::Script(entry.entry))));
@@ -354,9 +394,8 @@ fn faults_around(run: &dyn Run, last: Seq) -> (Vec<Fault>, Vec<Fault>) {
     }
     sort_by_key(&mut faults, |(at, _)| (at.0, 0));
     let count = faults.partition_point(|(at, _)| *at <= records[last.index()].at);
-    let mut earlier = Vec::from_iter(faults.into_iter().map(|(_, fault)| fault));
-    let later = earlier.split_off(count);
-    (earlier, later)
+    let later = faults.split_off(count);
+    (faults, later)
 }
 
 fn is_fault(does: &Intervention) -> bool {

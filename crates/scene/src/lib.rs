@@ -46,13 +46,13 @@ pub use narration::captions::{
     promise_rows, state_caption, verdict_words,
 };
 pub use narration::compare::{Course, OutcomeRow, RunSummary, course, outcome_rows};
-pub use narration::fixes::{BeforeAfter, FixRow, fix_rows};
+pub use narration::fixes::{BeforeAfter, FixRow, fix_rows, price as fix_price};
 pub use narration::reading_time::reading_ms;
 pub use narration::text_alternative::{text_alternative, true_values};
 pub use options::SceneOptions;
 pub use phrases::events::{event_words, foremost_event, log_words};
 pub use phrases::promises::{plain_words, unsure_promises};
-pub use phrases::root_cause::{RootCauseWords, root_cause_words};
+pub use phrases::root_cause::{RootCauseWords, failure_cause_words, root_cause_words};
 pub use phrases::settings::{
     ack_when_words, ack_words, leader_reads_words, quorum_words, reads_words, with_amount,
 };

@@ -125,14 +125,18 @@ fn confirmed(name: &str, document: Json) -> Vec<RootCause> {
         assert!(cause.untested == 0 && breaks(&[]), "{case}");
         match cause.dependence {
             Dependence::Each => {
+                let count = cause.culprits.iter().filter(|it| !it.is_redundant).count();
+                let (needed, redundant) = named.split_at(count);
                 for pointer in named.iter().chain(&of_script) {
                     let alone = std::slice::from_ref(pointer);
-                    let is_right = match named.contains(pointer) {
-                        true => !recurs(alone),
-                        false => breaks(alone) || is_idle(run, pointer),
+                    let is_right = if needed.contains(pointer) {
+                        !recurs(alone)
+                    } else {
+                        breaks(alone) || is_idle(run, pointer)
                     };
                     assert!(is_right, "{pointer} of {case}");
                 }
+                assert!(redundant.is_empty() || !recurs(redundant), "{case}");
             }
             Dependence::Together => assert!(named.len() > 1 && !recurs(&named), "{case}"),
             Dependence::Independent | Dependence::NoFaults => {
@@ -141,8 +145,12 @@ fn confirmed(name: &str, document: Json) -> Vec<RootCause> {
             Dependence::Unknown => assert!(named.is_empty(), "{case}"),
         }
         for culprit in &cause.culprits {
+            let Some(strike) = culprit.record else {
+                assert!(culprit.is_redundant, "{case}");
+                continue;
+            };
             let entry = run.scenario().document.pointer(&culprit.fault.pointer());
-            let field = field_of(run.records()[culprit.record.index()].kind).expect("a fault");
+            let field = field_of(run.records()[strike.index()].kind).expect("a fault");
             assert!(entry.is_some_and(|it| it.get(field).is_some()), "{case}");
         }
         cause
@@ -199,6 +207,29 @@ fn two_faults_of_which_either_is_enough_are_named_together() {
     let named = Vec::from_iter(cause.culprits.iter().map(|it| it.fault.pointer()));
     assert_eq!(cause.dependence, Dependence::Together);
     assert_eq!(named, ["/script/0", "/script/2"]);
+}
+
+/// The culprits of the lost write, and whether each is redundant and has struck.
+fn culprits_of_lost_write(script: Json) -> Vec<(String, bool, bool)> {
+    let document = json!({
+        "version": 1, "title": "A lost write", "protocol": { "kind": "single_leader", "nodes": 3 },
+        "network": { "replication_lag_ms": 10, "client_ms": 1 }, "limits": { "time_ms": 3000 }, "script": script,
+        "clients": [{ "name": "Alice", "does": [{ "wait_ms": 200, "write": { "x": 1 } }] }],
+    });
+    let causes = confirmed("a lost write", document);
+    let culprits = causes[0].culprits.iter();
+    Vec::from_iter(culprits.map(|it| (it.fault.pointer(), it.is_redundant, it.record.is_some())))
+}
+
+#[test]
+fn a_preempted_crash_is_named_with_the_one_that_came_first() {
+    let found = culprits_of_lost_write(json!([
+        { "at_ms": 190, "slow": "L", "from": ["F1", "F2"], "by_ms": 2000 },
+        { "at_ms": 250, "crash": "leader" }, { "at_ms": 260, "crash": "leader" },
+    ]));
+    let expected = [(0, false, true), (1, true, true), (2, true, false)];
+    let expected = expected.map(|(entry, redundant, struck)| (format!("/script/{entry}"), redundant, struck));
+    assert_eq!(found, expected);
 }
 
 #[test]

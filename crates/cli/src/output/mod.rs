@@ -7,6 +7,7 @@
 //! On a terminal, text for people fits the width and has colours. A pipe gets neither line breaks nor colours added.
 
 pub mod destination;
+pub mod failure;
 pub mod files;
 mod layout;
 pub mod report;

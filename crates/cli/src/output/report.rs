@@ -13,6 +13,7 @@ use replication::warning::{beyond_the_model, is_unsure};
 use scene::survey::UNCHECKED;
 use serde::{Serialize, Serializer};
 
+use crate::output::failure::FailedRequests;
 use crate::output::violation::{Explainer, First};
 use crate::output::{BAD, FAINT, GOOD, TITLE, Text, UNSURE};
 
@@ -34,6 +35,9 @@ pub struct RunReport {
     pub ended_at_us: u64,
     /// How each promise stands at the end.
     pub promises: ByPromise<PromiseReport, Promise>,
+    /// The requests that failed or stalled, by kind.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub failed_requests: Vec<FailedRequests>,
     /// What was measured.
     pub metrics: Metrics,
     /// How many acknowledged writes only regions have whose leader is down.
@@ -90,6 +94,7 @@ impl RunReport {
                     .map(|promise| (promise, judged(run, promise, &mut explainer)))
                     .collect(),
             ),
+            failed_requests: explainer.failures(),
             metrics: measure_run(run),
             acked_writes_away: writes_away(run.scenario(), run.records()),
             beyond_the_model: beyond_the_model(run.scenario()),
@@ -157,6 +162,9 @@ impl RunReport {
         );
         text.append(caveat(self.caveat.as_deref()));
         self.verdicts(&mut text);
+        for failed in &self.failed_requests {
+            failed.write(&mut text);
+        }
         writeln!(text);
         for (name, value) in self.measurements() {
             writeln!(text, "{name:19}  {value}");
@@ -181,9 +189,7 @@ impl RunReport {
                 Some((title, _)) => writeln!(text, "see “{title}”"),
                 None => {
                     writeln!(text, "{}", first.opening);
-                    for fault in &first.cause.faults {
-                        writeln!(text, "         - {}", fault.sentence);
-                    }
+                    first.cause.write_faults(text);
                     explained.push((title, first));
                 }
             }
@@ -306,7 +312,7 @@ fn in_words(latency: Option<Latency>) -> String {
 }
 
 /// Microseconds, written in milliseconds.
-struct Ms(u64);
+pub(super) struct Ms(pub u64);
 
 impl fmt::Display for Ms {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

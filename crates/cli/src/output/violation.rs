@@ -1,12 +1,16 @@
 //! The report on one violation: what happened, and the faults that caused it.
 
+use replication::measure::outage::failure::{failures, first_of_each_kind};
 use replication::promise::{Promise, Violation};
-use replication::root_cause::{Dependence, Reruns};
+use replication::root_cause::{Dependence, Reruns, RootCause};
 use replication::run::Run;
 use replication::trace::Seq;
 use scene::SceneIndex;
 use serde::Serialize;
 use text::language::sentences;
+
+use crate::output::Text;
+use crate::output::failure::FailedRequests;
 
 /// The first violation of a promise.
 #[derive(Debug, Serialize)]
@@ -45,11 +49,14 @@ pub struct CausingFault {
     pub pointer: String,
     /// When it strikes, in simulated time.
     pub at_us: u64,
+    /// Whether it is one of several of which any one is enough.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub redundant: bool,
     /// What happens.
     pub sentence: String,
 }
 
-/// Explains the violations of one run.
+/// Explains the violations and the failed requests of one run.
 pub struct Explainer<'a> {
     run: &'a dyn Run,
     index: SceneIndex,
@@ -72,35 +79,68 @@ impl<'a> Explainer<'a> {
         Some(self.explain(violations.find(|it| it.promise == promise)?))
     }
 
+    /// The reports on the requests that failed or stalled.
+    pub fn failures(&mut self) -> Vec<FailedRequests> {
+        let run = self.run;
+        let kinds = first_of_each_kind(&failures(run.scenario(), run.records(), run.now()));
+        let explain = |(first, count)| {
+            self.index.update(run);
+            let cause = self.reruns.failure_cause(run, &first);
+            let words = scene::failure_cause_words(run, &self.index, &first, &cause);
+            FailedRequests::of(run, &first, count, words.summary, Cause::of(&cause, words.culprits))
+        };
+        kinds.into_iter().map(explain).collect()
+    }
+
     fn explain(&mut self, violation: &Violation) -> First {
-        let (run, at_us) = (self.run, |seq: Seq| self.run.records()[seq.index()].at.0);
+        let run = self.run;
         self.index.update(run);
         let cause = self.reruns.root_cause(run, violation);
         let words = scene::root_cause_words(run, &self.index, violation, &cause);
         let opening = sentences(&[&violation.sentence, &words.summary]);
-        let sentence = sentences(&[&opening, &sentences(&words.culprits)]);
-        let faults = cause.culprits.iter().zip(words.culprits);
-        let faults = faults.map(|(culprit, sentence)| CausingFault {
-            pointer: culprit.fault.pointer(),
-            at_us: at_us(culprit.record),
-            sentence,
-        });
+        let cause = Cause::of(&cause, words.culprits);
         First {
-            sentence,
-            at_us: at_us(violation.at),
-            cause: Cause {
-                depends_on: match cause.dependence {
-                    Dependence::NoFaults | Dependence::Independent => "none",
-                    Dependence::Each => "each",
-                    Dependence::Together => "together",
-                    Dependence::Unknown => "unknown",
-                },
-                faults: faults.collect(),
-                runs: cause.runs,
-                untested: cause.untested,
-            },
+            sentence: sentences(&[&opening, &cause.sentences()]),
+            at_us: run.records()[violation.at.index()].at.0,
+            cause,
             opening,
             evidence: violation.evidence.clone(),
+        }
+    }
+}
+
+impl Cause {
+    /// `words` has a text for each culprit.
+    fn of(cause: &RootCause, words: Vec<String>) -> Self {
+        let faults = cause.culprits.iter().zip(words);
+        let faults = faults.map(|(culprit, sentence)| CausingFault {
+            pointer: culprit.fault.pointer(),
+            at_us: culprit.at.0,
+            redundant: culprit.is_redundant,
+            sentence,
+        });
+        Cause {
+            depends_on: match cause.dependence {
+                Dependence::NoFaults | Dependence::Independent => "none",
+                Dependence::Each => "each",
+                Dependence::Together => "together",
+                Dependence::Unknown => "unknown",
+            },
+            faults: faults.collect(),
+            runs: cause.runs,
+            untested: cause.untested,
+        }
+    }
+
+    /// The faults in one paragraph.
+    pub fn sentences(&self) -> String {
+        sentences(&Vec::from_iter(self.faults.iter().map(|fault| &fault.sentence)))
+    }
+
+    /// Writes the faults as a list.
+    pub fn write_faults(&self, text: &mut Text) {
+        for fault in &self.faults {
+            writeln!(text, "         - {}", fault.sentence);
         }
     }
 }

@@ -37,7 +37,7 @@ impl FixSearch {
     }
 
     /// The numbers of the changes to advise, in order: those that hold or, without any, those that come closest. It leaves out
-    /// what the real system is not known to have, a setting that it has named already, and a combination if one part is enough.
+    /// what the real system is not known to have, a setting that it has named already, and a fix if one that asks for less is enough.
     #[doc(hidden)]
     pub fn advice(&self) -> Vec<usize> {
         let mut usable = self.tried();
@@ -52,7 +52,9 @@ impl FixSearch {
                     && self.drawbacks(part) <= self.drawbacks(tried.number)
             };
             let repeats = |it: &usize| self.system.is_same_setting(self.fix(*it), tried.fix);
-            if !self.parts(tried.number).any(is_enough) && !advice.iter().any(repeats) {
+            let is_lesser = |it: &usize| self.system.asks_less(self.fix(*it), tried.fix);
+            let mut lesser = self.parts(tried.number).chain((0..self.of()).filter(is_lesser));
+            if !lesser.any(is_enough) && !advice.iter().any(repeats) {
                 advice.push(tried.number);
             }
         }

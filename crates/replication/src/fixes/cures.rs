@@ -5,7 +5,7 @@ use text::msg;
 use super::computed::wrong_clocks;
 use crate::promise::Causes;
 use crate::protocol::write_wait::write_quorum;
-use crate::scenario::{Ack, Intervention, Promotion, ReadPolicy, Scenario, Stream};
+use crate::scenario::{Ack, Intervention, LeaderReads, Promotion, ReadPolicy, Scenario, Stream};
 
 /// The id of a fix, and why it should help.
 type Suggestion = (&'static str, &'static str);
@@ -24,11 +24,13 @@ const RIGHT_CLOCKS: Suggestion = (
 );
 
 #[rustfmt::skip]
-const CURES: [(Causes, IsIn, Suggestion); 7] = [
+const CURES: [(Causes, IsIn, Suggestion); 8] = [
     (Causes::STALLED, |it| matches!(it.settings.reads, ReadPolicy::LagBudget { .. }),
         ("lag_budget", msg!("Nobody reads from copies that say they are far behind. But the newest writes may still be missing."))),
     (Causes::DISCONNECTED, |it| it.settings.options.refuses_stale_reads,
         ("refuse_stale_reads", msg!("A follower that has lost its leader sends its readers away. But it needs some time to notice that."))),
+    (Causes::STALLED.and(Causes::DISCONNECTED), |it| it.settings.options.followers_confirm && it.settings.leader_reads == LeaderReads::Confirmed,
+        ("followers_confirm", msg!("A follower answers only once it shows all that the leader has committed."))),
     (Causes::UNCLEAN_ELECTION, |it| matches!(it.settings.ack, Ack::InSync { unclean: false, .. }),
         ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads."))),
     (Causes::SHRUNKEN_SET, |it| matches!(it.settings.ack, Ack::InSync { min: 2.., .. }), IN_SYNC),

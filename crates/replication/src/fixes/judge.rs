@@ -107,6 +107,8 @@ pub(super) struct Case {
     pub trials: Trials,
     /// The promises that its real system can break in a way that the model leaves out.
     pub unsure: Vec<Promise>,
+    /// Whether a failover of its real system can lose an acknowledged write in such a way.
+    pub can_lose_writes: bool,
     removes: Causes,
     guards_failover: bool,
     changes_only_clients: bool,
@@ -155,6 +157,7 @@ impl FixJudge {
             own: None,
             trials: Trials::new(story, &changed, self.budget),
             unsure: beyond_the_model(&changed),
+            can_lose_writes: false,
             removes: cures::removed(story, &changed),
             guards_failover,
             changes_only_clients: !guards_failover
@@ -289,10 +292,17 @@ impl<'a> Judgement<'a> {
             FixEffect::Untested if !is_complete => Finding::Untested,
             _ if !is_complete => Finding::Unproven,
             _ if self.has_stopped() || !self.is_tested() => Finding::Untested,
-            _ if self.harm.is_some_and(|it| self.case.unsure.contains(&it)) => Finding::Unproven,
+            _ if self.is_unsure() => Finding::Unproven,
             _ if self.breaks().is_empty() => Finding::Holds,
             _ => Finding::HoldsBut,
         }
+    }
+
+    /// Whether the real system can do the harm in a way that the model leaves out.
+    pub fn is_unsure(self) -> bool {
+        let is_about_loss = self.harm == Some(Promise::NoAckedWriteLost) || self.saves_write();
+        self.harm.is_some_and(|it| self.case.unsure.contains(&it))
+            || self.case.can_lose_writes && is_about_loss
     }
 
     /// Whether more runs can't change the finding.

@@ -47,6 +47,8 @@ mod cost;
 mod cures;
 mod judge;
 mod one_read;
+#[doc(hidden)]
+pub mod outage;
 mod pairs;
 mod rebuild;
 mod sample;

@@ -13,9 +13,9 @@ use super::pairs::{self, PAIRS_OFFERED};
 use super::schedule::Budget;
 use super::systems::{Effort, InSystem, RealSystem};
 use super::{
-    Fix, Price, TIME_LIMIT, Task, TaskResult, Timing, Trial, candidates_under, differs, entry_of,
+    Fix, Price, Sample, TIME_LIMIT, Task, TaskResult, Timing, Trial, candidates_under, differs, entry_of,
 };
-use crate::promise::{Promise, State};
+use crate::promise::{Causes, Promise, State};
 use crate::scenario::Scenario;
 
 /// A search for what keeps a promise. It gives the next [`Task`], and takes the result.
@@ -153,8 +153,10 @@ impl FixSearch {
                 .cases()
                 .all(|it| differs(&changed, &self.judge.cases[it].scenario))
         {
+            let case = self.judge.add(Arc::new(changed));
+            self.judge.cases[case].can_lose_writes = self.system.can_lose_writes(&fix);
             self.candidates.push(Candidate {
-                case: self.judge.add(Arc::new(changed)),
+                case,
                 effort: self.system.effort(&fix),
                 parts: entry_of(&fix.id).unwrap_or_default()["parts"].take(),
                 fix,
@@ -332,15 +334,31 @@ impl FixSearch {
     }
 
     /// If the change with this number holds, but stops all writes under some fault: "safe, but writes wait while B is down".
+    /// The first two words are there only if it [is safe](Self::is_safe).
     #[doc(hidden)]
     pub fn outage(&self, number: usize) -> Option<String> {
         let judgement = self.judgement(number);
         let faults = judgement
             .outage()
             .filter(|_| judgement.finding() <= Finding::Unproven)?;
-        Some(
-            tr!(context: "said of a fix", "safe, but {writes_stop}", writes_stop = faults.stop_writes(self.judge.story())),
-        )
+        let writes_stop = faults.stop_writes(self.judge.story());
+        Some(if self.is_safe(number) {
+            tr!(context: "said of a fix", "safe, but {writes_stop}")
+        } else {
+            writes_stop
+        })
+    }
+
+    /// Whether the change with this number holds, and no acknowledged write is known to be lost with it.
+    #[doc(hidden)]
+    pub fn is_safe(&self, number: usize) -> bool {
+        let judgement = self.judgement(number);
+        let loses = |runs: &Sample| runs.broken(Promise::NoAckedWriteLost) > 0;
+        let fails_over = judgement.remaining_causes().intersects(Causes::FAILOVER);
+        let can_lose = judgement.case.can_lose_writes
+            || loses(judgement.case.trials.seeds())
+            || self.remark(number).is_some() && (fails_over || self.promise == Promise::NoAckedWriteLost);
+        judgement.finding() == Finding::Holds && !can_lose
     }
 
     /// The name of the scenario's real system, if that does not have the change with this number.
@@ -369,9 +387,7 @@ impl FixSearch {
             _ if tried.finding <= Finding::HoldsBut && !judgement.is_mostly_tested() => {
                 tr!(context: "said of a promise", "not broken in {runs} runs of the story, and the incident does not come back if clients go on", runs = grouped(tried.seeds.tried.into()))
             }
-            _ if tried.finding == Finding::Unproven
-                && judgement.case.unsure.contains(&self.promise) =>
-            {
+            _ if tried.finding == Finding::Unproven && judgement.is_unsure() => {
                 tr!(context: "a promise", "unsure: kept here, but the real system can break it")
                     .to_owned()
             }

@@ -13,8 +13,11 @@
 //!
 //! A text names all that its fix changes. If the setting works differently, `does` has the `changes` to test it with, `for` these
 //! fixes, and optionally only in clusters of at least `min_nodes`. If it does less than the fix, `only_for` lists the promises that it
-//! keeps. If several fixes fail only one promise, `not_for` lists them under it. `same_setting` groups the fixes that use one setting.
+//! keeps. If several fixes fail only one promise, `not_for` lists them under it. `same_setting` groups the fixes that use one setting,
+//! each before those that ask for more.
 //! If W and R can only have some sizes, `levels` has their names. `real_settings_sources.json` has a source for each entry.
+//! `can_lose_writes` lists the fixes with which the real system can still lose an acknowledged write, although the model doesn't.
+//! `real_settings_outages.json` adds the cures of outages, which the web app does not need.
 
 use serde::Serialize;
 use serde_json::Value as Json;
@@ -131,6 +134,21 @@ impl RealSystem {
             || how(one).is_some_and(|it| Some(it) == how(other))
     }
 
+    /// Whether `lesser` uses the same setting as `fix`, and asks for less besides.
+    pub(super) fn asks_less(&self, lesser: &Fix, fix: &Fix) -> bool {
+        let mut groups = self.entries.iter().flat_map(|it| items(&it["same_setting"]));
+        groups.any(|group| {
+            let mut later = items(group).skip_while(|id| **id != lesser.id).skip(1);
+            later.any(|id| *id == fix.id)
+        })
+    }
+
+    /// Whether a failover of the real system can lose an acknowledged write in spite of this fix, or of one half of this pair.
+    pub(super) fn can_lose_writes(&self, fix: &Fix) -> bool {
+        let mut lists = self.entries.iter().map(|it| &it["can_lose_writes"]);
+        lists.any(|ids| fix.id.split('+').any(|id| has_fix(ids, id)))
+    }
+
     /// Without a real system, every fix is a setting.
     pub(super) fn effort(&self, fix: &Fix) -> Effort {
         let in_one = |entry: &Json| match self.in_system(entry, fix).map(|it| it.support) {
@@ -167,6 +185,24 @@ impl RealSystem {
             promise: Some(promise),
             ..self
         }
+    }
+
+    /// The same system, which also has its settings for the cures of outages.
+    pub(super) fn with_outage_settings(mut self) -> Self {
+        let table = outage_table();
+        for entry in &mut self.entries {
+            for (id, same) in SAME_CELLS {
+                entry["fixes"][id] = entry["fixes"][same].clone();
+            }
+            for field in ["like", "name"] {
+                let more = &table[entry[field].as_str().unwrap_or_default()];
+                for (id, cell) in more["fixes"].as_object().into_iter().flatten() {
+                    entry["fixes"][id] = cell.clone();
+                }
+                entry["does"] = items(&entry["does"]).chain(items(&more["does"])).cloned().collect();
+            }
+        }
+        self
     }
 
     /// A fix with all that the system's setting for it brings along. Otherwise a verdict would be about another change
@@ -307,7 +343,7 @@ impl RealSystem {
     /// Puts the numbers of the scenario and the fix into a setting. `None` if the system has no level for the fix's W or R.
     fn filled_in(&self, entry: &Json, how: &str, fix: &Fix) -> Option<String> {
         let set = |pointer| number_in(fix, pointer);
-        let nodes = u64::from(self.nodes);
+        let (nodes, min) = (set("/protocol/nodes").max(self.nodes.into()), set("/protocol/ack/min"));
         let level = |size: u64| match self.levels(entry).find(|level| level.1 == size) {
             Some((name, _)) => Some(name),
             None => (size == 0 || entry["levels"].is_null()).then_some(""),
@@ -324,6 +360,11 @@ impl RealSystem {
                 ("timeout_ms", &timeout_ms),
                 ("timeout_s", &timeout_ms.div_ceil(1000)),
                 ("retry_s", &self.retry_s(timeout_ms)),
+                ("ack_timeout_ms", &set("/protocol/ack/timeout_ms")),
+                ("acks", &(set("/protocol/ack/any") + set("/protocol/ack/k"))),
+                ("min", &min),
+                ("min_followers", &min.saturating_sub(1)),
+                ("copies", &set("/protocol/copies")),
                 ("w", &w),
                 ("r", &r),
                 ("w_level", &level(w)?),
@@ -404,6 +445,19 @@ fn table() -> Vec<Json> {
         }
     }
     systems
+}
+
+/// The cures of outages that use the setting of a fix, with another value.
+const SAME_CELLS: [(&str, &str); 3] = [
+    ("faster_failover", "patience"),
+    ("lower_w", "higher_w"),
+    ("lower_r", "higher_r"),
+];
+
+/// By the name of a system: its `fixes` and `does` for the cures of outages.
+fn outage_table() -> Json {
+    serde_json::from_str(include_str!("../../real_settings_outages.json"))
+        .expect("the real settings are JSON: a test reads them")
 }
 
 /// What a system has for the fix with this id, which is `whole` or one half of it.
@@ -490,6 +544,7 @@ mod tests {
             let described = items(&system["does"]).map(|it| &it["for"]);
             for id in described
                 .chain(items(&system["same_setting"]))
+                .chain([&system["can_lose_writes"]])
                 .flat_map(items)
             {
                 assert!(fixes.iter().any(|fix| fix["id"] == *id), "{id}");
@@ -521,7 +576,9 @@ mod tests {
             let sources = sources[system["name"].as_str().unwrap()]
                 .as_object()
                 .unwrap();
+            let more = &outage_table()[system["name"].as_str().unwrap()]["fixes"];
             let cells = system["fixes"].as_object().unwrap().iter();
+            let cells = cells.chain(more.as_object().into_iter().flatten());
             let named = cells.filter(|(_, cell)| cell.is_string() || cell.is_object());
             assert_eq!(named.clone().count(), sources.len(), "{}", system["name"]);
             for (id, _) in named {

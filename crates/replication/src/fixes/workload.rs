@@ -360,7 +360,7 @@ pub(super) fn fault_times_us(scenario: &Scenario) -> Vec<u64> {
 }
 
 /// How long it takes until a failover is over and every timer of a fix has run out.
-fn settling_time_us(scenario: &Scenario) -> u64 {
+pub(super) fn settling_time_us(scenario: &Scenario) -> u64 {
     let settings = &scenario.settings;
     let window_us = match settings.reads {
         ReadPolicy::LeaderAfterWrite { window_us } => window_us,

@@ -23,6 +23,8 @@ pub struct FixRow {
     pub is_advised: bool,
     /// "Safe, but writes wait while B is down."; empty unless it stops writes.
     pub outage: String,
+    /// Whether it holds, and is not known to lose an acknowledged write.
+    pub is_safe: bool,
     /// A mark for the result.
     pub mark: &'static str,
     /// The name of the change.
@@ -133,6 +135,7 @@ fn row(search: &FixSearch, is_advised: bool, tried: Tried) -> Option<FixRow> {
         number: tried.number,
         finding,
         is_advised,
+        is_safe: search.is_safe(tried.number),
         outage,
         remark,
         mark,
@@ -200,7 +203,7 @@ fn times(count: u32) -> String {
 
 /// What gets worse, in a sentence, apart from an outage of writes. The numbers are in the table. If the runs show no price, the
 /// fix may still have an `unmeasured` one.
-fn price(cost: &ExtraCost, unmeasured: Option<String>, has_outage: bool) -> String {
+pub fn price(cost: &ExtraCost, unmeasured: Option<String>, has_outage: bool) -> String {
     let flush = |us| {
         tr!(
             "writes wait for the disk ({time} here)",

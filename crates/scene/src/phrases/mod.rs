@@ -1,6 +1,7 @@
 //! Words for one thing: a place, a setting, a promise or an event.
 
 pub mod events;
+mod failure;
 pub(crate) mod places;
 pub(crate) mod promises;
 pub(crate) mod root_cause;

@@ -1,14 +1,16 @@
-//! The root cause of a violation in words: the faults that it needs, and what the trace shows about them.
+//! The root cause of a violation or a failed request in words: the faults that it needs, and what the trace shows about them.
 
+use replication::measure::outage::failure::Failure;
 use replication::primitives::ids::{NodeId, Place, WriteId};
 use replication::promise::Violation;
-use replication::root_cause::{Dependence, RootCause};
+use replication::root_cause::{Culprit, Dependence, Fault, RootCause};
 use replication::run::Run;
+use replication::scenario::{Intervention, Target};
 use replication::trace::{Action, Kind, MessageKind, Record};
 use text::language::sentences;
 use text::{tr, trn};
 
-use super::events;
+use super::{events, failure};
 use crate::quantity::{listed, moment};
 use crate::query::indexes::index::SceneIndex;
 use crate::query::moment::Moment;
@@ -17,7 +19,7 @@ use crate::records::Message;
 /// A [`RootCause`] in words.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RootCauseWords {
-    /// The reads that returned an unacknowledged write, and how the violation depends on faults. Empty if there is neither.
+    /// The reads that returned an unacknowledged write, or what stopped the request. Then how that depends on faults. It may be empty.
     pub summary: String,
     /// One text for each culprit.
     pub culprits: Vec<String>,
@@ -32,50 +34,105 @@ pub fn root_cause_words(
 ) -> RootCauseWords {
     let case = Case {
         now: &Moment::of(run, index),
-        violation,
+        violation: Some(violation),
         past: &run.records()[..=violation.at.index()],
     };
-    let (count, untested) = (cause.culprits.len(), cause.untested);
-    let mut summary = case.unacknowledged_reads();
-    if untested > 0 {
-        summary.push(trn!(
-            untested,
-            "{untested} fault could not be tested.",
-            "{untested} faults could not be tested."
-        ));
-    }
-    let dependence = match cause.dependence {
-        Dependence::NoFaults => "",
-        Dependence::Unknown => tr!("No fault was found that causes it."),
-        Dependence::Independent => tr!("The promise also breaks without the faults."),
-        Dependence::Each if count == 1 => tr!("Without this fault, it does not happen:"),
-        Dependence::Each => {
-            tr!("It needs each of these faults. If one is left out, it does not happen:")
-        }
-        Dependence::Together => {
-            tr!(
-                "It does not depend on one fault. If all of these are left out, it does not happen:"
-            )
-        }
+    case.words(case.unacknowledged_reads(), cause)
+}
+
+/// The words for a request that failed or stalled, and for its root cause.
+pub fn failure_cause_words(
+    run: &dyn Run,
+    index: &SceneIndex,
+    failure: &Failure,
+    cause: &RootCause,
+) -> RootCauseWords {
+    let case = Case {
+        now: &Moment::of(run, index),
+        violation: None,
+        past: &run.records()[..=failure.last.index()],
     };
-    summary.extend((!dependence.is_empty()).then(|| dependence.to_owned()));
-    let culprits = cause.culprits.iter();
-    RootCauseWords {
-        summary: sentences(&summary),
-        culprits: Vec::from_iter(culprits.map(|it| case.fault(&case.past[it.record.index()]))),
-    }
+    case.words(vec![failure::words(case.now, failure)], cause)
 }
 
 struct Case<'a> {
     now: &'a Moment<'a>,
-    violation: &'a Violation,
-    /// The records up to the violation.
+    /// `None` for a request that failed.
+    violation: Option<&'a Violation>,
+    /// The records up to the harm.
     past: &'a [Record],
 }
 
 impl Case<'_> {
+    /// `summary` has the sentences that come first.
+    fn words(&self, mut summary: Vec<String>, cause: &RootCause) -> RootCauseWords {
+        let untested = cause.untested;
+        if untested > 0 {
+            summary.push(trn!(
+                untested,
+                "{untested} fault could not be tested.",
+                "{untested} faults could not be tested."
+            ));
+        }
+        summary.push(self.dependence(cause));
+        let describe = |culprit: &Culprit| match culprit.record {
+            Some(seq) => self.fault(&self.past[seq.index()]),
+            None => self.preempted(culprit),
+        };
+        RootCauseWords {
+            summary: sentences(&summary),
+            culprits: Vec::from_iter(cause.culprits.iter().map(describe)),
+        }
+    }
+
+    fn dependence(&self, cause: &RootCause) -> String {
+        let count = cause.culprits.iter().filter(|it| !it.is_redundant).count();
+        let sentence = match cause.dependence {
+            Dependence::NoFaults => "",
+            Dependence::Unknown => tr!("No fault was found that causes it."),
+            Dependence::Independent if self.violation.is_some() => {
+                tr!("The promise also breaks without the faults.")
+            }
+            Dependence::Independent => tr!("This also happens without the faults."),
+            Dependence::Each if count < cause.culprits.len() => {
+                return trn!(
+                    count,
+                    "It needs the first of these faults, and any one of the others:",
+                    "It needs the first {count} of these faults, and any one of the others:"
+                );
+            }
+            Dependence::Each if count == 1 => tr!("Without this fault, it does not happen:"),
+            Dependence::Each => {
+                tr!("It needs each of these faults. If one is left out, it does not happen:")
+            }
+            Dependence::Together => {
+                tr!("Any one of these faults is enough. If all are left out, it does not happen:")
+            }
+        };
+        sentence.to_owned()
+    }
+
+    /// A fault that does nothing in this run, because another one came first.
+    fn preempted(&self, culprit: &Culprit) -> String {
+        let mut script = self.now.run.scenario().script.iter();
+        let scripted = script.find(|scripted| Fault::Script(scripted.entry) == culprit.fault);
+        let event = match scripted.map(|scripted| &scripted.does) {
+            Some(Intervention::Crash { node: Target::Leader, .. }) => {
+                tr!("The leader would crash, if the other fault had not come first.").to_owned()
+            }
+            Some(Intervention::Crash { node: Target::Node(node), .. }) => tr!(
+                "{who} would crash, if the other fault had not come first.",
+                who = self.now.names.node(*node)
+            ),
+            _ => tr!("One more fault would strike, if the other had not come first.").to_owned(),
+        };
+        let time = moment(culprit.at.0);
+        tr!(context: "a moment, and what happens then", "At {time}: {event}")
+    }
+
     fn evidence(&self) -> impl Iterator<Item = &Record> {
-        (self.violation.evidence.iter()).filter_map(|seq| self.past.get(seq.index()))
+        let evidence = self.violation.iter().flat_map(|violation| &violation.evidence);
+        evidence.filter_map(|seq| self.past.get(seq.index()))
     }
 
     /// A sentence for each write that a read of the evidence returned before its acknowledgement.
@@ -196,8 +253,8 @@ impl Case<'_> {
 
     /// The writes that the violation is about.
     fn writes(&self) -> Vec<WriteId> {
-        if !self.violation.writes.is_empty() {
-            return self.violation.writes.clone();
+        if let Some(violation) = self.violation.filter(|it| !it.writes.is_empty()) {
+            return violation.writes.clone();
         }
         Vec::from_iter(self.evidence().filter_map(|record| match record.kind {
             Kind::Invoked {

@@ -1,6 +1,7 @@
 //! The results of the run: the panel's tabs “Why” and “Fixes”, and the verdicts on paper.
 
 pub mod caveat;
+mod failures;
 pub mod fixes;
 mod measured;
 pub mod paper;

@@ -141,16 +141,19 @@ fn cases(app: &AppContext, number: usize) -> Html {
 
 /// The faults that caused it, if there is anything to say.
 pub(super) fn cause(case: &ToldCase) -> Html {
-    let RootCauseWords { summary, culprits } = &case.cause;
     html! {
-        if !summary.is_empty() {
+        if !case.cause.summary.is_empty() {
             <details class="line" open=true>
                 <summary>{ tr!("The cause") }</summary>
-                <p>{ summary }</p>
-                for words in culprits { <p>{ words }</p> }
+                { paragraphs(&case.cause) }
             </details>
         }
     }
+}
+
+/// A root cause, with a paragraph for each fault.
+pub(super) fn paragraphs(RootCauseWords { summary, culprits }: &RootCauseWords) -> Html {
+    html! { for words in [summary].into_iter().chain(culprits) { <p>{ words }</p> } }
 }
 
 /// The violation with all times and numbers.

@@ -1,4 +1,4 @@
-//! The tab “Why”: one violation, all promises, and more about the run on request.
+//! The tab “Why”: one violation, the requests that failed, all promises, and more about the run on request.
 
 use playback::verdicts::Verdicts;
 use text::language::story_text;
@@ -7,6 +7,7 @@ use yew::prelude::*;
 
 use crate::app::context::{AppContext, RenderGroup, TickProps, use_ticks};
 use crate::components::results::caveat::use_caveat;
+use crate::components::results::failures::Failures;
 use crate::components::results::measured::Measured;
 use crate::components::results::promises::promises;
 use crate::components::results::violation::{ToldCase, cause, exactly, violation};
@@ -21,7 +22,7 @@ const POINTED_AT: &str = ".results .lists:hover";
 #[component]
 pub fn Why(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);
-    let shown = use_mut_ref(|| (None::<ToldCase>, Verdicts::default()));
+    let shown = use_mut_ref(|| (None::<ToldCase>, Verdicts::default(), Failures::default()));
     let scenario = app.store().scenario.clone();
     let caveat = use_caveat(scenario);
     // The measurements take time, so they are made only while they are unfolded.
@@ -35,10 +36,12 @@ pub fn Why(props: &TickProps) -> Html {
     };
     let mut shown = shown.borrow_mut();
     if !(app.store().can_pause() && is_in_use()) {
-        let verdicts = app.with(Verdicts::of);
-        *shown = (ToldCase::after(shown.0.take(), app), verdicts);
+        let (case, verdicts, failures) = &mut *shown;
+        *verdicts = app.with(Verdicts::of);
+        *case = ToldCase::after(case.take(), app);
+        failures.update(app);
     }
-    let (case, verdicts) = &*shown;
+    let (case, verdicts, failures) = &*shown;
     html! {
         <div class="results" data-at-us={app.run().now().0.to_string()}>
             if let Some(case) = case {
@@ -50,6 +53,7 @@ pub fn Why(props: &TickProps) -> Html {
             }
             <div class="lists">
                 if let Some(case) = case { { cause(case) }{ exactly(app, case) } }
+                { failures.view(case.is_none()) }
                 { promises(app, verdicts, caveat, case.is_none()) }
                 { true_values(app) }
                 { discarded(app) }

@@ -7,7 +7,7 @@ use replication::promise::{Promise, State};
 use replication::scenario::Scenario;
 use scene::{FixRow, fix_rows};
 
-use super::{Lookahead, Pile, explained_trial, watching, write_row};
+use super::{Lookahead, Outage, Pile, explained_trial, watching, write_row};
 use crate::commands::survey::progress::spinner;
 use crate::output::{TITLE, Text, report};
 use crate::runner::Runner;
@@ -54,6 +54,11 @@ pub fn advise(
         && let Some(pile) = Pile::of(scenario, system, seed, &before)
     {
         pile.write(&mut text);
+    }
+    if asked.is_none()
+        && let Some(outage) = Outage::of(scenario, system, seed)
+    {
+        outage.write(&mut text, false);
     }
     writeln!(text);
     if !others.is_empty() {

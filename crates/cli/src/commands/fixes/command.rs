@@ -35,7 +35,7 @@ pub fn fixes(arguments: &FixesArguments, audience: Audience) -> Result<Outcome, 
     }
     let fixes = Fixes::of(&scenario, &system, seed, arguments.promise);
     Ok(Outcome::fine(match arguments.output.format {
-        ReportFormat::Text => fixes.text(),
+        ReportFormat::Text => fixes.text(arguments.all),
         ReportFormat::Json => json(&fixes).into(),
     }))
 }

@@ -3,6 +3,7 @@
 mod advice;
 pub mod command;
 mod lookahead;
+mod outage;
 
 use std::sync::Arc;
 
@@ -26,6 +27,7 @@ use crate::run_to_the_end;
 use crate::runner::Runner;
 pub use advice::advise;
 use lookahead::Lookahead;
+use outage::Outage;
 
 /// What would fix a run.
 #[derive(Debug, Serialize)]
@@ -48,6 +50,9 @@ pub struct Fixes {
     pub tried: ByPromise<Vec<FixReport>, Promise>,
     /// Siblings that pile up. That breaks no promise, so it is left out if only one promise was asked for.
     pub siblings: Option<Pile>,
+    /// Requests that fail or stall. That breaks no promise either.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outage: Option<Outage>,
     /// The promise that was asked for, if it was only one.
     #[serde(skip)]
     asked: Option<Promise>,
@@ -149,6 +154,7 @@ impl Fixes {
                 .is_none()
                 .then(|| Pile::of(scenario, system, seed, &before))
                 .flatten(),
+            outage: asked.is_none().then(|| Outage::of(scenario, system, seed)).flatten(),
             scenario: scenario.title.clone(),
             caveat: RealSystem::caveat(scenario),
             beyond_the_model: beyond_the_model(scenario),
@@ -225,8 +231,8 @@ fn found(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<FixRepo
 }
 
 impl Fixes {
-    /// The report for people.
-    pub fn text(&self) -> Text {
+    /// The report for people. Unless it `lists_all`, it omits the cures of an outage that are not advised.
+    pub fn text(&self, lists_all: bool) -> Text {
         let mut text = Text::default();
         text.styled(TITLE, &self.scenario);
         writeln!(text, "\nseed {}", self.seed);
@@ -246,6 +252,7 @@ impl Fixes {
                     promise.title()
                 )
             }
+            None if self.outage.is_some() => writeln!(text, "\nNo standard promise is broken."),
             None => writeln!(
                 text,
                 "\nno standard promise is broken: there is nothing to fix"
@@ -286,6 +293,9 @@ impl Fixes {
         }
         if let Some(pile) = &self.siblings {
             pile.write(&mut text);
+        }
+        if let Some(outage) = &self.outage {
+            outage.write(&mut text, lists_all);
         }
         text
     }
@@ -341,7 +351,8 @@ impl FixReport {
 /// The result of a fix, its name, and a line for each detail that is not empty.
 fn write_row<'a>(text: &mut Text, row: &'a FixRow, details: impl IntoIterator<Item = &'a String>) {
     let (style, word) = match row.finding {
-        Finding::Holds if !row.outage.is_empty() => (UNSURE, "safe"),
+        Finding::Holds if !row.outage.is_empty() && row.is_safe => (UNSURE, "safe"),
+        Finding::Holds if !row.outage.is_empty() => (UNSURE, "holds"),
         Finding::Holds => (GOOD, "holds"),
         Finding::HoldsBut => (UNSURE, "but"),
         Finding::Unproven => (UNSURE, "unproven"),

@@ -17,6 +17,11 @@
 //! before it can acknowledge. [`Metrics::writers_waited_ms`](super::Metrics::writers_waited_ms) includes
 //! all of this, but only if somebody wrote.
 
+#[doc(hidden)]
+pub mod failure;
+#[doc(hidden)]
+pub mod obstacle;
+
 use crate::faults::Faults;
 use crate::primitives::ids::{ClientId, KeyId, NodeId, PartitionId, Place, RegionId};
 use crate::primitives::time::SimTime;

@@ -43,16 +43,16 @@ pub fn walkthrough(
     cause: &RootCause,
 ) -> Walkthrough {
     let (now, mut violation) = (Moment::of(run, index), violation.clone());
-    for culprit in &cause.culprits {
+    for strike in cause.culprits.iter().filter_map(|culprit| culprit.record) {
         let is_of_message = matches!(
-            run.records()[culprit.record.index()].kind,
+            run.records()[strike.index()].kind,
             Kind::Sent { .. } | Kind::Dropped | Kind::Delayed { .. }
         );
         if let (Err(place), false) = (
-            violation.evidence.binary_search(&culprit.record),
+            violation.evidence.binary_search(&strike),
             is_of_message,
         ) {
-            violation.evidence.insert(place, culprit.record);
+            violation.evidence.insert(place, strike);
         }
     }
     let exhibits = Exhibits::of(&now, &violation);

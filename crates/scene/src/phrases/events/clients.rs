@@ -1,6 +1,6 @@
 //! What clients do, see and are told.
 
-use replication::primitives::ids::{Change, Value};
+use replication::primitives::ids::{Change, OpId, Value};
 use replication::promise::explain::words::call;
 use replication::trace::{Action, Kind, Outcome};
 use text::tr;
@@ -39,12 +39,7 @@ pub(super) fn words(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
         Kind::Ended { op, outcome } => {
             let name = names.client(op.client);
             let write = moment.write_of(op);
-            let request = match write {
-                Some(write) => {
-                    tr!(context: "noun: a client’s request", "write #{number}", number = write.0)
-                }
-                None => tr!(context: "noun: a client’s request", "read").to_owned(),
-            };
+            let request = request(moment, op);
             match outcome {
                 Outcome::Written { .. } => {
                     let for_write = write.map_or(String::new(), |write| {
@@ -106,5 +101,15 @@ fn describe_change(moment: &Moment<'_>, key: &str, change: Change) -> String {
         Change::Call(function) => {
             tr!(context: "after a client’s name", "sets {key} to {value}", value = call(function))
         }
+    }
+}
+
+/// "write #3", or "read".
+pub(crate) fn request(moment: &Moment<'_>, op: OpId) -> String {
+    match moment.write_of(op) {
+        Some(write) => {
+            tr!(context: "noun: a client’s request", "write #{number}", number = write.0)
+        }
+        None => tr!(context: "noun: a client’s request", "read").to_owned(),
     }
 }

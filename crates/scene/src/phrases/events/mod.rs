@@ -21,6 +21,8 @@ mod messages;
 mod requests;
 mod vectors;
 
+pub(crate) use clients::request;
+
 pub(crate) use leaders::has_stepped_down;
 pub(crate) use messages::{kind_words, what};
 

@@ -1,0 +1,117 @@
+//! The part of `replicascope fixes` that is about requests that fail or stall: their causes, and the cures.
+
+use std::sync::Arc;
+
+use replication::fixes::RealSystem;
+use replication::fixes::outage::{Cure, Downtime, OutageCures, Relief};
+use replication::scenario::Scenario;
+use serde::Serialize;
+use text::language::listed;
+use text::number::count;
+use text::time::duration;
+
+use crate::output::failure::FailedRequests;
+use crate::output::violation::Explainer;
+use crate::output::{FAINT, GOOD, TITLE, Text, UNSURE};
+use crate::run_to_the_end;
+
+/// Why requests fail or stall, and what was tried against that.
+#[derive(Debug, Serialize)]
+pub struct Outage {
+    failed_requests: Vec<FailedRequests>,
+    #[serde(flatten)]
+    cures: OutageCures,
+}
+
+impl Outage {
+    /// `None` if no request fails or stalls.
+    pub fn of(scenario: &Arc<Scenario>, system: &RealSystem, seed: u64) -> Option<Self> {
+        let run = run_to_the_end(scenario, seed);
+        Some(Outage {
+            cures: OutageCures::of(run.as_ref(), system)?,
+            failed_requests: Explainer::of(run.as_ref()).failures(),
+        })
+    }
+
+    /// Unless it `lists_all`, it has only the advised cures.
+    pub fn write(&self, text: &mut Text, lists_all: bool) {
+        writeln!(text);
+        for failed in &self.failed_requests {
+            text.styled(TITLE, &failed.headline());
+            writeln!(text, ". {}", failed.sentence);
+        }
+        let OutageCures { before, tried, .. } = &self.cures;
+        if !tried.iter().any(|cure| cure.advised) {
+            writeln!(text, "None of the settings that Replicascope knows for this system helps here.");
+        }
+        for cure in tried.iter().filter(|cure| cure.advised) {
+            write_row(text, cure.relief, &cure.fix.name, details(cure, before));
+        }
+        if let Some(recovery_us) = before.recovery_us {
+            let success = format!("A client that keeps trying succeeds after {}", duration(recovery_us));
+            let mut details = vec!["In the application".to_owned(), success];
+            if self.cures.is_retry_unsafe {
+                details.push("Price: A write without an answer may have happened, so it can be done twice.".to_owned());
+            }
+            write_row(text, Relief::Helps, "Send the request again", details);
+        }
+        for cure in tried.iter().filter(|cure| lists_all && !cure.advised) {
+            write_row(text, cure.relief, &cure.fix.name, details(cure, before));
+        }
+    }
+}
+
+fn write_row(text: &mut Text, relief: Relief, name: &str, details: Vec<String>) {
+    let (style, word) = match relief {
+        Relief::Cures => (GOOD, "cures"),
+        Relief::Helps => (UNSURE, "helps"),
+        Relief::NoHelp => (FAINT, "no help"),
+    };
+    write!(text, "  ");
+    text.label(style, word, 10);
+    writeln!(text, "{name}");
+    for detail in details {
+        writeln!(text, "            {detail}");
+    }
+}
+
+/// The real setting of a cure, its effect and its price.
+fn details(cure: &Cure, before: &Downtime) -> Vec<String> {
+    let mut details = Vec::from_iter(cure.in_system.iter().map(ToString::to_string));
+    if cure.relief == Relief::NoHelp {
+        return details;
+    }
+    details.extend(effects(&cure.after, before));
+    details.push(format!("Price: {}", cure.fix.why));
+    if let Some(holder) = &cure.sole_holder {
+        details.push(format!("Tested: if {holder} then loses its disk, an acknowledged write is lost."));
+    }
+    if !cure.breaks.is_empty() {
+        let titles = Vec::from_iter(cure.breaks.iter().map(|promise| promise.title()));
+        details.push(format!("Tested: it breaks {}.", listed(&titles)));
+    }
+    let measured = scene::fix_price(&cure.cost, Some(String::new()), false);
+    details.extend((!measured.is_empty()).then_some(measured));
+    details
+}
+
+fn effects(after: &Downtime, before: &Downtime) -> Vec<String> {
+    let runs = count(after.runs.into(), "run", "runs");
+    if after.failed + after.stalled == 0 {
+        return vec![format!("No request fails or stalls in {runs}")];
+    }
+    let mut effects = Vec::new();
+    if after.has_fewer_failures(before) {
+        effects.push(if before.failed > 0 {
+            format!("In {runs}, {} requests fail instead of {}, and {} stall", after.failed, before.failed, after.stalled)
+        } else {
+            let [is, was] = [after, before].map(|it| duration(it.waited_us / u64::from(it.runs)));
+            format!("Requests stall for {is} in a run, instead of {was}")
+        });
+    }
+    if let Some(recovery_us) = after.recovery_us.filter(|_| after.recovers_sooner(before)) {
+        let (is, was) = (duration(recovery_us), before.recovery_us.map_or("never".to_owned(), duration));
+        effects.push(format!("Requests still fail, but a client that keeps trying succeeds after {is}, instead of {was}"));
+    }
+    effects
+}

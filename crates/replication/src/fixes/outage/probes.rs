@@ -1,0 +1,134 @@
+//! Variants of a story that test what its own requests can't show.
+
+use std::sync::Arc;
+
+use serde_json::{Value as Json, json};
+
+use crate::fixes::TIME_LIMIT;
+use crate::fixes::workload::settling_time_us;
+use crate::measure::outage::failure::Failure;
+use crate::measure::outage::obstacle::Rule;
+use crate::primitives::ids::{Change, NodeId, OpId};
+use crate::primitives::time::SimTime;
+use crate::promise::{Promise, State};
+use crate::run::{self, Run};
+use crate::scenario::read::applications::pointer_of;
+use crate::scenario::{ProtocolKind, Scenario, limits};
+use crate::trace::{Action, Kind, Outcome};
+
+/// How many steps are moved back to their time, at most. Each takes a run.
+const MOVES_MAX: usize = 16;
+/// How often a client sends a failed request again.
+const RETRIES: u64 = 64;
+/// The least time between two of these.
+const RETRY_US_MIN: u64 = 100_000;
+
+pub(super) fn ran(scenario: &Arc<Scenario>, seed: u64) -> Box<dyn Run> {
+    let mut run = run::open(Arc::clone(scenario), seed);
+    run.seek(SimTime(u64::MAX));
+    run
+}
+
+/// The run of `changed` in which no step begins earlier than in the story. A step follows the end of the one before. So if
+/// a cure shortens a wait, later steps could otherwise come before the faults that they are about.
+pub(super) fn on_schedule(story: &dyn Run, changed: Scenario) -> Box<dyn Run> {
+    let steps = |run: &dyn Run| {
+        let begun = run.records().iter().filter_map(|record| match record.kind {
+            Kind::Invoked { op, .. } => {
+                let step = run.scenario().steps_of(op.client).get(op.number as usize)?;
+                Some((op, record.at, step.wait_us))
+            }
+            _ => None,
+        });
+        Vec::from_iter(begun)
+    };
+    let (planned, mut run) = (steps(story), ran(&Arc::new(changed), story.seed()));
+    for _ in 0..MOVES_MAX {
+        let moved = steps(run.as_ref()).into_iter().find_map(|(op, at, wait_us)| {
+            let (_, due, _) = planned.iter().find(|(other, ..)| *other == op)?;
+            let early_ms = due.0.saturating_sub(at.0) / 1000;
+            let wait_ms = json!(wait_us / 1000 + early_ms);
+            (early_ms > 0).then(|| run.scenario().with(&(pointer_of(op) + "/wait_ms"), wait_ms))
+        });
+        let Some(Ok(moved)) = moved else { break };
+        run = ran(&Arc::new(moved), story.seed());
+    }
+    run
+}
+
+/// If the client sends a failed request again and again: the time from its first try to its success. `None` if none succeeds
+/// until well after the story.
+pub(super) fn recovery_us(story: &dyn Run, changed: &Scenario, failure: &Failure) -> Option<u64> {
+    let (scenario, client) = (story.scenario(), failure.op.client);
+    let horizon_us = story.now().since_us(failure.ended) + settling_time_us(scenario);
+    let pause_us = (horizon_us / RETRIES).max(RETRY_US_MIN);
+    let retries = (0..RETRIES).map(|number| {
+        let mut entry = request(scenario, failure);
+        entry["at_us"] = (failure.ended.0 + number * pause_us).into();
+        entry
+    });
+    let end = failure.ended.after_us(RETRIES * pause_us + scenario.settings.client_timeout_us);
+    let run = ran(&continued(changed, retries, end)?, story.seed());
+    let mut is_retry = false;
+    let success = run.records().iter().find(|record| match record.kind {
+        Kind::Invoked { op, action } if op.client == client => {
+            let is_alike = matches!(action, Action::Write { .. }) == failure.is_write();
+            is_retry = is_alike && op.number >= OpId::SCRIPTED && record.at >= failure.ended;
+            false
+        }
+        Kind::Ended { op, outcome } => {
+            is_retry && op.client == client && matches!(outcome, Outcome::Written { .. } | Outcome::Answered)
+        }
+        _ => false,
+    });
+    success.map(|record| record.at.since_us(failure.began))
+}
+
+/// A failed request as an entry of the script, without its time. Its client looks for a replica that works.
+fn request(story: &Scenario, failure: &Failure) -> Json {
+    let names = &story.names;
+    let mut entry = match failure.action {
+        Action::Read { keys } => json!({ "read": Vec::from_iter(keys.iter().map(|key| names.key(key))) }),
+        Action::Write { key, change, .. } => match change {
+            Change::Add(_) => json!({ "add": { names.key(key): 1 } }),
+            Change::Insert(_) | Change::Remove(_) => json!({ "insert": { names.key(key): names.items.first() } }),
+            _ => json!({ "write": { names.key(key): 1 } }),
+        },
+    };
+    entry["client"] = story.clients[usize::from(failure.op.client.0)].name.as_str().into();
+    match story.structure.kind {
+        ProtocolKind::SingleLeader => entry["finds_leader"] = true.into(),
+        ProtocolKind::Leaderless if let (Rule::TooFew(..), Some(size)) = (failure.obstacle.rule, story.own_quorum(failure.op)) => {
+            entry[if failure.is_write() { "w" } else { "r" }] = size.into();
+        }
+        _ => {}
+    }
+    entry
+}
+
+/// The replica whose lost disk loses the first write that is acknowledged from `since` on, if there is one.
+pub(super) fn sole_holder(cured: &dyn Run, since: SimTime) -> Option<NodeId> {
+    let (scenario, records) = (cured.scenario(), cured.records());
+    let (at, write) = records.iter().find_map(|record| match record.kind {
+        Kind::Acknowledged { write, .. } if record.at >= since => Some((record.at, write)),
+        _ => None,
+    })?;
+    let holder = records.iter().find_map(|record| match record.kind {
+        Kind::Appended { node, write: Some(of), .. } | Kind::Stored { node, write: of, .. } => {
+            (of == write).then_some(node)
+        }
+        _ => None,
+    })?;
+    let crash = json!({ "at_us": at.0 + 1, "crash": scenario.names.node(holder), "lose_disk": true });
+    let probe = continued(scenario, [crash], at.after_us(settling_time_us(scenario)))?;
+    let verdict = ran(&probe, cured.seed()).verdict(Promise::NoAckedWriteLost);
+    (verdict.state == State::Broken).then_some(holder)
+}
+
+/// The scenario with more entries in its script, which lasts at least until `end`.
+fn continued(scenario: &Scenario, more: impl IntoIterator<Item = Json>, end: SimTime) -> Option<Arc<Scenario>> {
+    let script = scenario.document["script"].as_array().into_iter().flatten();
+    let end_ms = end.max(scenario.limits.time).0.div_ceil(1000).min(*limits::RUN_MS.end());
+    let changes = [("/script", script.cloned().chain(more).collect()), (TIME_LIMIT, json!(end_ms))];
+    scenario.with_all(changes).ok().map(Arc::new)
+}

@@ -1,0 +1,173 @@
+//! The requests of a run that failed or stalled, grouped by the rule that stopped them.
+
+use std::mem::discriminant;
+
+use super::obstacle::{Cluster, Obstacle, Request};
+use crate::primitives::ids::{OpId, Place};
+use crate::primitives::time::SimTime;
+use crate::scenario::Scenario;
+use crate::trace::{Action, Kept, Kind, MessageKind, Outcome, Record, Seq};
+
+/// No request that is faster than this has stalled.
+const STALL_MIN_US: u64 = 1_000_000;
+/// Nor has one that takes fewer slow round trips than this.
+const STALL_ROUND_TRIPS: u64 = 3;
+
+/// How a request went wrong.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Symptom {
+    /// It certainly had no effect.
+    Refused,
+    /// Its client gave up.
+    TimedOut,
+    /// It succeeded, but far later than the network and the disks explain.
+    Stalled,
+    /// It has stalled, and the records end before it does.
+    Pending,
+}
+
+/// A request that failed or stalled.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Failure {
+    /// Its operation.
+    pub op: OpId,
+    /// What it does.
+    pub action: Action,
+    /// How it went wrong.
+    pub symptom: Symptom,
+    /// When it began.
+    pub began: SimTime,
+    /// When it ended. If it is pending, the present.
+    pub ended: SimTime,
+    /// The last record of that time.
+    pub last: Seq,
+    /// Why it was refused, or else the first thing that held it up.
+    pub obstacle: Obstacle,
+}
+
+impl Failure {
+    /// Whether it is a write.
+    pub fn is_write(&self) -> bool {
+        matches!(self.action, Action::Write { .. })
+    }
+
+    /// Whether its client got an error.
+    pub fn is_error(&self) -> bool {
+        matches!(self.symptom, Symptom::Refused | Symptom::TimedOut)
+    }
+
+    /// How long its client waited.
+    pub fn waited_us(&self) -> u64 {
+        self.ended.since_us(self.began)
+    }
+}
+
+/// The failures among the records up to `now`, in the order in which they ended.
+pub fn failures(scenario: &Scenario, records: &[Record], now: SimTime) -> Vec<Failure> {
+    let (mut cluster, mut failures) = (Cluster::new(scenario), Vec::new());
+    // A client has one operation at a time.
+    let mut open: Vec<Option<Request>> = vec![None; scenario.clients.len()];
+    for record in records {
+        if cluster.follow(record) {
+            open.iter_mut().flatten().for_each(|it| cluster.check(it));
+        }
+        match record.kind {
+            Kind::Invoked { op, action } => {
+                open[usize::from(op.client.0)] = Some(Request::new(op, action, record.at));
+            }
+            Kind::Sent {
+                from,
+                to,
+                message,
+                carries,
+                ..
+            } => {
+                let own = carries.op.and_then(|op| {
+                    let request = open[usize::from(op.client.0)].as_mut();
+                    request.filter(|request| request.op == op)
+                });
+                match (own, from, to) {
+                    (Some(request), Place::Client(_), Place::Node(node)) => {
+                        request.asked = Some(node);
+                        cluster.check(request);
+                    }
+                    (Some(request), Place::Node(node), Place::Client(_))
+                        if !matches!(message, MessageKind::Done | MessageKind::Answer) =>
+                    {
+                        cluster.refuse(request, node, message);
+                    }
+                    _ => {}
+                }
+            }
+            Kind::Conflict {
+                came,
+                there,
+                kept: Kept::Refused,
+                ..
+            } => {
+                let requests = open.iter_mut().flatten();
+                requests.for_each(|request| request.lose_conflict(came, there));
+            }
+            Kind::Ended { op, outcome } => {
+                let symptom = match outcome {
+                    Outcome::Written { .. } | Outcome::Answered => Symptom::Stalled,
+                    Outcome::Refused | Outcome::PositionLost => Symptom::Refused,
+                    Outcome::Unknown => Symptom::TimedOut,
+                };
+                let request = open[usize::from(op.client.0)].take();
+                failures.extend(
+                    request.and_then(|it| failure(&cluster, it, symptom, record.at, record.seq)),
+                );
+            }
+            _ => {}
+        }
+    }
+    if let Some(last) = records.last() {
+        let pending = open.into_iter().flatten();
+        failures.extend(pending.filter_map(|it| failure(&cluster, it, Symptom::Pending, now, last.seq)));
+    }
+    failures
+}
+
+/// The first failure of each kind, and how many there are of that kind. Writes and reads are different kinds, and so are
+/// different rules.
+pub fn first_of_each_kind(failures: &[Failure]) -> Vec<(Failure, u32)> {
+    let kind = |failure: &Failure| (failure.is_write(), discriminant(&failure.obstacle.rule));
+    let mut kinds: Vec<(Failure, u32)> = Vec::new();
+    for failure in failures {
+        match kinds.iter_mut().find(|(first, _)| kind(first) == kind(failure)) {
+            Some((_, count)) => *count += 1,
+            None => kinds.push((*failure, 1)),
+        }
+    }
+    kinds
+}
+
+/// `None` if the request got no error, and has not stalled.
+fn failure(
+    cluster: &Cluster<'_>,
+    request: Request,
+    symptom: Symptom,
+    ended: SimTime,
+    last: Seq,
+) -> Option<Failure> {
+    let failure = Failure {
+        op: request.op,
+        action: request.action,
+        symptom,
+        began: request.began,
+        ended,
+        last,
+        obstacle: request.obstacle.unwrap_or_default(),
+    };
+    let has_stalled = || {
+        let (settings, client) = (cluster.settings(), Place::Client(request.op.client));
+        let network = &settings.network;
+        let round_trip_us = cluster.scenario.client_round_trip_us()
+            + network.slow_round_trip_us(client, &cluster.scenario.structure)
+            + network.replication.seldom_more_us()
+            + settings.disk.seldom_more_us();
+        failure.waited_us() >= STALL_ROUND_TRIPS * round_trip_us
+    };
+    (failure.is_error() || failure.waited_us() >= STALL_MIN_US && has_stalled()).then_some(failure)
+}

@@ -1,0 +1,436 @@
+//! Which rule keeps a request from succeeding, given the replicas and links that work.
+
+use super::{Lead, Outages};
+use crate::primitives::ids::{KeyId, NodeId, OpId, PartitionId, Place, WriteId};
+use crate::primitives::time::SimTime;
+use crate::protocol::write_wait::{LeaderState, awaited_followers};
+use crate::scenario::{
+    Ack, AckWhen, LeaderReads, Promotion, ProtocolKind, Quorum, ReadPolicy, Scenario, Settings,
+    limits,
+};
+use crate::trace::{Action, Kind, MessageKind, Record};
+
+/// A rule that stops a request, and the nodes whose absence makes it apply. The sets are bits.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Obstacle {
+    /// The rule.
+    pub rule: Rule,
+    /// Those that have crashed.
+    pub down: u16,
+    /// Those that are paused.
+    pub paused: u16,
+    /// Those that run, but are behind a cut link.
+    pub cut_off: u16,
+    /// Those that can be reached, but don't apply writes, or are outside the in-sync set.
+    pub behind: u16,
+}
+
+/// Why a request fails or waits.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Rule {
+    /// No rule stops it, so messages or replicas are slow, or messages are lost.
+    #[default]
+    Delay,
+    /// The node that the client asks can't answer.
+    Unreachable(NodeId),
+    /// The client asks a replica that does not lead.
+    NotLeader {
+        /// That replica.
+        asked: NodeId,
+        /// The one that leads.
+        leader: NodeId,
+    },
+    /// No running replica leads.
+    NoLeader(Vacancy),
+    /// This leader has given up, because it can't renew its lock with the failover managers.
+    LockLost(NodeId),
+    /// This leader has given up, or has lost its lease, because it reaches no majority.
+    MajorityLost(NodeId),
+    /// This new leader waits for the old lease, or applies its backlog.
+    TakingOver(NodeId),
+    /// This leader is handing over to another one.
+    HandingOver(NodeId),
+    /// The request needs this many answers, and no timeout changes that.
+    TooFew(Need, u8),
+    /// The request waits for replicas until they time out.
+    Awaited,
+    /// Certification has refused the write, because this one came first.
+    Conflict(WriteId),
+    /// A failover has lost the write that the read's session token names.
+    PositionLost,
+}
+
+/// What a request needs answers from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Need {
+    /// Every replica.
+    All,
+    /// A majority of the replicas.
+    Majority,
+    /// Synchronous standbys.
+    Standbys,
+    /// Members of the in-sync set.
+    InSync,
+    /// Leaderless: replicas of the key.
+    Level,
+}
+
+/// Why no replica has taken over.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Vacancy {
+    /// The failover is not over yet.
+    Failover,
+    /// No replica runs.
+    NoReplica,
+    /// There is no failover tool.
+    NoTool,
+    /// No replica reaches a majority of the failover managers.
+    NoManager,
+    /// No replica reaches a majority of the replicas.
+    NoMajority,
+    /// Only a member of the in-sync set may lead, and none runs.
+    NoneInSync,
+    /// Every replica has restarted, so the group has to be bootstrapped by hand.
+    NoBootstrap,
+}
+
+/// A request that is under way.
+#[derive(Clone, Copy)]
+pub(super) struct Request {
+    pub op: OpId,
+    pub action: Action,
+    pub began: SimTime,
+    /// `None` while its client is looking for the leader.
+    pub asked: Option<NodeId>,
+    pub obstacle: Option<Obstacle>,
+}
+
+impl Request {
+    pub fn new(op: OpId, action: Action, began: SimTime) -> Self {
+        Request {
+            op,
+            action,
+            began,
+            asked: None,
+            obstacle: None,
+        }
+    }
+
+    /// Certification has refused the write `came`, which may be this request.
+    pub fn lose_conflict(&mut self, came: WriteId, there: WriteId) {
+        if matches!(self.action, Action::Write { write, .. } if write == came) {
+            self.obstacle = Some(Obstacle {
+                rule: Rule::Conflict(there),
+                ..Obstacle::default()
+            });
+        }
+    }
+
+    fn is_write(&self) -> bool {
+        matches!(self.action, Action::Write { .. })
+    }
+
+    fn key(&self) -> KeyId {
+        match self.action {
+            Action::Write { key, .. } => key,
+            Action::Read { keys } => keys.iter().next().unwrap_or(KeyId(0)),
+        }
+    }
+}
+
+/// A rule, and the nodes that it misses, as bits.
+type Blocked = (Rule, u16);
+
+/// The state of the replicas and links after some records.
+pub(super) struct Cluster<'a> {
+    pub scenario: &'a Scenario,
+    state: Outages,
+    /// By partition: its newest leader so far, as that was last known.
+    last_leads: [Option<Lead>; *limits::PARTITIONS.end() as usize],
+    /// The replicas that have restarted since the last promotion, as bits.
+    restarted: u16,
+}
+
+impl<'a> Cluster<'a> {
+    pub fn new(scenario: &'a Scenario) -> Self {
+        Cluster {
+            scenario,
+            state: Outages::default(),
+            last_leads: [None; _],
+            restarted: 0,
+        }
+    }
+
+    pub fn settings(&self) -> &'a Settings {
+        self.state.settings(self.scenario)
+    }
+
+    /// Returns whether the record may have changed what stops a request.
+    pub fn follow(&mut self, record: &Record) -> bool {
+        if !self.state.follow(record, Some(self.scenario)) {
+            return false;
+        }
+        match record.kind {
+            Kind::Restarted { node } => self.restarted |= node.bit(),
+            Kind::Promoted { .. } => self.restarted = 0,
+            _ => {}
+        }
+        for lead in &self.state.leaders {
+            let last = &mut self.last_leads[usize::from(lead.partition.0)];
+            if last.is_none_or(|last| last.epoch <= lead.epoch) {
+                *last = Some(*lead);
+            }
+        }
+        true
+    }
+
+    /// Notes what stops a request now, unless something has stopped it before.
+    pub fn check(&self, request: &mut Request) {
+        if let (None, Some(asked)) = (request.obstacle, request.asked) {
+            request.obstacle = self.blocked(request, asked).map(|it| self.obstacle(it, asked));
+        }
+    }
+
+    /// Notes why a node turns a request away.
+    pub fn refuse(&self, request: &mut Request, node: NodeId, message: MessageKind) {
+        let blocked = match message {
+            _ if matches!(request.obstacle.unwrap_or_default().rule, Rule::Conflict(_)) => return,
+            MessageKind::PositionLost => Some((Rule::PositionLost, 0)),
+            MessageKind::NotLeader => self.not_leading(request, node),
+            MessageKind::Refused => self.blocked(request, node).or_else(|| {
+                let leads = self.scenario.structure.kind == ProtocolKind::SingleLeader;
+                leads.then_some((Rule::HandingOver(node), 0))
+            }),
+            _ => return,
+        };
+        let obstacle = blocked.map(|it| self.obstacle(it, node));
+        request.obstacle = obstacle.or(request.obstacle);
+    }
+
+    fn obstacle(&self, (rule, missing): Blocked, asked: NodeId) -> Obstacle {
+        let running = missing & !(self.state.down | self.state.paused);
+        let behind = match rule {
+            Rule::TooFew(..) | Rule::Awaited => running & self.reached_from(Place::Node(asked)),
+            _ => 0,
+        };
+        Obstacle {
+            rule,
+            down: missing & self.state.down,
+            paused: missing & self.state.paused,
+            cut_off: running & !behind,
+            behind,
+        }
+    }
+
+    fn blocked(&self, request: &Request, asked: NodeId) -> Option<Blocked> {
+        let (structure, settings) = (&self.scenario.structure, self.settings());
+        let client = Place::Client(request.op.client);
+        let is_leaderless = structure.kind == ProtocolKind::Leaderless;
+        if is_leaderless && settings.options.clients_coordinate {
+            let at = structure.leader_of(structure.region_of(client));
+            return self.lacks_quorum(request, at, self.reached_from(client));
+        }
+        let lead = self.lead_at(asked, request);
+        if self.reached_from(client) & asked.bit() == 0 {
+            let policy = self.scenario.own_read_policy(request.op).unwrap_or(settings.reads);
+            let is_for_leader = structure.kind == ProtocolKind::SingleLeader
+                && (request.is_write() || policy == ReadPolicy::Leader);
+            let is_only_cut = self.state.runs(asked) && lead.is_some();
+            let vacant = is_for_leader && !is_only_cut && self.leader(request).is_none();
+            return vacant
+                .then(|| self.vacancy(request))
+                .or(Some((Rule::Unreachable(asked), asked.bit())));
+        }
+        let reached = self.reached_from(Place::Node(asked)) & self.replicas();
+        let needs_majority = request.is_write() || settings.leader_reads == LeaderReads::Confirmed;
+        match (structure.kind, lead) {
+            (ProtocolKind::Leaderless, _) => self.lacks_quorum(request, asked, reached),
+            (ProtocolKind::MultiLeader, _) if structure.has_one_log() => {
+                let silent = self.replicas() & !reached;
+                let awaited = (needs_majority && silent != 0).then_some((Rule::Awaited, silent));
+                self.lacks_majority(reached).or(awaited)
+            }
+            (ProtocolKind::MultiLeader, _) => None,
+            (_, Some(lead)) if !lead.serves => Some(self.not_serving(asked)),
+            (_, Some(lead)) if request.is_write() => self.lacks_acks(lead, reached),
+            (_, Some(_)) => self.lacks_majority(reached).filter(|_| needs_majority),
+            (_, None) if request.is_write() => self.not_leading(request, asked),
+            (_, None) if needs_majority && settings.options.followers_confirm => {
+                let Some(leader) = self.leader(request) else {
+                    return Some(self.vacancy(request));
+                };
+                let stalled = (self.state.stalled | self.state.stopped) & asked.bit();
+                let missing = stalled | leader.bit() & !reached;
+                (missing != 0).then_some((Rule::Awaited, missing))
+            }
+            (_, None) => None,
+        }
+    }
+
+    /// Why a replica says that it does not lead.
+    fn not_leading(&self, request: &Request, asked: NodeId) -> Option<Blocked> {
+        match self.leader(request) {
+            _ if self.scenario.structure.kind != ProtocolKind::SingleLeader => None,
+            Some(leader) if leader == asked => Some(self.not_serving(asked)),
+            Some(leader) => Some((Rule::NotLeader { asked, leader }, 0)),
+            None => Some(self.vacancy(request)),
+        }
+    }
+
+    fn not_serving(&self, leader: NodeId) -> Blocked {
+        self.isolation(leader).unwrap_or((Rule::TakingOver(leader), 0))
+    }
+
+    /// Why a running replica can't go on leading.
+    fn isolation(&self, leader: NodeId) -> Option<Blocked> {
+        let reached = self.reached_from(Place::Node(leader));
+        if self.settings().options.leader_lock && !self.has_managers(reached) {
+            return Some((Rule::LockLost(leader), self.managers() & !reached));
+        }
+        let (_, missing) = self.lacks_majority(reached)?;
+        Some((Rule::MajorityLost(leader), missing))
+    }
+
+    /// Why nobody leads.
+    fn vacancy(&self, request: &Request) -> Blocked {
+        let (structure, settings) = (&self.scenario.structure, self.settings());
+        let last = self.last_leads[usize::from(self.partition(request).0)];
+        let old = last.map_or(NodeId(0), |lead| lead.node);
+        let has_given_up = self.state.runs(old) && self.restarted & old.bit() == 0;
+        if let Some(blocked) = self.isolation(old).filter(|_| has_given_up) {
+            return blocked;
+        }
+        let stopped = self.state.down | self.state.paused;
+        let running = self.replicas() & !stopped;
+        let any_reaches = |is_enough: &dyn Fn(u16) -> bool| {
+            let mut candidates = structure.replicas().filter(|node| self.state.runs(*node));
+            candidates.any(|node| is_enough(self.reached_from(Place::Node(node))))
+        };
+        let is_elected = structure.promotion == Promotion::Majority && !self.scenario.is_chain();
+        let in_sync = self.replicas() & !last.map_or(0, |lead| lead.disconnected);
+        let is_clean = matches!(settings.ack, Ack::InSync { unclean: false, .. });
+        let (vacancy, missing) = if running == 0 {
+            (Vacancy::NoReplica, self.replicas())
+        } else if !is_elected && !settings.options.failover_tool {
+            (Vacancy::NoTool, old.bit())
+        } else if !is_elected && !any_reaches(&|reached| self.has_managers(reached)) {
+            return (Rule::NoLeader(Vacancy::NoManager), old.bit() & stopped | self.managers() & stopped);
+        } else if is_elected && !any_reaches(&|reached| self.lacks_majority(reached).is_none()) {
+            (Vacancy::NoMajority, self.replicas())
+        } else if is_clean && in_sync & running == 0 {
+            (Vacancy::NoneInSync, in_sync)
+        } else if settings.options.needs_bootstrap && running & !self.restarted == 0 {
+            (Vacancy::NoBootstrap, 0)
+        } else {
+            (Vacancy::Failover, old.bit())
+        };
+        (Rule::NoLeader(vacancy), missing & stopped)
+    }
+
+    /// Whether a leader's acknowledgement rule holds up a write.
+    fn lacks_acks(&self, lead: &Lead, reached: u16) -> Option<Blocked> {
+        let (structure, settings, state) = (&self.scenario.structure, self.settings(), &self.state);
+        let mut answering = reached & !state.offline;
+        if settings.ack_when == AckWhen::Applied {
+            answering &= !(state.stopped | state.stalled) | lead.node.bit();
+        }
+        let lacks = |need, count: u8, among: u16, answering: u16| {
+            let is_short = (among & answering).count_ones() < count.into();
+            is_short.then_some((Rule::TooFew(need, count), among & !answering))
+        };
+        let all = self.replicas();
+        if self.scenario.is_chain() {
+            let silent = all & !state.unchained & !answering;
+            return (silent != 0).then_some((Rule::Awaited, silent));
+        }
+        let too_few = match settings.ack {
+            Ack::Async | Ack::SemiSync { .. } => None,
+            Ack::Sync => lacks(Need::All, structure.nodes, all, answering),
+            Ack::Quorum => self.lacks_majority(answering),
+            Ack::Standbys { count, list, .. } => {
+                let standbys = bits(list.iter()) & all & !lead.node.bit();
+                lacks(Need::Standbys, count, standbys, answering)
+            }
+            Ack::InSync { .. } if lead.is_alone => None,
+            Ack::InSync { min, .. } => lacks(Need::InSync, min, all, answering & !lead.disconnected),
+        };
+        too_few.or_else(|| {
+            let leader = LeaderState {
+                id: lead.node,
+                fallen_back: lead.fallen_back,
+                connected: all & !lead.disconnected,
+                in_sync: all & !lead.disconnected,
+            };
+            let (count, awaited) = awaited_followers(settings.ack, &settings.options, structure, leader);
+            let (_, missing) = lacks(Need::All, count, bits(awaited.into_iter()), answering)?;
+            Some((Rule::Awaited, missing))
+        })
+    }
+
+    fn lacks_majority(&self, reached: u16) -> Option<Blocked> {
+        let majority = self.scenario.structure.majority() as u8;
+        let is_short = (reached & self.replicas()).count_ones() < majority.into();
+        is_short.then(|| (Rule::TooFew(Need::Majority, majority), self.replicas() & !reached))
+    }
+
+    /// Leaderless: whether a coordinator in the region of `at` reaches too few replicas.
+    fn lacks_quorum(&self, request: &Request, at: NodeId, reached: u16) -> Option<Blocked> {
+        let (structure, settings, key) = (&self.scenario.structure, self.settings(), request.key());
+        let quorum = match self.scenario.own_quorum(request.op) {
+            Some(size) => Quorum::any(size),
+            None if request.is_write() => Quorum::new(settings.write_quorum, settings.w, key, at, structure),
+            None => Quorum::new(settings.read_quorum, settings.r, key, at, structure),
+        };
+        let copies = bits(structure.copies_of(key));
+        let eligible = if settings.sloppy { self.replicas() } else { copies };
+        if quorum.is_met(eligible & reached) {
+            // The coordinator may still wait for a replica that it takes for alive.
+            let silent = copies & !reached;
+            return (silent != 0).then_some((Rule::Awaited, silent));
+        }
+        Some((Rule::TooFew(Need::Level, quorum.need()), eligible & !reached))
+    }
+
+    fn partition(&self, request: &Request) -> PartitionId {
+        self.scenario.structure.partition_of(request.key())
+    }
+
+    /// The running leader of the highest epoch.
+    fn leader(&self, request: &Request) -> Option<NodeId> {
+        let running = self.state.leaders.iter().filter(|lead| {
+            lead.partition == self.partition(request) && self.state.runs(lead.node)
+        });
+        running.max_by_key(|lead| lead.epoch).map(|lead| lead.node)
+    }
+
+    fn lead_at(&self, node: NodeId, request: &Request) -> Option<&Lead> {
+        let mut leaders = self.state.leaders.iter();
+        leaders.find(|lead| (lead.node, lead.partition) == (node, self.partition(request)))
+    }
+
+    /// The running nodes that a place has a link with, itself included.
+    fn reached_from(&self, place: Place) -> u16 {
+        let structure = &self.scenario.structure;
+        let nodes = structure.replicas().chain(structure.extras());
+        bits(nodes.filter(|node| {
+            let other = Place::Node(*node);
+            self.state.runs(*node) && (other == place || self.state.are_linked(place, other))
+        }))
+    }
+
+    fn has_managers(&self, reached: u16) -> bool {
+        2 * (reached & self.managers()).count_ones() > self.managers().count_ones()
+    }
+
+    fn replicas(&self) -> u16 {
+        (1 << self.scenario.structure.nodes) - 1
+    }
+
+    fn managers(&self) -> u16 {
+        bits(self.scenario.structure.managers())
+    }
+}
+
+fn bits(nodes: impl Iterator<Item = NodeId>) -> u16 {
+    nodes.fold(0, |all, node| all | node.bit())
+}
