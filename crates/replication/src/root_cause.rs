@@ -140,7 +140,9 @@ impl Reruns {
             let is_same_op = own.op.is_some() && other.op == own.op;
             other.promise == own.promise && (is_same_op || is_alike && Some(other.at) > previous)
         };
-        self.search(run, violation.at, &|rerun| rerun.violations.iter().any(is_same))
+        self.search(run, violation.at, &|rerun| {
+            rerun.violations.iter().any(is_same)
+        })
     }
 
     /// The same for a request that failed or stalled.
@@ -200,7 +202,10 @@ impl Reruns {
             Some(false) => Dependence::Independent,
             _ => Dependence::Unknown,
         };
-        culprits.extend(redundant.into_iter().map(|culprit| Culprit { is_redundant: true, ..culprit }));
+        culprits.extend(redundant.into_iter().map(|culprit| Culprit {
+            is_redundant: true,
+            ..culprit
+        }));
         sort_by_key(&mut culprits, |it| {
             let order = it.record.map_or(u32::MAX, |seq| seq.0);
             (it.is_redundant.into(), order.into())

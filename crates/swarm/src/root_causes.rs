@@ -228,7 +228,8 @@ fn a_preempted_crash_is_named_with_the_one_that_came_first() {
         { "at_ms": 250, "crash": "leader" }, { "at_ms": 260, "crash": "leader" },
     ]));
     let expected = [(0, false, true), (1, true, true), (2, true, false)];
-    let expected = expected.map(|(entry, redundant, struck)| (format!("/script/{entry}"), redundant, struck));
+    let expected =
+        expected.map(|(entry, redundant, struck)| (format!("/script/{entry}"), redundant, struck));
     assert_eq!(found, expected);
 }
 

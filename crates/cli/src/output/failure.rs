@@ -72,7 +72,12 @@ impl FailedRequests {
     pub fn write(&self, text: &mut Text) {
         text.label(UNSURE, "OUTAGE", 9);
         writeln!(text, "{}", self.headline());
-        writeln!(text, "         first at {}: {}", Ms(self.at_us), self.opening);
+        writeln!(
+            text,
+            "         first at {}: {}",
+            Ms(self.at_us),
+            self.opening
+        );
         self.cause.write_faults(text);
     }
 }
@@ -88,6 +93,7 @@ fn rule_name(rule: Rule) -> &'static str {
         Rule::NoLeader(Vacancy::NoManager) => "no_manager",
         Rule::NoLeader(Vacancy::NoMajority) => "no_election",
         Rule::NoLeader(Vacancy::NoneInSync) => "none_in_sync",
+        Rule::NoLeader(Vacancy::TooFarBehind) => "too_far_behind",
         Rule::NoLeader(Vacancy::NoBootstrap) => "no_bootstrap",
         Rule::LockLost(_) => "lock_lost",
         Rule::MajorityLost(_) => "majority_lost",

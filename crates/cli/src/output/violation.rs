@@ -87,7 +87,13 @@ impl<'a> Explainer<'a> {
             self.index.update(run);
             let cause = self.reruns.failure_cause(run, &first);
             let words = scene::failure_cause_words(run, &self.index, &first, &cause);
-            FailedRequests::of(run, &first, count, words.summary, Cause::of(&cause, words.culprits))
+            FailedRequests::of(
+                run,
+                &first,
+                count,
+                words.summary,
+                Cause::of(&cause, words.culprits),
+            )
         };
         kinds.into_iter().map(explain).collect()
     }
@@ -134,7 +140,9 @@ impl Cause {
 
     /// The faults in one paragraph.
     pub fn sentences(&self) -> String {
-        sentences(&Vec::from_iter(self.faults.iter().map(|fault| &fault.sentence)))
+        sentences(&Vec::from_iter(
+            self.faults.iter().map(|fault| &fault.sentence),
+        ))
     }
 
     /// Writes the faults as a list.

@@ -53,7 +53,9 @@ impl FixSearch {
             };
             let repeats = |it: &usize| self.system.is_same_setting(self.fix(*it), tried.fix);
             let is_lesser = |it: &usize| self.system.asks_less(self.fix(*it), tried.fix);
-            let mut lesser = self.parts(tried.number).chain((0..self.of()).filter(is_lesser));
+            let mut lesser = self
+                .parts(tried.number)
+                .chain((0..self.of()).filter(is_lesser));
             if !lesser.any(is_enough) && !advice.iter().any(repeats) {
                 advice.push(tried.number);
             }
@@ -122,8 +124,13 @@ impl FixSearch {
         let judgement = self.judgement(number);
         [
             judgement.ends_writes(),
-            self.remark(number).is_some() && !judgement.prevents_damage(),
+            self.remark(number).is_some() && !judgement.prevents_damage() && !self.cures_backlog(number),
         ]
+    }
+
+    /// If waiting for a new leader's backlog helps at all, that backlog is the incident's cause.
+    fn cures_backlog(&self, number: usize) -> bool {
+        self.fix(number).id == "backlog_first"
     }
 
     /// Lower is better. Each byte is one criterion, the most important first.
@@ -140,7 +147,7 @@ impl FixSearch {
             ends_writes,
             has_remark,
             effort as u8,
-            (!judgement.removes_cause()).into(),
+            (!judgement.removes_cause() && !self.cures_backlog(number)).into(),
             judgement.outage().is_some().into(),
         ];
         (

@@ -41,6 +41,7 @@ mod advice;
 mod applications;
 mod attempt;
 mod availability;
+mod backlog;
 mod compare;
 mod computed;
 mod cost;
@@ -230,7 +231,10 @@ fn read(
             broken.and_then(|(run, promise)| one_read::changes(run, promise))?
         }
         _ => {
-            let (number, changes) = computed::changes(id, scenario, &harmed())?;
+            let (number, mut changes) = computed::changes(id, scenario, &harmed())?;
+            if let ("backlog_first", Some((run, _))) = (id, broken) {
+                changes.extend(backlog::held_reads(run));
+            }
             (number.to_string(), changes)
         }
     };

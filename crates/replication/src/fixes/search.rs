@@ -13,7 +13,8 @@ use super::pairs::{self, PAIRS_OFFERED};
 use super::schedule::Budget;
 use super::systems::{Effort, InSystem, RealSystem};
 use super::{
-    Fix, Price, Sample, TIME_LIMIT, Task, TaskResult, Timing, Trial, candidates_under, differs, entry_of,
+    Fix, Price, Sample, TIME_LIMIT, Task, TaskResult, Timing, Trial, candidates_under, differs,
+    entry_of,
 };
 use crate::promise::{Causes, Promise, State};
 use crate::scenario::Scenario;
@@ -357,7 +358,8 @@ impl FixSearch {
         let fails_over = judgement.remaining_causes().intersects(Causes::FAILOVER);
         let can_lose = judgement.case.can_lose_writes
             || loses(judgement.case.trials.seeds())
-            || self.remark(number).is_some() && (fails_over || self.promise == Promise::NoAckedWriteLost);
+            || self.remark(number).is_some()
+                && (fails_over || self.promise == Promise::NoAckedWriteLost);
         judgement.finding() == Finding::Holds && !can_lose
     }
 

@@ -136,7 +136,10 @@ impl RealSystem {
 
     /// Whether `lesser` uses the same setting as `fix`, and asks for less besides.
     pub(super) fn asks_less(&self, lesser: &Fix, fix: &Fix) -> bool {
-        let mut groups = self.entries.iter().flat_map(|it| items(&it["same_setting"]));
+        let mut groups = self
+            .entries
+            .iter()
+            .flat_map(|it| items(&it["same_setting"]));
         groups.any(|group| {
             let mut later = items(group).skip_while(|id| **id != lesser.id).skip(1);
             later.any(|id| *id == fix.id)
@@ -199,7 +202,10 @@ impl RealSystem {
                 for (id, cell) in more["fixes"].as_object().into_iter().flatten() {
                     entry["fixes"][id] = cell.clone();
                 }
-                entry["does"] = items(&entry["does"]).chain(items(&more["does"])).cloned().collect();
+                entry["does"] = items(&entry["does"])
+                    .chain(items(&more["does"]))
+                    .cloned()
+                    .collect();
             }
         }
         self
@@ -343,7 +349,10 @@ impl RealSystem {
     /// Puts the numbers of the scenario and the fix into a setting. `None` if the system has no level for the fix's W or R.
     fn filled_in(&self, entry: &Json, how: &str, fix: &Fix) -> Option<String> {
         let set = |pointer| number_in(fix, pointer);
-        let (nodes, min) = (set("/protocol/nodes").max(self.nodes.into()), set("/protocol/ack/min"));
+        let (nodes, min) = (
+            set("/protocol/nodes").max(self.nodes.into()),
+            set("/protocol/ack/min"),
+        );
         let level = |size: u64| match self.levels(entry).find(|level| level.1 == size) {
             Some((name, _)) => Some(name),
             None => (size == 0 || entry["levels"].is_null()).then_some(""),
@@ -414,7 +423,7 @@ impl std::fmt::Display for InSystem {
 }
 
 /// The number that a fix sets at a pointer, or 0.
-fn number_in(fix: &Fix, pointer: &str) -> u64 {
+pub(super) fn number_in(fix: &Fix, pointer: &str) -> u64 {
     let change = fix.changes.iter().find(|(place, _)| place == pointer);
     change.and_then(|(_, value)| value.as_u64()).unwrap_or(0)
 }

@@ -17,17 +17,24 @@ pub(super) fn words(now: &Moment<'_>, failure: &Failure) -> String {
 }
 
 fn symptom(now: &Moment<'_>, failure: &Failure) -> String {
-    let (name, request) = (now.names.client(failure.op.client), events::request(now, failure.op));
+    let (name, request) = (
+        now.names.client(failure.op.client),
+        events::request(now, failure.op),
+    );
     let time = duration(failure.waited_us());
     match failure.symptom {
-        Symptom::Refused | Symptom::TimedOut => events::words(now, failure.last).unwrap_or_default(),
+        Symptom::Refused | Symptom::TimedOut => {
+            events::words(now, failure.last).unwrap_or_default()
+        }
         Symptom::Stalled => tr!("{name}’s {request} took {time}."),
         Symptom::Pending => tr!("{name}’s {request} still waits after {time}."),
     }
 }
 
 fn rule(now: &Moment<'_>, failure: &Failure) -> String {
-    let (name, node) = (now.names.client(failure.op.client), |node| now.names.node(node));
+    let (name, node) = (now.names.client(failure.op.client), |node| {
+        now.names.node(node)
+    });
     match failure.obstacle.rule {
         Rule::Delay => tr!("Messages were lost, or they or a replica were too slow.").to_owned(),
         Rule::Unreachable(asked) => tr!("{name} can’t reach {who}.", who = node(asked)),
@@ -46,7 +53,7 @@ fn rule(now: &Moment<'_>, failure: &Failure) -> String {
             who = node(leader)
         ),
         Rule::TakingOver(leader) => tr!(
-            "{who} leads, but first waits for its lease or applies its backlog.",
+            "{who} has just become leader, and must first wait for its lease, its backlog or its first commit.",
             who = node(leader)
         ),
         Rule::HandingOver(leader) => tr!(
@@ -71,7 +78,8 @@ fn rule(now: &Moment<'_>, failure: &Failure) -> String {
             "Its quorum (consistency level) needs {count} copies."
         ),
         Rule::Awaited => {
-            tr!("It waits for a replica until that answers, or until a timeout ends the wait.").to_owned()
+            tr!("It waits for a replica until that answers, or until a timeout ends the wait.")
+                .to_owned()
         }
         Rule::Conflict(first) => tr!(
             "It conflicts with {write}, which came first. Of two such writes, the later one is refused.",
@@ -89,7 +97,10 @@ fn vacancy(why: Vacancy) -> &'static str {
         Vacancy::NoManager => tr!("No follower can reach enough failover managers to be promoted."),
         Vacancy::NoMajority => tr!("No replica can reach a majority to be elected."),
         Vacancy::NoneInSync => tr!("Only a member of the in-sync set may lead."),
-        Vacancy::NoBootstrap => tr!("All replicas have restarted, so somebody must start the group again (bootstrap)."),
+        Vacancy::TooFarBehind => tr!("Every follower is too far behind to be promoted."),
+        Vacancy::NoBootstrap => {
+            tr!("All replicas have restarted, so somebody must start the group again (bootstrap).")
+        }
     }
 }
 

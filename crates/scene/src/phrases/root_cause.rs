@@ -117,10 +117,14 @@ impl Case<'_> {
         let mut script = self.now.run.scenario().script.iter();
         let scripted = script.find(|scripted| Fault::Script(scripted.entry) == culprit.fault);
         let event = match scripted.map(|scripted| &scripted.does) {
-            Some(Intervention::Crash { node: Target::Leader, .. }) => {
-                tr!("The leader would crash, if the other fault had not come first.").to_owned()
-            }
-            Some(Intervention::Crash { node: Target::Node(node), .. }) => tr!(
+            Some(Intervention::Crash {
+                node: Target::Leader,
+                ..
+            }) => tr!("The leader would crash, if the other fault had not come first.").to_owned(),
+            Some(Intervention::Crash {
+                node: Target::Node(node),
+                ..
+            }) => tr!(
                 "{who} would crash, if the other fault had not come first.",
                 who = self.now.names.node(*node)
             ),
@@ -131,7 +135,10 @@ impl Case<'_> {
     }
 
     fn evidence(&self) -> impl Iterator<Item = &Record> {
-        let evidence = self.violation.iter().flat_map(|violation| &violation.evidence);
+        let evidence = self
+            .violation
+            .iter()
+            .flat_map(|violation| &violation.evidence);
         evidence.filter_map(|seq| self.past.get(seq.index()))
     }
 

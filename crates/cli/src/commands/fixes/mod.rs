@@ -154,7 +154,10 @@ impl Fixes {
                 .is_none()
                 .then(|| Pile::of(scenario, system, seed, &before))
                 .flatten(),
-            outage: asked.is_none().then(|| Outage::of(scenario, system, seed)).flatten(),
+            outage: asked
+                .is_none()
+                .then(|| Outage::of(scenario, system, seed))
+                .flatten(),
             scenario: scenario.title.clone(),
             caveat: RealSystem::caveat(scenario),
             beyond_the_model: beyond_the_model(scenario),

@@ -42,16 +42,25 @@ impl Outage {
         }
         let OutageCures { before, tried, .. } = &self.cures;
         if !tried.iter().any(|cure| cure.advised) {
-            writeln!(text, "None of the settings that Replicascope knows for this system helps here.");
+            writeln!(
+                text,
+                "None of the settings that Replicascope knows for this system helps here."
+            );
         }
         for cure in tried.iter().filter(|cure| cure.advised) {
             write_row(text, cure.relief, &cure.fix.name, details(cure, before));
         }
         if let Some(recovery_us) = before.recovery_us {
-            let success = format!("A client that keeps trying succeeds after {}", duration(recovery_us));
+            let success = format!(
+                "A client that keeps trying succeeds after {}",
+                duration(recovery_us)
+            );
             let mut details = vec!["In the application".to_owned(), success];
             if self.cures.is_retry_unsafe {
-                details.push("Price: A write without an answer may have happened, so it can be done twice.".to_owned());
+                details.push(
+                    "Price: A write without an answer may have happened, so it can be done twice."
+                        .to_owned(),
+                );
             }
             write_row(text, Relief::Helps, "Send the request again", details);
         }
@@ -81,10 +90,12 @@ fn details(cure: &Cure, before: &Downtime) -> Vec<String> {
     if cure.relief == Relief::NoHelp {
         return details;
     }
-    details.extend(effects(&cure.after, before));
+    details.extend(effects(cure, before));
     details.push(format!("Price: {}", cure.fix.why));
     if let Some(holder) = &cure.sole_holder {
-        details.push(format!("Tested: if {holder} then loses its disk, an acknowledged write is lost."));
+        details.push(format!(
+            "Tested: if {holder} then loses its disk, an acknowledged write is lost."
+        ));
     }
     if !cure.breaks.is_empty() {
         let titles = Vec::from_iter(cure.breaks.iter().map(|promise| promise.title()));
@@ -95,22 +106,35 @@ fn details(cure: &Cure, before: &Downtime) -> Vec<String> {
     details
 }
 
-fn effects(after: &Downtime, before: &Downtime) -> Vec<String> {
+fn effects(cure: &Cure, before: &Downtime) -> Vec<String> {
+    let after = &cure.after;
     let runs = count(after.runs.into(), "run", "runs");
     if after.failed + after.stalled == 0 {
         return vec![format!("No request fails or stalls in {runs}")];
     }
+    if let (Relief::Cures, Some(recovery_us)) = (cure.relief, after.recovery_us) {
+        let time = duration(recovery_us);
+        return vec![format!(
+            "In {runs}, a request fails only if it goes to the old leader. Its client then finds the new one, after {time}"
+        )];
+    }
     let mut effects = Vec::new();
     if after.has_fewer_failures(before) {
         effects.push(if before.failed > 0 {
-            format!("In {runs}, {} requests fail instead of {}, and {} stall", after.failed, before.failed, after.stalled)
+            format!(
+                "In {runs}, {} requests fail instead of {}, and {} stall",
+                after.failed, before.failed, after.stalled
+            )
         } else {
             let [is, was] = [after, before].map(|it| duration(it.waited_us / u64::from(it.runs)));
             format!("Requests stall for {is} in a run, instead of {was}")
         });
     }
     if let Some(recovery_us) = after.recovery_us.filter(|_| after.recovers_sooner(before)) {
-        let (is, was) = (duration(recovery_us), before.recovery_us.map_or("never".to_owned(), duration));
+        let (is, was) = (
+            duration(recovery_us),
+            before.recovery_us.map_or("never".to_owned(), duration),
+        );
         effects.push(format!("Requests still fail, but a client that keeps trying succeeds after {is}, instead of {was}"));
     }
     effects

@@ -12,14 +12,23 @@ use crate::scenario::{
 type Changes = Vec<(String, Json)>;
 
 const CAN_LOSE: &str = "An acknowledged write has fewer copies, so a failover can lose it.";
+const CAN_LOSE_OR_MISS: &str =
+    "An acknowledged write has fewer copies. Unless W + R is above N, a read can miss it.";
 const CAN_BE_STALE: &str = "A read can miss an acknowledged write.";
 
 /// A change that may end an outage.
 pub(super) struct Candidate {
     pub id: &'static str,
     pub price: &'static str,
-    /// Its names and changes, the mildest first.
+    /// Its names and changes, the mildest first. A name can have the `{timeout_ms}` that the real system allows.
     pub doses: Vec<(String, Changes)>,
+}
+
+impl Candidate {
+    /// Whether it may leave an acknowledged write with a single copy.
+    pub fn thins_writes(&self) -> bool {
+        [CAN_LOSE, CAN_LOSE_OR_MISS].contains(&self.price)
+    }
 }
 
 /// The candidates that make sense for these failures. Those that give up no guarantee come first.
@@ -115,13 +124,16 @@ fn shortened_ms(timeout_us: u64) -> impl Iterator<Item = u64> {
 
 fn faster_failover(story: &Scenario) -> Candidate {
     let dose = |ms: u64| {
-        let name = format!("Treat a silent replica as down after {ms} ms");
+        let name = "Treat a silent replica as down after {timeout_ms} ms".to_owned();
         (name, vec![set(fields::FAILURE_TIMEOUT_MS.pointer, ms)])
     };
+    // With fewer than three heartbeats in a timeout, failovers come without any fault.
+    let timeouts_ms = shortened_ms(story.settings.failure_timeout_us)
+        .map(|ms| ms.max(3 * story.settings.heartbeat_us / 1000));
     Candidate {
         id: "faster_failover",
         price: "A short pause or a slow link can then cause a needless failover.",
-        doses: Vec::from_iter(shortened_ms(story.settings.failure_timeout_us).map(dose)),
+        doses: Vec::from_iter(timeouts_ms.map(dose)),
     }
 }
 
@@ -160,8 +172,14 @@ fn of_acks(story: &Scenario) -> Vec<Candidate> {
         // `first` waits for one follower until it times out, so `any` can help with the same count.
         Ack::Standbys { count, .. } => all.push(lower("fewer_acks", count + 1, &|count| {
             let when = fields::ACK_WHEN.chosen(&story.document);
-            let rule = set(fields::ACK.pointer, json!({ "mode": "standbys", "when": when }));
-            (followers(count), vec![rule, set(fields::ACK_ANY.pointer, count)])
+            let rule = set(
+                fields::ACK.pointer,
+                json!({ "mode": "standbys", "when": when }),
+            );
+            (
+                followers(count),
+                vec![rule, set(fields::ACK_ANY.pointer, count)],
+            )
         })),
         Ack::InSync { min, .. } => all.push(lower("lower_minimum", min, &|min| {
             let name = format!("Accept writes with an in-sync set of {min}");
@@ -182,7 +200,11 @@ fn of_acks(story: &Scenario) -> Vec<Candidate> {
 
 fn one_writer(story: &Scenario) -> Candidate {
     let home = &story.document["regions"][0]["name"];
-    let homes = story.names.keys.iter().map(|key| (key.clone(), home.clone()));
+    let homes = story
+        .names
+        .keys
+        .iter()
+        .map(|key| (key.clone(), home.clone()));
     let mut changes = vec![set("/writes/policy", "home")];
     if home.is_string() {
         changes.push(set("/writes/homes", Json::from_iter(homes)));
@@ -199,10 +221,20 @@ fn of_quorums(story: &Scenario, writes_fail: bool, reads_fail: bool) -> Vec<Cand
     let (settings, mut all) = (&story.settings, Vec::new());
     if story.structure.regions > 1 {
         let scopes = [
-            (writes_fail, fields::WRITE_QUORUM.pointer, settings.write_quorum),
-            (reads_fail, fields::READ_QUORUM.pointer, settings.read_quorum),
+            (
+                writes_fail,
+                fields::WRITE_QUORUM.pointer,
+                settings.write_quorum,
+            ),
+            (
+                reads_fail,
+                fields::READ_QUORUM.pointer,
+                settings.read_quorum,
+            ),
         ];
-        let wide = scopes.into_iter().filter(|(fails, _, scope)| *fails && *scope != QuorumScope::OwnRegion);
+        let wide = scopes
+            .into_iter()
+            .filter(|(fails, _, scope)| *fails && *scope != QuorumScope::OwnRegion);
         all.push(single(
             "own_region",
             "Wait only for a majority of the client’s own region",
@@ -216,13 +248,17 @@ fn of_quorums(story: &Scenario, writes_fail: bool, reads_fail: bool) -> Vec<Cand
         (true, true) => ("lower_w+lower_r", "W and R"),
     };
     let dose = |size: u8| {
-        let changes = quorums(story, writes_fail.then_some(size), reads_fail.then_some(size));
+        let changes = quorums(
+            story,
+            writes_fail.then_some(size),
+            reads_fail.then_some(size),
+        );
         (format!("Lower {what} to {size}"), changes)
     };
     all.push(Candidate {
         id,
         price: if writes_fail {
-            "An acknowledged write has fewer copies. Unless W + R is above N, a read can miss it."
+            CAN_LOSE_OR_MISS
         } else {
             "Unless W + R is above N, a read can miss an acknowledged write."
         },
@@ -242,12 +278,22 @@ fn of_reads(story: &Scenario) -> Vec<Candidate> {
     let local = set(fields::LEADER_READS.pointer, "local");
     if settings.leader_reads == LeaderReads::Confirmed {
         let name = "Let a replica answer reads without asking the others";
-        all.push(single("local_reads", name, CAN_BE_STALE, vec![local.clone()]));
+        all.push(single(
+            "local_reads",
+            name,
+            CAN_BE_STALE,
+            vec![local.clone()],
+        ));
     }
     if settings.reads == ReadPolicy::Leader && story.structure.kind == ProtocolKind::SingleLeader {
         let mut changes = vec![set(fields::READ_POLICY.pointer, "any")];
         changes.extend((settings.leader_reads == LeaderReads::Confirmed).then_some(local));
-        all.push(single("follower_reads", "Read from any replica", CAN_BE_STALE, changes));
+        all.push(single(
+            "follower_reads",
+            "Read from any replica",
+            CAN_BE_STALE,
+            changes,
+        ));
     }
     all
 }

@@ -12,15 +12,15 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use super::sample::{FIRST_SEEDS, Sample};
-use super::systems::Effort;
+use super::systems::{Effort, number_in};
 use super::workload::Workload;
 use super::{ExtraCost, Fix, InSystem, RealSystem, differs};
-use crate::guarantees::least_copies;
 use crate::measure::outage::failure::{Failure, Symptom, failures};
+use crate::measure::outage::obstacle::Rule;
 use crate::primitives::ordered::sort_by_key;
 use crate::promise::Promise;
 use crate::run::Run;
-use crate::scenario::Scenario;
+use crate::scenario::{Scenario, fields};
 use cures::Candidate;
 use probes::ran;
 
@@ -33,7 +33,7 @@ const RECORDS_MAX: u64 = 1_000_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Relief {
-    /// No request fails or stalls.
+    /// No request fails or stalls, except while its client looks for a new leader.
     Cures,
     /// Fewer do, they stall half as long, or a client that keeps trying succeeds much sooner.
     Helps,
@@ -48,6 +48,8 @@ pub struct Downtime {
     pub runs: u32,
     /// How many requests were refused or timed out.
     pub failed: u32,
+    /// How many of those only went to the wrong replica, while another one led.
+    pub misdirected: u32,
     /// How many stalled.
     pub stalled: u32,
     /// How long all of these waited.
@@ -94,7 +96,10 @@ impl OutageCures {
     /// `None` if no request of the run fails or stalls. The run must have ended.
     pub fn of(story: &dyn Run, system: &RealSystem) -> Option<Self> {
         let failures = failures_of(story);
-        let first = failures.iter().find(|it| it.is_error()).or(failures.first())?;
+        let first = failures
+            .iter()
+            .find(|it| it.is_error())
+            .or(failures.first())?;
         let seeds = (RECORDS_MAX / story.records().len() as u64).clamp(1, SEEDS);
         let judge = Judge {
             story,
@@ -105,8 +110,14 @@ impl OutageCures {
         let candidates = cures::candidates(story.scenario(), &failures).into_iter();
         let mut tried = Vec::from_iter(candidates.filter_map(|it| judge.mildest(it)));
         sort_by_key(&mut tried, |cure| {
-            let loses = cure.sole_holder.is_some() || cure.breaks.contains(&Promise::NoAckedWriteLost);
-            let rank = [(!cure.advised).into(), cure.relief as u8, loses.into(), (!cure.breaks.is_empty()).into()];
+            let loses =
+                cure.sole_holder.is_some() || cure.breaks.contains(&Promise::NoAckedWriteLost);
+            let rank = [
+                (!cure.advised).into(),
+                cure.relief as u8,
+                loses.into(),
+                (!cure.breaks.is_empty()).into(),
+            ];
             (u32::from_be_bytes(rank).into(), 0)
         });
         Some(OutageCures {
@@ -142,6 +153,9 @@ impl Downtime {
         self.runs += 1;
         for failure in failures_of(run) {
             self.failed += u32::from(failure.is_error());
+            self.misdirected += u32::from(
+                failure.is_error() && matches!(failure.obstacle.rule, Rule::NotLeader { .. }),
+            );
             self.stalled += u32::from(!failure.is_error());
             self.waited_us += failure.waited_us();
         }
@@ -151,16 +165,23 @@ impl Downtime {
     pub fn has_fewer_failures(&self, before: &Downtime) -> bool {
         let is_less = |after: u64, before: u64| before > 0 && 4 * after <= 3 * before;
         let only_stalls = self.failed + before.failed == 0;
-        is_less(self.failed.into(), before.failed.into()) || only_stalls && is_less(self.waited_us, before.waited_us)
+        is_less(self.failed.into(), before.failed.into())
+            || only_stalls && is_less(self.waited_us, before.waited_us)
     }
 
     /// Whether a client that keeps trying succeeds clearly sooner than `before`.
     pub fn recovers_sooner(&self, before: &Downtime) -> bool {
-        self.recovery_us.is_some_and(|after| before.recovery_us.is_none_or(|before| 4 * after <= 3 * before))
+        self.recovery_us.is_some_and(|after| {
+            before
+                .recovery_us
+                .is_none_or(|before| 4 * after <= 3 * before)
+        })
     }
 
     fn relief(&self, before: &Downtime) -> Relief {
-        if self.failed + self.stalled == 0 {
+        let is_served = |it: &Downtime| it.failed + it.stalled == it.misdirected;
+        let finds_leader = is_served(self) && !is_served(before) && self.recovers_sooner(before);
+        if self.failed + self.stalled == 0 || finds_leader {
             Relief::Cures
         } else if self.has_fewer_failures(before) || self.recovers_sooner(before) {
             Relief::Helps
@@ -183,7 +204,10 @@ impl Trials {
     fn of(own: &dyn Run, seeds: u64, recovery_us: Option<u64>) -> Self {
         let scenario = own.scenario();
         let (mut downtime, mut sample) = (Downtime::of(own, recovery_us), Sample::of_run(own));
-        for seed in (0..).filter(|seed| *seed != own.seed()).take(seeds as usize - 1) {
+        for seed in (0..)
+            .filter(|seed| *seed != own.seed())
+            .take(seeds as usize - 1)
+        {
             let run = ran(scenario, seed);
             downtime.add(run.as_ref());
             sample.add(run.as_ref());
@@ -210,25 +234,39 @@ impl Judge<'_> {
     /// The mildest dose among those that do best. `None` if none fits the story, or changes it.
     fn mildest(&self, candidate: Candidate) -> Option<Cure> {
         let mut best: Option<Cure> = None;
+        let thins_writes = candidate.thins_writes();
         for (name, changes) in candidate.doses {
             let (id, why) = (candidate.id.to_owned(), candidate.price.to_owned());
-            let Some(cure) = self.tried(Fix { id, name, why, changes }) else {
+            let Some(cure) = self.tried(
+                Fix {
+                    id,
+                    name,
+                    why,
+                    changes,
+                },
+                thins_writes,
+            ) else {
                 continue;
             };
             let rank = |cure: &Cure| (!cure.advised, cure.relief);
             if best.as_ref().is_none_or(|best| rank(&cure) < rank(best)) {
                 best = Some(cure);
             }
-            if best.as_ref().is_some_and(|best| rank(best) == (false, Relief::Cures)) {
+            if best
+                .as_ref()
+                .is_some_and(|best| rank(best) == (false, Relief::Cures))
+            {
                 break;
             }
         }
         best
     }
 
-    fn tried(&self, fix: Fix) -> Option<Cure> {
+    fn tried(&self, fix: Fix, thins_writes: bool) -> Option<Cure> {
         let (story, before) = (self.story.scenario(), &self.before);
-        let fix = self.system.as_it_does(fix);
+        let mut fix = self.system.as_it_does(fix);
+        let timeout_ms = number_in(&fix, fields::FAILURE_TIMEOUT_MS.pointer);
+        fix.name = fix.name.replace("{timeout_ms}", &timeout_ms.to_string());
         let changed = fix.applied_to(story).ok().filter(|it| differs(it, story))?;
         let run = probes::on_schedule(self.story, changed);
         let (own, changed) = (run.as_ref(), run.scenario());
@@ -243,22 +281,35 @@ impl Judge<'_> {
             cost: ExtraCost::default(),
             fix,
         };
-        if cure.after.relief(&Downtime::of(self.story, before.downtime.recovery_us)) == Relief::NoHelp {
+        if cure
+            .after
+            .relief(&Downtime::of(self.story, before.downtime.recovery_us))
+            == Relief::NoHelp
+        {
             return Some(cure);
         }
         let after = Trials::of(own, before.downtime.runs.into(), recovery_us);
         (cure.after, cure.relief) = (after.downtime, after.downtime.relief(&before.downtime));
-        cure.advised = cure.relief < Relief::NoHelp && self.system.effort(&cure.fix) < Effort::Unknown;
+        cure.advised =
+            cure.relief < Relief::NoHelp && self.system.effort(&cure.fix) < Effort::Unknown;
         let breaks = |promise: &Promise| {
-            let pairs = [(&before.seeds, &after.seeds), (&before.continued, &after.continued)];
-            pairs.iter().any(|(was, is)| is.broken(*promise) > 2 * was.broken(*promise))
+            let pairs = [
+                (&before.seeds, &after.seeds),
+                (&before.continued, &after.continued),
+            ];
+            pairs
+                .iter()
+                .any(|(was, is)| is.broken(*promise) > 2 * was.broken(*promise))
         };
         cure.breaks = Vec::from_iter(Promise::STANDARD.into_iter().filter(breaks));
-        if least_copies(changed) < least_copies(story) && !cure.breaks.contains(&Promise::NoAckedWriteLost) {
+        if thins_writes && !cure.breaks.contains(&Promise::NoAckedWriteLost) {
             let holder = probes::sole_holder(own, self.first.began);
             cure.sole_holder = holder.map(|node| changed.names.node(node).to_owned());
         }
-        cure.cost = ExtraCost::of([story, changed], &[before.seeds.price(story), after.seeds.price(changed)]);
+        cure.cost = ExtraCost::of(
+            [story, changed],
+            &[before.seeds.price(story), after.seeds.price(changed)],
+        );
         Some(cure)
     }
 }

@@ -44,12 +44,14 @@ pub(super) fn on_schedule(story: &dyn Run, changed: Scenario) -> Box<dyn Run> {
     };
     let (planned, mut run) = (steps(story), ran(&Arc::new(changed), story.seed()));
     for _ in 0..MOVES_MAX {
-        let moved = steps(run.as_ref()).into_iter().find_map(|(op, at, wait_us)| {
-            let (_, due, _) = planned.iter().find(|(other, ..)| *other == op)?;
-            let early_ms = due.0.saturating_sub(at.0) / 1000;
-            let wait_ms = json!(wait_us / 1000 + early_ms);
-            (early_ms > 0).then(|| run.scenario().with(&(pointer_of(op) + "/wait_ms"), wait_ms))
-        });
+        let moved = steps(run.as_ref())
+            .into_iter()
+            .find_map(|(op, at, wait_us)| {
+                let (_, due, _) = planned.iter().find(|(other, ..)| *other == op)?;
+                let early_ms = due.0.saturating_sub(at.0) / 1000;
+                let wait_ms = json!(wait_us / 1000 + early_ms);
+                (early_ms > 0).then(|| run.scenario().with(&(pointer_of(op) + "/wait_ms"), wait_ms))
+            });
         let Some(Ok(moved)) = moved else { break };
         run = ran(&Arc::new(moved), story.seed());
     }
@@ -67,7 +69,9 @@ pub(super) fn recovery_us(story: &dyn Run, changed: &Scenario, failure: &Failure
         entry["at_us"] = (failure.ended.0 + number * pause_us).into();
         entry
     });
-    let end = failure.ended.after_us(RETRIES * pause_us + scenario.settings.client_timeout_us);
+    let end = failure
+        .ended
+        .after_us(RETRIES * pause_us + scenario.settings.client_timeout_us);
     let run = ran(&continued(changed, retries, end)?, story.seed());
     let mut is_retry = false;
     let success = run.records().iter().find(|record| match record.kind {
@@ -77,7 +81,9 @@ pub(super) fn recovery_us(story: &dyn Run, changed: &Scenario, failure: &Failure
             false
         }
         Kind::Ended { op, outcome } => {
-            is_retry && op.client == client && matches!(outcome, Outcome::Written { .. } | Outcome::Answered)
+            is_retry
+                && op.client == client
+                && matches!(outcome, Outcome::Written { .. } | Outcome::Answered)
         }
         _ => false,
     });
@@ -88,17 +94,27 @@ pub(super) fn recovery_us(story: &dyn Run, changed: &Scenario, failure: &Failure
 fn request(story: &Scenario, failure: &Failure) -> Json {
     let names = &story.names;
     let mut entry = match failure.action {
-        Action::Read { keys } => json!({ "read": Vec::from_iter(keys.iter().map(|key| names.key(key))) }),
+        Action::Read { keys } => {
+            json!({ "read": Vec::from_iter(keys.iter().map(|key| names.key(key))) })
+        }
         Action::Write { key, change, .. } => match change {
             Change::Add(_) => json!({ "add": { names.key(key): 1 } }),
-            Change::Insert(_) | Change::Remove(_) => json!({ "insert": { names.key(key): names.items.first() } }),
+            Change::Insert(_) | Change::Remove(_) => {
+                json!({ "insert": { names.key(key): names.items.first() } })
+            }
             _ => json!({ "write": { names.key(key): 1 } }),
         },
     };
-    entry["client"] = story.clients[usize::from(failure.op.client.0)].name.as_str().into();
+    entry["client"] = story.clients[usize::from(failure.op.client.0)]
+        .name
+        .as_str()
+        .into();
     match story.structure.kind {
         ProtocolKind::SingleLeader => entry["finds_leader"] = true.into(),
-        ProtocolKind::Leaderless if let (Rule::TooFew(..), Some(size)) = (failure.obstacle.rule, story.own_quorum(failure.op)) => {
+        ProtocolKind::Leaderless
+            if let (Rule::TooFew(..), Some(size)) =
+                (failure.obstacle.rule, story.own_quorum(failure.op)) =>
+        {
             entry[if failure.is_write() { "w" } else { "r" }] = size.into();
         }
         _ => {}
@@ -114,21 +130,38 @@ pub(super) fn sole_holder(cured: &dyn Run, since: SimTime) -> Option<NodeId> {
         _ => None,
     })?;
     let holder = records.iter().find_map(|record| match record.kind {
-        Kind::Appended { node, write: Some(of), .. } | Kind::Stored { node, write: of, .. } => {
-            (of == write).then_some(node)
+        Kind::Appended {
+            node,
+            write: Some(of),
+            ..
         }
+        | Kind::Stored {
+            node, write: of, ..
+        } => (of == write).then_some(node),
         _ => None,
     })?;
-    let crash = json!({ "at_us": at.0 + 1, "crash": scenario.names.node(holder), "lose_disk": true });
+    let crash =
+        json!({ "at_us": at.0 + 1, "crash": scenario.names.node(holder), "lose_disk": true });
     let probe = continued(scenario, [crash], at.after_us(settling_time_us(scenario)))?;
     let verdict = ran(&probe, cured.seed()).verdict(Promise::NoAckedWriteLost);
     (verdict.state == State::Broken).then_some(holder)
 }
 
 /// The scenario with more entries in its script, which lasts at least until `end`.
-fn continued(scenario: &Scenario, more: impl IntoIterator<Item = Json>, end: SimTime) -> Option<Arc<Scenario>> {
+fn continued(
+    scenario: &Scenario,
+    more: impl IntoIterator<Item = Json>,
+    end: SimTime,
+) -> Option<Arc<Scenario>> {
     let script = scenario.document["script"].as_array().into_iter().flatten();
-    let end_ms = end.max(scenario.limits.time).0.div_ceil(1000).min(*limits::RUN_MS.end());
-    let changes = [("/script", script.cloned().chain(more).collect()), (TIME_LIMIT, json!(end_ms))];
+    let end_ms = end
+        .max(scenario.limits.time)
+        .0
+        .div_ceil(1000)
+        .min(*limits::RUN_MS.end());
+    let changes = [
+        ("/script", script.cloned().chain(more).collect()),
+        (TIME_LIMIT, json!(end_ms)),
+    ];
     scenario.with_all(changes).ok().map(Arc::new)
 }

@@ -15,13 +15,19 @@ pub(super) fn changes(story: &Scenario, count: u8) -> Vec<(String, Json)> {
         changes.push((fields::COPIES.pointer.to_owned(), json!(copies)));
     }
     changes.push((fields::NODES.pointer.to_owned(), json!(nodes)));
-    let spares = Vec::from_iter((structure.nodes..nodes).map(|node| json!(format!("spare-{}", node + 1))));
+    let spares =
+        Vec::from_iter((structure.nodes..nodes).map(|node| json!(format!("spare-{}", node + 1))));
     let extended = |pointer: &str, more: &[Json]| {
         let list = items(story.document.pointer(pointer)?);
         Some((pointer.to_owned(), json!([list, more].concat())))
     };
-    let names = structure.replicas().map(|node| json!(story.names.node(node)));
-    changes.push((fields::NAMES.pointer.to_owned(), names.chain(spares.clone()).collect()));
+    let names = structure
+        .replicas()
+        .map(|node| json!(story.names.node(node)));
+    changes.push((
+        fields::NAMES.pointer.to_owned(),
+        names.chain(spares.clone()).collect(),
+    ));
     changes.extend(extended("/protocol/ack/of", &spares));
     if structure.kind == ProtocolKind::MultiLeader {
         let regions = Vec::from_iter(spares.iter().map(|name| json!({ "name": name })));
@@ -41,18 +47,26 @@ pub(super) fn changes(story: &Scenario, count: u8) -> Vec<(String, Json)> {
 }
 
 /// If an entry makes or heals a partition of all replicas: the field with its larger side. New replicas belong there, or else
-/// they would bridge the partition only because the story does not know them.
+/// they would bridge the partition only because the story does not know them. Between equal sides, they are a third site.
 fn larger_side(story: &Scenario, entry: &Json) -> Option<&'static str> {
-    let verb = ["cut", "heal"].into_iter().find(|verb| entry.get(verb).is_some())?;
+    let verb = ["cut", "heal"]
+        .into_iter()
+        .find(|verb| entry.get(verb).is_some())?;
     let [one, other] = [verb, "from"].map(|field| {
         let is_named = |node: &_| items(&entry[field]).contains(&json!(story.names.node(*node)));
         story.structure.replicas().filter(is_named).count()
     });
     let covers_all = one + other == usize::from(story.structure.nodes);
-    (covers_all && entry.get("from").is_some()).then_some(if one > other { verb } else { "from" })
+    (covers_all && one != other && entry.get("from").is_some()).then_some(if one > other {
+        verb
+    } else {
+        "from"
+    })
 }
 
 /// The items of a list, or a single name.
 fn items(value: &Json) -> &[Json] {
-    value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice)
+    value
+        .as_array()
+        .map_or(std::slice::from_ref(value), Vec::as_slice)
 }

@@ -124,7 +124,9 @@ pub fn failures(scenario: &Scenario, records: &[Record], now: SimTime) -> Vec<Fa
     }
     if let Some(last) = records.last() {
         let pending = open.into_iter().flatten();
-        failures.extend(pending.filter_map(|it| failure(&cluster, it, Symptom::Pending, now, last.seq)));
+        failures.extend(
+            pending.filter_map(|it| failure(&cluster, it, Symptom::Pending, now, last.seq)),
+        );
     }
     failures
 }
@@ -135,7 +137,10 @@ pub fn first_of_each_kind(failures: &[Failure]) -> Vec<(Failure, u32)> {
     let kind = |failure: &Failure| (failure.is_write(), discriminant(&failure.obstacle.rule));
     let mut kinds: Vec<(Failure, u32)> = Vec::new();
     for failure in failures {
-        match kinds.iter_mut().find(|(first, _)| kind(first) == kind(failure)) {
+        match kinds
+            .iter_mut()
+            .find(|(first, _)| kind(first) == kind(failure))
+        {
             Some((_, count)) => *count += 1,
             None => kinds.push((*failure, 1)),
         }

@@ -6,7 +6,7 @@ use crate::primitives::time::SimTime;
 use crate::protocol::write_wait::{LeaderState, awaited_followers};
 use crate::scenario::{
     Ack, AckWhen, LeaderReads, Promotion, ProtocolKind, Quorum, ReadPolicy, Scenario, Settings,
-    limits,
+    Visible, limits,
 };
 use crate::trace::{Action, Kind, MessageKind, Record};
 
@@ -46,7 +46,7 @@ pub enum Rule {
     LockLost(NodeId),
     /// This leader has given up, or has lost its lease, because it reaches no majority.
     MajorityLost(NodeId),
-    /// This new leader waits for the old lease, or applies its backlog.
+    /// This new leader waits for the old lease, for its backlog, or for its first commit.
     TakingOver(NodeId),
     /// This leader is handing over to another one.
     HandingOver(NodeId),
@@ -90,6 +90,8 @@ pub enum Vacancy {
     NoMajority,
     /// Only a member of the in-sync set may lead, and none runs.
     NoneInSync,
+    /// Every running follower lacks more entries than `promotion_lag_max`.
+    TooFarBehind,
     /// Every replica has restarted, so the group has to be bootstrapped by hand.
     NoBootstrap,
 }
@@ -149,6 +151,12 @@ pub(super) struct Cluster<'a> {
     last_leads: [Option<Lead>; *limits::PARTITIONS.end() as usize],
     /// The replicas that have restarted since the last promotion, as bits.
     restarted: u16,
+    /// The new leaders that have committed nothing yet, as bits.
+    uncommitted: u16,
+    /// By replica: the index of the last entry that it has persisted.
+    lengths: [u32; *limits::NODES.end() as usize],
+    /// That of the leader, when it last sent a heartbeat.
+    announced_length: u32,
 }
 
 impl<'a> Cluster<'a> {
@@ -158,6 +166,9 @@ impl<'a> Cluster<'a> {
             state: Outages::default(),
             last_leads: [None; _],
             restarted: 0,
+            uncommitted: 0,
+            lengths: [0; _],
+            announced_length: 0,
         }
     }
 
@@ -167,6 +178,23 @@ impl<'a> Cluster<'a> {
 
     /// Returns whether the record may have changed what stops a request.
     pub fn follow(&mut self, record: &Record) -> bool {
+        match record.kind {
+            Kind::Promoted {
+                node, epoch: 2.., ..
+            } => self.uncommitted |= node.bit(),
+            Kind::Committed { node, .. } => self.uncommitted &= !node.bit(),
+            Kind::Persisted { node, position, .. } => {
+                self.lengths[usize::from(node.0)] = position.index
+            }
+            Kind::Sent {
+                from: Place::Node(node),
+                message: MessageKind::Heartbeat,
+                ..
+            } => {
+                self.announced_length = self.lengths[usize::from(node.0)];
+            }
+            _ => {}
+        }
         if !self.state.follow(record, Some(self.scenario)) {
             return false;
         }
@@ -187,7 +215,9 @@ impl<'a> Cluster<'a> {
     /// Notes what stops a request now, unless something has stopped it before.
     pub fn check(&self, request: &mut Request) {
         if let (None, Some(asked)) = (request.obstacle, request.asked) {
-            request.obstacle = self.blocked(request, asked).map(|it| self.obstacle(it, asked));
+            request.obstacle = self
+                .blocked(request, asked)
+                .map(|it| self.obstacle(it, asked));
         }
     }
 
@@ -232,14 +262,20 @@ impl<'a> Cluster<'a> {
         }
         let lead = self.lead_at(asked, request);
         if self.reached_from(client) & asked.bit() == 0 {
-            let policy = self.scenario.own_read_policy(request.op).unwrap_or(settings.reads);
+            let policy = self
+                .scenario
+                .own_read_policy(request.op)
+                .unwrap_or(settings.reads);
             let is_for_leader = structure.kind == ProtocolKind::SingleLeader
                 && (request.is_write() || policy == ReadPolicy::Leader);
-            let is_only_cut = self.state.runs(asked) && lead.is_some();
-            let vacant = is_for_leader && !is_only_cut && self.leader(request).is_none();
-            return vacant
-                .then(|| self.vacancy(request))
-                .or(Some((Rule::Unreachable(asked), asked.bit())));
+            let stopped = asked.bit() & (self.state.down | self.state.paused);
+            return Some(match self.leader(request) {
+                None if is_for_leader => self.vacancy(request),
+                Some(leader) if is_for_leader && leader != asked => {
+                    (Rule::NotLeader { asked, leader }, stopped)
+                }
+                _ => (Rule::Unreachable(asked), stopped),
+            });
         }
         let reached = self.reached_from(Place::Node(asked)) & self.replicas();
         let needs_majority = request.is_write() || settings.leader_reads == LeaderReads::Confirmed;
@@ -253,6 +289,12 @@ impl<'a> Cluster<'a> {
             (ProtocolKind::MultiLeader, _) => None,
             (_, Some(lead)) if !lead.serves => Some(self.not_serving(asked)),
             (_, Some(lead)) if request.is_write() => self.lacks_acks(lead, reached),
+            (_, Some(_))
+                if settings.visible == Visible::OnCommit && self.uncommitted & asked.bit() != 0 =>
+            {
+                self.lacks_majority(reached)
+                    .or(Some((Rule::TakingOver(asked), 0)))
+            }
             (_, Some(_)) => self.lacks_majority(reached).filter(|_| needs_majority),
             (_, None) if request.is_write() => self.not_leading(request, asked),
             (_, None) if needs_majority && settings.options.followers_confirm => {
@@ -278,7 +320,8 @@ impl<'a> Cluster<'a> {
     }
 
     fn not_serving(&self, leader: NodeId) -> Blocked {
-        self.isolation(leader).unwrap_or((Rule::TakingOver(leader), 0))
+        self.isolation(leader)
+            .unwrap_or((Rule::TakingOver(leader), 0))
     }
 
     /// Why a running replica can't go on leading.
@@ -309,16 +352,28 @@ impl<'a> Cluster<'a> {
         let is_elected = structure.promotion == Promotion::Majority && !self.scenario.is_chain();
         let in_sync = self.replicas() & !last.map_or(0, |lead| lead.disconnected);
         let is_clean = matches!(settings.ack, Ack::InSync { unclean: false, .. });
+        let is_close = |node: NodeId| {
+            let lag = self
+                .announced_length
+                .saturating_sub(self.lengths[usize::from(node.0)]);
+            self.state.runs(node)
+                && settings
+                    .options
+                    .promotion_lag_max
+                    .is_none_or(|max| lag <= max)
+        };
         let (vacancy, missing) = if running == 0 {
             (Vacancy::NoReplica, self.replicas())
         } else if !is_elected && !settings.options.failover_tool {
             (Vacancy::NoTool, old.bit())
         } else if !is_elected && !any_reaches(&|reached| self.has_managers(reached)) {
-            return (Rule::NoLeader(Vacancy::NoManager), old.bit() & stopped | self.managers() & stopped);
+            (Vacancy::NoManager, old.bit() | self.managers())
         } else if is_elected && !any_reaches(&|reached| self.lacks_majority(reached).is_none()) {
             (Vacancy::NoMajority, self.replicas())
         } else if is_clean && in_sync & running == 0 {
             (Vacancy::NoneInSync, in_sync)
+        } else if !structure.replicas().any(is_close) {
+            (Vacancy::TooFarBehind, old.bit())
         } else if settings.options.needs_bootstrap && running & !self.restarted == 0 {
             (Vacancy::NoBootstrap, 0)
         } else {
@@ -352,7 +407,9 @@ impl<'a> Cluster<'a> {
                 lacks(Need::Standbys, count, standbys, answering)
             }
             Ack::InSync { .. } if lead.is_alone => None,
-            Ack::InSync { min, .. } => lacks(Need::InSync, min, all, answering & !lead.disconnected),
+            Ack::InSync { min, .. } => {
+                lacks(Need::InSync, min, all, answering & !lead.disconnected)
+            }
         };
         too_few.or_else(|| {
             let leader = LeaderState {
@@ -361,7 +418,8 @@ impl<'a> Cluster<'a> {
                 connected: all & !lead.disconnected,
                 in_sync: all & !lead.disconnected,
             };
-            let (count, awaited) = awaited_followers(settings.ack, &settings.options, structure, leader);
+            let (count, awaited) =
+                awaited_followers(settings.ack, &settings.options, structure, leader);
             let (_, missing) = lacks(Need::All, count, bits(awaited.into_iter()), answering)?;
             Some((Rule::Awaited, missing))
         })
@@ -370,7 +428,12 @@ impl<'a> Cluster<'a> {
     fn lacks_majority(&self, reached: u16) -> Option<Blocked> {
         let majority = self.scenario.structure.majority() as u8;
         let is_short = (reached & self.replicas()).count_ones() < majority.into();
-        is_short.then(|| (Rule::TooFew(Need::Majority, majority), self.replicas() & !reached))
+        is_short.then(|| {
+            (
+                Rule::TooFew(Need::Majority, majority),
+                self.replicas() & !reached,
+            )
+        })
     }
 
     /// Leaderless: whether a coordinator in the region of `at` reaches too few replicas.
@@ -378,17 +441,26 @@ impl<'a> Cluster<'a> {
         let (structure, settings, key) = (&self.scenario.structure, self.settings(), request.key());
         let quorum = match self.scenario.own_quorum(request.op) {
             Some(size) => Quorum::any(size),
-            None if request.is_write() => Quorum::new(settings.write_quorum, settings.w, key, at, structure),
+            None if request.is_write() => {
+                Quorum::new(settings.write_quorum, settings.w, key, at, structure)
+            }
             None => Quorum::new(settings.read_quorum, settings.r, key, at, structure),
         };
         let copies = bits(structure.copies_of(key));
-        let eligible = if settings.sloppy { self.replicas() } else { copies };
+        let eligible = if settings.sloppy {
+            self.replicas()
+        } else {
+            copies
+        };
         if quorum.is_met(eligible & reached) {
             // The coordinator may still wait for a replica that it takes for alive.
             let silent = copies & !reached;
             return (silent != 0).then_some((Rule::Awaited, silent));
         }
-        Some((Rule::TooFew(Need::Level, quorum.need()), eligible & !reached))
+        Some((
+            Rule::TooFew(Need::Level, quorum.need()),
+            eligible & !reached,
+        ))
     }
 
     fn partition(&self, request: &Request) -> PartitionId {
@@ -397,9 +469,10 @@ impl<'a> Cluster<'a> {
 
     /// The running leader of the highest epoch.
     fn leader(&self, request: &Request) -> Option<NodeId> {
-        let running = self.state.leaders.iter().filter(|lead| {
-            lead.partition == self.partition(request) && self.state.runs(lead.node)
-        });
+        let running =
+            self.state.leaders.iter().filter(|lead| {
+                lead.partition == self.partition(request) && self.state.runs(lead.node)
+            });
         running.max_by_key(|lead| lead.epoch).map(|lead| lead.node)
     }
 

@@ -48,10 +48,7 @@ pub fn walkthrough(
             run.records()[strike.index()].kind,
             Kind::Sent { .. } | Kind::Dropped | Kind::Delayed { .. }
         );
-        if let (Err(place), false) = (
-            violation.evidence.binary_search(&strike),
-            is_of_message,
-        ) {
+        if let (Err(place), false) = (violation.evidence.binary_search(&strike), is_of_message) {
             violation.evidence.insert(place, strike);
         }
     }
