@@ -51,7 +51,7 @@
 //! 4. [`protocol`]: the replicas. [`promise`]: the monitors. These two do not know each other.
 //! 5. [`engine`]: the world around the replicas.
 //! 6. [`run`]: a world with a cursor that moves in time, watched by the monitors.
-//! 7. [`measure`] and [`history`]: results from one run. `root_cause` (hidden): the faults that a violation needs.
+//! 7. [`measure`] and [`history`]: results from one run. `root_cause` (hidden): the faults that a violation or a failed request needs.
 //! 8. [`fixes`]: what would have kept a promise. [`survey`]: results from many runs. [`explore`]: a search through all
 //!    possible runs. [`custom`]: a protocol of your own, under the same faults and monitors.
 //!

@@ -123,6 +123,15 @@ impl Row {
                 by_id(id),
             );
         }
+        for fix in tried.iter().filter(|it| {
+            it["outage"]
+                .as_str()
+                .is_some_and(|it| it.starts_with("safe"))
+        }) {
+            let can_lose = summary(fix).contains("can still lose")
+                || fix["breaks"].to_string().contains("no_acked_write_lost");
+            check(fix["finding"] == "holds" && !can_lose, "called safe", fix);
+        }
         let has_system = tried.iter().any(|it| it["in_system"][0].is_object());
         for (index, fix) in advice.iter().enumerate().filter(|_| has_system) {
             let real = &fix["in_system"][0];

@@ -123,9 +123,23 @@ fn a_promise_that_is_not_broken_needs_no_fix() {
     let given = fixes(&[TRANSFER, "--promise", "one_leader_at_a_time"]);
     let expected = "The double transfer\nseed 6\n\nOne leader at a time is not broken but kept: there is nothing to fix\n";
     assert_eq!((given.exit, given.stdout.as_str()), (Some(0), expected));
-    let given = fixes(&["scenarios/leader-crash-quorum.json"]);
+    let given = fixes(&[TRANSFER, "--set", "/reads/policy=leader"]);
     let end = "\n\nno standard promise is broken: there is nothing to fix\n";
     assert!(given.stdout.ends_with(end), "{}", given.stdout);
+}
+
+#[test]
+fn an_outage_gets_its_cause_and_its_cures_with_their_prices() {
+    let story = b"leader Oslo followers Lima  preset postgresql-on\nLima crashes\nAlice writes x = 1 gets no answer";
+    expect_test::expect![[""]].assert_eq(&replicascope(&["fixes", "-"], story).stdout);
+    let run = replicascope(&["run", "-", "--json"], story).stdout;
+    let failed = &serde_json::from_str::<Json>(&run).expect("JSON")["failed_requests"][0];
+    let found = ["/rule", "/symptom", "/cause/faults/0/pointer"]
+        .map(|it| failed.pointer(it).and_then(Json::as_str));
+    assert_eq!(
+        found,
+        ["needs_standbys", "timed_out", "/script/0"].map(Some)
+    );
 }
 
 #[test]

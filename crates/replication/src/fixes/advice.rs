@@ -124,7 +124,9 @@ impl FixSearch {
         let judgement = self.judgement(number);
         [
             judgement.ends_writes(),
-            self.remark(number).is_some() && !judgement.prevents_damage() && !self.cures_backlog(number),
+            self.remark(number).is_some()
+                && !judgement.prevents_damage()
+                && !self.cures_backlog(number),
         ]
     }
 

@@ -14,6 +14,7 @@ mod idempotency;
 mod incidents;
 mod interactions;
 mod mechanisms;
+mod outages;
 mod pins;
 mod presets_page;
 mod real_advice;

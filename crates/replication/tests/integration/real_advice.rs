@@ -91,6 +91,10 @@ fn a_setting_that_is_tested_with_reads_at_the_leader_sends_them_there_or_says_so
             &preset.id,
             json!({ "reads": { "policy": "any", "leader": "local" } }),
         );
+        // Any member of etcd serves linearizable reads.
+        if scenario.settings.options.followers_confirm {
+            continue;
+        }
         let system = RealSystem::named(&scenario, &preset.id);
         let mut fixes = candidates(&scenario, Promise::Linearizable);
         fixes.retain(|it| {

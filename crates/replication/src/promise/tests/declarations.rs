@@ -182,6 +182,7 @@ the **Why** tab run the scenario again without each earlier fault, under the sam
   A wrong read must be the same operation, or go wrong in the same way: lag, a lost connection and a failover are different ways.
 - If another replica then leads, and a step is refused because its `via` names the original leader, the run is repeated with the new one.
 - The budget for one violation is 64 such tests and 1,000,000 records. The latest faults are tested first.
+- If several faults would each be enough, all are named. That includes one that does nothing in this run because another came first.
 - With random delays or clients, a fault may be needed only under this seed.
 
 In the JSON of `run`, `first.sentence` has the whole explanation, and `first.cause` these fields:
@@ -189,8 +190,27 @@ In the JSON of `run`, `first.sentence` has the whole explanation, and `first.cau
 | Field | Meaning |
 |---|---|
 | `depends_on` | `each`: omitting any one of `faults` prevents it. `together`: only omitting all of them does. `none`: it needs no fault. `unknown`: none was found |
-| `faults` | The `pointer` of each in the scenario, with `at_us` and a `sentence` |
+| `faults` | The `pointer` of each in the scenario, with `at_us` and a `sentence`. Those with `redundant` count as one: any of them is enough |
 | `runs`, `untested` | How many tests were made, and how many faults were not tested |
+
+## Failed requests
+
+A request that is refused, times out or stalls breaks no promise. `run`, `fixes` and **Why** still name the rule that stopped it, and find its faults as above.
+A request stalls if it takes at least 1 s and three slow round trips, with lag and disk. The first write and the first read of each rule are explained.
+
+In the JSON of `run`, each entry of `failed_requests` has `operation`, `rule` and `count`, and for the first request `symptom` (`refused`, `timed_out`, `stalled` or
+`pending`), `client`, `at_us`, `waited_us`, `sentence` and `cause`. The field is absent if there are none.
+
+| `rule` | Meaning |
+|---|---|
+| `needs_all`, `needs_majority`, `needs_standbys`, `needs_in_sync`, `needs_level` | Too few replicas can answer for the acknowledgement mode, the in-sync minimum, or W or R |
+| `awaits_replica` | It waits for a silent replica until a timeout |
+| `lock_lost`, `majority_lost` | The leader has stepped down or lost its lease, because it can't reach the managers, or a majority |
+| `failover`, `taking_over`, `handing_over` | A change of leader is under way |
+| `no_failover_tool`, `no_manager`, `no_election`, `none_in_sync`, `too_far_behind`, `no_bootstrap`, `no_replica` | Nobody leads, and this prevents a failover |
+| `not_leader`, `unreachable` | The client asks a replica that does not lead, or that it can't reach |
+| `conflict`, `position_lost` | Certification refuses the write; a failover has lost the session token's write |
+| `delay` | None of these: messages are lost or slow |
 
 ## Watching more promises
 
