@@ -131,7 +131,23 @@ fn a_promise_that_is_not_broken_needs_no_fix() {
 #[test]
 fn an_outage_gets_its_cause_and_its_cures_with_their_prices() {
     let story = b"leader Oslo followers Lima  preset postgresql-on\nLima crashes\nAlice writes x = 1 gets no answer";
-    expect_test::expect![[""]].assert_eq(&replicascope(&["fixes", "-"], story).stdout);
+    expect_test::expect![[r#"
+        A figure
+        seed 1
+
+        No standard promise is broken.
+
+        1 write failed. Alice’s write #1 got no answer in time. It may have happened, or may still happen. A write needs 1 synchronous standby. Lima is down. Without this fault, it does not happen: At 20 ms: Lima crashes; its memory is gone.
+          cures     Add one replica
+                    In PostgreSQL: a further standby from pg_basebackup. Add its name to synchronous_standby_names, if that is set
+                    No request fails or stalls in 100 runs
+                    Price: It needs more machines.
+          cures     Wait for no follower
+                    In PostgreSQL: synchronous_standby_names = '', or synchronous_commit = local
+                    No request fails or stalls in 100 runs
+                    Price: An acknowledged write has fewer copies, so a failover can lose it.
+                    Tested: if Oslo then loses its disk, an acknowledged write is lost.
+    "#]].assert_eq(&replicascope(&["fixes", "-"], story).stdout);
     let run = replicascope(&["run", "-", "--json"], story).stdout;
     let failed = &serde_json::from_str::<Json>(&run).expect("JSON")["failed_requests"][0];
     let found = ["/rule", "/symptom", "/cause/faults/0/pointer"]
