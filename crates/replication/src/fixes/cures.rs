@@ -29,7 +29,7 @@ const CURES: [(Causes, IsIn, Suggestion); 8] = [
         ("lag_budget", msg!("Nobody reads from copies that say they are far behind. But the newest writes may still be missing."))),
     (Causes::DISCONNECTED, |it| it.settings.options.refuses_stale_reads,
         ("refuse_stale_reads", msg!("A follower that has lost its leader sends its readers away. But it needs some time to notice that."))),
-    (Causes::STALLED.and(Causes::DISCONNECTED), |it| it.settings.options.followers_confirm && it.settings.leader_reads == LeaderReads::Confirmed,
+    (Causes::STALLED, |it| it.settings.options.followers_confirm && it.settings.leader_reads == LeaderReads::Confirmed,
         ("followers_confirm", msg!("A follower answers only once it shows all that the leader has committed."))),
     (Causes::UNCLEAN_ELECTION, |it| matches!(it.settings.ack, Ack::InSync { unclean: false, .. }),
         ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads."))),

@@ -55,12 +55,13 @@ pub fn advise(
     {
         pile.write(&mut text);
     }
-    if asked.is_none()
-        && let Some(outage) = Outage::of(scenario, system, seed)
-    {
-        outage.write(&mut text, false);
-    }
     writeln!(text);
+    if asked.is_none() && Outage::occurs(scenario, seed) {
+        writeln!(
+            text,
+            "Requests also fail or stall. For their causes and cures, add --all."
+        );
+    }
     if !others.is_empty() {
         let names = Vec::from_iter(others.iter().map(|other| other.name())).join(", ");
         writeln!(

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use replication::fixes::RealSystem;
 use replication::fixes::outage::{Cure, Downtime, OutageCures, Relief};
+use replication::measure::outage::failure::failures;
 use replication::scenario::Scenario;
 use serde::Serialize;
 use text::language::listed;
@@ -31,6 +32,12 @@ impl Outage {
             cures: OutageCures::of(run.as_ref(), system)?,
             failed_requests: Explainer::of(run.as_ref()).failures(),
         })
+    }
+
+    /// Whether any request fails or stalls.
+    pub fn occurs(scenario: &Arc<Scenario>, seed: u64) -> bool {
+        let run = run_to_the_end(scenario, seed);
+        !failures(scenario, run.records(), run.now()).is_empty()
     }
 
     /// Unless it `lists_all`, it has only the advised cures.

@@ -160,7 +160,7 @@ impl Causes {
         }
     }
 
-    pub const fn and(self, other: Causes) -> Causes {
+    pub fn and(self, other: Causes) -> Causes {
         Causes(self.0 | other.0)
     }
 
