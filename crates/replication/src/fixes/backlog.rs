@@ -6,8 +6,8 @@ use crate::run::Run;
 use crate::scenario::read::applications::pointer_of;
 use crate::trace::Kind;
 
-/// The steps that `ask` a new leader by name, as reads for the leader. In the model, only those wait for its backlog. A real
-/// leader holds every read.
+/// The steps that `ask` a new leader by name, as reads for the leader. Otherwise a trial with other timings would read there
+/// before the promotion, and blame the fix for a follower's lag.
 pub(super) fn held_reads(run: &dyn Run) -> Vec<(String, Json)> {
     let (document, mut promoted, mut changes) = (&run.scenario().document, 0, Vec::new());
     for record in run.records() {
