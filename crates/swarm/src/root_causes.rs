@@ -224,8 +224,8 @@ fn culprits_of_lost_write(script: Json) -> Vec<(String, bool, bool)> {
 #[test]
 fn a_preempted_crash_is_named_with_the_one_that_came_first() {
     let found = culprits_of_lost_write(json!([
-        { "at_ms": 190, "slow": "L", "from": ["F1", "F2"], "by_ms": 2000 },
-        { "at_ms": 250, "crash": "leader" }, { "at_ms": 260, "crash": "leader" },
+        { "at_ms": 190, "cut": "L", "from": ["F1", "F2"] },
+        { "at_ms": 250, "crash": "leader" }, { "at_ms": 260, "crash": "leader" }, { "at_ms": 270, "heal": "all" },
     ]));
     let expected = [(0, false, true), (1, true, true), (2, true, false)];
     let expected =
