@@ -128,14 +128,6 @@ impl FixSearch {
         search
     }
 
-    /// The same search, if the scenario's real system is known better than its settings tell.
-    #[must_use]
-    pub fn with_system(mut self, system: RealSystem) -> Self {
-        self.system = system;
-        self.turn_to(self.promise);
-        self
-    }
-
     /// Continues with another promise of the same run, and uses earlier results again.
     pub fn turn_to(&mut self, promise: Promise) {
         self.promise = promise;

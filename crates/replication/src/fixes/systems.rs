@@ -33,11 +33,11 @@ use crate::scenario::read::lenient_json;
 use crate::scenario::read::systems::without_edition;
 use crate::scenario::{Scenario, fields, text_of};
 
-/// The real system whose settings a scenario has. Some systems have the same settings: then it is any of them.
+/// The real system of a scenario's preset.
 #[derive(Clone, Debug)]
 pub struct RealSystem {
-    /// Their entries in the table; none if the scenario has no preset.
-    entries: Vec<Json>,
+    /// Its entry in the table; `None` if the scenario has no preset.
+    entry: Option<Json>,
     nodes: u8,
     copies: u8,
     /// All replicas, as a list in PostgreSQL's syntax.
@@ -87,12 +87,12 @@ pub(super) enum Effort {
 impl RealSystem {
     /// The system of a scenario, by the name of its preset.
     pub fn of(scenario: &Scenario) -> Self {
-        Self::with_presets(scenario, scenario.preset_name().as_slice())
+        Self::with_preset(scenario, scenario.preset_name())
     }
 
     /// The system of this preset, whatever the scenario has changed.
     pub fn named(scenario: &Scenario, preset: &str) -> Self {
-        Self::with_presets(scenario, &[preset])
+        Self::with_preset(scenario, Some(preset))
     }
 
     /// What to say above the verdicts: why a scenario has [unchecked times](super::has_unchecked_times) and what its preset
@@ -116,30 +116,24 @@ impl RealSystem {
 
     /// Whether the settings are those of no real system.
     pub(super) fn is_unknown(&self) -> bool {
-        self.entries.is_empty()
+        self.entry.is_none()
     }
 
     pub(super) fn has_setting(&self, id: &str) -> bool {
-        self.entries.iter().any(|it| it["fixes"][id].is_string())
+        self.entry.iter().any(|it| it["fixes"][id].is_string())
     }
 
     /// Whether two fixes come down to the same setting.
     pub(super) fn is_same_setting(&self, one: &Fix, other: &Fix) -> bool {
         let how = |fix| self.says_of(fix).into_iter().find_map(|it| it.how);
-        let mut groups = self
-            .entries
-            .iter()
-            .flat_map(|it| items(&it["same_setting"]));
+        let mut groups = self.entry.iter().flat_map(|it| items(&it["same_setting"]));
         groups.any(|group| has_fix(group, &one.id) && has_fix(group, &other.id))
             || how(one).is_some_and(|it| Some(it) == how(other))
     }
 
     /// Whether `lesser` uses the same setting as `fix`, and asks for less besides.
     pub(super) fn asks_less(&self, lesser: &Fix, fix: &Fix) -> bool {
-        let mut groups = self
-            .entries
-            .iter()
-            .flat_map(|it| items(&it["same_setting"]));
+        let mut groups = self.entry.iter().flat_map(|it| items(&it["same_setting"]));
         groups.any(|group| {
             let mut later = items(group).skip_while(|id| **id != lesser.id).skip(1);
             later.any(|id| *id == fix.id)
@@ -148,7 +142,7 @@ impl RealSystem {
 
     /// Whether a failover of the real system can lose an acknowledged write in spite of this fix, or of one half of this pair.
     pub(super) fn can_lose_writes(&self, fix: &Fix) -> bool {
-        let mut lists = self.entries.iter().map(|it| &it["can_lose_writes"]);
+        let mut lists = self.entry.iter().map(|it| &it["can_lose_writes"]);
         lists.any(|ids| fix.id.split('+').any(|id| has_fix(ids, id)))
     }
 
@@ -167,11 +161,7 @@ impl RealSystem {
             Some(Support::Application) => Effort::Application,
             Some(Support::Setting) => Effort::Setting,
         };
-        self.entries
-            .iter()
-            .map(in_one)
-            .min_by_key(|it| *it as u8)
-            .unwrap_or(Effort::Setting)
+        self.entry.as_ref().map_or(Effort::Setting, in_one)
     }
 
     /// The preset that a scenario's file names, if it does.
@@ -193,7 +183,7 @@ impl RealSystem {
     /// The same system, which also has its settings for the cures of outages.
     pub(super) fn with_outage_settings(mut self) -> Self {
         let table = outage_table();
-        for entry in &mut self.entries {
+        if let Some(entry) = &mut self.entry {
             for (id, same) in SAME_CELLS {
                 entry["fixes"][id] = entry["fixes"][same].clone();
             }
@@ -217,7 +207,7 @@ impl RealSystem {
     #[doc(hidden)]
     pub fn as_it_does(&self, mut fix: Fix) -> Fix {
         let is_set = |fix: &Fix, pointer: &str| fix.changes.iter().any(|(it, _)| it == pointer);
-        if let [entry] = &self.entries[..] {
+        if let Some(entry) = &self.entry {
             let own = items(&entry["does"])
                 .filter(|it| has_fix(&it["for"], &fix.id))
                 .filter(|it| u64::from(self.nodes) >= it["min_nodes"].as_u64().unwrap_or(0));
@@ -235,7 +225,7 @@ impl RealSystem {
             fix.changes
                 .push((retry.to_owned(), (1000 * self.retry_s(timeout_ms)).into()));
         }
-        self.entries
+        self.entry
             .iter()
             .fold(fix, |fix, entry| self.raised_to_levels(entry, fix))
     }
@@ -272,31 +262,22 @@ impl RealSystem {
             })
     }
 
-    /// What a fix is in the system, or in each that it may be. Systems of which that is not known are left out.
+    /// What a fix is in the system. Empty if that is not known.
     pub fn says_of(&self, fix: &Fix) -> Vec<InSystem> {
-        let entries = self.entries.iter();
+        let entries = self.entry.iter();
         entries.filter_map(|of| self.in_system(of, fix)).collect()
     }
 
     /// The name of the system, if it is known not to have this fix, or one half of this pair.
     #[doc(hidden)]
     pub fn lacking(&self, fix: &Fix) -> Option<String> {
-        let mut said = self.says_of(fix);
-        said.retain(|said| said.support == Support::Lacking);
-        let names: Vec<&str> = said.iter().map(|said| &*said.system).collect();
-        (!names.is_empty() && names.len() == self.entries.len())
-            .then(|| joined(&names, &|a, b| tr!("{a} or {b}")))
+        let said = self.in_system(self.entry.as_ref()?, fix)?;
+        (said.support == Support::Lacking).then_some(said.system)
     }
 
-    fn with_presets(scenario: &Scenario, presets: &[&str]) -> Self {
-        let mut entries = if presets.is_empty() {
-            Vec::new()
-        } else {
-            table()
-        };
-        entries.retain(|entry| presets.iter().any(|id| has_preset(entry, id)));
+    fn with_preset(scenario: &Scenario, preset: Option<&str>) -> Self {
         RealSystem {
-            entries,
+            entry: preset.and_then(|id| table().into_iter().find(|entry| has_preset(entry, id))),
             nodes: scenario.structure.nodes,
             copies: scenario.structure.copies,
             names: standby_names(scenario),
@@ -655,10 +636,7 @@ mod tests {
         for preset in presets() {
             let scenario = like(&preset.id);
             let system = RealSystem::of(&scenario);
-            assert_eq!(
-                system.entries,
-                RealSystem::named(&scenario, &preset.id).entries
-            );
+            assert_eq!(system.entry, RealSystem::named(&scenario, &preset.id).entry);
             let fixes = Promise::STANDARD.map(|promise| candidates(&scenario, promise));
             let said = fixes.iter().flatten().flat_map(|fix| system.says_of(fix));
             let hows: Vec<String> = said.filter_map(|said| said.how).collect();
@@ -733,11 +711,14 @@ mod tests {
         let changes = pointers.iter().zip([7, 8, 99]);
         let changes = changes.map(|(pointer, ms)| (pointer.as_str(), json!(ms)));
         let tuned = like("redis-sentinel").with_all(changes).unwrap();
-        assert_eq!(RealSystem::of(&tuned).entries[0]["name"], "Redis");
+        assert_eq!(RealSystem::of(&tuned).entry.unwrap()["name"], "Redis");
         let mysql = presets().into_iter().find(|preset| preset.id == "mysql");
         let set = Json::Object(mysql.unwrap().changes.into_iter().collect());
         let later = like("postgresql").with_intervention(SimTime(500), json!({ "set": set }));
-        assert_eq!(RealSystem::of(&later.unwrap()).entries[0]["name"], "MySQL");
+        assert_eq!(
+            RealSystem::of(&later.unwrap()).entry.unwrap()["name"],
+            "MySQL"
+        );
     }
 
     #[test]

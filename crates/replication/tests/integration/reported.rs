@@ -34,8 +34,8 @@ fn cures(
     ids: &[&str],
 ) -> Vec<(Finding, String)> {
     let (seed, _) = first_broken(scenario, promise);
-    let system = RealSystem::named(scenario, preset);
-    let mut search = FixSearch::new(scenario, seed, promise).with_system(system);
+    assert_eq!(scenario.preset_name(), Some(preset));
+    let mut search = FixSearch::new(scenario, seed, promise);
     let found = |search: &FixSearch, id: &&str| {
         let mut all = search.tried().into_iter();
         let tried = all.find(|tried| tried.fix.id == *id)?;

@@ -114,6 +114,7 @@ impl<'a> Settings<'a> {
     pub fn wait_ms(&self) -> u64 {
         let timeouts = [
             self.field("/protocol/failure_timeout_ms"),
+            self.field("/protocol/gossip_ms"),
             self.field("/protocol/ack").map(|ack| &ack["timeout_ms"]),
         ];
         let timeouts = timeouts.into_iter().filter_map(|timeout| timeout?.as_u64());

@@ -418,6 +418,7 @@ impl Scheduler<'_> {
                 until_ms
             } else if is_wait {
                 last_change_ms(run.records())
+                    .max(timers::silence_noticed_ms(run.as_ref()).min(until_ms))
             } else {
                 0
             };

@@ -4,7 +4,8 @@
 //! leader waits for newer logs. So this module simulates further, and looks for the effect that the line describes.
 
 use replication::primitives::time::SimTime;
-use replication::scenario::Scenario;
+use replication::run::Run;
+use replication::scenario::{Conflicts, MemberWait, Scenario};
 use replication::trace::{Kind, Outcome};
 
 use super::{LINE_MS, Scheduler, TRIAL_END_MS, TraceIndex, at_ms};
@@ -19,6 +20,30 @@ pub(super) fn has_protocol_timers(program: &Program, scenario: &Scenario) -> boo
         || options.catches_up
         || options.no_head_start
         || options.switchover_us > 0
+}
+
+/// When every replica has noticed the last fault, if it does so by a timeout that may leave no change in the trace. Otherwise 0.
+pub(super) fn silence_noticed_ms(run: &dyn Run) -> u64 {
+    let (settings, options) = (run.settings(), &run.settings().options);
+    let refuses_in_minority = run.scenario().structure.conflicts == Conflicts::Refuse
+        && options.waits_for_members != MemberWait::Majority
+        && !options.minority_reads;
+    let timeout_us = if refuses_in_minority {
+        settings.failure_timeout_us + 2 * settings.heartbeat_us
+    } else {
+        options.gossip_us
+    };
+    let is_fault = |kind| {
+        matches!(
+            kind,
+            Kind::Cut { .. } | Kind::Paused { .. } | Kind::Crashed { .. }
+        )
+    };
+    let last = run
+        .records()
+        .iter()
+        .rfind(|record| timeout_us > 0 && is_fault(record.kind));
+    last.map_or(0, |record| record.at.after_us(timeout_us).0 / 1000)
 }
 
 impl Scheduler<'_> {

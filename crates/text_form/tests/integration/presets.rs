@@ -49,7 +49,7 @@ fn cassandra_refuses_a_request_that_can_not_reach_its_level() {
             "B crashes; C crashes; A crashes; A restarts",
             "B restarts; C restarts",
         ),
-        ("cut A from B, C; wait 20 seconds", "heal"),
+        ("cut A from B, C; wait", "heal"),
         (
             "B pauses; C pauses; wait 20 seconds",
             "B resumes; C resumes",
@@ -176,7 +176,7 @@ fn a_minority_reads_old_data_in_group_replication_and_nothing_in_galera() {
     ] {
         for (alone, others, other) in [("A", "B, C", "B"), ("C", "A, B", "A")] {
             of_lines(&format!(
-                "leaders A, B, C  preset {preset}; start x = 0; cut {alone} from {others}; wait 30 seconds; \
+                "leaders A, B, C  preset {preset}; start x = 0; cut {alone} from {others}; wait; \
                 Ann writes x = 1 via {other} gets done; Bob reads x from {alone} gets {read}; Bob writes y = 1 via {alone} gets {write}"
             ));
         }

@@ -11,11 +11,10 @@ use controls::fix_list::InForce;
 use controls::knobs::KnobChange;
 use controls::searches::fixes::{Job, WorkProgress};
 use controls::store::{Comparison, Intent, PageState, SecondRun, SliderId};
-use replication::fixes::{Fix, FixSearch, RealSystem};
+use replication::fixes::{Fix, FixSearch};
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::scenario::Scenario;
-use replication::scenario::presets::presets;
 use serde_json::Value as Json;
 
 use super::AppContext;

@@ -47,7 +47,7 @@ pub fn advise(
     );
     say(text)?;
 
-    let mut search = FixSearch::new(scenario, seed, promise).with_system(system.clone());
+    let mut search = FixSearch::new(scenario, seed, promise);
     decide(&mut search);
     let mut text = advice(&search);
     if asked.is_none()

@@ -1,6 +1,8 @@
 //! `replicascope fixes`: reads the scenario, and chooses between short advice and the whole report.
 
-use super::{Fixes, advise, real_system};
+use replication::fixes::RealSystem;
+
+use super::{Fixes, advise};
 use crate::arguments::formats::ReportFormat;
 use crate::arguments::{FixesArguments, SeedChoice};
 use crate::input::no_effect;
@@ -11,14 +13,14 @@ use crate::{Outcome, changed, json, shown, warn_of};
 /// Tries the known fixes for the promises that a run breaks. The command succeeds even if no fix helps.
 pub fn fixes(arguments: &FixesArguments, audience: Audience) -> Result<Outcome, String> {
     let source = load(&arguments.file)?;
-    let (loaded, text) = (&source.scenario, &source.text);
+    let loaded = &source.scenario;
     let scenario = changed(loaded, &arguments.changes)?;
     let seed = arguments.seed.unwrap_or(scenario.seed);
     source.warn(&shown(&arguments.file), &scenario, &SeedChoice::One(seed));
     let idle = no_effect::of_changes(loaded, &arguments.changes, &[], &SeedChoice::One(seed));
     warn_of(&shown(&arguments.file), idle);
     let scenario = audience.scenario(scenario)?;
-    let system = real_system(&scenario, text, &arguments.changes);
+    let system = RealSystem::of(&scenario);
     if arguments.output.format == ReportFormat::Text && !arguments.all {
         // The standard output gets each fix as soon as it holds.
         let mut kept = Text::default();

@@ -92,7 +92,7 @@ pub struct FixReport {
     pub other_timing: Option<OtherTiming>,
     /// The real system of the scenario's preset, if it does not have this fix.
     pub not_in: Option<String>,
-    /// What the fix is in that system, if that is known. If the scenario may be one of several, each has an entry.
+    /// What the fix is in that system, if that is known.
     pub in_system: Vec<InSystem>,
     /// Promises that it breaks under other seeds, at least twice as often as they are broken without it.
     pub breaks: Vec<Promise>,
@@ -133,9 +133,7 @@ impl Fixes {
         let (progress, mut lookahead, mut runs) =
             (spinner(""), Lookahead::new(Runner::default()), 0);
         for promise in broken {
-            let search = search.get_or_insert_with(|| {
-                FixSearch::new(scenario, seed, promise).with_system(system.clone())
-            });
+            let search = search.get_or_insert_with(|| FixSearch::new(scenario, seed, promise));
             search.turn_to(promise);
             while let Some(task) = search.next_task() {
                 let (title, settled, of) = (promise.title(), search.settled(), search.of());
@@ -179,16 +177,6 @@ fn watching(scenario: &Arc<Scenario>, asked: Option<Promise>) -> Arc<Scenario> {
         scenario.with("/watch", json!(watched)).ok()
     });
     changed.map_or_else(|| Arc::clone(scenario), Arc::new)
-}
-
-/// The system of the last preset that `--set` or the file names. Without one, the settings have to tell.
-pub fn real_system(scenario: &Scenario, text: &str, changes: &[(String, Json)]) -> RealSystem {
-    let set = changes.iter().rfind(|(pointer, _)| pointer == "/preset");
-    let set = set.and_then(|(_, name)| Some(name.as_str()?.to_owned()));
-    match set.or_else(|| text_form::preset_of(text)) {
-        Some(preset) => RealSystem::named(scenario, &preset),
-        None => RealSystem::of(scenario),
-    }
 }
 
 /// The run as it is, with the same explanations as `run` gives.
