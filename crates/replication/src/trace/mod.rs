@@ -125,7 +125,7 @@ pub enum Kind {
         key: KeyId,
         /// The replica whose value it is.
         from: NodeId,
-        /// The value that the client saw, with its version.
+        /// The value that the client saw, with its version. A write that a driver's retry appended again has the retry's version.
         held: Held,
     },
     /// The operation is over for its client.

@@ -347,6 +347,18 @@ fn busy(preset: &str, writes_per_s: u64, script: &Json, end_s: u64) -> Box<dyn R
 }
 
 #[test]
+fn the_old_leaders_copy_of_a_retried_write_is_not_stale() {
+    let at_old_leader = |wait_ms| json!({ "wait_ms": wait_ms, "read": ["x"], "via": "L" });
+    let writer = json!([write(1100, 1), at_old_leader(0)]);
+    let reader = json!([at_old_leader(2000), read(25_000), at_old_leader(0)]);
+    let cut = json!([{ "at_ms": 1000, "cut": "L", "from": ["F1", "F2"] }]);
+    let run = ran("mongodb", &[&writer, &reader], &cut, &json!({}));
+    assert_eq!(seen(run.as_ref()), [1; 4]);
+    assert_eq!(leaders(run.as_ref()).len(), 2);
+    assert_eq!(run.violations(), []);
+}
+
+#[test]
 fn mongodbs_driver_hides_a_failover_and_does_each_write_once() {
     for fault in [
         json!({ "crash": "L" }),

@@ -8,7 +8,7 @@ use std::mem::{forget, take};
 use super::messages::{describe_reply, describe_request};
 use super::{EventKind, Packet, Step, index};
 use crate::engine::client::{Client, ClientCtx, ClientEffect, application};
-use crate::primitives::ids::{ClientId, NodeId, Place};
+use crate::primitives::ids::{ClientId, NodeId, Place, Version};
 use crate::primitives::in_place;
 use crate::primitives::time::LocalTime;
 use crate::protocol::streams::Waits;
@@ -203,6 +203,32 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// Records what a replica or a client has noted.
     #[inline(never)]
     fn note(&mut self, kind: &Kind) -> Seq {
+        if self.world.settings.options.driver_retries {
+            return self.note_with_retries(*kind);
+        }
         self.record(*kind)
+    }
+
+    /// A driver's retry puts a write into the new leader's log, while the old leader may still show its copy. To a client both
+    /// are the same write, so it sees both with the version of the retry.
+    #[cold]
+    fn note_with_retries(&mut self, mut kind: Kind) -> Seq {
+        let last_appended = &mut self.world.last_appended;
+        match &mut kind {
+            Kind::Appended {
+                position,
+                write: Some(write),
+                ..
+            } if last_appended.get(*write).is_none_or(|last| last < position) => {
+                last_appended.insert(*write, *position);
+            }
+            Kind::Saw { held, .. } => {
+                if let Some(last) = held.write.and_then(|write| last_appended.get(write)) {
+                    held.version = Some(Version::Log(*last));
+                }
+            }
+            _ => {}
+        }
+        self.record(kind)
     }
 }

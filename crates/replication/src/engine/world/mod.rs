@@ -30,7 +30,9 @@ use crate::engine::client::{Client, ClientEffect, application};
 use crate::engine::queue::{KEY_BYTES, Queue};
 use crate::engine::quiescence::QuiescenceDetector;
 use crate::faults::Faults;
-use crate::primitives::ids::{ClientId, Held, KeyId, NodeId, OpId, PartitionId, Place};
+use crate::primitives::ids::{
+    ClientId, Held, KeyId, NodeId, OpId, PartitionId, Place, Position, WriteId,
+};
 use crate::primitives::lookahead::Lookahead;
 use crate::primitives::ordered::Ordered;
 use crate::primitives::rng::Rng;
@@ -69,6 +71,8 @@ pub struct World<R: Replica> {
     stopped_leader: Option<NodeId>,
     /// How many messages of each kind were sent on each way. Only counted if the scenario decides when some arrive.
     counted: Ordered<(Place, Place, MessageKind), u32>,
+    /// Where each write was last appended to a log. Only kept with `driver_retries`.
+    last_appended: Ordered<WriteId, Position>,
     records: u32,
     details: u32,
     operations: u32,
@@ -330,6 +334,7 @@ impl<R: Replica> World<R> {
             deferred: Vec::new(),
             stopped_leader: None,
             counted: Ordered::default(),
+            last_appended: Ordered::default(),
             records: 0,
             details: 0,
             operations: 0,
@@ -364,6 +369,7 @@ impl<R: Replica> World<R> {
             deferred,
             stopped_leader,
             counted,
+            last_appended,
             records,
             details,
             operations,
@@ -392,6 +398,7 @@ impl<R: Replica> World<R> {
         (*records, *operations, *writes, *in_flight) = (0, 0, 0, 0);
         (*details, *ended) = (0, None);
         counted.clear();
+        last_appended.clear();
         deferred.clear();
     }
 
