@@ -348,11 +348,12 @@ fn busy(preset: &str, writes_per_s: u64, script: &Json, end_s: u64) -> Box<dyn R
 
 #[test]
 fn the_old_leaders_copy_of_a_retried_write_is_not_stale() {
-    let at_old_leader = |wait_ms| json!({ "wait_ms": wait_ms, "read": ["x"], "via": "L" });
-    let writer = json!([write(1100, 1), at_old_leader(0)]);
-    let reader = json!([at_old_leader(2000), read(25_000), at_old_leader(0)]);
+    let at = |via, wait_ms| json!({ "wait_ms": wait_ms, "read": ["x"], "via": via });
+    let writer = json!([write(1100, 1), at("L", 0)]);
+    let reader = json!([at("L", 2000), at("F1", 15_000), at("L", 0)]);
     let cut = json!([{ "at_ms": 1000, "cut": "L", "from": ["F1", "F2"] }]);
-    let run = ran("mongodb", &[&writer, &reader], &cut, &json!({}));
+    let changes = json!({ "/reads/policy": "any" });
+    let run = ran("mongodb", &[&writer, &reader], &cut, &changes);
     assert_eq!(seen(run.as_ref()), [1; 4]);
     assert_eq!(leaders(run.as_ref()).len(), 2);
     assert_eq!(run.violations(), []);

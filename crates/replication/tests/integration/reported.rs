@@ -34,7 +34,7 @@ fn cures(
     ids: &[&str],
 ) -> Vec<(Finding, String)> {
     let (seed, _) = first_broken(scenario, promise);
-    assert_eq!(scenario.preset_name(), Some(preset));
+    assert_eq!(scenario.preset_name().unwrap_or_default(), preset);
     let mut search = FixSearch::new(scenario, seed, promise);
     let found = |search: &FixSearch, id: &&str| {
         let mut all = search.tried().into_iter();
@@ -267,8 +267,8 @@ fn a_new_primary_of_a_group_answers_before_it_has_applied_its_backlog() {
         "clients": [{ "name": "App", "does": Json::from_iter(steps) }],
         "script": [{ "at_ms": 1000, "crash": "leader" }], "limits": { "time_ms": 60_000 },
     }));
-    let said =
-        "In MySQL Group Replication: group_replication_consistency = BEFORE_ON_PRIMARY_FAILOVER";
+    let said = "In MySQL Group Replication: group_replication_consistency = BEFORE_ON_PRIMARY_FAILOVER, \
+        which covers only reads at the primary";
     let found = cures(
         &scenario,
         preset,
