@@ -62,9 +62,7 @@ use crate::pages::puzzle::Puzzle;
 use crate::pages::write::Write;
 use crate::platform;
 use crate::workers::rates::Measurer;
-use crate::workers::requests::{
-    self, ExportRun, JudgeHistory, MeasureRates, RunSurvey, WorkerRequest,
-};
+use crate::workers::requests::{self, ExportRun, JudgeHistory, MeasureRates, WorkerRequest};
 
 /// Without code splitting, loading a chunk can't fail.
 #[cfg(not(feature = "parts"))]
@@ -81,10 +79,10 @@ pub enum Chunk {
     Authoring,
     /// The history checker, and the practice questions, which depend on it.
     Judge,
-    /// Statistics over many runs of a scenario.
+    /// Statistics over many runs of a scenario, and the model checker.
     Surveys,
-    /// The model checker and the puzzles.
-    Searches,
+    /// The puzzles.
+    Puzzles,
 }
 
 /// A view whose code is in a lazily loaded chunk.
@@ -161,7 +159,7 @@ impl LateView {
             | LateView::StoryKnobs
             | LateView::Traffic
             | LateView::Translator => Chunk::Common,
-            LateView::Puzzle => Chunk::Searches,
+            LateView::Puzzle => Chunk::Puzzles,
             LateView::Fixes
             | LateView::Knobs
             | LateView::Page(Page::Limits | Page::Write)
@@ -313,17 +311,17 @@ fn surveys() -> Result<ChunkFunctions, LoadError> {
             LateView::Designs => html! { <Designs {app}/> },
             _ => html! { <Often {app}/> },
         },
-        serve_request: |_, request| RunSurvey::serve(request),
+        serve_request: requests::serve_surveys,
         common: COMMON,
         tools: None,
     })
 }
 
-#[cfg_attr(feature = "parts", wasm_split(searches, fallible))]
-fn searches() -> Result<ChunkFunctions, LoadError> {
+#[cfg_attr(feature = "parts", wasm_split(puzzles, fallible))]
+fn puzzles() -> Result<ChunkFunctions, LoadError> {
     Ok(ChunkFunctions {
         render: |app, _| html! { <Puzzle {app}/> },
-        serve_request: requests::serve_searches,
+        serve_request: |_, _| Err("there is no such request".into()),
         common: COMMON,
         tools: None,
     })
@@ -388,7 +386,7 @@ impl Chunk {
             Chunk::Authoring => authoring().await,
             Chunk::Judge => judge().await,
             Chunk::Surveys => surveys().await,
-            Chunk::Searches => searches().await,
+            Chunk::Puzzles => puzzles().await,
         };
         #[cfg(not(feature = "parts"))]
         match self {
@@ -397,7 +395,7 @@ impl Chunk {
             Chunk::Authoring => authoring(),
             Chunk::Judge => judge(),
             Chunk::Surveys => surveys(),
-            Chunk::Searches => searches(),
+            Chunk::Puzzles => puzzles(),
         }
     }
 
@@ -555,7 +553,7 @@ pub fn ChunkLoadAlert() -> Html {
         use_load_state(Chunk::Authoring),
         use_load_state(Chunk::Judge),
         use_load_state(Chunk::Surveys),
-        use_load_state(Chunk::Searches),
+        use_load_state(Chunk::Puzzles),
     ];
     if !states
         .iter()

@@ -14,8 +14,7 @@ pub async fn answer(name: String, request: JsValue) -> Result<JsValue, JsValue> 
         JudgeHistory::NAME => Chunk::Judge,
         ExportRun::NAME => Chunk::Authoring,
         MeasureRates::NAME => Chunk::Common,
-        RunSurvey::NAME => Chunk::Surveys,
-        SearchOrders::NAME | ListResults::NAME => Chunk::Searches,
+        RunSurvey::NAME | SearchOrders::NAME | ListResults::NAME => Chunk::Surveys,
         _ => Chunk::Tools,
     };
     (part.load_functions().await?.serve_request)(&name, request)

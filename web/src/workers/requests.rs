@@ -155,9 +155,10 @@ impl WorkerRequest for ListResults {
     }
 }
 
-/// Answers the requests that search through every order of events.
-pub fn serve_searches(name: &str, request: JsValue) -> Result<JsValue, JsValue> {
+/// Answers the requests of the part `surveys`.
+pub fn serve_surveys(name: &str, request: JsValue) -> Result<JsValue, JsValue> {
     match name {
+        RunSurvey::NAME => RunSurvey::serve(request),
         ListResults::NAME => ListResults::serve(request),
         _ => SearchOrders::serve(request),
     }

@@ -67,6 +67,7 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
         "recording.js",
         "chips.js",
         "docs.js",
+        "learn.js",
         "worker.js",
         "replica-scope.js",
     ];
