@@ -22,7 +22,7 @@
 //! they disturb the cluster whenever they come.
 
 use crate::primitives::time::SimTime;
-use crate::scenario::{ProtocolKind, Settings, Structure, Visible};
+use crate::scenario::{Promotion, ProtocolKind, Settings, Structure, Visible};
 use crate::trace::{Kind, MessageKind};
 
 /// Whether the cluster is at rest, or since when nothing has changed.
@@ -223,7 +223,10 @@ fn settle_with_us(
     let (retried_us, election_us) = match structure.kind {
         _ if structure.has_one_log() => (
             heartbeat_us + settings.resend_us,
-            settings.options.longest_election_wait_us(timeout_us),
+            match structure.promotion {
+                Promotion::Majority => settings.options.longest_election_wait_us(timeout_us),
+                Promotion::Reachable => timeout_us + timeout_us / 2,
+            },
         ),
         ProtocolKind::SingleLeader | ProtocolKind::MultiLeader => (0, 0),
         // In each interval, every replica compares itself with one other.

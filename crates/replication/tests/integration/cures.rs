@@ -341,8 +341,9 @@ fn weekly_a_client_that_gives_up_first_and_a_write_during_the_outage_cure_nothin
     lucky(&scenario, &search, "patience");
     // With one replica left, the write that was lost gets no "done". That is the cure, and it is no gain in speed.
     let quorum = the(&search, "quorum");
-    assert_eq!(quorum.finding, Finding::Holds);
-    assert_eq!(quorum.verdict(), "kept in 1,000 of 1,000 runs");
+    // Redis's WAIT does not limit who is promoted.
+    assert_eq!(quorum.finding, Finding::Unproven);
+    assert_eq!(quorum.seeds.broken, 0);
     let [before, after] = quorum
         .prices
         .each_ref()

@@ -44,12 +44,14 @@ fn advice(scenario: &Arc<Scenario>, promise: Promise) -> (FixSearch, Vec<String>
     (search, ids)
 }
 
-/// Only L and F1 have an acknowledged write, and then these faults come.
+/// Only L and F1 have an acknowledged write, and then these faults come. A failed leader is replaced.
 fn after_write_to_two(preset: &str, faults: &Json) -> Arc<Scenario> {
     let mut script = vec![json!({ "at_ms": 0, "cut": "F2", "from": "L" })];
     script.extend(faults.as_array().expect("a list").iter().cloned());
     let clients = json!([{ "name": "Ann", "does": [{ "write": { "x": 1 } }] }]);
-    story(preset, json!({ "clients": clients, "script": script }))
+    let protocol = json!({ "failover_tool": true });
+    let rest = json!({ "protocol": protocol, "clients": clients, "script": script });
+    story(preset, rest)
 }
 
 #[test]
@@ -125,9 +127,7 @@ fn patronis_quorum_mode_promotes_no_standby_that_may_lack_a_write() {
     let down = json!([{ "at_ms": 500, "crash": "F1" }, { "at_ms": 510, "crash": "L" }]);
     // PostgreSQL's own `ANY 1` does not limit who is promoted.
     for (preset, expected) in [("patroni", State::Kept), ("postgresql", State::Broken)] {
-        let scenario =
-            after_write_to_two(preset, &down).with("/protocol/failover_tool", json!(true));
-        let scenario = Arc::new(scenario.unwrap());
+        let scenario = after_write_to_two(preset, &down);
         assert_eq!(trial(&scenario, 1).of(promise).state, State::Broken);
         let quorum = setting(&scenario, promise, "quorum").unwrap();
         let fixed = Arc::new(quorum.applied_to(&scenario).unwrap());
@@ -179,7 +179,12 @@ fn a_cure_that_waits_is_advised_under_each_preset_of_its_system() {
                 .position(|id| id.split('+').any(|half| half == *cure));
             let number = search.advice()[index.unwrap_or_else(|| panic!("{preset}: {ids:?}"))];
             let tried = search.tried().into_iter().find(|it| it.number == number);
-            assert_eq!(tried.unwrap().finding, Finding::Holds, "{preset}: {cure}");
+            // Redis's WAIT does not limit who is promoted.
+            let expected = match preset.starts_with("redis") {
+                true => Finding::Unproven,
+                false => Finding::Holds,
+            };
+            assert_eq!(tried.unwrap().finding, expected, "{preset}: {cure}");
             assert!(search.outage(number).is_some(), "{preset}: {cure}");
         }
     }

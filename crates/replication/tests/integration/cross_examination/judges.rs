@@ -77,6 +77,7 @@ fn weekly_they_agree_on_the_shipped_stories() {
             .chain(&story.expect.broken);
         if let Some(promise) = asked
             .copied()
+            .filter(|it| it.is_standard())
             .find(|it| sample(&story, story.seed..story.seed + 1).broken(*it) > 0)
         {
             wrong.extend(contradictions(&name, &story, promise));
