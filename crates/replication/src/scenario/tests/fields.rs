@@ -196,7 +196,7 @@ fn every_new_field_of_a_leaderless_system_is_read() {
     let scenario = read(with(&leaderless(), changes));
     let settings = &scenario.settings;
     assert_eq!(settings.hint_expires_us, 5_000_000);
-    assert_eq!(settings.sloppy, true);
+    assert!(settings.sloppy);
     assert_eq!(settings.doubt_after_us, 80_000);
     assert_eq!(settings.tombstone_expires_us, Some(900_000));
     assert_eq!(settings.anti_entropy_us, Some(700_000));
