@@ -39,8 +39,10 @@ fn names(text: &str, words: &str) -> bool {
         let (before, after) = (&text[..at], &text[at + words.len()..]);
         let goes_on = after.starts_with(char::is_alphanumeric)
             || after.trim_start().starts_with(char::is_numeric);
+        let is_amount = before.ends_with("+ ") && words.starts_with(char::is_numeric);
         let is_removal = before.ends_with("− ");
         !goes_on
+            && !is_amount
             && !is_removal
             && !before.ends_with(|sign: char| sign.is_alphanumeric() || sign == '+')
     })

@@ -46,15 +46,15 @@ fn documented(id: &str, n: u32, w: u32) -> Option<Writes> {
         }
         "etcd" | "consul" => (w == majority, unless_all(Block)),
         "dynamodb" | "dynamodb-strong" => ((n, w) == (3, 2), GoOn),
-        // So does one of a group. Real members delayed it by 1 to 2 s for a silent one.
+        // So does one of a group. Real members delayed each by 2 s for a silent one, until it was expelled.
         "mysql-group-replication" | "mysql-group-replication-eventual" | "mysql-multi-primary" => (
             w == majority && n <= 9,
-            if n > 2 { StallOnce(2) } else { Block },
+            if n > 2 { EachWaits(2) } else { Block },
         ),
         // A write waits until `evs.suspect_timeout` expels the member. One of two nodes has no majority.
         "galera" | "galera-sync-wait" => (w == n, if n > 2 { StallOnce(5) } else { Block }),
-        // After `SESSION_TIMEOUT`, the primary goes on. One of two nodes has no quorum without a witness.
-        "sql-server-synchronous" => (w == n && n <= 5, if n > 2 { StallOnce(10) } else { Block }),
+        // After `SESSION_TIMEOUT`, the primary goes on. One of two nodes has a quorum with the witness.
+        "sql-server-synchronous" => (w == n && n <= 5, StallOnce(10)),
         // After `broker.session.timeout.ms`, the broker leaves the in-sync set, and `min.insync.replicas` is 1.
         "kafka" => (w == n, StallOnce(9)),
         // A hint does not count for the consistency level.
