@@ -114,9 +114,6 @@ pub(crate) fn read(
         options: Options::of(document),
     };
     heartbeat(document, &mut settings)?;
-    if fields::CLIENT_TIMEOUT_MS.written(document).is_none() {
-        settings.client_timeout_us = usual_client_timeout_us(&settings);
-    }
     if let Some(at) = fields::SYSTEM.place(document) {
         systems::named(&at)?;
     }
@@ -124,6 +121,9 @@ pub(crate) fn read(
         ProtocolKind::SingleLeader => single_leader(document, nodes, &mut settings)?,
         ProtocolKind::MultiLeader => multi_leader(&mut structure, &mut settings),
         ProtocolKind::Leaderless => leaderless(document, &structure, &mut settings)?,
+    }
+    if fields::CLIENT_TIMEOUT_MS.written(document).is_none() {
+        settings.client_timeout_us = usual_client_timeout_us(&settings);
     }
     if let Some(at) = fields::NOT_APPLYING.place(document) {
         let names = places::node_names(document, &structure, &regions.names);
@@ -185,7 +185,9 @@ fn usual_client_timeout_us(settings: &Settings) -> u64 {
     const SERVER_SELECTION_US: u64 = 30_000_000;
     if settings.options.driver_retries {
         SERVER_SELECTION_US
-    } else if settings.options.waits_for_members == MemberWait::Briefly {
+    } else if settings.ack == Ack::Quorum
+        && settings.options.waits_for_members == MemberWait::Briefly
+    {
         settings.client_timeout_us.max(5 * settings.heartbeat_us)
     } else {
         settings.client_timeout_us
