@@ -10,6 +10,7 @@ use std::sync::Arc;
 use serde_json::{Value as Json, json};
 
 use crate::measure::outage::failure::{Failure, failures};
+use crate::measure::outage::obstacle::Rule;
 use crate::primitives::ids::OpId;
 use crate::primitives::ordered::sort_by_key;
 use crate::primitives::time::SimTime;
@@ -148,6 +149,12 @@ impl Reruns {
     /// The same for a request that failed or stalled.
     pub fn failure_cause(&mut self, run: &dyn Run, own: &Failure) -> RootCause {
         let is_same = |other: &Failure| {
+            // Without a failover, a request that names the would-be successor goes to a follower.
+            if let (Rule::NoLeader(_), Rule::NotLeader { .. }) =
+                (own.obstacle.rule, other.obstacle.rule)
+            {
+                return false;
+            }
             let is_alike = (other.op.client, other.is_write()) == (own.op.client, own.is_write());
             other.op == own.op || is_alike && other.began < own.ended && own.began < other.ended
         };

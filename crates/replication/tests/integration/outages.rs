@@ -25,6 +25,7 @@ const LEVEL_ALL: &str =
     "leaderless A, B, C  preset cassandra-all; C crashes; wait 30 seconds; Al writes x = 1";
 const NO_ELECTION: &str =
     "leader A followers B  preset mongodb; A crashes; wait 60 seconds; Al writes x = 1";
+const NO_QUORUM: &str = "leader A followers B, C  preset sql-server-synchronous; A crashes; B crashes; wait 60 seconds; Al writes x = 1 via C";
 const FAILOVER: &str = "leader A followers B, C  preset patroni; A crashes; Al writes x = 1";
 
 fn ran(scenario: Scenario) -> Box<dyn Run> {
@@ -70,6 +71,7 @@ fn a_failed_request_names_its_rule_and_the_replicas_that_are_down() {
         (NONE_IN_SYNC, Rule::NoLeader(Vacancy::NoneInSync), 0b1),
         (LEVEL_ALL, Rule::TooFew(Need::Level, 3), 0b100),
         (NO_ELECTION, Rule::NoLeader(Vacancy::NoMajority), 0b1),
+        (NO_QUORUM, Rule::NoLeader(Vacancy::NoMajority), 0b11),
         (FAILOVER, Rule::NoLeader(Vacancy::Failover), 0b1),
         ("leader A followers B, C; set /protocol/ack/mode = sync; C crashes; Al writes x = 1", Rule::TooFew(Need::All, 3), 0b100),
         ("leader A followers B, C  preset etcd; B crashes; C crashes; wait 10 seconds; Al reads x", Rule::MajorityLost(a), 0b110),
@@ -138,6 +140,16 @@ fn the_faults_of_a_failure_are_those_that_it_needs() {
         let cause = Reruns::default().failure_cause(run.as_ref(), &failures_of(run.as_ref())[0]);
         assert_eq!((cause.dependence, cause.culprits.len()), (dependence, 2));
     }
+}
+
+#[test]
+fn a_request_to_the_would_be_successor_fails_because_of_the_crash() {
+    let run = story(NO_QUORUM);
+    let cause = Reruns::default().failure_cause(run.as_ref(), &failures_of(run.as_ref())[0]);
+    assert_eq!(
+        (cause.dependence, cause.culprits.len()),
+        (Dependence::Each, 2)
+    );
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use super::{Lead, Outages};
 use crate::primitives::ids::{KeyId, NodeId, OpId, PartitionId, Place, WriteId};
 use crate::primitives::time::SimTime;
+use crate::protocol::single_leader::is_quorum;
 use crate::protocol::write_wait::{LeaderState, awaited_followers};
 use crate::scenario::{
     Ack, AckWhen, LeaderReads, Promotion, ProtocolKind, Quorum, ReadPolicy, Scenario, Settings,
@@ -372,6 +373,11 @@ impl<'a> Cluster<'a> {
             (Vacancy::NoMajority, self.replicas())
         } else if is_clean && in_sync & running == 0 {
             (Vacancy::NoneInSync, in_sync)
+        } else if !is_elected
+            && settings.options.witness
+            && !any_reaches(&|reached| is_quorum(in_sync, reached, true))
+        {
+            (Vacancy::NoMajority, in_sync)
         } else if !structure.replicas().any(is_close) {
             (Vacancy::TooFarBehind, old.bit())
         } else if settings.options.needs_bootstrap && running & !self.restarted == 0 {

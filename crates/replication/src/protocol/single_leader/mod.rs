@@ -53,6 +53,7 @@ pub use disk::{LogChange, Logs};
 pub(crate) use elections::election::{vote_wait_max_us, vote_wait_us};
 use elections::lease::Lease;
 use elections::manager::Watch;
+pub(crate) use elections::witness::is_quorum;
 use log::{Entry, Row};
 use reads::Read;
 use replication::in_sync::{Agreed, InSync};

@@ -29,6 +29,12 @@ impl Group {
         }
     }
 
+    /// Whether a quorum still answers its heartbeats. A lease can outlast that.
+    pub(crate) fn hears_quorum(&self, ctx: GroupCtx<'_, '_>) -> bool {
+        let recently_us = 2 * ctx.settings.heartbeat_us + self.slow_round_trip_us(ctx);
+        self.granted_with_witness(ctx) >= ctx.now.0 - recently_us as i64
+    }
+
     /// When the latest heartbeat that a quorum has answered was sent; `i64::MIN` if there is none.
     pub(crate) fn granted_with_witness(&self, ctx: GroupCtx<'_, '_>) -> i64 {
         let answered = |node: NodeId| self.leading.progress[usize::from(node.0)].answered;

@@ -240,7 +240,7 @@ impl Group {
         });
         let wanted = wanted.fold(self.id.bit(), |all, (node, _)| all | 1 << node);
         // Without a quorum, it can't take anybody's vote away.
-        let is_frozen = has_witness(ctx) && !self.leading.lease.is_held();
+        let is_frozen = has_witness(ctx) && !self.hears_quorum(ctx);
         let wanted = wanted | if is_frozen { asked.members } else { 0 };
         if wanted != members {
             self.ask_to_keep(asked.number, wanted, ctx);
