@@ -125,7 +125,7 @@ pub(crate) fn schedule_counting_work(
     }
     let plain_lines = false_lines(program, &plain);
     // In Galera, a write begins with a timer. If its line does not wait for that, the next read is old only because it overtakes
-    // the write, and breaks no promise.
+    // the write, and breaks no promise. The next fault overtakes it too, and leaves it without an answer.
     let may_overtake = scenario.settings.options.no_head_start;
     if plain_lines == [END] && !may_overtake {
         return Ok(plain);
@@ -134,9 +134,16 @@ pub(crate) fn schedule_counting_work(
         return Ok(plain);
     };
     let timed_lines = false_lines(program, &timed);
+    let unanswered = |schedule| unanswered_lines(program, schedule).len();
     Ok(match apply_lag::schedule_with_lag(program, &timed, work) {
         Some(lagging) if false_lines(program, &lagging) >= plain_lines => lagging,
         _ if timed_lines > plain_lines => timed,
+        _ if timed_lines == plain_lines
+            && may_overtake
+            && unanswered(&timed) < unanswered(&plain) =>
+        {
+            timed
+        }
         _ => plain,
     })
 }

@@ -31,6 +31,14 @@ fn longest_wait_ms(lines: &str) -> u64 {
 }
 
 #[test]
+fn a_fault_in_the_next_line_does_not_overtake_a_write_in_galera() {
+    assert!(
+        longest_wait_ms("leaders A, B, C  preset galera; Ann writes x = 1 via A; C crashes")
+            < 1_000
+    );
+}
+
+#[test]
 fn cassandra_remembers_hints_and_deletions_through_a_long_outage() {
     for preset in ["cassandra", "scylladb"] {
         let lines = format!(
@@ -132,6 +140,12 @@ fn sql_server_goes_on_while_most_voters_are_left() {
         ("B, C", "B crashes; wait 20 seconds; C crashes", "A", "done"),
         ("B, C", "A crashes; wait 20 seconds; C crashes", "B", "done"),
         ("B, C", "B crashes; C crashes", "A", "refused"),
+        (
+            "B, C",
+            "B crashes; wait 3 seconds; C crashes",
+            "A",
+            "refused",
+        ),
     ] {
         let lines = format!(
             "leader A followers {followers}  preset sql-server-synchronous; Ann writes x = 1 gets done; {fault}; \
