@@ -217,18 +217,22 @@ pub(super) fn words(moment: &Moment<'_>, record: &Record) -> Option<String> {
                 .map(name)
                 .collect();
             let then = match moment.run.settings().ack {
+                Ack::InSync { .. } if moment.options().ack_leader_alone => {
+                    tr!("{leader} says “done” alone.")
+                }
                 Ack::InSync { min, .. } if members.count_ones() < u32::from(min) => {
                     tr!("That is too few: {leader} takes no writes.")
                 }
-                _ if names.len() == 1 || moment.options().ack_leader_alone => {
-                    tr!("{leader} says “done” alone.")
-                }
-                _ => tr!("“Done” waits for each of them.").to_owned(),
+                Ack::InSync { .. } if names.len() == 1 => tr!("{leader} says “done” alone."),
+                Ack::InSync { .. } => tr!("“Done” waits for each of them.").to_owned(),
+                // No other ack rule looks at the set.
+                _ => String::new(),
             };
-            tr!(
+            let sentence = tr!(
                 "The in-sync set{of_partition} is now {who}. {then}",
                 who = listed(&names)
-            )
+            );
+            sentence.trim_end().to_owned()
         }
         _ => return None,
     };
