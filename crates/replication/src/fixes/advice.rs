@@ -51,7 +51,7 @@ impl FixSearch {
                     && self.candidates[part].effort < Effort::Unknown
                     && self.drawbacks(part) <= self.drawbacks(tried.number)
             };
-            let repeats = |it: &usize| self.system.is_same_setting(self.fix(*it), tried.fix);
+            let repeats = |it: &usize| self.system.repeats(tried.fix, self.fix(*it));
             let is_lesser = |it: &usize| self.system.asks_less(self.fix(*it), tried.fix);
             let mut lesser = self
                 .parts(tried.number)

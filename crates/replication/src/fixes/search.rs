@@ -17,7 +17,7 @@ use super::{
     entry_of,
 };
 use crate::promise::{Causes, Promise, State};
-use crate::scenario::Scenario;
+use crate::scenario::{Ack, Scenario};
 
 /// A search for what keeps a promise. It gives the next [`Task`], and takes the result.
 pub struct FixSearch {
@@ -348,7 +348,12 @@ impl FixSearch {
         let judgement = self.judgement(number);
         let loses = |runs: &Sample| runs.broken(Promise::NoAckedWriteLost) > 0;
         let fails_over = judgement.remaining_causes().intersects(Causes::FAILOVER);
+        let may_ack_alone = matches!(
+            judgement.case.scenario.settings.ack,
+            Ack::InSync { min: ..2, .. }
+        );
         let can_lose = judgement.case.can_lose_writes
+            || may_ack_alone
             || loses(judgement.case.trials.seeds())
             || self.remark(number).is_some()
                 && (fails_over || self.promise == Promise::NoAckedWriteLost);

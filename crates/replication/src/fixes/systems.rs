@@ -12,8 +12,9 @@
 //! | none | as in the system that it is `like`. Otherwise the application does it if only clients change, or if the fix is `in_any_system` |
 //!
 //! A text names all that its fix changes. If the setting works differently, `does` has the `changes` to test it with, `for` these
-//! fixes, and optionally only in clusters of at least `min_nodes`. If it does less than the fix, `only_for` lists the promises that it
-//! keeps. If several fixes fail only one promise, `not_for` lists them under it. `same_setting` groups the fixes that use one setting,
+//! fixes, and optionally only in clusters of at least `min_nodes`. There, `"{nodes}"` is the number of replicas.
+//! If it does less than the fix, `only_for` lists the promises that it keeps.
+//! If several fixes fail only one promise, `not_for` lists them under it. `same_setting` groups the fixes that use one setting,
 //! each before those that ask for more.
 //! If W and R can only have some sizes, `levels` has their names. `real_settings_sources.json` has a source for each entry.
 //! `can_lose_writes` lists the fixes with which the real system can still lose an acknowledged write, although the model doesn't.
@@ -123,12 +124,10 @@ impl RealSystem {
         self.entry.iter().any(|it| it["fixes"][id].is_string())
     }
 
-    /// Whether two fixes come down to the same setting.
-    pub(super) fn is_same_setting(&self, one: &Fix, other: &Fix) -> bool {
+    /// Whether a fix comes down to the setting of an `earlier` one, or only asks for more.
+    pub(super) fn repeats(&self, fix: &Fix, earlier: &Fix) -> bool {
         let how = |fix| self.says_of(fix).into_iter().find_map(|it| it.how);
-        let mut groups = self.entry.iter().flat_map(|it| items(&it["same_setting"]));
-        groups.any(|group| has_fix(group, &one.id) && has_fix(group, &other.id))
-            || how(one).is_some_and(|it| Some(it) == how(other))
+        self.asks_less(earlier, fix) || how(fix).is_some_and(|own| Some(own) == how(earlier))
     }
 
     /// Whether `lesser` uses the same setting as `fix`, and asks for less besides.
@@ -214,7 +213,12 @@ impl RealSystem {
             let changes = own.filter_map(|it| it["changes"].as_object()).flatten();
             for (pointer, value) in changes {
                 fix.changes.retain(|(it, _)| it != pointer);
-                fix.changes.push((pointer.clone(), value.clone()));
+                let value = if value == "{nodes}" {
+                    self.nodes.into()
+                } else {
+                    value.clone()
+                };
+                fix.changes.push((pointer.clone(), value));
             }
         }
         let (timeout_ms, retry) = (
@@ -351,6 +355,10 @@ impl RealSystem {
                 ("timeout_s", &timeout_ms.div_ceil(1000)),
                 ("retry_s", &self.retry_s(timeout_ms)),
                 ("ack_timeout_ms", &set("/protocol/ack/timeout_ms")),
+                (
+                    "ack_timeout_s",
+                    &set("/protocol/ack/timeout_ms").div_ceil(1000),
+                ),
                 ("acks", &(set("/protocol/ack/any") + set("/protocol/ack/k"))),
                 ("min", &min),
                 ("min_followers", &min.saturating_sub(1)),
@@ -686,7 +694,10 @@ mod tests {
                 Vec::from_iter(settings.filter(|it| system.effort(it.0) < Effort::AddOn));
             for (index, (one, setting)) in settings.iter().enumerate() {
                 for (other, _) in settings[..index].iter().filter(|it| it.1 == *setting) {
-                    assert!(system.is_same_setting(one, other), "{setting}");
+                    assert!(
+                        system.repeats(one, other) || system.repeats(other, one),
+                        "{setting}"
+                    );
                 }
             }
         }

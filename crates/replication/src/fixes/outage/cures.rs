@@ -20,15 +20,10 @@ const CAN_BE_STALE: &str = "A read can miss an acknowledged write.";
 pub(super) struct Candidate {
     pub id: &'static str,
     pub price: &'static str,
+    /// Whether it may leave an acknowledged write with a single copy.
+    pub thins_writes: bool,
     /// Its names and changes, the mildest first. A name can have the `{timeout_ms}` that the real system allows.
     pub doses: Vec<(String, Changes)>,
-}
-
-impl Candidate {
-    /// Whether it may leave an acknowledged write with a single copy.
-    pub fn thins_writes(&self) -> bool {
-        [CAN_LOSE, CAN_LOSE_OR_MISS].contains(&self.price)
-    }
 }
 
 /// The candidates that make sense for these failures. Those that give up no guarantee come first.
@@ -71,7 +66,12 @@ fn set(pointer: &str, value: impl Into<Json>) -> (String, Json) {
 
 fn single(id: &'static str, name: &str, price: &'static str, changes: Changes) -> Candidate {
     let doses = vec![(name.to_owned(), changes)];
-    Candidate { id, price, doses }
+    Candidate {
+        id,
+        price,
+        thins_writes: false,
+        doses,
+    }
 }
 
 fn more_replicas(story: &Scenario) -> Option<Candidate> {
@@ -79,6 +79,7 @@ fn more_replicas(story: &Scenario) -> Option<Candidate> {
     (!story.is_chain()).then(|| Candidate {
         id: "more_replicas",
         price: "It needs more machines.",
+        thins_writes: false,
         doses: Vec::from([(1, "Add one replica"), (2, "Add two replicas")].map(dose)),
     })
 }
@@ -133,6 +134,7 @@ fn faster_failover(story: &Scenario) -> Candidate {
     Candidate {
         id: "faster_failover",
         price: "A short pause or a slow link can then cause a needless failover.",
+        thins_writes: false,
         doses: Vec::from_iter(timeouts_ms.map(dose)),
     }
 }
@@ -143,6 +145,7 @@ fn of_acks(story: &Scenario) -> Vec<Candidate> {
     let lower = |id, below: u8, dose: &dyn Fn(u8) -> (String, Changes)| Candidate {
         id,
         price: CAN_LOSE,
+        thins_writes: true,
         doses: Vec::from_iter((1..below).rev().map(dose)),
     };
     let followers = |count| format!("Wait for any {count} of the followers");
@@ -154,6 +157,7 @@ fn of_acks(story: &Scenario) -> Vec<Candidate> {
         all.push(Candidate {
             id: "shorter_wait",
             price: "A follower that is only slow is left behind sooner, and writes then have fewer copies.",
+            thins_writes: false,
             doses: Vec::from_iter(shortened_ms(timeout_us).map(dose)),
         });
     }
@@ -194,7 +198,10 @@ fn of_acks(story: &Scenario) -> Vec<Candidate> {
     if ack == Ack::Quorum {
         changes.push(set(fields::VISIBLE.pointer, "on_append"));
     }
-    all.push(single("no_acks", "Wait for no follower", CAN_LOSE, changes));
+    all.push(Candidate {
+        thins_writes: true,
+        ..single("no_acks", "Wait for no follower", CAN_LOSE, changes)
+    });
     all
 }
 
@@ -262,6 +269,7 @@ fn of_quorums(story: &Scenario, writes_fail: bool, reads_fail: bool) -> Vec<Cand
         } else {
             "Unless W + R is above N, a read can miss an acknowledged write."
         },
+        thins_writes: writes_fail,
         doses: Vec::from_iter((1..story.structure.copies).rev().map(dose)),
     });
     all.push(single(

@@ -234,7 +234,6 @@ impl Judge<'_> {
     /// The mildest dose among those that do best. `None` if none fits the story, or changes it.
     fn mildest(&self, candidate: Candidate) -> Option<Cure> {
         let mut best: Option<Cure> = None;
-        let thins_writes = candidate.thins_writes();
         for (name, changes) in candidate.doses {
             let (id, why) = (candidate.id.to_owned(), candidate.price.to_owned());
             let Some(cure) = self.tried(
@@ -244,7 +243,7 @@ impl Judge<'_> {
                     why,
                     changes,
                 },
-                thins_writes,
+                candidate.thins_writes,
             ) else {
                 continue;
             };

@@ -125,7 +125,7 @@ settings! {
 
     /// Request timeout, after which the outcome is unknown.
     CLIENT_TIMEOUT_MS: u64 = "/network/client_timeout_ms", ms(limits::TIMEOUT_MS).or(2000),
-        default: "2000; 30000 with `driver_retries`; 5 heartbeats if that is more and `waits_for_members` is `briefly`",
+        default: "2000; 30000 with `driver_retries`; 5 heartbeats if that is more, the ack is `quorum` and `waits_for_members` is `briefly`",
         knob: slider("patience", msg!("Clients give up after"),
             &[100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 30_000, 60_000])
             .note(msg!("Then they don’t know whether a write happened.")),
