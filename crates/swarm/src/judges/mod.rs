@@ -7,6 +7,8 @@
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeMap;
+
 use history::{Action as Did, Budget, Operation, Report, Verdict};
 use replication::primitives::ids::{ClientId, KeyId, OpId, Version, WriteId};
 use replication::promise::{Promise, State, Violation};
@@ -297,18 +299,35 @@ impl Case<'_> {
 
     /// Why these lines are not sequential, although each key is linearizable.
     fn why_not_sequential(&self, lines: &[u32]) -> Option<Difference> {
-        // The reads of one view have lines in some order, which means nothing. So this checks whether the
-        // verdict depends on that order.
         let mut all = self.text.lines().zip(1..);
-        let first = all.next().map(|(line, _)| line);
+        let (header, _) = all.next()?;
         let proof = all.filter(|(_, number)| lines.contains(number));
-        let mut turned: Vec<String> = proof.map(|(line, _)| at_once(line)).collect();
-        turned.reverse();
-        turned.splice(0..0, first.map(str::to_owned));
-        let history = history::read(turned.join("\n").as_bytes()).ok()?;
-        let report = history::judge(&history, Budget { steps: STEPS });
-        (report.sequential == Verdict::Yes).then_some(Difference::InOneView)
+        let proof = Vec::from_iter(proof.map(|(line, _)| line));
+        is_sequential_with_reversed_views(header, &proof).then_some(Difference::InOneView)
     }
+}
+
+/// The reads of one view have lines in some order, which means nothing. So this checks whether the lines are sequential
+/// once some sessions have them in the opposite order.
+fn is_sequential_with_reversed_views(header: &str, lines: &[&str]) -> bool {
+    let mut sessions = BTreeMap::<String, Vec<String>>::new();
+    for line in lines {
+        let operation: serde_json::Value = serde_json::from_str(line).unwrap_or_default();
+        let session = sessions.entry(operation["session"].to_string());
+        session.or_default().push(at_once(line));
+    }
+    (1..1_u32 << sessions.len()).rev().any(|reversed| {
+        let mut text = vec![header.to_owned()];
+        for (index, mut session) in sessions.values().cloned().enumerate() {
+            if reversed & 1 << index != 0 {
+                session.reverse();
+            }
+            text.extend(session);
+        }
+        history::read(text.join("\n").as_bytes()).is_ok_and(|history| {
+            history::judge(&history, Budget { steps: STEPS }).sequential == Verdict::Yes
+        })
+    })
 }
 
 /// The same line, with its answer at the end of its microsecond. If all reads of a view end then, they are in the

@@ -7,7 +7,7 @@ use replication::primitives::time::SimTime;
 use replication::run;
 use replication::scenario::Scenario;
 
-use super::{Compared, Difference, Together, compare};
+use super::{Compared, Difference, Together, compare, is_sequential_with_reversed_views};
 
 /// How many other seeds are tried for each scenario.
 const SEEDS: u64 = 10;
@@ -68,4 +68,42 @@ fn both_judges_agree_on_every_shipped_scenario() {
         counts.broken > 300 && counts.kept > 1_000 && counts.open < 20,
         "{counts:#?}"
     );
+}
+
+#[test]
+fn views_may_be_reversed_in_one_session_only() {
+    let line = |(session, op, key, value, invoke, end): (
+        &str,
+        &str,
+        &str,
+        Option<u32>,
+        u32,
+        u32,
+    )| {
+        let line = serde_json::json!({
+            "session": session, "op": op, "key": key, "value": value, "invoke": invoke * 1000, "return": end * 1000,
+        });
+        line.to_string()
+    };
+    // Ann's view needs c before a, and Bob's needs a before b.
+    let is_sequential = |bob_reads_c: Option<u32>| {
+        let lines = [
+            ("Cyd", "write", "a", Some(1), 1, 99),
+            ("Dan", "write", "c", Some(1), 1, 99),
+            ("Ann", "write", "a", Some(2), 2, 3),
+            ("Ann", "read", "a", Some(1), 4, 10),
+            ("Ann", "read", "c", Some(1), 4, 10),
+            ("Ann", "write", "b", Some(1), 11, 20),
+            ("Bob", "write", "c", Some(2), 5, 6),
+            ("Bob", "read", "a", Some(2), 7, 15),
+            ("Bob", "read", "b", Some(1), 7, 15),
+            ("Bob", "read", "c", bob_reads_c, 7, 15),
+        ]
+        .map(line);
+        let header = r#"{"version_order":{"a":[1,2]}}"#;
+        is_sequential_with_reversed_views(header, &lines.each_ref().map(String::as_str))
+    };
+    assert!(is_sequential(Some(2)));
+    // No order lets Bob miss his own write.
+    assert!(!is_sequential(None));
 }
