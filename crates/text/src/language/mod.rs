@@ -130,8 +130,14 @@ pub fn open_story(title: &str, names: &mut dyn Iterator<Item = &str>) {
     }
 }
 
+/// The title of a text that has none.
+pub const UNTITLED: &str = crate::msg!("A figure");
+
 /// The title of any story, as it is shown.
 pub fn title(title: &str) -> &str {
+    if title == UNTITLED {
+        return tr(UNTITLED);
+    }
     let translation = SPEAKER.get().and_then(|it| it.plain(STORY_TITLE, title));
     translation.unwrap_or(title)
 }

@@ -194,7 +194,7 @@ fn skeleton(system: System, symbols: &SymbolTable, has_manager: bool, has_preset
         .iter()
         .map(|name| json!({ "name": name, "does": [] }))
         .collect();
-    let mut document = json!({ "version": 1, "title": "A figure" });
+    let mut document = json!({ "version": 1, "title": text::language::UNTITLED });
     let mut network = json!({ "replication_lag_ms": HOP_MS, "peer_ms": HOP_MS, "client_ms": HOP_MS, "jitter": 1 });
     if system != System::Leaderless {
         network["lag_split"] = json!({ "on_wire": 1 });

@@ -73,7 +73,9 @@ pub(super) fn schedule_with_lag(
 fn missing_lag(program: &Program, schedule: &Schedule) -> Option<(Stall, u64)> {
     let verifier = Verifier::of(program, schedule);
     let failure = verifier.failures().next()?;
-    let Cause::Write(write, replica, WriteFate::Arrived(at)) = *failure.error.cause? else {
+    let Cause::Write(write, replica, WriteFate::Arrived(at) | WriteFate::Relayed(_, at)) =
+        *failure.error.cause?
+    else {
         return None;
     };
     let end = *schedule.ends.get(failure.event)?;

@@ -3,6 +3,7 @@
 use replication::primitives::ids::{KeyId, NodeId, Place, Value, WriteId};
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
+use replication::promise::explain::custody::{Detour, Holder};
 use replication::trace::MessageKind;
 
 /// Why the run contradicts a line.
@@ -59,7 +60,9 @@ pub enum Cause {
     Guaranteed,
     /// Each read returns the last write that began before it ended. The first read from a replica that a write has
     /// reached serves as an example.
-    FreshReads(WriteId, NodeId, SimTime),
+    FreshReads(WriteId, NodeId, WriteFate),
+    /// Of all acknowledged writes, this one is closest to being lost, and these disks still have it.
+    StillStored(WriteId, Vec<Holder>),
     /// This replica has taken over, with every acknowledged write.
     CompleteSuccessor(NodeId),
     /// The promise is tested at these times only, one for each line.
@@ -110,6 +113,8 @@ pub enum ObstacleKind {
 pub enum WriteFate {
     /// It has arrived at this time.
     Arrived(SimTime),
+    /// It has arrived at this time, but not with its own messages.
+    Relayed(Detour, SimTime),
     /// Its client has computed this value from what it had seen, and the replica stores that.
     Computed(Value),
     /// It has reached none of these replicas, which are the ones that the line asks.

@@ -4,6 +4,7 @@ use std::cmp::Ordering;
 
 use replication::primitives::ids::{Held, NodeId, WriteId};
 use replication::primitives::time::SimTime;
+use replication::promise::explain::custody::Custody;
 use replication::trace::{DetailKind, Kept, Kind, Outcome};
 use serde_json::Value as Json;
 
@@ -84,10 +85,7 @@ impl Verifier<'_> {
             operation.is_some_and(|operation| self.is_unanswered(operation.op))
         });
         if let Some(write) = surplus.or(replacing).filter(|_| held.len() == 1) {
-            return cause(
-                write,
-                WriteFate::Arrived(self.trace.reached_at(write, replica)?),
-            );
+            return cause(write, self.arrival(write, replica)?);
         }
         let has_value = self
             .program
@@ -95,6 +93,16 @@ impl Verifier<'_> {
             .is_some()
             || held.iter().any(|held| held.write.is_some());
         (!has_value).then(|| Cause::NeverWritten(self.key_id(key)))
+    }
+
+    /// When and how the write of an event has reached a replica.
+    pub(super) fn arrival(&self, event: usize, replica: NodeId) -> Option<WriteFate> {
+        let at = self.trace.reached_at(event, replica)?;
+        let custody = Custody::of(self.schedule.run.scenario(), self.trace.records);
+        Some(match custody.detour(self.trace.write_of(event)?, replica) {
+            Some(detour) => WriteFate::Relayed(detour, at),
+            None => WriteFate::Arrived(at),
+        })
     }
 
     fn change(&self, event: usize) -> Option<&(&'static str, Json)> {

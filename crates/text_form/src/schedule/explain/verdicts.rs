@@ -5,6 +5,7 @@ use std::sync::Arc;
 use replication::guarantees::is_guaranteed;
 use replication::primitives::ids::ClientId;
 use replication::promise::Promise;
+use replication::promise::explain::custody::Custody;
 use replication::run;
 use replication::trace::{Action, Kind, Outcome};
 
@@ -32,7 +33,7 @@ impl Verifier<'_> {
                 Some(Cause::Guaranteed)
             }
             _ if ABOUT_READS.contains(&promise) => self.fresh_reads(),
-            Promise::NoAckedWriteLost => self.complete_successor(),
+            Promise::NoAckedWriteLost => self.complete_successor().or_else(|| self.still_stored()),
             _ => None,
         };
         cause.unwrap_or_else(|| {
@@ -66,10 +67,20 @@ impl Verifier<'_> {
             }
         }
         let (write, replica) = example?;
-        let reached = self
-            .trace
-            .reached_at(self.trace.event_of(write)?, replica)?;
-        Some(Cause::FreshReads(write, replica, reached))
+        let arrival = self.arrival(self.trace.event_of(write)?, replica)?;
+        Some(Cause::FreshReads(write, replica, arrival))
+    }
+
+    /// The acknowledged write that the fewest running replicas have. Of several, it is the last.
+    fn still_stored(&self) -> Option<Cause> {
+        let custody = Custody::of(self.schedule.run.scenario(), self.trace.records);
+        let writes = (0..self.program.events.len()).filter_map(|event| self.trace.write_of(event));
+        let (write, holders) = writes
+            .rev()
+            .map(|write| (write, custody.holders(write)))
+            .filter(|(_, holders)| !holders.is_empty())
+            .min_by_key(|(_, holders)| holders.iter().filter(|holder| !holder.is_down).count())?;
+        Some(Cause::StillStored(write, holders))
     }
 
     fn complete_successor(&self) -> Option<Cause> {

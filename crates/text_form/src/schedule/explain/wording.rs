@@ -2,13 +2,14 @@
 
 use replication::primitives::ids::{NodeId, Place, WriteId};
 use replication::primitives::time::SimTime;
+use replication::promise::explain::custody::{Detour, Holder};
 use replication::scenario::Ack;
 use replication::trace::MessageKind;
 use text::phrase::listed;
 
 use super::{Cause, Obstacle, ObstacleKind, Quorum, WriteFate};
 use crate::diagnostic::{Diagnostic, Span};
-use crate::parse::{System, print_key, print_value};
+use crate::parse::{System, keywords, print_key, print_name, print_value};
 use crate::resolve::Operation;
 use crate::schedule::verify::Verifier;
 
@@ -124,10 +125,11 @@ impl Verifier<'_> {
             Cause::Guaranteed => {
                 "these settings guarantee it, as long as there are no other faults".to_owned()
             }
-            Cause::FreshReads(write, replica, at) => format!(
+            Cause::FreshReads(write, replica, arrival) => format!(
                 "each read gets the newest write. For example, {}",
-                self.describe_fate(*write, name(replica), &WriteFate::Arrived(*at))
+                self.describe_fate(*write, name(replica), arrival)
             ),
+            Cause::StillStored(write, holders) => self.describe_holders(*write, holders),
             Cause::CompleteSuccessor(node) => format!(
                 "each acknowledged write has reached the new leader, {}",
                 name(node)
@@ -157,6 +159,20 @@ impl Verifier<'_> {
                     false => String::new(),
                 };
                 format!("{what} has reached {name} {}{although}", when(at))
+            }
+            WriteFate::Relayed(detour, at) => {
+                let when = when(at);
+                match detour {
+                    Detour::Hint(keeper) => format!(
+                        "{} kept {what} as a hint, and has handed it over to {name} {when}",
+                        other(keeper)
+                    ),
+                    Detour::ReadRepair => format!("a read has repaired {name} with {what} {when}"),
+                    Detour::AntiEntropy(peer) => format!(
+                        "{name} has compared its data with {} {when} (anti-entropy), and got {what}",
+                        other(peer)
+                    ),
+                }
             }
             WriteFate::Computed(value) => format!(
                 "{what} sets it to {0}, since {1} computes that from the last value that {1} knew",
@@ -212,6 +228,25 @@ impl Verifier<'_> {
                 other(home),
                 when(at)
             ),
+        }
+    }
+
+    fn describe_holders(&self, write: WriteId, holders: &[Holder]) -> String {
+        let name = |node: NodeId| self.program.symbols.replica_name(node);
+        let places = Vec::from_iter(holders.iter().map(|holder| match holder.hint_for {
+            Some(home) => format!("{} (as a hint for {})", name(holder.node), name(home)),
+            None => name(holder.node).to_owned(),
+        }));
+        let disks = if places.len() == 1 { "disk" } else { "disks" };
+        let (what, places) = (self.describe_id(write), listed(&places));
+        let stored = format!("{what} is still on the {disks} of {places}");
+        match holders {
+            [first, ..] if holders.iter().all(|holder| holder.is_down) => format!(
+                "{stored}. A crash keeps the disk. To lose it, write “{} {}” in place of the crash",
+                print_name(name(first.node)),
+                keywords::LOSES_DISK[0]
+            ),
+            _ => stored,
         }
     }
 

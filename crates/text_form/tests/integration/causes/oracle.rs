@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 use replication::primitives::ids::{Change, Held, NodeId, OpId, Place, WriteId};
 use replication::primitives::time::SimTime;
 use replication::promise::State;
+use replication::promise::explain::custody::Detour;
 use replication::run::Run;
 use replication::scenario::{Ack, Promotion, ProtocolKind, QuorumScope};
 use replication::trace::{Action, DetailKind, Kept, Kind, MessageKind, Outcome, Record};
@@ -175,7 +176,22 @@ impl Line<'_> {
                 let jittery = self.figure.scenario.with("/network/jitter", 1.into()).expect("a valid setting");
                 played(&jittery, seed).verdict(self.promise()).state != State::Broken
             }),
-            Cause::FreshReads(write, replica, at) => {
+            Cause::StillStored(write, holders) => {
+                let nodes = self.run.nodes();
+                !holders.is_empty() && holders.iter().all(|holder| {
+                    let node = &nodes[usize::from(holder.node.0)];
+                    let has_it = match holder.hint_for {
+                        Some(home) => any!(records, Kind::HintKept { node, home: of, write: kept, .. }
+                            if (node, of, kept) == (holder.node, home, *write)),
+                        None => self.has_received(holder.node, *write, self.run.now()),
+                    };
+                    has_it && node.up != holder.is_down
+                })
+            }
+            Cause::FreshReads(write, replica, arrival) => {
+                let (WriteFate::Arrived(at) | WriteFate::Relayed(_, at)) = arrival else {
+                    return false;
+                };
                 let is_fresh = |record: &Record| {
                     let Kind::Saw { key: wanted, held, .. } = record.kind else {
                         return true;
@@ -202,12 +218,30 @@ impl Line<'_> {
     fn is_fate(&self, write: WriteId, replica: NodeId, fate: &WriteFate) -> bool {
         let (at, (op, invoked)) = (self.looked_up_at(replica), self.invocation(write));
         let (until, own) = (self.until(at), (replica, Some(write)));
-        let is_present = matches!(fate, WriteFate::Arrived(_) | WriteFate::Computed(_));
+        let is_present = matches!(
+            fate,
+            WriteFate::Arrived(_) | WriteFate::Relayed(..) | WriteFate::Computed(_)
+        );
         let is_as_said = match fate {
             WriteFate::Arrived(when) => {
                 *when <= at
                     && self.arrives_at(replica, write, *when)
                     && (self.shows(write) || !self.sets(write))
+            }
+            WriteFate::Relayed(detour, when) => {
+                let is_its_message = |message: MessageKind, from: Place| match *detour {
+                    Detour::Hint(keeper) => {
+                        (message, from) == (MessageKind::Handoff, Place::Node(keeper))
+                    }
+                    Detour::ReadRepair => message == MessageKind::Repair,
+                    Detour::AntiEntropy(peer) => {
+                        from == Place::Node(peer)
+                            && matches!(message, MessageKind::Compare | MessageKind::Differ)
+                    }
+                };
+                self.is_fate(write, replica, &WriteFate::Arrived(*when))
+                    && any!(until, Kind::Sent { message, from, to, .. }
+                        if to == Place::Node(replica) && is_its_message(message, from))
             }
             WriteFate::Computed(value) => {
                 any!(until, Kind::Invoked { op: other, action: Action::Write { change, .. } }

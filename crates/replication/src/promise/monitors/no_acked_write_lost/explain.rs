@@ -8,10 +8,8 @@ use crate::primitives::ids::{NodeId, Version, WriteId};
 use crate::promise::explain::answer::Lacking;
 use crate::promise::explain::cause::{Missing, Since};
 use crate::promise::explain::evidence::{Look, in_order};
+use crate::promise::explain::holdings::{Holding, cover, cover_since, of_node};
 use crate::promise::explain::words;
-use crate::promise::monitors::no_acked_write_lost::holdings::{
-    Holding, cover, cover_since, of_node,
-};
 use crate::promise::monitors::no_acked_write_lost::{Acked, Finding, Gap};
 use crate::promise::sessions::Again;
 use crate::promise::{Case, Promise, Violation};

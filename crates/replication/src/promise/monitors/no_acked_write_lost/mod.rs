@@ -54,7 +54,6 @@ use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
 mod explain;
-mod holdings;
 mod in_flight;
 mod logs;
 mod registers;

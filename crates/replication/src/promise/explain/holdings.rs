@@ -10,10 +10,10 @@ use crate::trace::{Kind, Record, Seq};
 
 /// The time that a disk held a write, or one that supersedes it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Holding {
+pub(crate) struct Holding {
     pub node: NodeId,
     /// If it is a hint: the replica that the hint is for.
-    home: Option<NodeId>,
+    pub home: Option<NodeId>,
     /// Whether the disk held the write itself.
     pub is_itself: bool,
     /// The first record that shows it.
@@ -27,7 +27,7 @@ pub(super) struct Holding {
 
 /// All such times for one replica, up to a last record. The search starts at `from` or, without that, at the
 /// write's invocation.
-pub(super) fn of_node(
+pub(crate) fn of_node(
     case: &Case<'_>,
     node: NodeId,
     missing: Missing,
@@ -104,7 +104,7 @@ fn is_wipe(record: &Record) -> bool {
 
 /// The fewest such times that together cover a span without a gap. `first` is one of them. `last` is the node
 /// whose disk loses the write in the last record, if there is one.
-pub(super) fn cover(
+pub(crate) fn cover(
     case: &Case<'_>,
     missing: Missing,
     span: (Seq, Seq),
@@ -122,7 +122,7 @@ pub(super) fn cover(
 }
 
 /// The same, but only with records from `since` on. `None` if they do not cover the span.
-pub(super) fn cover_since(
+pub(crate) fn cover_since(
     case: &Case<'_>,
     missing: Missing,
     since: Option<Seq>,
