@@ -51,6 +51,10 @@ pub struct ParseError {
 
 /// The value if a field is missing.
 const NOTHING: &str = "nothing";
+/// The value if a table lacks a column.
+const NO_COLUMN: &str = "no column";
+/// The value if the file is for the simulation.
+const SCENARIO: &str = "a scenario";
 /// The field if Jepsen has tested something that is not judged.
 const WORKLOAD: &str = "the workload";
 /// The warning if the numbers of lines would not tell operations apart.
@@ -65,6 +69,8 @@ impl fmt::Display for ParseError {
         let (field, value, allowed) = (&self.field, &self.value, &self.allowed);
         let what = match value.as_str() {
             NOTHING => format!("{field} is missing: {allowed}"),
+            NO_COLUMN => format!("the column {field} is missing. {allowed}"),
+            SCENARIO => format!("the file is {SCENARIO}, and not {allowed}"),
             value if field == WORKLOAD => {
                 format!("this workload is not supported: {value}. Replicascope judges {allowed}")
             }
@@ -126,7 +132,7 @@ fn read_bytes(bytes: Cow<'_, [u8]>) -> Result<History, ParseError> {
             ParseError {
                 line: None,
                 field: "the file".to_owned(),
-                value: "a scenario".to_owned(),
+                value: SCENARIO.to_owned(),
                 allowed:
                     "a history. `replicascope run` runs a scenario, and so does “Write” on the page"
                         .to_owned(),

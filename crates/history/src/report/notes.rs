@@ -29,7 +29,7 @@ impl Judge<'_> {
                     "The history does not settle this. Often it does not say which of two writes is newer."
                 }
                 _ => {
-                    "The history does not settle this. Often it does not say which of two writes is newer: add a version_order in its first line. That needs JSON Lines. If one primary takes all writes, the command’s --one-primary can help too."
+                    "The history does not settle this. Often it does not say which of two writes is newer: add a version_order in its first line. That needs JSON Lines. If one primary takes all writes, say so: tick “The store has one primary” on the page, or give the command --one-primary."
                 }
             };
         }

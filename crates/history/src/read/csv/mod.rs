@@ -292,11 +292,13 @@ fn columns(line: usize, names: &[Cell]) -> Result<Vec<Option<&'static str>>, Par
     for needed in NEEDED {
         if !columns.contains(&Some(needed)) {
             let named: Vec<&str> = names.iter().map(|cell| cell.text.as_str()).collect();
-            let allowed = format!(
-                "a column with the name {needed}, beside {}",
-                named.join(", ")
-            );
-            return Err(error_at(line, needed, super::NOTHING.to_owned(), &allowed));
+            let allowed = format!("The header has only {}", named.join(", "));
+            return Err(error_at(
+                line,
+                needed,
+                super::NO_COLUMN.to_owned(),
+                &allowed,
+            ));
         }
     }
     Ok(columns)

@@ -346,7 +346,7 @@ fn a_table_is_read_by_its_header() {
     assert_eq!(read(&wide[2..]).unwrap().operations.len(), 3);
     assert_eq!(
         error_of("client,op,key,value,start\n1,w,x,0,1"),
-        "line 1: return is missing: a column with the name return, beside client, op, key, value, start"
+        "line 1: the column return is missing. The header has only client, op, key, value, start"
     );
 }
 
@@ -442,7 +442,7 @@ fn a_scenario_is_no_history() {
     let scenario = include_str!("../../../../../scenarios/double-transfer.json");
     assert_eq!(
         error_of(scenario),
-        "the file: a scenario is not allowed: a history. `replicascope run` runs a scenario, and so does “Write” on the page"
+        "the file is a scenario, and not a history. `replicascope run` runs a scenario, and so does “Write” on the page"
     );
 }
 
