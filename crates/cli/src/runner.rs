@@ -5,10 +5,12 @@ use std::ops::Range;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, mpsc};
 use std::time::{Duration, Instant};
-use std::{iter, thread};
+use std::{iter, process, thread};
 
 use replication::fixes::{self, Sample};
 use replication::scenario::Scenario;
+
+use crate::{INTERRUPTED, Outcome};
 
 /// A thread takes as many seeds at once as it can run in about this time. It can be stopped between two such batches.
 const BATCH: Duration = Duration::from_millis(20);
@@ -34,7 +36,37 @@ impl Default for Runner {
     }
 }
 
+/// A flag that is set when the user presses Ctrl-C. The second time, the command ends at once.
+pub fn stop_with_ctrl_c() -> Arc<AtomicBool> {
+    let is_stopped = Arc::new(AtomicBool::new(false));
+    let flag = Arc::clone(&is_stopped);
+    // If the handler can't be set, Ctrl-C ends the command as usual.
+    let _ = ctrlc::set_handler(move || {
+        if flag.swap(true, Ordering::Relaxed) {
+            process::exit(INTERRUPTED.into());
+        }
+    });
+    is_stopped
+}
+
 impl Runner {
+    /// A runner that stops after Ctrl-C.
+    pub fn interruptible() -> Self {
+        Runner {
+            is_stopped: stop_with_ctrl_c(),
+            ..Runner::default()
+        }
+    }
+
+    /// Marks the outcome of its runs as partial if it was stopped.
+    pub fn finish(&self, mut outcome: Outcome) -> Outcome {
+        if self.is_stopped.load(Ordering::Relaxed) {
+            outcome.exit = INTERRUPTED;
+            outcome.complaints = vec!["interrupted: these are the runs that were over".to_owned()];
+        }
+        outcome
+    }
+
     /// Calls `work` once on each thread, and returns the results: at least one. Which thread gets which seeds differs from
     /// call to call. `progress` hears how many more runs are over.
     pub fn run<T: Send>(

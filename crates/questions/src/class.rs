@@ -40,8 +40,28 @@ pub struct ClassPlan {
 pub struct Variant {
     /// The student's name, or "Variant 1".
     pub student: String,
+    /// What tells the student from others of that name: their email address, or else their number among them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub mark: Option<String>,
     /// The questions.
     pub questions: Vec<Question>,
+}
+
+impl Variant {
+    /// With the student's email address as the mark, if they need one and have one.
+    #[must_use]
+    pub fn with_email(mut self, email: Option<&String>) -> Variant {
+        self.mark = self.mark.map(|number| email.cloned().unwrap_or(number));
+        self
+    }
+
+    /// The student's name on the sheet and in the key.
+    pub(crate) fn heading(&self) -> String {
+        match &self.mark {
+            Some(mark) => format!("{} ({mark})", self.student),
+            None => self.student.clone(),
+        }
+    }
 }
 
 /// What stands for the names if there is only a count. Seeds depend on these words, so they are never translated.
@@ -99,8 +119,10 @@ impl ClassPlan {
     /// The variant of the student at this place. It stays the same if other names come or go.
     pub fn variant(&self, students: &[String], place: usize) -> Variant {
         let student = students[place].clone();
-        let namesakes = students[..place].iter().filter(|it| **it == student);
-        let who = format!("{} {student}", namesakes.count());
+        let namesakes = |among: &[String]| among.iter().filter(|name| **name == student).count();
+        let earlier = namesakes(&students[..place]);
+        let mark = (namesakes(students) > 1).then(|| (earlier + 1).to_string());
+        let who = format!("{earlier} {student}");
         let mut questions: Vec<Question> = Vec::new();
         let ClassSeed { version, number } = self.seed;
         for kind in &self.kinds {
@@ -115,7 +137,11 @@ impl ClassPlan {
                 questions.push(question);
             }
         }
-        Variant { student, questions }
+        Variant {
+            student,
+            mark,
+            questions,
+        }
     }
 
     /// The variants of all students.

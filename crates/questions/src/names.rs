@@ -78,6 +78,8 @@ impl ListRules {
 pub struct Roster {
     /// The students, in the order of the list.
     pub students: Vec<String>,
+    /// The email addresses of those who share their name with another student, by their index.
+    pub emails: BTreeMap<usize, String>,
     /// What was left out or looks odd, in sentences.
     pub doubts: Vec<String>,
 }
@@ -89,6 +91,15 @@ struct Row {
 }
 
 impl Roster {
+    /// A class without names: see [`numbered`](crate::numbered).
+    pub fn numbered(count: usize) -> Roster {
+        Roster {
+            students: crate::numbered(count),
+            emails: BTreeMap::new(),
+            doubts: Vec::new(),
+        }
+    }
+
     /// Reads a file in UTF-8, UTF-16 or UTF-32.
     ///
     /// # Errors
@@ -105,6 +116,7 @@ impl Roster {
         let text = decoded(file)?;
         let mut names = Roster {
             students: Vec::new(),
+            emails: BTreeMap::new(),
             doubts: Vec::new(),
         };
         let listed = listed(&text, rules, &mut names.doubts)?;
@@ -112,6 +124,7 @@ impl Roster {
             names.doubts.extend(renamed_doubt(&text, &listed));
         }
         names.doubts.extend(decomposed_doubt(&listed));
+        let lines = Vec::from_iter(text.lines());
         for (line, name) in listed {
             let name = Vec::from_iter(name.split_whitespace()).join(" ");
             if name.chars().count() > NAME_CHARS_MAX {
@@ -133,28 +146,51 @@ impl Roster {
                 let doubt = format!("line {line} names no student, so it is left out");
                 names.doubts.push(doubt);
             } else {
+                let email = lines.get(line - 1).and_then(|row| email_in(row));
+                let email = email.filter(|email| !name.contains(email));
+                names
+                    .emails
+                    .extend(email.map(|email| (names.students.len(), email.to_owned())));
                 names.students.push(name);
             }
         }
+        let students = &names.students;
+        let count = |name: &String| students.iter().filter(|other| *other == name).count();
+        names.emails.retain(|index, _| count(&students[*index]) > 1);
         match names.students.is_empty() {
             true => Err("the list has no names: write one on each line".to_owned()),
             false => Ok(names),
         }
     }
 
-    /// A name on each line. Reading this gives the same students, whatever signs their names have.
+    /// A name on each line, with a second column if there are [`Roster::emails`]. Reading this gives the same students,
+    /// whatever signs their names have.
     pub fn text(&self) -> String {
-        let lines = self.students.iter().map(|name| {
-            let needs_quotes = name
-                .bytes()
-                .any(|it| it == b'"' || DELIMITERS.contains(&it));
-            match needs_quotes {
-                true => format!("\"{}\"\n", name.replace('"', "\"\"")),
-                false => format!("{name}\n"),
-            }
+        let mut text = String::from(if self.emails.is_empty() {
+            ""
+        } else {
+            "Name;Email\n"
         });
-        lines.collect()
+        for (index, name) in self.students.iter().enumerate() {
+            if name
+                .bytes()
+                .any(|byte| byte == b'"' || DELIMITERS.contains(&byte))
+            {
+                text += &format!("\"{}\"", name.replace('"', "\"\""));
+            } else {
+                text += name;
+            }
+            text.extend(self.emails.get(&index).map(|email| format!(";{email}")));
+            text.push('\n');
+        }
+        text
     }
+}
+
+/// The first email address in a row.
+fn email_in(row: &str) -> Option<&str> {
+    let mut words = row.split(|sign: char| sign.is_whitespace() || ",;|\"<>".contains(sign));
+    words.find(|word| word.trim_matches('@').contains('@') && word.len() <= NAME_CHARS_MAX)
 }
 
 /// The text, with `\n` at the end of its lines.

@@ -1,6 +1,7 @@
 //! What a student has done in Practice, and the text in which a browser keeps it.
 
 use serde_json::{Value as Json, json};
+use text::address::Fragment;
 
 use crate::kinds::CHOICES;
 use crate::{LessonChapter, QuestionAddress, QuestionSeries};
@@ -115,6 +116,23 @@ impl PracticeProgress {
             self.round.clear();
         }
         self
+    }
+
+    /// Where a link leads. One that names only a series goes on with the open round of that series, or else starts at `seed`.
+    ///
+    /// # Errors
+    /// As [`QuestionAddress::read`].
+    pub fn address_for(&self, link: &Fragment, seed: u64) -> Result<QuestionAddress, String> {
+        let asked = QuestionAddress::read(link.as_str(), seed)?;
+        let is_series = link
+            .own_parts()
+            .all(|(name, _)| matches!(name, "chapter" | "kind"));
+        let is_open = is_series && asked.series == self.address.series && self.result().is_none();
+        Ok(if is_open || !link.has_own_parts() {
+            self.address
+        } else {
+            asked
+        })
     }
 
     /// After an answered question with this key: at the round's next question, or at its result.

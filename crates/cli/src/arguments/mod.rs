@@ -44,9 +44,8 @@ const SURVEYS_MAX: usize = 20;
 /// How many faults of a kind a search can have.
 const FAULTS_MAX: u8 = 9;
 
-const FILE: &str =
-    "A scenario in JSON or the text form, the name of a story, or - for standard input";
-const FILES: &str = "Scenarios in JSON or the text form, names of stories, or - for standard input";
+const FILE: &str = "A scenario in JSON or the text form, the name of a story, a URL of the playground, or - for standard input";
+const FILES: &str = "Scenarios in JSON or the text form, names of stories, URLs of the playground, or - for standard input";
 const SEED: &str = "Override the scenario's seed";
 const SET: &str = "Set the field at a JSON pointer to a JSON value or string, as in `/reads/policy=leader` or \
     `/preset=mysql`. Repeatable";

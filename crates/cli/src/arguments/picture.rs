@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum, ValueHint::FilePath};
+use controls::links::address::LinkedMoment;
 use replication::primitives::time::SimTime;
 use replication::scenario::limits::INTEGER_MAX;
 use serde_json::Value as Json;
@@ -25,7 +26,7 @@ pub struct PictureArguments {
     pub file: OsString,
     #[command(flatten)]
     pub output: Output<PictureFormat>,
-    /// Time to draw: milliseconds, `broken` (when the story's promise breaks), or `end`
+    /// Time to draw: milliseconds, a time such as `5s`, `broken` (when the story's promise breaks), `key` (its key moment), or `end`
     #[arg(long, value_name = "MOMENT", value_parser = moment, conflicts_with_all = ["from", "to", "steps"])]
     pub at: Option<MomentChoice>,
     /// Start time of a GIF, the steps or the diagram
@@ -78,6 +79,7 @@ pub enum Theme {
 pub enum MomentChoice {
     At(SimTime),
     Broken,
+    Key,
     End,
 }
 
@@ -129,14 +131,18 @@ impl PictureArguments {
     }
 }
 
+/// A URL's `at`, or the end.
 fn moment(text: &str) -> Result<MomentChoice, &'static str> {
-    match (text, text.parse::<f64>()) {
-        ("broken", _) => Ok(MomentChoice::Broken),
-        ("end", _) => Ok(MomentChoice::End),
+    match (LinkedMoment::typed(text), text.parse::<f64>()) {
+        (Some(LinkedMoment::Time(at)), _) => Ok(MomentChoice::At(at)),
+        (Some(LinkedMoment::Broken), _) => Ok(MomentChoice::Broken),
+        (Some(LinkedMoment::Key), _) => Ok(MomentChoice::Key),
+        _ if text == "end" => Ok(MomentChoice::End),
+        // A script may compute a time with any number of decimals.
         (_, Ok(ms)) if ms >= 0.0 && ms.is_finite() => {
             Ok(MomentChoice::At(SimTime((ms * 1000.0).round() as u64)))
         }
-        _ => Err("milliseconds from 0 on, as 1250.5, or broken, or end"),
+        _ => Err("milliseconds from 0 on, as 1250.5, a time such as 5s, or broken, key or end"),
     }
 }
 

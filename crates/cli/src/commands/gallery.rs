@@ -3,6 +3,7 @@
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
+use controls::storage::files::file_name;
 use replication::scenario::as_json;
 use replication::scenario::limits::FILE_BYTES;
 use serde_json::{Value as Json, json};
@@ -23,7 +24,16 @@ pub fn gallery(site: &Path, stories: &[OsString]) -> Result<Outcome, String> {
     let chapters = index["chapters"].as_array_mut().expect("it was checked");
     let (mut written, mut complaints) = (Vec::new(), Vec::new());
     for file in stories {
-        let (name, ScenarioFile { scenario, text, .. }) = (name_of(file)?, load(file)?);
+        let ScenarioFile {
+            scenario,
+            text,
+            fragment,
+            ..
+        } = load(file)?;
+        let name = &*match fragment {
+            Some(fragment) => file_name(&format!("our {fragment}")),
+            None => name_of(file)?.to_owned(),
+        };
         let path = path_of(name);
         if written.iter().any(|(other, _)| *other == path) {
             return Err(format!(

@@ -9,8 +9,8 @@ use text::file_kind::GZIP;
 
 use crate::arguments::formats::ReportFormat;
 use crate::arguments::{ALL_PROMISES, HistoryArguments};
-use crate::commands::survey::progress::spinner;
 use crate::input::stories::{self, EntryKind};
+use crate::output::progress::spinner;
 use crate::output::{self, Audience, BAD, FAINT, GOOD, Text};
 use crate::{Outcome, UNMET, shown};
 

@@ -3,13 +3,14 @@
 use std::ffi::OsStr;
 
 use ::questions::files::{Key, json, moodle, sheet};
-use ::questions::{ListRules, NAMES_BYTES_MAX, Roster, numbered};
+use ::questions::{ListRules, NAMES_BYTES_MAX, Roster};
 use text::escape::quoted;
 use text::number::count;
 
 use crate::arguments::formats::QuestionFormat;
 use crate::arguments::questions::QuestionsArguments;
 use crate::output::files;
+use crate::output::progress::Progress;
 use crate::{Outcome, bytes_of, shown, warn_of};
 
 /// Prints the questions. Or it writes the files, and prints whom they are for and their names.
@@ -20,12 +21,20 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
         files::check_output(path, arguments.names.as_slice())?;
     }
     let plan = arguments.plan();
-    let students = match &arguments.names {
-        Some(file) => students_in(file, plan.list_rules)?,
-        None => numbered(arguments.count),
+    let Roster {
+        students, emails, ..
+    } = match &arguments.names {
+        Some(file) => roster_in(file, plan.list_rules)?,
+        None => Roster::numbered(arguments.count),
     };
     plan.check(students.len())?;
-    let variants = plan.variants(&students);
+    let mut progress = Progress::new(students.len() as u64, "variants");
+    let variants = (0..students.len()).map(|index| {
+        plan.variant(&students, index)
+            .with_email(emails.get(&index))
+    });
+    let variants = Vec::from_iter(variants.inspect(|_| progress.add(1)));
+    progress.clear();
     let key = if arguments.no_key {
         Key::LeftOut
     } else {
@@ -67,9 +76,9 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
     Ok(outcome)
 }
 
-fn students_in(file: &OsStr, rules: ListRules) -> Result<Vec<String>, String> {
+fn roster_in(file: &OsStr, rules: ListRules) -> Result<Roster, String> {
     let names = Roster::read_by(&bytes_of(file, NAMES_BYTES_MAX)?, rules);
     let names = names.map_err(|error| format!("{}: {error}", shown(file)))?;
-    warn_of(&shown(file), names.doubts);
-    Ok(names.students)
+    warn_of(&shown(file), names.doubts.clone());
+    Ok(names)
 }

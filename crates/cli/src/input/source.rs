@@ -1,4 +1,4 @@
-//! A scenario's file, in JSON or in the text form, and what may be wrong with it.
+//! A scenario's file, in JSON or in the text form, or a URL of the playground in its place, and what may be wrong with it.
 
 use std::ffi::OsStr;
 use std::path::Path;
@@ -8,13 +8,15 @@ use replication::scenario::limits::FILE_BYTES;
 use replication::scenario::presets::NEWEST_EDITION;
 use replication::scenario::{Scenario, ScenarioError};
 use replication::warning::{self, Warning};
+use serde_json::Value as Json;
 use text::file::Unreadable;
 use text_form::{Compiled, Diagnostic, Truth};
 
 use crate::arguments::SeedChoice;
 use crate::input::stories::{self, EntryKind};
+use crate::input::url::PlaygroundUrl;
 use crate::input::{excerpt, no_effect};
-use crate::{shown, warn_of};
+use crate::{changed, shown, warn_of};
 
 /// What a file holds.
 pub struct ScenarioFile {
@@ -24,9 +26,23 @@ pub struct ScenarioFile {
     figure: Option<Compiled>,
     /// The older edition of its preset that it runs with, if the newest one refuses it.
     pub older_preset: Option<String>,
+    /// The fragment of its URL, if the playground has made it.
+    pub fragment: Option<String>,
 }
 
 impl ScenarioFile {
+    /// Its scenario with the changes of `--set`. `seed` is that of `--seed`, which the caller applies.
+    pub fn changed(
+        &self,
+        changes: &[(String, Json)],
+        seed: Option<u64>,
+    ) -> Result<Scenario, String> {
+        if self.fragment.is_some() {
+            PlaygroundUrl::reject_overrides(changes, seed)?;
+        }
+        changed(&self.scenario, changes)
+    }
+
     /// How it was read, if it is in the text form.
     pub fn summary(&self) -> Option<&str> {
         Some(&self.figure.as_ref()?.summary)
@@ -52,6 +68,10 @@ impl ScenarioFile {
 
     /// Says what may be wrong with its scenario, which options may have changed. Call it before the runs, which can take long.
     pub fn warn(&self, file: &str, scenario: &Scenario, seeds: &SeedChoice) -> Vec<Warning> {
+        if self.fragment.is_some() {
+            // These warnings are for the author of a file.
+            return Vec::new();
+        }
         let warnings = warning::of_scenario(scenario, no_effect::range(scenario, seeds), u32::MAX);
         // After `--set`, the lines of a text no longer tell what happens.
         let seedless = |scenario: &Scenario| scenario.with("/seed", 0.into()).map(|it| it.document);
@@ -73,8 +93,24 @@ impl ScenarioFile {
     }
 }
 
-/// Reads a scenario from a file or a story, but no more bytes than a scenario may have.
+/// Reads a scenario from a file, a story or a URL of the playground.
 pub fn load(file: &OsStr) -> Result<ScenarioFile, String> {
+    let Some(url) = PlaygroundUrl::read(file)? else {
+        return load_file(file);
+    };
+    warn_of(&shown(file), url.warnings());
+    let scenario = Scenario::clone(&url.opened.scenario);
+    Ok(ScenarioFile {
+        text: scenario.to_text() + "\n",
+        scenario,
+        figure: None,
+        older_preset: None,
+        fragment: Some(url.address.to_string()),
+    })
+}
+
+/// Reads no more bytes than a scenario may have.
+fn load_file(file: &OsStr) -> Result<ScenarioFile, String> {
     let bytes = stories::read(file, EntryKind::Scenario, FILE_BYTES)?;
     let refused = |why: String| format!("{}: {why}", shown(file));
     let text = match text::file::text(&bytes) {
@@ -174,6 +210,7 @@ fn read(text: &str, is_text_form: bool) -> Result<(ScenarioFile, Truth), Refusal
             text: text.to_owned(),
             figure,
             older_preset: None,
+            fragment: None,
         },
         truth,
     ))

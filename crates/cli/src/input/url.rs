@@ -6,6 +6,7 @@ use std::path::Path;
 use controls::links::address::{Address, LinkedMoment, Opened, inactive_parts};
 use controls::links::visit::open_playground;
 use controls::store::PageState;
+use serde_json::Value as Json;
 use text::address::{PLAYGROUND, refusal};
 
 use crate::{run_to_the_end, shown};
@@ -18,8 +19,7 @@ pub struct PlaygroundUrl {
 
 impl PlaygroundUrl {
     /// Opens an argument that is such a URL, its fragment, or that without the `#`. A file of the same name comes first.
-    /// `has_overrides` says whether `--set` or `--seed` is given.
-    pub fn read(argument: &OsStr, has_overrides: bool) -> Result<Option<Self>, String> {
+    pub fn read(argument: &OsStr) -> Result<Option<Self>, String> {
         let Some(text) = argument.to_str().filter(|_| !Path::new(argument).is_file()) else {
             return Ok(None);
         };
@@ -28,12 +28,17 @@ impl PlaygroundUrl {
             text if is_url(text) => text.to_owned(),
             _ => return Ok(None),
         };
-        if has_overrides {
-            return Err("--set and --seed are not allowed with a URL: write set=POINTER:VALUE or seed=S into it".to_owned());
-        }
         let (address, opened) =
             open_playground(&url).map_err(|why| format!("{}: {why}", shown(argument)))?;
         Ok(Some(PlaygroundUrl { address, opened }))
+    }
+
+    /// Rejects `--set` and `--seed`. The playground makes its scenario from the settings and the seed, so only the URL can change them.
+    pub fn reject_overrides(changes: &[(String, Json)], seed: Option<u64>) -> Result<(), String> {
+        if changes.is_empty() && seed.is_none() {
+            return Ok(());
+        }
+        Err("--set and --seed are not allowed with a URL: write set=POINTER:VALUE or seed=S into it".to_owned())
     }
 
     /// The state of the web app, with the cursor at the end of the run.

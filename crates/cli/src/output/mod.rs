@@ -10,6 +10,7 @@ pub mod destination;
 pub mod failure;
 pub mod files;
 mod layout;
+pub mod progress;
 pub mod report;
 pub mod violation;
 

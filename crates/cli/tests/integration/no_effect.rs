@@ -31,6 +31,7 @@ fn each_unused_part_of_a_url_gets_one_warning() {
     for parameters in [
         "preset=etcd@8&w=1",
         "preset=cassandra-quorum@8&w=1",
+        "preset=postgresql-on&w=3",
         "mode=leaderless&fix=session_token",
         "with=(/network/replication_lag_ms:900)",
         "mode=sync&with=(/protocol/chain:true)",
@@ -257,4 +258,13 @@ fn no_shipped_story_gives_a_warning() {
         }
     }
     assert!(tried > 0);
+}
+
+#[test]
+fn each_command_that_reads_a_scenario_takes_a_url_of_the_playground() {
+    for command in ["survey --seeds 0..2", "check", "translate"] {
+        let arguments = Vec::from_iter(command.split(' ').chain(["playground?mode=sync"]));
+        let given = replicascope(&arguments, b"");
+        assert_eq!(given.exit, Some(0), "{command}: {given:?}");
+    }
 }

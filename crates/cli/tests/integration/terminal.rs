@@ -119,10 +119,24 @@ fn a_terminal_gets_data_as_a_pipe_does() {
 }
 
 #[test]
-fn a_survey_shows_its_progress_and_removes_it() {
-    let output = on_terminal(80, "", "survey double-transfer --seeds 0..7 > /dev/null");
-    assert!(output.contains(" of 7 runs"), "{output:?}");
-    assert_eq!(visible(&output).concat(), "");
+fn a_long_command_shows_its_progress_and_removes_it() {
+    for (line, progress) in [
+        ("survey double-transfer --seeds 0..7", " of 7 runs"),
+        ("run double-transfer --seeds 0..7", " of 7 runs"),
+        ("check baseball split-brain", " of 2 files"),
+        (
+            "questions --count 3 --kind quorum --format html",
+            " of 3 variants",
+        ),
+        (
+            "picture baseball --steps --size 320x200 --format gif -o /dev/null",
+            " frames",
+        ),
+    ] {
+        let output = on_terminal(80, "", &format!("{line} > /dev/null"));
+        assert!(output.contains(progress), "{line}: {output:?}");
+        assert_eq!(visible(&output).concat(), "", "{line}");
+    }
 }
 
 #[test]

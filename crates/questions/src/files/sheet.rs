@@ -27,7 +27,7 @@ pub fn sheet(plan: &ClassPlan, variants: &[Variant], key: Key) -> String {
     );
     for variant in variants {
         let questions = String::from_iter((1..).zip(&variant.questions).map(asked));
-        let head = head(&title, &escaped(&variant.student));
+        let head = head(&title, &escaped(&variant.heading()));
         let terms = definitions(variant.questions.iter().flat_map(|it| it.terms));
         html += &format!(
             "<section class=\"student\">\n{head}<p>{INSTRUCTIONS}</p>\n<div class=\"terms\">{terms}</div>\n\
@@ -96,7 +96,7 @@ fn asked((number, question): (usize, &Question)) -> String {
 }
 
 fn answers(variant: &Variant, version: QuestionVersion) -> String {
-    let (count, student) = (variant.questions.len(), escaped(&variant.student));
+    let (count, student) = (variant.questions.len(), escaped(&variant.heading()));
     let name = format!("<th rowspan=\"{count}\" dir=\"auto\">{student}</th>");
     let rows = (1..).zip(&variant.questions).map(|(number, question)| {
         let (series, seed) = (QuestionSeries::Kind(question.kind), question.seed);

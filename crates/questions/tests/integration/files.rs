@@ -125,9 +125,9 @@ fn each_student_has_a_sheet_that_tells_no_answer_and_the_key_comes_last() {
     assert_eq!(
         headings,
         [
-            "Ann",
+            "Ann (1)",
             "<script>\"O'Neil\" & ]]> Zoë\\u{1b}",
-            "Ann",
+            "Ann (2)",
             "Answer key"
         ]
     );
@@ -207,15 +207,44 @@ fn a_variant_depends_on_the_name_and_not_on_the_others() {
     let (plan, variants) = class();
     assert_ne!(variants[0].questions, variants[2].questions);
     assert_eq!(
-        plan.variants(&["Bo", "Ann"].map(String::from))[1],
-        variants[0]
+        plan.variants(&["Bo", "Ann"].map(String::from))[1].questions,
+        variants[0].questions
     );
     assert_ne!(
         ClassPlan {
             seed: "v2-8".parse().unwrap(),
             ..plan
         }
-        .variants(&["Ann".to_owned()])[0],
-        variants[0]
+        .variants(&["Ann".to_owned()])[0]
+            .questions,
+        variants[0].questions
     );
+}
+
+#[test]
+fn the_key_tells_students_of_one_name_apart_by_their_email_addresses() {
+    let list = "First name,Last name,Email\nAna,Ruiz,a1@example.org\nBo,Li,bo@example.org\nAna,Ruiz,a2@example.org\n";
+    let roster = questions::Roster::read(list.as_bytes()).unwrap();
+    // The page reads the list again from its text box.
+    let again = questions::Roster::read(roster.text().as_bytes()).unwrap();
+    assert_eq!(
+        (&again.students, &again.emails),
+        (&roster.students, &roster.emails)
+    );
+    let (plan, _) = class();
+    let variants = [0, 1, 2].map(|index| {
+        plan.variant(&roster.students, index)
+            .with_email(roster.emails.get(&index))
+    });
+    let html = sheet(&plan, &variants, Key::AtTheEnd);
+    for name in [
+        "Ana Ruiz (a1@example.org)",
+        "Bo Li",
+        "Ana Ruiz (a2@example.org)",
+    ] {
+        assert!(
+            html.contains(&format!(">{name}</h2>")) && html.contains(&format!(">{name}</th>")),
+            "{name}"
+        );
+    }
 }

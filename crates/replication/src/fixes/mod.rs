@@ -107,9 +107,20 @@ impl Fix {
     /// The fix with this id, if its changes are the same in every scenario.
     #[doc(hidden)]
     pub fn named(id: &str) -> Option<Fix> {
-        let entry = entry_of(id)?;
+        Fix::of_entry(&entry_of(id)?)
+    }
+
+    /// All fixes that [`Fix::named`] knows.
+    #[doc(hidden)]
+    pub fn all_named() -> Vec<Fix> {
+        let data = data();
+        let entries = data["fixes"].as_array().into_iter().flatten();
+        entries.filter_map(Fix::of_entry).collect()
+    }
+
+    fn of_entry(entry: &Json) -> Option<Fix> {
         Some(Fix {
-            id: id.to_owned(),
+            id: entry["id"].as_str()?.to_owned(),
             name: tr(entry["name"].as_str()?).to_owned(),
             why: String::new(),
             changes: entry["changes"].as_object()?.clone().into_iter().collect(),

@@ -7,6 +7,7 @@ use std::ffi::OsString;
 
 use crate::arguments::SeedChoice;
 use crate::input::source::load;
+use crate::output::progress::Progress;
 use crate::output::report::{self, unmet};
 use crate::output::{Audience, BAD, GOOD};
 use crate::{Outcome, UNMET, run_to_the_end, shown};
@@ -21,11 +22,14 @@ pub fn check(files: &[OsString]) -> Result<Outcome, Vec<String>> {
     if !refused.is_empty() {
         return Err(refused);
     }
+    let sources = Vec::from_iter(loaded.into_iter().flatten());
+    for (file, source) in files.iter().zip(&sources) {
+        source.warn(&shown(file), &source.scenario, &SeedChoice::Own);
+    }
     let mut outcome = Outcome::fine(String::new());
-    let mut failed = 0;
-    for (file, source) in files.iter().zip(loaded.into_iter().flatten()) {
+    let (mut failed, mut progress) = (0, Progress::new(files.len() as u64, "files"));
+    for (file, source) in files.iter().zip(sources) {
         let (file, seed) = (shown(file), source.scenario.seed);
-        source.warn(&file, &source.scenario, &SeedChoice::Own);
         let false_event = source.false_event();
         let scenario = Audience::People.scenario(source.scenario);
         let run = run_to_the_end(&scenario.map_err(|error| vec![error])?, seed);
@@ -55,6 +59,7 @@ pub fn check(files: &[OsString]) -> Result<Outcome, Vec<String>> {
             outcome.print.styled(BAD, "FAILED");
             writeln!(outcome.print, " {file}{stopped}: {}", unmet.join("; "));
         }
+        progress.add(1);
     }
     let passed = files.len() - failed;
     writeln!(outcome.print, "{passed} passed, {failed} failed");

@@ -16,11 +16,12 @@ use serde_json::Value as Json;
 
 use crate::arguments::formats::AnswerFormat;
 use crate::arguments::{ExploreArguments, TIMERS_MS_MAX, TWO_LEADERS};
-use crate::commands::survey::{progress::spinner, stop_with_ctrl_c};
 use crate::input::no_effect;
 use crate::input::source::load;
+use crate::output::progress::spinner;
 use crate::output::{self, Audience, BAD, GOOD, Text, UNSURE, files, report};
-use crate::{INTERRUPTED, Outcome, UNMET, changed, json, shown, warn_of};
+use crate::runner::stop_with_ctrl_c;
+use crate::{INTERRUPTED, Outcome, UNMET, json, shown, warn_of};
 
 mod one_more;
 mod results;
@@ -69,11 +70,11 @@ struct Entry {
 pub fn explore(arguments: &ExploreArguments, audience: Audience) -> Result<Outcome, String> {
     let file = &arguments.file;
     check_target(arguments)?;
-    let loaded = load(file)?.scenario;
-    let scenario = changed(&loaded, &arguments.changes)?;
+    let source = load(file)?;
+    let scenario = source.changed(&arguments.changes, None)?;
     warn_of(
         &shown(file),
-        no_effect::in_a_search(&loaded, &arguments.changes),
+        no_effect::in_a_search(&source.scenario, &arguments.changes),
     );
     let is_stopped = stop_with_ctrl_c();
     let is_stopped = || is_stopped.load(Ordering::Relaxed);

@@ -8,7 +8,7 @@ use replication::scenario::Scenario;
 use scene::{FixRow, fix_rows};
 
 use super::{Lookahead, Outage, Pile, explained_trial, watching, write_row};
-use crate::commands::survey::progress::spinner;
+use crate::output::progress::spinner;
 use crate::output::{TITLE, Text, report};
 use crate::runner::Runner;
 

@@ -8,13 +8,13 @@ use crate::arguments::{FixesArguments, SeedChoice};
 use crate::input::no_effect;
 use crate::input::source::load;
 use crate::output::{self, Audience, Text};
-use crate::{Outcome, changed, json, shown, warn_of};
+use crate::{Outcome, json, shown, warn_of};
 
 /// Tries the known fixes for the promises that a run breaks. The command succeeds even if no fix helps.
 pub fn fixes(arguments: &FixesArguments, audience: Audience) -> Result<Outcome, String> {
     let source = load(&arguments.file)?;
     let loaded = &source.scenario;
-    let scenario = changed(loaded, &arguments.changes)?;
+    let scenario = source.changed(&arguments.changes, arguments.seed)?;
     let seed = arguments.seed.unwrap_or(scenario.seed);
     source.warn(&shown(&arguments.file), &scenario, &SeedChoice::One(seed));
     let idle = no_effect::of_changes(loaded, &arguments.changes, &[], &SeedChoice::One(seed));

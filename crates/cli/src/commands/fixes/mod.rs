@@ -19,7 +19,7 @@ use serde::Serialize;
 use serde_json::{Value as Json, json};
 use text::number::grouped;
 
-use crate::commands::survey::progress::spinner;
+use crate::output::progress::spinner;
 use crate::output::report::{ByPromise, state_name, tested};
 use crate::output::violation::Explainer;
 use crate::output::{BAD, FAINT, GOOD, TITLE, Text, UNSURE};

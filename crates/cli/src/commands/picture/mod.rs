@@ -14,6 +14,7 @@ use scene::export::shots::{STEPS_MAX, Shot};
 use crate::arguments::formats::PictureFormat;
 use crate::arguments::picture::{PictureArguments, Theme};
 use crate::output::files;
+use crate::output::progress::Progress;
 use crate::{Outcome, shown};
 use model::Model;
 
@@ -102,6 +103,13 @@ fn paint(
     arguments: &PictureArguments,
 ) -> Result<Vec<(PathBuf, Vec<u8>)>, String> {
     let path = arguments.path();
+    let mut progress = (shots.len() > 1).then(|| Progress::new(shots.len() as u64, "frames"));
+    let mut draw = |index: usize| {
+        if let Some(progress) = &mut progress {
+            progress.reach(index as u64);
+        }
+        frames.svg(shots[index].at)
+    };
     let one = match arguments.output.format {
         PictureFormat::Svg => Renderer::svg,
         PictureFormat::Png => Renderer::png,
@@ -112,16 +120,16 @@ fn paint(
                 is_needed: shot.is_step,
             });
             let timings: Vec<FrameTiming> = timings.collect();
-            let gif = painter.gif(&timings, &mut |number| frames.svg(shots[number].at))?;
+            let gif = painter.gif(&timings, &mut draw)?;
             return Ok(vec![(path.to_owned(), gif)]);
         }
     };
-    let each = shots.iter().zip(1..).map(|(shot, number)| {
+    let each = (0..shots.len()).map(|index| {
         let path = match arguments.steps {
-            true => numbered(path, number),
+            true => numbered(path, index + 1),
             false => path.to_owned(),
         };
-        Ok((path, one(painter, &frames.svg(shot.at))?))
+        Ok((path, one(painter, &draw(index))?))
     });
     each.collect()
 }

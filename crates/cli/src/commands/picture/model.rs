@@ -36,8 +36,7 @@ pub struct Model {
 impl Model {
     /// Opens the run, and chooses the language. Options come before what a URL says.
     pub fn open(arguments: &PictureArguments) -> Result<Self, String> {
-        let has_overrides = arguments.seed.is_some() || !arguments.changes.is_empty();
-        match PlaygroundUrl::read(&arguments.file, has_overrides)? {
+        match PlaygroundUrl::read(&arguments.file)? {
             Some(url) => Model::of_round(&url, arguments),
             None => Model::of_story(arguments),
         }
@@ -75,6 +74,7 @@ impl Model {
     }
 
     fn of_round(url: &PlaygroundUrl, arguments: &PictureArguments) -> Result<Self, String> {
+        PlaygroundUrl::reject_overrides(&arguments.changes, arguments.seed)?;
         let address = &url.address;
         let lacks_view = address.picture == RunPicture::AllModes || address.panel.is_some();
         let lacking = lacks_view.then(|| {

@@ -17,8 +17,9 @@ use crate::arguments::picture::{MomentChoice, PictureArguments};
 /// The moments of a run that have names.
 pub struct Moments {
     broken: Option<SimTime>,
-    /// The one to draw if no option chooses another.
     key: SimTime,
+    /// The one to draw if no option chooses another: that of a URL, or else the key moment.
+    default: SimTime,
     end: SimTime,
     /// In the playground: the span of a GIF or of the steps, if no option chooses another.
     round_span: Option<Window>,
@@ -42,6 +43,7 @@ impl Moments {
         Moments {
             broken,
             key,
+            default: key,
             end,
             round_span: None,
         }
@@ -60,7 +62,8 @@ impl Moments {
             broken: moments
                 .broken
                 .map(|at| if at < start_of(&round) { key } else { at }),
-            key: linked.unwrap_or(key).min(moments.end),
+            key: key.min(moments.end),
+            default: linked.unwrap_or(key).min(moments.end),
             round_span: Some(round_span),
             ..moments
         }
@@ -108,7 +111,7 @@ impl Moments {
             let shots = steps.into_iter().map(|at| rest(still, at, has_words));
             shots.collect()
         } else if is_moving {
-            let longest = longest_span(still, from, to, self.key);
+            let longest = longest_span(still, from, to, self.default);
             if longest != span {
                 let (begin, end) = (ms(longest.from_us), ms(longest.to_us));
                 if from.is_some() && to.is_some() {
@@ -128,7 +131,7 @@ impl Moments {
             let key = self
                 .broken
                 .filter(|_| arguments.diagram && self.round_span.is_none())
-                .unwrap_or(self.key);
+                .unwrap_or(self.default);
             let at = at.unwrap_or(if arguments.has_span() { last } else { key });
             vec![rest(still, at, has_words)]
         };
@@ -144,10 +147,11 @@ impl Moments {
     fn find(&self, option: &str, moment: Option<MomentChoice>) -> Result<Option<SimTime>, String> {
         match moment {
             None => Ok(None),
+            Some(MomentChoice::Key) => Ok(Some(self.key)),
             Some(MomentChoice::End) => Ok(Some(self.end)),
             Some(MomentChoice::Broken) if self.broken.is_some() => Ok(self.broken),
             Some(MomentChoice::Broken) => Err(format!(
-                "{option}: \"broken\" is not allowed: this run breaks no promise that it is about. Give milliseconds, or end"
+                "{option}: \"broken\" is not allowed: this run breaks no promise that it is about. Give a time, key or end"
             )),
             Some(MomentChoice::At(at)) if at <= self.end => Ok(Some(at)),
             Some(MomentChoice::At(at)) => Err(format!(

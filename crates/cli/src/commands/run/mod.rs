@@ -4,36 +4,32 @@ mod seeds;
 
 use exports::Format;
 use replication::run::Run;
-use replication::scenario::Scenario;
 
 use crate::arguments::formats::RunFormat;
 use crate::arguments::{RunArguments, SeedChoice};
 use crate::input::no_effect;
-use crate::input::source::{ScenarioFile, load};
-use crate::input::url::PlaygroundUrl;
+use crate::input::source::load;
 use crate::output::Audience;
 use crate::output::report::{RunReport, unmet};
-use crate::{Outcome, UNMET, changed, json, run_to_the_end, shown, warn_of};
+use crate::runner::Runner;
+use crate::{Outcome, UNMET, json, run_to_the_end, shown, warn_of};
 use seeds::ManySeeds;
 
 /// Runs a scenario. What it expects counts only under its own seed, and without changes.
 pub fn run(arguments: &RunArguments, audience: Audience) -> Result<Outcome, String> {
     let file = &arguments.file;
     let (changes, seeds) = (&arguments.changes, &arguments.seeds());
-    let has_overrides = !changes.is_empty() || matches!(seeds, SeedChoice::One(_));
-    let (scenario, source) = if let Some(url) = PlaygroundUrl::read(file, has_overrides)? {
-        warn_of(&shown(file), url.warnings());
-        (Scenario::clone(&url.opened.scenario), None)
-    } else {
-        let source = load(file)?;
-        let scenario = changed(&source.scenario, changes)?;
-        source.warn(&shown(file), &scenario, seeds);
-        warn_of(
-            &shown(file),
-            no_effect::of_changes(&source.scenario, changes, &[], seeds),
-        );
-        (scenario, Some(source))
+    let own_seed = match seeds {
+        SeedChoice::One(seed) => Some(*seed),
+        _ => None,
     };
+    let source = load(file)?;
+    let scenario = source.changed(changes, own_seed)?;
+    source.warn(&shown(file), &scenario, seeds);
+    warn_of(
+        &shown(file),
+        no_effect::of_changes(&source.scenario, changes, &[], seeds),
+    );
     let scenario = audience.scenario(scenario)?;
     let seed = match seeds {
         SeedChoice::Each(seeds) => {
@@ -41,14 +37,13 @@ pub fn run(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
                 &shown(file),
                 replication::promise::single_runs_only(&scenario),
             );
-            let survey = ManySeeds::of(&scenario, seeds.clone());
-            return Ok(Outcome::fine(
-                if arguments.output.format == RunFormat::Json {
-                    json(&survey)
-                } else {
-                    survey.to_string()
-                },
-            ));
+            let runner = Runner::interruptible();
+            let text = match ManySeeds::of(&runner, &scenario, seeds.clone()) {
+                Some(survey) if arguments.output.format == RunFormat::Json => json(&survey),
+                Some(survey) => survey.to_string(),
+                None => String::new(),
+            };
+            return Ok(runner.finish(Outcome::fine(text)));
         }
         SeedChoice::One(seed) => *seed,
         SeedChoice::Own => scenario.seed,
@@ -65,14 +60,14 @@ pub fn run(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
         json(&report).into()
     } else {
         let mut text = report.text();
-        if let Some(summary) = source.as_ref().and_then(ScenarioFile::summary) {
+        if let Some(summary) = source.summary() {
             writeln!(text, "\nThe text was read as: {summary}");
         }
         text
     });
     if *seeds == SeedChoice::Own && arguments.changes.is_empty() {
         let mut unmet = unmet(run.as_ref());
-        unmet.extend(source.as_ref().and_then(ScenarioFile::false_event));
+        unmet.extend(source.false_event());
         outcome.exit = if unmet.is_empty() { 0 } else { UNMET };
         outcome.complaints = unmet
             .into_iter()

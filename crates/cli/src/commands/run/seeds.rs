@@ -14,6 +14,7 @@ use replication::survey::{Asked, Surveyor};
 use replication::warning::beyond_the_model;
 use serde::Serialize;
 
+use crate::output::progress::Progress;
 use crate::output::report::{ByPromise, NOT_MODELLED, limit, state_name};
 use crate::run_to_the_end;
 use crate::runner::Runner;
@@ -129,26 +130,26 @@ pub struct OperationTotals {
 }
 
 impl ManySeeds {
-    /// Runs every seed to its end.
-    pub fn of(scenario: &Arc<Scenario>, seeds: Range<u64>) -> Self {
-        Self::with(&Runner::default(), scenario, seeds)
-    }
-
-    fn with(runner: &Runner, scenario: &Arc<Scenario>, seeds: Range<u64>) -> Self {
-        let parts = runner.run(seeds, drop, |batches| {
-            let runs = batches.flatten().map(|seed| run_to_the_end(scenario, seed));
-            runs.map(|run| Self::of_run(run.as_ref()))
-                .reduce(Self::merge)
-        });
-        let all = parts.into_iter().flatten().reduce(Self::merge);
-        let mut all = all.expect("`--seeds` has at least one seed");
+    /// Runs every seed to its end. `None` if the runner is stopped before the first.
+    pub fn of(runner: &Runner, scenario: &Arc<Scenario>, seeds: Range<u64>) -> Option<Self> {
+        let mut progress = Progress::new(seeds.end - seeds.start, "runs");
+        let parts = runner.run(
+            seeds,
+            |runs| progress.add(runs),
+            |batches| {
+                let runs = batches.flatten().map(|seed| run_to_the_end(scenario, seed));
+                runs.map(|run| Self::of_run(run.as_ref()))
+                    .reduce(Self::merge)
+            },
+        );
+        let mut all = parts.into_iter().flatten().reduce(Self::merge)?;
         all.caveat = RealSystem::caveat(scenario);
         all.beyond_the_model = beyond_the_model(scenario);
         for (promise, tally) in &mut all.promises.0 {
             tally.unsure =
                 tally.kept + tally.at_risk > 0 && all.beyond_the_model.contains(&(*promise));
         }
-        all
+        Some(all)
     }
 
     fn of_run(run: &dyn Run) -> Self {
@@ -395,7 +396,7 @@ mod tests {
             });
             let lost = surveys.iter().map(|it| it.lost_writes.worst.unwrap().value);
             let lost_us = surveys.iter().map(|it| it.lost_us.worst.unwrap().value);
-            let totals = ManySeeds::of(&scenario, 0..3).metrics;
+            let totals = ManySeeds::of(&on(2), &scenario, 0..3).unwrap().metrics;
             assert_eq!(totals.acked_writes_lost, lost.sum::<u64>());
             assert_eq!(totals.rpo_ms_max, lost_us.max().unwrap().div_ceil(1000));
             assert_eq!(totals.acked_writes_stranded > 0, kind == "multi_leader");
@@ -404,7 +405,7 @@ mod tests {
 
     #[test]
     fn the_number_of_threads_changes_nothing() {
-        let on = |threads| ManySeeds::with(&on(threads), &story(), 10..50);
+        let on = |threads| ManySeeds::of(&on(threads), &story(), 10..50).unwrap();
         let alone = on(1);
         assert_eq!(alone.seeds.count, 40);
         assert!(alone.promises.0[0].1.broken > 0);
@@ -416,11 +417,11 @@ mod tests {
     fn runs_that_stopped_at_a_limit_are_told_of() {
         let bytes = include_bytes!("../../../../../scenarios/double-transfer.json");
         let scenario = Scenario::from_bytes(bytes).unwrap();
-        let whole = ManySeeds::of(&Arc::new(scenario.clone()), 3..7);
+        let whole = ManySeeds::of(&on(2), &Arc::new(scenario.clone()), 3..7).unwrap();
         assert_eq!(whole.ended.time + whole.ended.quiet, 4);
         assert!(!whole.to_string().contains("stopped early"));
         let short = scenario.with("/limits/records", 50.into()).unwrap();
-        let stopped = ManySeeds::of(&Arc::new(short), 3..7);
+        let stopped = ManySeeds::of(&on(2), &Arc::new(short), 3..7).unwrap();
         assert_eq!(stopped.ended.records, 4);
         assert_eq!(stopped.ended.first_stopped_seed, Some(3));
         let said = "4 of them stopped early, at the limit of events";

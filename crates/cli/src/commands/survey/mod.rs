@@ -6,16 +6,14 @@ mod csv;
 mod document;
 mod lengths;
 pub mod precision;
-pub mod progress;
 mod records;
 mod report;
 mod story;
 
 use std::ffi::OsString;
 use std::ops::Range;
-use std::process;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 
 use replication::promise::Promise;
 use replication::scenario::Scenario;
@@ -25,13 +23,13 @@ use crate::arguments::formats::SurveyFormat;
 use crate::arguments::{MergeArguments, SeedChoice, SurveyArguments};
 use crate::input::no_effect;
 use crate::input::source::load;
+use crate::output::progress::Progress;
 use crate::runner::Runner;
-use crate::{INTERRUPTED, Outcome, bytes_of, changed, name, output, shown, warn_of};
+use crate::{Outcome, bytes_of, name, output, shown, warn_of};
 use basis::Basis;
 use counting::Counting;
 use document::Document;
 use precision::{Precision, Reached, next_look};
-use progress::SurveyProgress;
 use story::NotShown;
 
 /// The survey of a file.
@@ -73,7 +71,7 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
     let mut refused = Vec::new();
     for file in &arguments.files {
         let loaded = load(file).and_then(|loaded| {
-            let scenario = changed(&loaded.scenario, &arguments.changes);
+            let scenario = loaded.changed(&arguments.changes, None);
             let scenario = scenario.map_err(|error| format!("{}: {error}", shown(file)))?;
             Ok((loaded, Arc::new(scenario)))
         });
@@ -116,16 +114,11 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
             no_effect::of_changes(&source.scenario, set, also, &each),
         );
     }
-    let runner = Runner {
-        is_stopped: stop_with_ctrl_c(),
-        ..Runner::default()
-    };
+    let runner = Runner::interruptible();
     let all = seeds.end.saturating_sub(seeds.start) * scenarios.len() as u64;
     let (asked, precision) = (&arguments.asked(), arguments.precision);
-    let progress = &mut precision.map_or_else(
-        || SurveyProgress::new(all),
-        |_| SurveyProgress::open_ended(),
-    );
+    let progress =
+        &mut precision.map_or_else(|| Progress::new(all, "runs"), |_| Progress::open_ended());
     let (mut surveys, mut complaints) = (Vec::new(), Vec::new());
     for ((file, scenario), warnings) in scenarios.into_iter().zip(warnings) {
         let seeds = seeds.clone();
@@ -146,15 +139,11 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
         });
     }
     progress.clear();
-    let mut outcome = Outcome {
+    let outcome = Outcome {
         complaints,
         ..Outcome::fine(print(surveys, arguments.output.format))
     };
-    if runner.is_stopped.load(Ordering::Relaxed) {
-        outcome.exit = INTERRUPTED;
-        outcome.complaints = vec!["interrupted: these are the runs that were over".to_owned()];
-    }
-    Ok(outcome)
+    Ok(runner.finish(outcome))
 }
 
 /// Adds up the surveys of several commands. Each command ran other seeds.
@@ -197,26 +186,13 @@ fn print(surveys: Vec<OfFile>, format: SurveyFormat) -> String {
     }
 }
 
-/// A flag that is set when the user presses Ctrl-C. The second time, the command ends at once.
-pub fn stop_with_ctrl_c() -> Arc<AtomicBool> {
-    let is_stopped = Arc::new(AtomicBool::new(false));
-    let flag = Arc::clone(&is_stopped);
-    // If the handler can't be set, Ctrl-C ends the command as usual.
-    let _ = ctrlc::set_handler(move || {
-        if flag.swap(true, Ordering::Relaxed) {
-            process::exit(INTERRUPTED.into());
-        }
-    });
-    is_stopped
-}
-
 /// Runs a scenario under each seed until the user stops it.
 fn run(
     runner: &Runner,
     scenario: &Arc<Scenario>,
     asked: &Asked,
     seeds: Range<u64>,
-    progress: &mut SurveyProgress,
+    progress: &mut Progress,
 ) -> Survey {
     let progress = |runs| progress.add(runs);
     let parts = runner.run(seeds, progress, |batches| {
@@ -239,7 +215,7 @@ fn run_until(
     scenario: &Arc<Scenario>,
     asked: &Asked,
     mut seeds: Range<u64>,
-    progress: &mut SurveyProgress,
+    progress: &mut Progress,
 ) -> Survey {
     let mut survey = Survey::new(scenario, asked.clone());
     let first = seeds.start;
@@ -270,7 +246,7 @@ mod tests {
                 &story(),
                 &Asked::all(),
                 10..310,
-                &mut SurveyProgress::new(300),
+                &mut Progress::new(300, "runs"),
             )
         };
         let alone = on(1);
@@ -284,7 +260,7 @@ mod tests {
     fn the_number_of_threads_does_not_change_where_it_stops() {
         let (asked, precision) = (Asked::staleness(), Precision(0.05));
         let on = |threads| {
-            let progress = &mut SurveyProgress::open_ended();
+            let progress = &mut Progress::open_ended();
             run_until(
                 precision,
                 &on(threads),
@@ -308,7 +284,7 @@ mod tests {
             &story(),
             &Asked::all(),
             0..300,
-            &mut SurveyProgress::new(300),
+            &mut Progress::new(300, "runs"),
         );
         assert!(survey.seeds.is_empty());
     }

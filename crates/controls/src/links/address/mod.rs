@@ -114,6 +114,13 @@ pub enum LinkedMoment {
     Key,
 }
 
+impl LinkedMoment {
+    /// Reads a value of `at` in any spelling that a URL may have, such as `5s`.
+    pub fn typed(text: &str) -> Option<Self> {
+        moment(&normalize::value("at", text.trim())?).ok()
+    }
+}
+
 /// How much of the page there is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ViewMode {

@@ -192,7 +192,7 @@ fn parameter(part: &str) -> String {
 }
 
 /// The normal form of a decoded value. `None` if it has none.
-fn value(name: &str, text: &str) -> Option<String> {
+pub(super) fn value(name: &str, text: &str) -> Option<String> {
     let one_of = |all: &[&'static str]| among(text, all).map(str::to_owned);
     match name {
         "mode" => one_of(&playground::MODES.map(|(name, _)| name)),

@@ -5,7 +5,7 @@ use playground::{
     ACTIONS_MAX, Action, Activity, Extra, ExtraSource, ExtraStatus, INJECTIONS_MAX, Injection,
     Mode, Parameter, Playground, PlaygroundScene, Setup, Situation, TimedAction,
 };
-use replication::fixes::Fix;
+use replication::fixes::{Fix, differs};
 use replication::primitives::ids::{ClientId, OpId};
 use replication::scenario::fields::{self, Field, FieldForm, SCRIPT_ENTRY_FIELDS};
 use replication::scenario::presets::{Preset, named_quorum};
@@ -220,11 +220,13 @@ fn take(value: &mut Playground, name: &str, item: &Json, names_mode: bool) -> Re
         ("w", _) => *value = value.with_slider(Parameter::Write, whole(1, setup.n)?),
         ("r", _) => value.setup = setup.with_slider(Parameter::Read, whole(1, setup.n)?),
         ("lag", _) => value.setup.lag_ms = whole(0, *limits::LAG_MS.end() as u32)?,
-        ("fix", _) if names_mode => value.extras.push(Extra::of_fix(&read_fix(item)?)),
         ("fix", _) => {
-            *value = value
-                .with_fix(&read_fix(item)?)
-                .map_err(|why| why.to_string())?
+            let fix = read_fix(item).ok_or_else(|| fixes_that_fit(value))?;
+            if names_mode {
+                value.extras.push(Extra::of_fix(&fix));
+            } else {
+                *value = value.with_fix(&fix).map_err(|why| why.to_string())?;
+            }
         }
         ("with", _) => {
             let changes = patches(item).ok_or("settings are allowed, as (/network/jitter:5)")?;
@@ -357,7 +359,7 @@ pub(super) fn patches(object: &Json) -> Option<Vec<Patch>> {
     Some(object.as_object()?.clone().into_iter().collect())
 }
 
-pub(super) fn read_fix(item: &Json) -> Result<Fix, &'static str> {
+pub(super) fn read_fix(item: &Json) -> Option<Fix> {
     let spelled_out = || {
         Some(Fix {
             id: item["id"].as_str()?.to_owned(),
@@ -366,10 +368,24 @@ pub(super) fn read_fix(item: &Json) -> Result<Fix, &'static str> {
             changes: patches(&item["set"])?,
         })
     };
-    item.as_str()
-        .and_then(Fix::named)
-        .or_else(spelled_out)
-        .ok_or("the id of a fix is allowed, as leader_reads or session_token")
+    item.as_str().and_then(Fix::named).or_else(spelled_out)
+}
+
+/// The end of an error about `fix`: the IDs of the fixes that change something in this playground.
+pub(super) fn fixes_that_fit(value: &Playground) -> String {
+    let (round, mode) = (value.round_without_faults().scenario, value.setup.mode);
+    let fits = |fix: &Fix| {
+        let mut fixed = value.clone();
+        fixed.extras.push(Extra::of_fix(fix));
+        let mut fixed = fixed.round_without_faults();
+        fixed.extra_statuses.pop() == Some(ExtraStatus::Whole) && differs(&fixed.scenario, &round)
+    };
+    let ids = Vec::from_iter(Fix::all_named().into_iter().filter(fits).map(|fix| fix.id));
+    format!(
+        "with mode={}, these fixes are allowed: {}",
+        name_of(&mode, &MODES),
+        ids.join(", ")
+    )
 }
 
 /// As `leader-crashes@12345`, with the time in milliseconds unless it is the usual one.

@@ -4,7 +4,7 @@ use std::cell::LazyCell;
 
 use playback::episode::trigger_time;
 use playground::{
-    Activity, Control, Extra, ExtraStatus, Playground, Round, Selection, TimedAction,
+    Activity, Control, Extra, ExtraSource, ExtraStatus, Playground, Round, Selection, TimedAction,
 };
 use replication::run::Run;
 use replication::scenario::Scenario;
@@ -12,7 +12,9 @@ use serde_json::Value as Json;
 use text::address::refusal;
 use text::language::in_english;
 
-use super::playground::{MODES, items, patches, read_fix, write_action, write_extra};
+use super::playground::{
+    MODES, fixes_that_fit, items, patches, read_fix, write_action, write_extra,
+};
 use super::selection::is_in_menu;
 use super::{Address, Patch, notation, written_change};
 use crate::knobs::setting_name;
@@ -73,7 +75,17 @@ fn inactive_extras(value: &Playground, round: &Round) -> Vec<String> {
         let why = match status {
             ExtraStatus::Whole => continue,
             ExtraStatus::Rejected(why) => format!("not used ({why})"),
-            _ if labels[index].is_on => format!("partly used ({})", labels[index].remark),
+            ExtraStatus::Adapted => {
+                format!(
+                    "partly used: {}",
+                    overridden(&value.extras[index], &round.scenario)
+                )
+            }
+            ExtraStatus::Off if matches!(value.extras[index].source, ExtraSource::Fix(_)) => {
+                let mut without = value.clone();
+                without.extras.remove(index);
+                format!("not used: {}", fixes_that_fit(&without))
+            }
             _ => format!("not used ({})", labels[index].remark),
         };
         let (name, item) = write_extra(&value.extras[index]);
@@ -82,13 +94,35 @@ fn inactive_extras(value: &Playground, round: &Round) -> Vec<String> {
     warnings
 }
 
+/// The settings of a preset that the mode and the sliders have replaced.
+fn overridden(preset: &Extra, round: &Scenario) -> String {
+    let is_rule = |pointer: &str| {
+        pointer.starts_with("/protocol/ack") || ["/protocol/w", "/protocol/r"].contains(&pointer)
+    };
+    let replaced = preset.changes.iter().filter_map(|(pointer, own)| {
+        let used = round
+            .document
+            .pointer(pointer)
+            .filter(|used| is_rule(pointer) && *used != own)?;
+        Some(format!(
+            "{pointer} is {}, not {}",
+            notation::write(used),
+            notation::write(own)
+        ))
+    });
+    format!(
+        "because of the mode and the sliders, {}",
+        Vec::from_iter(replaced).join(", and ")
+    )
+}
+
 /// Each `fix`, `with` and `set` that would be in force, but whose changes later ones all overwrite.
 fn overwritten(address: &Address, value: &Playground, round: &Round) -> Vec<String> {
     let given = |name, read: fn(&Json) -> Option<Vec<Patch>>| {
         items(address, name)
             .filter_map(move |item| Some((name, notation::write(item), read(item)?)))
     };
-    let of_fix = |item: &Json| Some(Extra::of_fix(&read_fix(item).ok()?).changes);
+    let of_fix = |item: &Json| Some(Extra::of_fix(&read_fix(item)?).changes);
     let set = |change: &Patch| ("set", written_change(change), vec![change.clone()]);
     let mut all = Vec::from_iter(given("fix", of_fix).chain(given("with", patches)));
     for (extra, status) in value.extras.iter().zip(&round.extra_statuses) {

@@ -4,21 +4,21 @@ use std::time::Duration;
 
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
 
-/// The progress of a survey.
+/// The progress of a job with many steps. The line goes away when this is dropped.
 #[derive(Debug)]
-pub struct SurveyProgress(ProgressBar);
+pub struct Progress(ProgressBar);
 
-impl SurveyProgress {
-    /// Starts to count, up to `of` runs.
-    pub fn new(of: u64) -> Self {
-        let template = "{human_pos} of {human_len} runs {wide_bar} about {eta} left";
-        SurveyProgress(styled(ProgressBar::new(of), template))
+impl Progress {
+    /// Starts to count, up to `total` steps. `steps` names them, as "runs".
+    pub fn new(total: u64, steps: &'static str) -> Self {
+        let template = "{human_pos} of {human_len} {prefix} {wide_bar} about {eta} left";
+        Progress(styled(ProgressBar::new(total).with_prefix(steps), template))
     }
 
     /// Starts to count runs whose number is not known.
     pub fn open_ended() -> Self {
         let template = "{human_pos} runs in {elapsed}  {wide_msg}";
-        SurveyProgress(styled(ProgressBar::no_length(), template))
+        Progress(styled(ProgressBar::no_length(), template))
     }
 
     /// Says what these runs still wait for.
@@ -26,9 +26,14 @@ impl SurveyProgress {
         self.0.set_message(message);
     }
 
-    /// Counts more runs that have ended.
-    pub fn add(&mut self, runs: u64) {
-        self.0.inc(runs);
+    /// Counts more steps that are done.
+    pub fn add(&mut self, steps: u64) {
+        self.0.inc(steps);
+    }
+
+    /// Sets how many steps are done.
+    pub fn reach(&mut self, steps: u64) {
+        self.0.set_position(steps);
     }
 
     /// Removes the line.
