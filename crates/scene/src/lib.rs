@@ -42,8 +42,8 @@ pub use messages::underway::{Underway, underway};
 pub use messages::{ChipShape, Flight, LossMark, Soon, flights, flights_of, marks, position, soon};
 pub use narration::branches::{describe_change, is_named, protocol_words};
 pub use narration::captions::{
-    Caption, PromiseRow, caption, diagram_caption, figure_caption, harm_headline, is_introduction,
-    promise_rows, state_caption, verdict_words,
+    Caption, CaptionTime, PromiseRow, caption, caption_time, diagram_caption, figure_caption,
+    harm_headline, promise_rows, state_caption, verdict_words,
 };
 pub use narration::compare::{Course, OutcomeRow, RunSummary, course, outcome_rows};
 pub use narration::fixes::{BeforeAfter, FixRow, fix_rows, price as fix_price};

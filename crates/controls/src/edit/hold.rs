@@ -36,13 +36,32 @@ pub(super) fn time_of_event(
 ) -> Option<SimTime> {
     let at = simulation.with(|run, _| anchor.position_in(run))?;
     match simulation.episode() {
+        None => Some(match captioned_moment(simulation, at) {
+            // Playback stops at a caption only if that is still ahead of the cursor.
+            Some(captioned) => SimTime(captioned.0 - u64::from(is_playing)),
+            None => at,
+        }),
         // Playback stops at a payment's result only if the result is still ahead of the cursor.
         Some(episode) if is_playing => {
             let just_before_result = SimTime(episode.end.0 - 1);
             Some(at.min(just_before_result))
         }
-        _ => Some(at),
+        Some(_) => Some(at),
     }
+}
+
+/// The moment that the author of a figure has described for these settings: the last one up to `held`, or else the first. So an
+/// instruction beside the figure gives its result from wherever the cursor was.
+fn captioned_moment(simulation: &Simulation, held: SimTime) -> Option<SimTime> {
+    simulation.with(|_, index| {
+        let moments = index.captions.iter().map(|(at, _)| *at);
+        let moments = moments.filter(|at| *at > SimTime::ZERO);
+        moments
+            .clone()
+            .filter(|at| *at <= held)
+            .max()
+            .or(moments.min())
+    })
 }
 
 /// Whether the new run plays. An edit cancels a replay, and live traffic then plays if it did before the replay.

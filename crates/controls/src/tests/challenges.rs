@@ -5,9 +5,13 @@
 use std::sync::Arc;
 
 use replication::fixes::{Attempt, AttemptOutcome};
+use replication::measure::measure_run;
+use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 
-use super::lessons::{Figure, changed, figures, turns};
+use super::lessons::{Figure, Reader, changed, figures, turns};
+use super::visitor::play_transition;
+use crate::edit::story::{rewrite, without_narration};
 
 /// The title of each challenge, and its solutions. Each has the places of the knobs, in the order of the page.
 #[rustfmt::skip]
@@ -159,4 +163,46 @@ fn the_menus_of_each_challenge_offer_a_solution() {
             "{title}"
         );
     }
+}
+
+/// After "Solved", the page plays the run of the challenge's own seed.
+#[test]
+fn the_run_after_a_solution_shows_what_it_has_achieved() {
+    let mut endings = String::new();
+    for challenge in challenges() {
+        let listed = SOLUTIONS
+            .iter()
+            .find(|(title, _)| challenge.title.ends_with(title));
+        let mut said = Vec::new();
+        for (words, tried) in settings(&challenge.scenario) {
+            let words = words.trim_start_matches(", ");
+            if !listed.unwrap().1.contains(&words) {
+                continue;
+            }
+            let mut reader = Reader::opens(&challenge);
+            let solved = without_narration(&tried).unwrap();
+            reader.store = play_transition(rewrite(&reader.store, solved).apply(&reader.store));
+            reader.seeks(SimTime(u64::MAX));
+            let caption = reader.caption();
+            assert!(
+                caption.starts_with("This run keeps") || caption.starts_with("In this run"),
+                "{words}: {caption}"
+            );
+            let mut facts = reader.facts();
+            facts.retain(|fact| !fact.contains(" waited "));
+            let failed = reader.store.run.with(|run, _| {
+                let operations = measure_run(run).operations;
+                operations.refused + operations.unknown
+            });
+            let ending = format!(
+                "{caption}\n    {}; {failed} requests fail",
+                facts.join("; ")
+            );
+            if !said.contains(&ending) {
+                endings += &format!("{}: {words}\n    {ending}\n", challenge.title);
+                said.push(ending);
+            }
+        }
+    }
+    expect_test::expect_file!["challenge-endings.txt"].assert_eq(&endings);
 }

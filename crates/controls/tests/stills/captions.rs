@@ -181,23 +181,29 @@ fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
                         (!holds).then(|| format!("{name}@{}: {what}: {said}", run.now().0)),
                     );
                 };
-                // An author's line is about its own moment. It stands until the next one, and nothing is added to it.
+                // An author's line is about its own moment. It stands until the next one, and nothing is added to it. The
+                // last one goes when the stage moves on.
                 let mut told = scene::told_lines(run, index);
+                let count = told.len();
                 told.retain(|(at, _)| *at <= run.now().after_us(1_000));
                 let last = told
                     .iter()
                     .map(|(at, _)| *at)
                     .max()
                     .filter(|at| *at < run.now());
+                let is_told = |last: SimTime| {
+                    let bare = |text: &str| text.trim_end_matches(['.', ' ']).to_owned();
+                    told.iter()
+                        .any(|(at, say)| *at == last && bare(say) == bare(&said))
+                };
+                let last = last.filter(|last| told.len() < count || is_told(*last));
                 if let Some(last) = last.filter(|_| {
                     !playground::is_round(run.scenario())
                         && run.ended().is_none_or(|(_, end)| run.now() < end)
                 }) {
-                    let bare = |text: &str| text.trim_end_matches(['.', ' ']).to_owned();
                     check(
-                        told.iter()
-                            .any(|(at, say)| *at == last && bare(say) == bare(&said)),
-                        "the author's last line is gone",
+                        is_told(last),
+                        "the author's line is gone before their next one",
                     );
                     lines += 1;
                     return;

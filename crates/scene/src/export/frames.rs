@@ -9,8 +9,8 @@ use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::scenario::NarrationEvent;
 use text::escape;
-use text::language::{self, sentences, story_text};
-use text::{msg, tr};
+use text::language::{self, UNTITLED, sentences, story_text};
+use text::tr;
 
 use super::shots::Shot;
 use super::still::Still;
@@ -37,8 +37,6 @@ const STAGE_HEIGHT: u32 = 440;
 const DIAGRAM_HEIGHT: (u32, u32) = (30, 64);
 /// The size of a slide. A larger picture is laid out for this size and then enlarged, so its type grows.
 pub const SLIDE: (u32, u32) = (960, 540);
-/// The title of a text that has none.
-const UNTITLED: &str = msg!("A figure");
 /// How many of its author's last lines a diagram has.
 const SAID_MAX: usize = 3;
 /// The least height of the stage or the diagram.
@@ -266,10 +264,7 @@ impl Frames {
         out.shapes(&footer);
         out.text += "</g>\n";
         if !self.look.hides_verdicts {
-            let title = text::escape::line(match self.still.run().scenario().title.as_str() {
-                UNTITLED => tr(UNTITLED),
-                title => language::title(title),
-            });
+            let title = text::escape::line(language::title(&self.still.run().scenario().title));
             let _ = writeln!(out.text, "<title>{}</title>", escape::markup(&title));
         }
         out.finish()

@@ -2,6 +2,7 @@
 
 pub mod film;
 pub mod frames;
+pub mod pair;
 pub mod shots;
 pub mod still;
 pub mod svg;

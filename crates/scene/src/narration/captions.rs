@@ -2,10 +2,12 @@
 
 use std::cmp::Reverse;
 
-use replication::primitives::ids::KeyId;
+use replication::measure::measure_run;
+use replication::primitives::ids::{KeyId, NodeId};
 use replication::primitives::time::SimTime;
 use replication::promise::{Promise, State, Violation};
 use replication::run::Run;
+use replication::scenario::Goal;
 use replication::trace::{Kind, Outcome, Seq};
 use text::{tr, trn};
 
@@ -83,8 +85,19 @@ enum Subject<'a> {
     Line(NarrationLine<'a>),
     /// A violation for which the story has no line, or none that still holds.
     Harm(&'a Violation),
+    /// The end of an exercise's run that has reached the goal.
+    Achievement(&'a Goal),
     /// What is going on.
     State,
+}
+
+/// The time that a caption speaks of, if the stage has changed since.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CaptionTime {
+    /// It introduces the whole story.
+    WholeStory,
+    /// It is an author's line about an earlier moment, and stays until their next one.
+    Earlier,
 }
 
 /// What to say at the cursor: the author's last line. Without one, it says who is harmed, or what is going on.
@@ -94,6 +107,7 @@ pub fn caption(run: &dyn Run, index: &SceneIndex, focus: Option<&Violation>) -> 
     match subject(&now, index, focus) {
         Subject::Line(line) => of_line(line.say),
         Subject::Harm(violation) => of_harm(&now, violation),
+        Subject::Achievement(goal) => of_achievement(&now, goal),
         Subject::State => untold(&now),
         Subject::Story => of_line(text::language::story_text(&run.scenario().story)),
     }
@@ -118,15 +132,73 @@ pub fn diagram_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&Violati
     of_line(words)
 }
 
-/// Whether the [`caption`] introduces the whole story, although the stage has changed since its start.
-pub fn is_introduction(run: &dyn Run, index: &SceneIndex, focus: Option<&Violation>) -> bool {
+/// The time that the [`caption`] speaks of. `None` if that is the moment on the stage.
+pub fn caption_time(
+    run: &dyn Run,
+    index: &SceneIndex,
+    focus: Option<&Violation>,
+) -> Option<CaptionTime> {
     let now = Moment::of(run, index);
-    let is_first = match subject(&now, index, focus) {
-        Subject::Story => true,
-        Subject::Line(line) => line.after == 0,
-        Subject::Harm(_) | Subject::State => false,
+    let whole_story = now
+        .has_changed_since(SimTime::ZERO)
+        .then_some(CaptionTime::WholeStory);
+    match subject(&now, index, focus) {
+        Subject::Story => whole_story,
+        Subject::Line(line) if line.after == 0 => whole_story,
+        Subject::Line(line) => is_outdated(&now, &line).then_some(CaptionTime::Earlier),
+        Subject::Harm(_) | Subject::Achievement(_) | Subject::State => None,
+    }
+}
+
+/// Whether the stage no longer shows the moment that a line describes. The first and the last line are about the whole run.
+fn is_outdated(now: &Moment<'_>, line: &NarrationLine<'_>) -> bool {
+    !matches!(line.after, 0 | usize::MAX) && now.has_moved_on_from(line.at)
+}
+
+/// The goal of an exercise, if its run has ended, has put the goal to a test, and has broken nothing that it asks for.
+fn reached_goal<'a>(now: &Moment<'a>) -> Option<&'a Goal> {
+    let goal = now.run.scenario().goal.as_ref().filter(|_| now.is_over())?;
+    let is_broken = |promise: &Promise| now.run.verdict(*promise).state == State::Broken;
+    let is_tested = goal.keep.is_empty() || kept_promises(now, goal).next().is_some();
+    let is_fresh = |most| measure_run(now.run).stale_reads <= most;
+    (is_tested && !goal.keep.iter().any(is_broken) && goal.stale_reads.is_none_or(is_fresh))
+        .then_some(goal)
+}
+
+/// The promises of a goal that the run has tested and kept.
+fn kept_promises(now: &Moment<'_>, goal: &Goal) -> impl Iterator<Item = Promise> {
+    let is_kept =
+        |promise: &Promise| matches!(now.run.verdict(*promise).state, State::Kept | State::AtRisk);
+    goal.keep.iter().copied().filter(is_kept)
+}
+
+/// What the goal asked for, and who has the last write.
+fn of_achievement(now: &Moment<'_>, goal: &Goal) -> Caption {
+    let titles =
+        kept_promises(now, goal).map(|promise| tr!("“{title}”", title = tr(promise.title())));
+    let headline = match (&Vec::from_iter(titles)[..], goal.stale_reads) {
+        ([], Some(0)) => tr!("In this run, no read misses a write that was “done”.").to_owned(),
+        ([], _) => tr!("In this run, few enough reads are stale.").to_owned(),
+        (titles, _) => tr!("This run keeps {promises}.", promises = listed(titles)),
     };
-    is_first && now.has_changed_since(SimTime::ZERO)
+    let last_write = now.index.last_acked(now.happened).and_then(|acked| {
+        let is_up = |node: &NodeId| now.nodes()[usize::from(node.0)].up;
+        let holders = now.holders(acked).into_iter().filter(is_up);
+        let names = Vec::from_iter(holders.map(|node| now.names.node(node)));
+        (!names.is_empty()).then(|| {
+            trn!(
+                names.len(),
+                "{who} has the last write that was “done”: {value}.",
+                "{who} have the last write that was “done”: {value}.",
+                who = listed(&names),
+                value = now.cited_write(acked.write)
+            )
+        })
+    });
+    Caption {
+        headline,
+        text: last_write.unwrap_or_default(),
+    }
 }
 
 fn of_line(say: &str) -> Caption {
@@ -199,6 +271,7 @@ pub fn state_caption(run: &dyn Run, index: &SceneIndex, focus: Option<&Violation
             of_line(first_sentence(line.say).0)
         }
         Subject::Line(line) => of_line(line.say),
+        Subject::Achievement(goal) => of_achievement(&now, goal),
         Subject::Story | Subject::State => untold(&now),
     }
 }
@@ -301,7 +374,7 @@ pub fn figure_caption(run: &dyn Run, index: &SceneIndex) -> Option<Caption> {
     Some(of_line(last.say))
 }
 
-/// An author's line stands until the next one. Without one, a violation that is red comes first, and then the last generated line
+/// An author's line stands until the next one, and the last one until the stage has moved on. Without one, a violation that is red comes first, and then the last generated line
 /// or the last broken promise. Each of these holds until the stage changes.
 fn subject<'a>(
     now: &Moment<'a>,
@@ -324,13 +397,22 @@ fn subject<'a>(
             || line.after != usize::MAX
                 && harm.is_some_and(|it| it.at.index() < now.happened && is_with(now, line, it))
     };
+    if let Some(goal) = reached_goal(now) {
+        return Subject::Achievement(goal);
+    }
     if let Some(line) = authors_lines(now, index).filter(is_due).max_by_key(moment) {
-        return Subject::Line(line);
+        // A line that nothing follows would be the one that the picture comes to rest with.
+        let is_followed =
+            now.run.ended().is_none() || authors_lines(now, index).any(|other| !is_due(&other));
+        if is_followed || !is_outdated(now, &line) {
+            return Subject::Line(line);
+        }
     }
     let said = lines(now, index).filter(|line| line.has_come(now));
     let last = said.max_by_key(|line| (line.after, line.at));
-    let holding =
-        last.filter(|line| matches!(line.after, 0 | usize::MAX) || !now.has_changed_since(line.at));
+    let holding = last.filter(|line| {
+        line.after == usize::MAX || !now.has_changed_since(line.at) && !is_outdated(now, line)
+    });
     if let Some(violation) = harm {
         let own = holding.filter(|line| is_with(now, line, violation));
         return own.map_or(Subject::Harm(violation), Subject::Line);

@@ -1,5 +1,6 @@
 //! What settings mean, in words, and what changes when one of them does.
 
+use replication::primitives::delay::Delay;
 use replication::scenario::fields::{self, FieldForm, Unit};
 use replication::scenario::{
     Ack, AckWhen, Intervention, LeaderReads, ProtocolKind, QuorumScope, ReadPolicy, Scenario,
@@ -411,9 +412,25 @@ fn across_fields(before: &Settings, after: &Settings) -> Vec<String> {
         ),
     );
     let (one, other) = (&before.network, &after.network);
+    let median_us = |delay: &Delay| match *delay {
+        Delay::LogNormal { median_ms: ms, .. } | Delay::Constant { ms } => {
+            Some((ms * 1000.0).round() as u64)
+        }
+        _ => None,
+    };
+    let new_lag_us =
+        median_us(&other.replication).filter(|us| median_us(&one.replication) != Some(*us));
+    note(
+        new_lag_us.is_some(),
+        tr!(
+            "the replication lag is {time}",
+            time = duration(new_lag_us.unwrap_or(0))
+        ),
+    );
     let delays = [
         (
-            (&one.replication, one.lag.spikes) != (&other.replication, other.lag.spikes),
+            new_lag_us.is_none()
+                && (&one.replication, one.lag.spikes) != (&other.replication, other.lag.spikes),
             tr!("the replication lag"),
         ),
         (one.peer != other.peer, tr!("the delay between replicas")),

@@ -5,6 +5,7 @@ use replication::primitives::time::SimTime;
 use replication::trace::{Action, Kind, Record};
 
 use crate::query::moment::Moment;
+use crate::query::story::beats::is_turn;
 use crate::records::Message;
 
 /// How many records these questions look back.
@@ -73,6 +74,24 @@ impl<'a> Moment<'a> {
                 Kind::Invoked { .. } | Kind::Sent { .. } | Kind::Delivered | Kind::Served { .. }
             )
         })
+    }
+
+    /// Whether a sentence about the copies and the people at a moment can have become false: since then, a copy has got or lost a
+    /// write, has gone down or come back, somebody has got an answer, or a link has changed.
+    pub fn has_moved_on_from(&self, at: SimTime) -> bool {
+        let so_far = self.run.records()[..self.happened].iter().rev();
+        so_far
+            .take_while(|record| record.at > at)
+            .any(|record| match record.kind {
+                Kind::Persisted { write, .. } => write.is_some(),
+                Kind::Stored { newest, .. } => newest,
+                Kind::Applied { .. }
+                | Kind::Discarded { .. }
+                | Kind::Restored { .. }
+                | Kind::Ended { .. }
+                | Kind::HintGone { .. } => true,
+                _ => is_turn(&record.kind),
+            })
     }
 
     /// The time since a moment.

@@ -52,6 +52,9 @@ const AIR: f64 = 1.5;
 /// Into how many pieces a curve is divided at most.
 const PIECES_MAX: f64 = 24.0;
 
+/// How far a sign may be from what it belongs to without a tether, in lines.
+const UNTETHERED: f64 = 0.6;
+
 /// Where a sign would like to be.
 pub(super) struct Wish<'a> {
     /// What it belongs to. It stands at one of these.
@@ -213,7 +216,7 @@ impl<'a> Signs<'a> {
         let (form, at) = best?;
         self.reserve(at.grown(AIR));
         let (from, to) = link(at, wish.at);
-        let tether = (from.distance(to) > 0.6 * line).then(|| {
+        let tether = (from.distance(to) > UNTETHERED * line).then(|| {
             self.avoid(Rect::spanning(from, to).grown(1.0), Price::Line);
             path("M# #L# #", &[from.x, from.y, to.x, to.y])
         });
@@ -284,7 +287,12 @@ impl<'a> Signs<'a> {
                     if own > reach || cost >= least {
                         continue;
                     }
-                    cost += 3.0 * (own - apart(at, wish.rivals)).max(0.0);
+                    let rival = apart(at, wish.rivals);
+                    cost += 3.0 * (own - rival).max(0.0);
+                    // A long sign between two neighbours has no tether, and seems to belong to both.
+                    if w > 6.0 * line && own <= UNTETHERED * line && rival < line {
+                        cost += 3.0 * line;
+                    }
                     // A tether should not run through a text or a body either. A minor sign is not worth that.
                     let (from, to) = link(at, wish.at);
                     let tether = Rect::spanning(from, to).grown(-0.5);

@@ -7,7 +7,7 @@ use replication::promise::Promise;
 use replication::trace::Kind;
 use scene::picture::geometry::Rect;
 use scene::stage::{Actor, Stage, without_verdicts};
-use scene::{Form, caption, draws_proxy, is_introduction, stage};
+use scene::{CaptionTime, Form, caption, caption_time, draws_proxy, stage};
 
 const DESK: (f64, f64) = (1440.0, 590.0);
 
@@ -355,7 +355,7 @@ fn the_first_line_becomes_an_introduction_and_a_later_one_stands() {
         let (run, index) = (watched.run(), &watched.index);
         (
             caption(run, index, None).headline,
-            is_introduction(run, index, None),
+            caption_time(run, index, None) == Some(CaptionTime::WholeStory),
         )
     };
     // The read is wrong at 1189.956 ms, and the follower has the write 40 ms later.

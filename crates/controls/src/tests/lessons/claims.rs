@@ -11,9 +11,9 @@ use replication::scenario::Scenario;
 use replication::trace::Kind;
 use scene::Hue;
 
-use super::instructions::{Instruction, instructions};
+use super::instructions::{Action, Instruction, instructions};
 use super::reader::{Reader, shown};
-use super::{Figure, Passage, changed, chapters, figures, story_knobs, whole};
+use super::{Chapter, Figure, Passage, changed, chapters, figures, story_knobs, whole};
 
 #[test]
 fn a_value_has_the_colour_of_its_place_in_the_list_wherever_a_knob_stands() {
@@ -66,14 +66,103 @@ fn after_each_instruction_a_figure_shows_what_the_next_sentence_says() {
                         .map(|why| format!("{}: {why}", figure.title)),
                 );
             }
-            _ => assert_eq!(
-                instructions(&section.text),
-                [],
+            // The playground has no moment at which a sentence holds. So a text can only ask to start it.
+            figure => assert!(
+                (instructions(&section.text).iter())
+                    .all(|instruction| figure.is_some() && instruction.actions == [Action::Play]),
                 "no story to carry them out in"
             ),
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// The sections whose figure is a story without a task.
+fn told_figures(chapters: &[Chapter]) -> impl Iterator<Item = (&Passage, &Figure)> {
+    let sections = chapters.iter().flat_map(|chapter| &chapter.sections);
+    sections.filter_map(|section| {
+        let figure = section.figure.as_ref()?;
+        let scenario = &figure.scenario;
+        let is_told =
+            scenario.goal.is_none() && !scenario.is_puzzle() && !playground::is_round(scenario);
+        is_told.then_some((section, figure))
+    })
+}
+
+/// An author's caption describes the copies and the people at its own moment. Whenever they differ from that, the caption must
+/// be another one, or be marked as past. At the end it must not even be that.
+#[test]
+fn played_to_its_end_no_figure_has_a_caption_about_another_state() {
+    let (chapters, mut replaced) = (chapters(), 0);
+    for (section, figure) in told_figures(&chapters) {
+        let mut reader = Reader::opens(figure);
+        let actions = instructions(&section.text)
+            .into_iter()
+            .flat_map(|it| it.actions);
+        for action in std::iter::once(None).chain(actions.map(Some)) {
+            action
+                .iter()
+                .for_each(|action| reader.does(action).unwrap());
+            if !reader.has_authors_caption() {
+                continue;
+            }
+            let (from, caption, state) = (reader.now(), reader.caption(), reader.facts());
+            let is_outdated = |reader: &Reader| {
+                // A request that has only begun changes nothing that was said.
+                let mut facts = reader.facts().into_iter();
+                reader.caption() == caption
+                    && facts.any(|fact| !fact.ends_with(" waits") && !state.contains(&fact))
+            };
+            for at in reader.moments().into_iter().filter(|at| *at > from) {
+                reader.seeks(at);
+                assert!(
+                    !is_outdated(&reader) || reader.has_dated_caption(),
+                    "{}, {at:?}: {caption}",
+                    figure.title
+                );
+            }
+            assert!(
+                !is_outdated(&reader),
+                "{}, at the end: {caption}",
+                figure.title
+            );
+            println!(
+                "{} {action:?}\n  {}\n  {}",
+                figure.title,
+                reader.caption(),
+                reader.facts().join("; ")
+            );
+            replaced += usize::from(reader.caption() != caption);
+            reader.seeks(from);
+        }
+    }
+    assert!(replaced > 20, "{replaced}");
+}
+
+#[test]
+fn a_choice_gives_its_result_from_wherever_the_cursor_is() {
+    for (section, figure) in told_figures(&chapters()) {
+        let mut readers = [(); 3].map(|()| Reader::opens(figure));
+        for action in instructions(&section.text)
+            .iter()
+            .flat_map(|it| &it.actions)
+        {
+            let [obedient, early, late] = &mut readers;
+            if *action != Action::Play {
+                early.seeks(SimTime::ZERO);
+                late.seeks(SimTime(u64::MAX));
+            }
+            let seen = [obedient, early, late].map(|reader| {
+                reader.does(action).unwrap();
+                (reader.now(), reader.caption())
+            });
+            assert!(
+                seen.iter().all(|other| *other == seen[0]),
+                "{}: {seen:?}",
+                figure.title
+            );
+        }
+    }
 }
 
 /// Prints what the figure shows, for the author of its lesson.

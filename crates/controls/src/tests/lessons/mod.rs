@@ -15,6 +15,7 @@ use replication::scenario::Scenario;
 
 use crate::knobs::{self, Board, Knob, KnobChange};
 use crate::links::address::{self, Address};
+pub(super) use reader::Reader;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/learn");
 
@@ -40,7 +41,7 @@ struct Passage {
 }
 
 /// A link that stands alone on its line, or a story in a block of code.
-pub(super) struct Figure {
+pub(crate) struct Figure {
     pub title: String,
     values: Vec<String>,
     address: Address,

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use playback::anchor::Anchor;
 use playback::violations::{violation_at_cursor, violation_time};
 use replication::fixes::differs;
 use replication::primitives::ids::{Held, Value};
@@ -15,20 +14,18 @@ use replication::trace::{Kind, Outcome};
 use super::Figure;
 use super::instructions::Action;
 use super::terms::texts_of;
-use crate::knobs::KnobChange;
+use crate::edit::common::{Scope, change_setting};
 use crate::links::address::{self, LinkedMoment};
-use crate::store::PageState;
-use crate::tests::visitor::changed;
+use crate::store::{Intent, PageState};
+use crate::tests::visitor::play_transition;
 use crate::writing;
 
 /// The stage of a figure on a phone.
 const PHONE: (f64, f64) = (390.0, 375.0);
 
-pub(super) struct Reader<'a> {
+pub(crate) struct Reader<'a> {
     figure: &'a Figure,
-    store: PageState,
-    /// The event that stays in the picture while knobs are turned.
-    anchor: Anchor,
+    pub store: PageState,
 }
 
 impl<'a> Reader<'a> {
@@ -53,17 +50,37 @@ impl<'a> Reader<'a> {
             }
         };
         simulation.seek(at.expect(&figure.title));
-        let anchor = simulation.with(|run, _| Anchor::of(run));
-        Reader {
-            figure,
-            store,
-            anchor,
-        }
+        Reader { figure, store }
+    }
+
+    /// Moves the cursor, as the timeline does.
+    pub fn seeks(&mut self, at: SimTime) {
+        self.store = self.store.after(Intent::Highlight(None));
+        self.store.run.seek(at);
+    }
+
+    /// The moments at which the picture can change.
+    pub fn moments(&self) -> Vec<SimTime> {
+        let mut moments = self
+            .store
+            .run
+            .with(|run, _| Vec::from_iter(run.records().iter().map(|record| record.at)));
+        moments.push(SimTime(self.store.run.length_us()));
+        moments.dedup();
+        moments
+    }
+
+    /// Whether the page marks the caption as one about another time.
+    pub fn has_dated_caption(&self) -> bool {
+        self.store.run.with(|run, index| {
+            let lit = violation_at_cursor(run).map(|number| &run.violations()[number]);
+            scene::caption_time(run, index, lit).is_some()
+        })
     }
 
     /// # Errors
     /// What the figure offers instead.
-    pub fn does(&mut self, action: &Action<'_>) -> Result<(), String> {
+    pub(super) fn does(&mut self, action: &Action<'_>) -> Result<(), String> {
         let (knob, place) = match *action {
             Action::Choose(place) => (None, place),
             Action::Turn(knob, place) => (Some(knob), place),
@@ -72,7 +89,7 @@ impl<'a> Reader<'a> {
                 self.store
                     .run
                     .seek(stop.map_or(SimTime(self.store.run.length_us()), |(at, _)| at));
-                self.anchor = self.store.run.with(|run, _| Anchor::of(run));
+                self.store = self.store.after(Intent::Highlight(None));
                 return Ok(());
             }
         };
@@ -80,25 +97,12 @@ impl<'a> Reader<'a> {
         let found = offers
             .iter()
             .find(|(name, words, _)| knob.is_none_or(|knob| knob == name) && words == place);
-        let change = match found {
-            Some((.., KnobChange::Set(changes))) => KnobChange::Renew(changes.clone()),
-            Some((.., change)) => change.clone(),
-            None => {
-                return Err(format!(
-                    "no {action:?}, only {:?}",
-                    Vec::from_iter(offers.iter().map(|(name, words, _)| (name, words)))
-                ));
-            }
+        let Some((.., change)) = found else {
+            let offered = Vec::from_iter(offers.iter().map(|(name, words, _)| (name, words)));
+            return Err(format!("no {action:?}, only {offered:?}"));
         };
-        self.store =
-            changed(&self.store, self.store.run.now(), &change).map_err(|error| error.0)?;
-        self.store.run.simulate_ahead(&|| 0.0);
-        self.store.run.seek(
-            self.store
-                .run
-                .with(|run, _| self.anchor.position_in(run))
-                .expect("the run is known"),
-        );
+        let transition = change_setting(&self.store, change, Scope::WholeRun, None);
+        self.store = play_transition(transition.map_err(|error| error.0)?);
         Ok(())
     }
 
@@ -239,7 +243,8 @@ pub(super) fn shown(scenario: &Scenario, held: Held) -> String {
 }
 
 #[test]
-fn an_authors_caption_stands_from_its_moment_on_but_not_with_other_settings() {
+fn an_authors_caption_stands_from_its_moment_until_the_stage_moves_on_but_not_with_other_settings()
+{
     let lesson = super::read("lag.md");
     let race = lesson.split("\n## ").find(|it| it.starts_with("A race"));
     let figure = super::passage(race.unwrap()).figure.unwrap();
@@ -248,7 +253,7 @@ fn an_authors_caption_stands_from_its_moment_on_but_not_with_other_settings() {
         reader.does(&Action::Turn("Replication lag", lag)).unwrap();
         assert_eq!(reader.has_authors_caption(), has_one, "{lag}");
     }
-    for (at_ms, has_one) in [(340, false), (341, true), (400, true)] {
+    for (at_ms, has_one) in [(340, false), (341, true), (345, true), (900, false)] {
         reader.store.run.seek(SimTime(at_ms * 1000));
         assert_eq!(reader.has_authors_caption(), has_one, "{at_ms} ms");
     }

@@ -311,7 +311,7 @@ pub(super) fn draw(
     avoid_likely_wires(context, &actors, signs);
     let bodies: Vec<Rect> = actors.iter().map(|actor| actor.rect).collect();
     let parts: Vec<Vec<Rect>> = actors.iter().map(|actor| parts(actor)).collect();
-    let (rivals, stage) = (parts.concat(), context.layout.stage);
+    let stage = context.layout.stage;
     let objects_max = (stage.w * stage.h / AREA_PER_OBJECT) as usize;
     let (mut is_written, mut owners, mut subjects) = (false, Vec::new(), Vec::new());
     for (_, owner, note) in all {
@@ -334,6 +334,7 @@ pub(super) fn draw(
             let screen = context.layout.people[usize::from(client.0)].screen;
             at.retain(|part| !screen.grown(1.0).holds(*part));
         }
+        let rivals = [&parts[..owner], &parts[owner + 1..]].concat().concat();
         let wish = Wish {
             at: &at,
             towards: bodies[owner].centre(),
