@@ -15,7 +15,7 @@
   // The smallest program with a reference to something outside: browsers from before 2022 refuse it, and Replicascope too.
   const isRecent = hasWebAssembly && WebAssembly.validate(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0, 1, 5, 1, 96, 1, 111, 0));
   const still = document.querySelector('.still');
-  const loading = still.querySelector('.loading');
+  const [loading, bar] = [still.querySelector('.loading'), still.querySelector('progress')];
 
   // A file that can change has a hash in its name. So these names tell one version of the page from another.
   const named = [...document.querySelectorAll('link[href^="./"]')].map((link) => link.getAttribute('href'));
@@ -142,7 +142,11 @@
     for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
       bytes += piece.value.length;
       loading.lastElementChild.textContent = `: ${Math.floor((100 * bytes) / all)} %`;
+      bar.value = bytes / all;
     }
+    // The rest comes in further files, whose size is not known here.
+    bar.removeAttribute('value');
+    loading.lastElementChild.textContent = '';
   }
 
   /**
@@ -199,6 +203,7 @@
     }
     if (mayPass) notice.append(Object.assign(document.createElement('button'), { textContent: 'Try again', onclick: () => location.reload() }));
     loading.remove();
+    bar.remove();
     for (const controls of still.querySelectorAll('.sidebar, .activities')) controls.toggleAttribute('inert', true);
     (still.isConnected ? still.firstElementChild : document.getElementById('app')).append(notice);
   }

@@ -1,5 +1,5 @@
 // Plays the recording of the playground while the program loads, and then hands over to the program, with what the visitor
-// has done meanwhile.
+// has done meanwhile. For any other URL, it shows a poster instead.
 //
 // It runs before `boot.js`, so that it can't miss the first drawing. A classic script, for the reasons given there.
 (() => {
@@ -9,6 +9,10 @@
 
   /** The groups of the recording's controls. In each, the page has the same ones in the same order. */
   const GROUPS = ['.activities button', '.play', '.sidebar-tabs button', '.mode-table input', '.mode-cell', '.sliders input', '.what-if button', '.sidebar-links button'];
+  /** The names in a URL that are no stories: see `text::address::PLACES`. */
+  const PLACES = ['', 'playground', 'compare', 'puzzles', 'write', 'practice', 'history', 'glossary', 'limits'];
+  /** On a fast line, the page is there before this. A poster would only flash. */
+  const POSTER_AFTER_MS = 700;
   /** @type {Set<Element>} Those that the visitor has used, in the order of their last use. */
   const used = new Set();
   /** @type {Promise<unknown> | undefined} */
@@ -20,18 +24,41 @@
   // The page is drawn behind the recording, which goes when the stage is there: so nothing blinks.
   const app = document.getElementById('app');
   new MutationObserver((_, observer) => {
-    const drawn = still.matches('.elsewhere') ? '.still ~ div > *' : '[data-stage-ready]';
+    const drawn = still.matches('.elsewhere') ? '.still ~ div :is(.app:not(.awaits), [role="alert"])' : '[data-stage-ready]';
     if (!app.querySelector(`${drawn}, #app > .notice`)) return;
     observer.disconnect();
     handOver();
-  }).observe(app, { attributeFilter: ['data-stage-ready'], childList: true, subtree: true });
+  }).observe(app, { attributeFilter: ['data-stage-ready', 'class'], childList: true, subtree: true });
 
   // The recording is of the playground as it begins. `is_opening` in `controls::links::visit` has the same rule, but
   // only after the parameters of the query have moved to the fragment.
   if (/^#?(playground([?&](lang|theme)=[\w-]*)*)?$/.test(location.hash) && !/[?&;](mode|n|w|lag|what.?if|fault|preset|fix|view|show)=/i.test(location.search)) {
     runFilm();
     keepMoves();
-  } else still.classList.add('elsewhere');
+  } else {
+    still.classList.add('elsewhere');
+    setTimeout(showPoster, POSTER_AFTER_MS);
+  }
+
+  // Shows the title and the poster of the story that is loading, and the progress. The poster's name is that of the story.
+  async function showPoster() {
+    /** @type {HTMLElement} */
+    const waiting = still.querySelector('.poster');
+    if (!still.isConnected) return;
+    waiting.append(...still.querySelectorAll('.loading'));
+    waiting.hidden = false;
+    const [title, poster] = [waiting.querySelector('h2'), waiting.querySelector('img')];
+    const name = /^#([\w-]*)/.exec(location.hash)?.[1] ?? '';
+    const isStory = !PLACES.includes(name);
+    title.textContent = window.frameElement?.getAttribute('title') ?? (name === 'playground' ? 'The playground' : '');
+    // The page that is one file has no posters beside it, and a package has none at all.
+    if (!poster || globalThis.replicascope || !globalThis.IS_BUILT) return;
+    poster.onload = () => (poster.hidden = false);
+    poster.src = `pictures/posters/${isStory && !name.startsWith('puzzle-') ? name : 'playground'}.svg`;
+    if (!isStory || title.textContent) return;
+    const story = await fetch(`scenarios/${name}.json`).then((answer) => answer.json()).catch(() => undefined);
+    title.textContent = story?.title ?? '';
+  }
 
   // The recording moves by itself. This adds what is said meanwhile, and the button that stops it.
   function runFilm() {

@@ -29,7 +29,7 @@ const PAGE_ONLY: [&str; 3] = ["authoring", "judge", "surveys"];
 /// # Errors
 /// If the site can't be read, or the scripts can't be put together.
 pub fn write(project: &Project, dist: &Path, figure_styles: &str) -> Result<(), String> {
-    // A page can't list a folder. No page of the site shows a poster.
+    // A page can't list a folder. A package has no room for posters.
     let mut files = site::files_of(dist)?;
     files.retain(|name| {
         let others = ["scorm/", "pictures/posters/", one_file::NAME];

@@ -53,6 +53,19 @@ test('shows the still while the code is on its way', { tag: ['@rare', '@firefox'
   await expect(page.locator('#app .still')).toHaveCount(0);
 });
 
+test('shows a story’s title and poster until its last part has come', async ({ page }) => {
+  let deliver;
+  const delivery = new Promise((resolve) => { deliver = resolve; });
+  await page.route('**/split_common.wasm', (route) => delivery.then(() => route.continue()));
+  await page.goto('./#split-brain', { waitUntil: 'commit' });
+  await expect(page.locator('.awaits')).toBeAttached();
+  await expect(page.locator('.poster h2')).toHaveText('Split brain');
+  await expect(page.locator('.poster img[src$="split-brain.svg"]')).toBeInViewport();
+  await expect(page.getByRole('progressbar')).toBeInViewport();
+  deliver();
+  await expect(page.locator('.poster')).toHaveCount(0);
+});
+
 test('if a later part does not load, “Try again” opens the same address', async ({ page, complaints }) => {
   complaints.expect(/^failed: .*ERR_FAILED/);
   complaints.expect(/^console: /);
