@@ -9,6 +9,9 @@
   /** The key under which the browser keeps the progress in this site. `boot.js` makes its keys in the same way. */
   const KEY = `${SHARED_KEY}:${new URL('.', location.href).pathname}`;
 
+  /** The key of the exercises that were solved outside a lesson's frame: see `web/src/components/panels/exercise.rs`. */
+  const EXERCISES_KEY = KEY.replace(SHARED_KEY, 'replicascope.exercises');
+
   /** A figure is loaded when it is this near to the visible part of the page. */
   const NEAR = '300px';
 
@@ -27,6 +30,7 @@
    * @property {string[]} solved The stories of the solved challenges.
    * @property {boolean} done Whether nothing was left to do. It stays so if the chapter gets more questions.
    * @property {number} [points] One for each right answer, and one for each solved challenge.
+   * @property {string[]} [awaits] If all questions are answered, the exercises that are left. The list of chapters needs them.
    */
 
   /** From `docs.js`. A SCORM package is English, so the texts that only it shows are not marked. */
@@ -74,6 +78,36 @@
     }
   }
 
+  /** The exercises that the reader has solved in a tab of their own. For a grade, only those in the course count. */
+  function solvedElsewhere() {
+    try {
+      return isGraded ? [] : (localStorage.getItem(EXERCISES_KEY)?.split('\n') ?? []);
+    } catch {
+      return [];
+    }
+  }
+
+  /**
+   * What the app calls the exercise of a challenge: its story's name, or the title of a story that only the lesson has.
+   * @param {HTMLElement} challenge
+   * @returns {string}
+   */
+  function exerciseOf(challenge) {
+    const element = challenge.querySelector('template').content.firstElementChild;
+    return element.getAttribute('story') ?? JSON.parse(element.textContent).title;
+  }
+
+  /**
+   * Calls `show` now, after Back, and when another tab has changed the progress.
+   * @param {() => void} show
+   */
+  function keepCurrent(show) {
+    show();
+    for (const type of ['pageshow', 'storage']) addEventListener(type, show);
+    // A phone sends no events to a tab in the background.
+    document.addEventListener('visibilitychange', show);
+  }
+
   function notSaved() {
     const notice = document.createElement('p');
     notice.className = 'not-saved';
@@ -89,6 +123,7 @@
 
   const questions = /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll('.question'));
   const challenges = /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll('[data-challenge]'));
+  const exercises = new Map([...challenges].map((challenge) => [challenge.dataset.challenge, exerciseOf(challenge)]));
   const here = chapterOf(location.href);
 
   for (const figure of document.querySelectorAll('.live')) whenNear(figure);
@@ -117,16 +152,15 @@
       const answers = Object.assign({}, ...parts.map((part) => part?.answers));
       const solved = [...new Set(parts.flatMap((part) => part?.solved ?? []))];
       const isAnswered = [...questions].every((_, at) => at in answers);
-      const isSolved = [...challenges].every(({ dataset }) => solved.includes(dataset.challenge));
+      const open = [...exercises].filter(([story]) => !solved.includes(story)).map(([, exercise]) => exercise);
       const right = [...questions].filter((question, at) => question.querySelectorAll('button')[answers[at]]?.hasAttribute('data-right'));
-      const done = (isAnswered && isSolved) || parts.some((part) => part?.done);
-      all[name] = { answers, solved, done, points: right.length + solved.length };
+      const done = (isAnswered && open.length === 0) || parts.some((part) => part?.done);
+      all[name] = { answers, solved, done, points: right.length + solved.length, awaits: isAnswered && !done && !isGraded ? open : undefined };
       const isSaved = keep(all);
       unsaved = isSaved || isGraded ? {} : all[name];
       return { answers, isSaved };
     };
 
-    const before = kept()[name] ?? { answers: {}, solved: [] };
     for (const [at, question] of questions.entries()) {
       const buttons = question.querySelectorAll('button');
       const said = question.querySelector('.reply');
@@ -140,18 +174,28 @@
           if (!isSaved) said.append(notSaved());
         });
       }
-      if (before.answers[at] in buttons) reply(question, before.answers[at]);
     }
     for (const challenge of challenges) {
       const story = challenge.dataset.challenge;
       const said = challenge.nextElementSibling;
-      if (before.solved.includes(story)) said.textContent = SOLVED;
       challenge.addEventListener('replica-result', (event) => {
         if (!(/** @type {CustomEvent} */ (event).detail.reached)) return;
         const { isSaved } = note({ solved: [story] });
         said.textContent = isSaved ? SOLVED : `${SOLVED} ${NOT_SAVED}`;
       });
     }
+    keepCurrent(() => {
+      const { answers, solved } = kept()[name] ?? { answers: {}, solved: [] };
+      const elsewhere = solvedElsewhere();
+      const news = [...exercises.keys()].filter((story) => elsewhere.includes(exercises.get(story)) && !solved.includes(story));
+      if (news.length > 0) note({ solved: news });
+      for (const [at, question] of questions.entries()) {
+        if (answers[at] in question.querySelectorAll('button') && !question.querySelector('.verdict')) reply(question, answers[at]);
+      }
+      for (const { dataset, nextElementSibling: said } of challenges) {
+        if ([...solved, ...news].includes(dataset.challenge)) said.textContent ||= SOLVED;
+      }
+    });
   }
 
   /**
@@ -270,17 +314,18 @@
         return;
       }
       forget.textContent = ask;
-      keep({});
+      if (keep({})) localStorage.removeItem(EXERCISES_KEY);
       show();
     });
     forget.addEventListener('blur', () => {
       forget.textContent = ask;
     });
     const show = () => {
-      const all = kept();
+      const [all, elsewhere] = [kept(), solvedElsewhere()];
       let done = 0;
       for (const link of chapters) {
-        const { done: isDone, answers, solved } = all[chapterOf(link.href)] ?? { done: false, answers: {}, solved: [] };
+        const { done: wasDone, answers, solved, awaits } = all[chapterOf(link.href)] ?? { done: false, answers: {}, solved: [] };
+        const isDone = wasDone || awaits?.every((exercise) => elsewhere.includes(exercise));
         const isBegun = Object.keys(answers).length + solved.length > 0;
         if (isDone) done += 1;
         link.parentElement.querySelector('.mark')?.remove();
@@ -293,7 +338,7 @@
       bar.value = done;
       said.textContent = tr('You have done {done} of {all} chapters.', { done, all: chapters.length });
     };
-    show();
+    keepCurrent(show);
     document.querySelector('main ol').before(said, bar);
     if (!isGraded) document.querySelector('main').append(forget);
   }
