@@ -187,6 +187,30 @@ export async function openEditor(page) {
 }
 
 /**
+ * The same, with the text of the run that the visitor came from.
+ * @param {Page} page
+ */
+export async function openRunInEditor(page) {
+  await openEditor(page);
+  await page.getByRole('button', { name: 'Text of the last run' }).click();
+}
+
+/**
+ * Drops a file on the page, as from the desktop.
+ * @param {Page} page
+ * @param {string} name
+ * @param {string} text
+ */
+export async function dropFile(page, name, text) {
+  const dataTransfer = await page.evaluateHandle(([name, text]) => {
+    const data = new DataTransfer();
+    data.items.add(new File([text], name));
+    return data;
+  }, [name, text]);
+  await page.locator('main').dispatchEvent('drop', { dataTransfer });
+}
+
+/**
  * The whole text of the editor, which draws only the lines that are in sight.
  * @param {Page} page
  */
@@ -225,7 +249,7 @@ export async function openInPlayer(page) {
  * @param {Page} page
  */
 export async function documentOf(page) {
-  await openEditor(page);
+  await openRunInEditor(page);
   const text = await typed(page);
   await leaveEditor(page);
   return JSON.parse(text);

@@ -13,9 +13,10 @@ pub const HISTORY_EXAMPLE: &str = "history=";
 pub const SHARED_PARTS: [&str; 2] = ["theme", "lang"];
 
 /// The places that have a name of their own. No story can have one of these names.
-pub const PLACES: [(&str, SitePlace); 7] = [
+pub const PLACES: [(&str, SitePlace); 8] = [
     (PLAYGROUND, SitePlace::Playground),
     ("compare", SitePlace::Compare),
+    ("puzzles", SitePlace::Puzzles),
     Page::Write.place(),
     Page::Practice.place(),
     Page::History.place(),
@@ -30,6 +31,8 @@ pub enum SitePlace {
     Playground,
     /// Real systems under the same conditions.
     Compare,
+    /// The first puzzle that the visitor has not solved.
+    Puzzles,
     /// A page that is not a run.
     Page(Page),
     /// A story. If the address has no name, its parts may say which.

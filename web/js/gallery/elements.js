@@ -34,6 +34,7 @@ export function card(story, { page, isSeen, label, term = story.terms[0] ?? '' }
     pictures.get(story),
     element('a', { href: `${page}#${story.address}`, dir: 'auto' }, story.isOwn ? story.title : shown.title(story.title)),
     story.versions?.length > 1 ? earlierVersions(story, page) : '',
+    story.isOwn ? element('button', { type: 'button', onclick: () => location.assign(`${page}#write${story.address}`) }, tr('Change the text')) : '',
     story.isOwn ? deleteStoryButton(story) : '',
     isSeen ? element('span', { className: 'mark done' }, tr('✓ Seen')) : '',
     term && element('p', {}, shown.label(term).replace(/^./u, (first) => first.toUpperCase())),

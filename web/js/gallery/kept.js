@@ -9,7 +9,7 @@ export function seenStories() {
   return new Set([...(kept('localStorage', 'replicascope.seen')?.split(' ') ?? []), ...solved]);
 }
 
-/** The title of each text without one: see `crates/text_form/src/resolve/system.rs`. */
+/** The title of each text without one: see `crates/text/src/language/mod.rs`. */
 const UNTITLED = 'A figure';
 
 /** @typedef {{ address: string, lines: string[] }} Version One text of a story. */
@@ -25,11 +25,18 @@ export function ownStories() {
   const stories = new Map();
   for (const story of new Set(all.split('\0'))) {
     const [title, address, ...lines] = story.split('\n');
-    const key = title === UNTITLED || !title.trim() ? address : title;
-    if (address) stories.set(key, { title, versions: [...(stories.get(key)?.versions ?? []), { address, lines }] });
+    const hasTitle = title !== UNTITLED && title.trim() !== '';
+    const key = hasTitle ? title : address;
+    if (address) stories.set(key, { title: hasTitle ? title : firstLines(lines), versions: [...(stories.get(key)?.versions ?? []), { address, lines }] });
   }
   return [...stories.values()];
 }
+
+/**
+ * What stands for a story without a title, as in `Own::name`.
+ * @param {string[]} lines
+ */
+const firstLines = (lines) => [...lines.map((line) => line.trim()).filter(Boolean).slice(0, 4).join(' · ')].slice(0, 120).join('');
 
 /** @param {Version[]} versions */
 export function deleteVersions(versions) {

@@ -8,10 +8,24 @@ if (!session) said.textContent = 'No learning platform answers, so your result i
 if (session?.isPreview) said.textContent = 'This is a preview, so your result may not be saved. For a grade, enter the activity.';
 const always = said.textContent;
 
+/** How long a student must watch the playground, which may never end. `Assignment::instruction` names this time. */
+const WATCH_MS = 20_000;
+/** After a longer silence, the figure has paused. */
+const TICK_MS_MAX = 1000;
+
+/** Replaces the instruction once the platform has the grade. */
+function confirmGrade() {
+  /** @type {HTMLElement} */
+  const task = document.querySelector('.task');
+  if (task && session?.isComplete() && !session.isPreview) task.textContent = task.dataset.done;
+}
+confirmGrade();
+
 /** @type {(result: import('./session.js').Result, saved?: string) => boolean} Returns whether the platform has taken it. */
 function report(result, saved) {
   const isTaken = session?.report(result, saved);
   if (session) said.textContent = isTaken ? always : 'Your course has not saved this result. Check your connection, and try again.';
+  if (isTaken) confirmGrade();
   return isTaken;
 }
 
@@ -24,10 +38,20 @@ if (content === 'exercise') {
   });
 }
 
-if (content === 'figure') {
-  // Nobody watches the playground to its end. It is there to be changed.
-  const isPlayground = document.querySelector('replica-scope').getAttribute('story') === 'playground';
-  addEventListener(isPlayground ? 'replica-changed' : 'replica-ended', () => report({ score: 100, isComplete: true }));
+const complete = () => report({ score: 100, isComplete: true });
+
+if (content === 'figure' || content === 'playground') addEventListener('replica-ended', complete);
+
+if (content === 'playground') {
+  addEventListener('replica-changed', complete);
+  let [watched_ms, last_ms] = [0, -Infinity];
+  addEventListener('replica-cursor', ({ timeStamp }) => {
+    if (timeStamp - last_ms < TICK_MS_MAX) watched_ms += timeStamp - last_ms;
+    last_ms = timeStamp;
+    if (watched_ms < WATCH_MS) return;
+    watched_ms = 0;
+    complete();
+  });
 }
 
 if (content === 'lessons') {

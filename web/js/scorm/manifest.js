@@ -55,9 +55,10 @@ ${files.map((file) => `      <file href="${escaped(encodeURI(file))}"/>\n`).join
 
 /**
  * The text of the page. `launch.js` finds on its body what to report.
- * @param {{ version: string, content: string, title: string, body: string }} described
+ * @param {{ version: string, content: string, title: string, body: string, task?: Record<string, string> }} described
  */
-export function launchPage({ version, content, title, body }) {
+export function launchPage({ version, content, title, body, task }) {
+  const told = task ? `<p class="task" aria-live="polite" lang="${escaped(task.lang)}" data-done="${escaped(task.confirmation)}">${escaped(task.instruction)}</p>\n` : '';
   return `<!DOCTYPE html>
 <html lang="en">
 <head>
@@ -72,7 +73,7 @@ export function launchPage({ version, content, title, body }) {
 <body data-version="${version}" data-content="${content}">
 <main>
 <p role="status"></p>
-${body}
+${told}${body}
 </main>
 </body>
 </html>

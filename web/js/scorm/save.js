@@ -1,5 +1,5 @@
 // Saves a SCORM package. Share adds this script again for each package: see `web/src/components/dialogs/scorm.rs`.
-import { gunzipSync, strFromU8, strToU8, Zip, ZipPassThrough } from 'fflate';
+import { deflateSync, gunzipSync, strFromU8, strToU8, Zip, ZipPassThrough } from 'fflate';
 import { trimmed } from './catalogue.js';
 import { LAUNCH, launchPage, manifest } from './manifest.js';
 
@@ -53,7 +53,7 @@ async function save(task) {
   const [content, version] = task.package.split(' ');
   const { title, body, files, deflated = {} } = await (content === 'lessons' ? lessons() : figure(task.element, content === 'exercise'));
   for (const name of ['scorm/launch.js', 'scorm/launch.css', NOTICES]) files[name] = strToU8(await read(name));
-  files[LAUNCH] = strToU8(launchPage({ version, content, title, body }));
+  files[LAUNCH] = strToU8(launchPage({ version, title, body, ...(content === 'lessons' ? { content } : assigned(task)) }));
   const id = title.toLowerCase().match(/[a-z0-9]+/g)?.join('-').slice(0, 60) ?? content;
   const described = strToU8(manifest({ version, id, title, files: Object.keys(files) }));
   const zip = await zipped({ 'imsmanifest.xml': described, ...files }, deflated);
@@ -65,6 +65,14 @@ async function save(task) {
   if (zip.size <= UPLOAD_MAX) return 'Saved. Upload the zip as it is.';
   const megabytes = Math.ceil((10 * zip.size) / 2 ** 20) / 10;
   return `Saved. The zip has ${megabytes} MB, and Moodle takes only 2 MB by default. If it refuses the zip, ask its administrator to raise the limit.`;
+}
+
+/**
+ * What a figure's package asks for, in the language of the page: see `Assignment` in `controls::links::sharing`.
+ * @param {DOMStringMap} task
+ */
+function assigned({ assignment, instruction, confirmation }) {
+  return { content: assignment, task: { instruction, confirmation, lang: document.documentElement.lang } };
 }
 
 /**
@@ -100,8 +108,6 @@ async function figure(html, isExercise) {
   const element = new DOMParser().parseFromString(html, 'text/html').querySelector('replica-scope');
   element.replaceChildren();
   element.setAttribute('site', 'replicascope.html');
-  // Two runs side by side have no button that checks them.
-  if (isExercise) element.removeAttribute('beside');
   // The package is in the language in which the teacher sees the figure.
   const tag = document.documentElement.lang;
   element.setAttribute('lang', tag);
@@ -112,9 +118,10 @@ async function figure(html, isExercise) {
   const path = element.getAttribute('src') ?? (story && story !== 'playground' && `scenarios/${story}.json`);
   const text = path ? await read(path) : '';
   if (path) {
-    files['story.json'] = strToU8(text);
-    element.removeAttribute('story');
-    element.setAttribute('src', 'story.json');
+    // A teacher may check the unpacked package, and a page on a disk can't read a file beside it.
+    const packed = btoa(strFromU8(deflateSync(strToU8(text)), true));
+    for (const name of ['story', 'src']) element.removeAttribute(name);
+    element.setAttribute('text', packed.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', ''));
   }
   // Of the packed files, a figure loads only its program and its catalogue.
   const catalogues = [tag, tag.split('-')[0]].map((name) => `${name}.json`);
@@ -175,12 +182,12 @@ async function lessons() {
 }
 
 /**
- * The app's page without the recording of the playground's opening, which no figure plays.
+ * The app's page without the recording of the playground's opening, which no figure plays, and without a poster.
  * @param {string} html
  */
 function withoutRecording(html) {
   const page = new DOMParser().parseFromString(html, 'text/html');
-  for (const element of page.querySelectorAll('.still :is(.stage > *, .cards, .sidebar)')) element.remove();
+  for (const element of page.querySelectorAll('.still :is(.stage > *, .cards, .sidebar, .poster img)')) element.remove();
   return `<!doctype html>${page.documentElement.outerHTML}`;
 }
 
@@ -215,7 +222,7 @@ function graded(html) {
       link.replaceWith(...link.childNodes);
     }
   }
-  return `<!DOCTYPE html>${page.documentElement.outerHTML}`.replace('kept in this browser, and nowhere else', 'kept in your course');
+  return `<!DOCTYPE html>${page.documentElement.outerHTML}`.replace('kept in this browser, and nowhere else', 'kept in your course. For your grade, answer the questions and solve the challenges of all chapters. Only your first answer to a question counts');
 }
 
 /** @param {string} name */

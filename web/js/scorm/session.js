@@ -114,6 +114,9 @@ export function begin(version) {
     /** Whether the student only looks at the activity. A platform need not keep anything of that. */
     isPreview: get(mode) === 'browse',
 
+    /** Whether the student has completed the activity, on this visit or an earlier one. */
+    isComplete: () => known.isComplete,
+
     /** What the platform has taken for the next visit. */
     saved: () => known.saved,
 

@@ -17,7 +17,7 @@ use controls::links::address::{Address, SavedStory, in_editor, open_saved};
 use playground::{Harm, Playground, Remedy};
 use replication::run::Run;
 use scene::picture::geometry::Rect;
-use scene::{Caption, SceneIndex};
+use scene::{Caption, CaptionTime, SceneIndex};
 use text::address::Page;
 use text::tr;
 use wasm_bindgen::JsValue;
@@ -189,6 +189,8 @@ pub struct CommonFunctions {
     pub open_url: fn(&AppContext),
     /// The caption at the cursor, for a story or live traffic.
     pub caption: fn(&AppContext) -> Caption,
+    /// The time that a story's caption speaks of, if that is not the cursor's.
+    pub caption_time: fn(&AppContext) -> Option<CaptionTime>,
     /// Chooses the fix that the **Try** button suggests.
     pub suggest_fix: fn(Option<&Playground>, &dyn Run, &SceneIndex, Harm) -> Option<Remedy>,
 }
@@ -223,6 +225,7 @@ static COMMON: CommonFunctions = CommonFunctions {
     },
     open_url: url_reader::open_url,
     caption: stage::caption::of_story_or_traffic,
+    caption_time: |app| app.with_highlighted(scene::caption_time),
     suggest_fix: playground::offer,
 };
 
@@ -296,7 +299,7 @@ fn judge() -> Result<ChunkFunctions, LoadError> {
     Ok(ChunkFunctions {
         render: |app, view| match view {
             LateView::Page(Page::History) => html! { <HistoryPage {app}/> },
-            _ => html! { <Practice/> },
+            _ => html! { <Practice {app}/> },
         },
         serve_request: |_, request| JudgeHistory::serve(request),
         common: COMMON,

@@ -11,6 +11,7 @@ pub(crate) mod recording;
 pub(crate) mod routing;
 pub(crate) mod saved_runs;
 pub(crate) mod saved_work;
+pub(crate) mod sharing;
 pub(crate) mod shipped_languages;
 pub(crate) mod story_list;
 pub(crate) mod url_reader;

@@ -12,14 +12,16 @@
 //! | Original: as last opened, before any edit | Reset a figure |
 //! | Return: the last run's, in `sessionStorage` | Link from a tool page back to the run, even after a reload |
 //! | The playground's, in `sessionStorage` | Return to the playground as the user left it |
+//! | Compare's, in `sessionStorage` | Return to its table. The user's own table is in `localStorage`, too |
 
 use std::cell::{Cell, RefCell};
+use std::rc::Rc;
 
 use controls::links::address::Address;
 use controls::links::following::UrlFollower;
 use controls::links::visit;
-use controls::store::{Frontend, Intent, PanelTab};
-use text::address::{self, Fragment};
+use controls::store::{Frontend, Intent, PageState, PanelTab};
+use text::address::{self, Fragment, SitePlace};
 
 use crate::app::context::AppContext;
 use crate::app::saved_work::{progress_not_saved_message, saved_runs};
@@ -30,6 +32,17 @@ use crate::platform;
 const PLAYGROUND_URL_KEY: &str = "replicascope.playground";
 /// The `sessionStorage` key of the URL of the run that the user has left for a tool page. `web/js/manual/docs.js` clears it.
 const RETURN_URL_KEY: &str = "replicascope.left-run";
+
+/// The key of the last URL of Compare's table.
+const TABLE_URL_KEY: &str = "replicascope.compare";
+
+/// How the user has come to Compare by its place in the site, and not by a link to a table.
+pub struct TableArrival {
+    /// Whether the table is one that they have made.
+    pub is_own: bool,
+    /// The run that they have left, if its design may be of interest.
+    pub left_run: Option<Rc<PageState>>,
+}
 
 /// The history entry from before the user opened, closed or switched the side panel. Going back to it keeps the run.
 struct PanelEntry {
@@ -44,6 +57,7 @@ thread_local! {
     static SYNCED_URL: RefCell<Option<Fragment>> = const { RefCell::new(None) };
     /// The last URL that was opened, without the changes that the user has made since.
     static ORIGINAL_URL: RefCell<Fragment> = RefCell::default();
+    static TABLE_ARRIVAL: RefCell<Option<TableArrival>> = const { RefCell::new(None) };
     static URL_FOLLOWER: Cell<UrlFollower> = Cell::default();
     /// Whether this is a figure whose story could not be opened.
     static HAS_FIGURE_FAILED: Cell<bool> = const { Cell::new(false) };
@@ -207,6 +221,45 @@ pub fn playground_url() -> Fragment {
 /// Saves the playground's URL for as long as the tab is open.
 pub fn save_playground_url(url: &Fragment) {
     save_url(PLAYGROUND_URL_KEY, url);
+}
+
+/// If `url` is the plain URL of Compare, that of the table which the user had last. Otherwise `url` itself.
+pub fn with_last_table(app: &AppContext, url: Fragment) -> Fragment {
+    if url.place() != SitePlace::Compare || url.has_own_parts() {
+        TABLE_ARRIVAL.take();
+        return url;
+    }
+    let own = platform::kept(TABLE_URL_KEY).filter(|url| !url.is_empty());
+    let own = own.map(|url| Fragment::read(&url));
+    let last = load_url(TABLE_URL_KEY)
+        .filter(|url| !url.is_empty())
+        .or(own.clone());
+    let store = app.store();
+    let is_untouched = store.playground().is_some_and(|value| value.is_untouched());
+    let has_design = !is_untouched && !store.shows_survey && !store.scenario.is_puzzle();
+    TABLE_ARRIVAL.set(Some(TableArrival {
+        is_own: own.is_some() && own == last,
+        left_run: has_design.then_some(store),
+    }));
+    last.map_or(url.clone(), |last| url.moved_to(last.as_str()))
+}
+
+/// Takes what [`with_last_table`] has found out.
+pub fn take_table_arrival() -> Option<TableArrival> {
+    TABLE_ARRIVAL.take()
+}
+
+/// Saves the URL of Compare's table for this tab. The user's own table is kept for later visits, too.
+pub fn save_table_url(url: &Fragment, is_own: bool) {
+    save_url(TABLE_URL_KEY, url);
+    if is_own {
+        platform::keep(TABLE_URL_KEY, url.as_str());
+    }
+}
+
+/// Forgets the user's own table.
+pub fn forget_table_url() {
+    platform::keep(TABLE_URL_KEY, "");
 }
 
 /// The URL of the run that the user has left for the current tool page, if they came from one.

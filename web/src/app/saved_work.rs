@@ -27,8 +27,6 @@ pub fn progress_not_saved_message() -> &'static str {
     tr!("Your progress is not saved, because the browser’s storage is full or blocked.")
 }
 
-/// Stores the title of the story that was open when the scenario draft was typed.
-const SOURCE_TITLE_KEY: &str = "replicascope.scenario-beside";
 /// Stores the stories that the user has written and run, with their comments and formatting.
 const STORIES_KEY: &str = "replicascope.stories";
 /// Stores the runs that the user has tried, by story.
@@ -138,19 +136,6 @@ impl Draft {
             insert(&IS_SAVED, self.key, is_saved);
         }
     }
-}
-
-/// The title of the story that was open when the scenario draft was typed, if any.
-pub fn source_story_title() -> Option<String> {
-    let title = read_tab(SOURCE_TITLE_KEY).unwrap_or_else(|| read_shared(SOURCE_TITLE_KEY));
-    insert(&TAB_CACHE, SOURCE_TITLE_KEY, title.clone());
-    (!title.is_empty()).then_some(title)
-}
-
-/// Saves the title of the story that is open while the scenario draft is typed.
-pub fn save_source_story_title(title: &str) {
-    write_tab(SOURCE_TITLE_KEY, title);
-    platform::keep(SOURCE_TITLE_KEY, title);
 }
 
 /// The user's stories from all tabs, encoded as one string. `web/js/gallery/kept.js` reads them, too.

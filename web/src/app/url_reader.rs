@@ -15,10 +15,11 @@ use controls::links::address::{
 use controls::links::following::UrlFollower;
 use controls::links::host::HostEvent;
 use controls::links::visit::Visit;
+use controls::puzzles::levels;
 use controls::store::{Intent, RunPicture};
 use controls::writing;
 use replication::scenario::Scenario;
-use text::address::{HISTORY_EXAMPLE, PLAYGROUND, Theme};
+use text::address::{HISTORY_EXAMPLE, PLAYGROUND, SitePlace, Theme};
 use text::language::{in_english, sentences};
 use text::tr;
 use yew::Callback;
@@ -56,7 +57,12 @@ pub fn apply_theme_and_language(app: &AppContext) {
 /// Starts to open the run in the current URL. For a page without a run, such as the glossary, this only reports URL errors.
 pub fn open_url(app: &AppContext) {
     let url = platform::fragment();
-    let visit = Visit::of(&url);
+    let visit = if url.place() == SitePlace::Puzzles {
+        let solved = platform::kept(platform::PUZZLES).unwrap_or_default();
+        Visit::of(&url.named(levels::first_open(&solved)))
+    } else {
+        Visit::of(&routing::with_last_table(app, url.clone()))
+    };
     if visit.fragment != url {
         platform::replace_fragment(&visit.fragment);
     }

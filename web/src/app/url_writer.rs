@@ -167,6 +167,11 @@ pub fn current_address(app: &AppContext, at_cursor: bool) -> Address {
     }
 }
 
+/// The story that the open run's URL is based on, unless that has the whole scenario.
+pub fn current_source(app: &AppContext) -> Option<StorySource> {
+    story_source(last_address().story, &app.store().story_text)
+}
+
 /// The story that a new URL is based on. `None` makes the URL contain the whole scenario instead.
 /// The author's `story_text` is preferred if it has formatting or comments to preserve, and is not too long.
 fn story_source(old: StorySource, story_text: &str) -> Option<StorySource> {

@@ -158,12 +158,13 @@ fn grant(
                 _ => picture::STAGE_SELECTOR,
             };
             // By then the page shows what was asked for before.
-            let drawn = move || match picture::export_svg(&app, parts, true) {
-                Ok(svg) => say(&HostEvent::Picture { svg }),
-                Err(_) => say(&HostEvent::Error {
-                    text: "there is no picture of this page".to_owned(),
-                }),
-            };
+            let drawn =
+                move || match picture::export_svg(&app, parts, picture::ExportOptions::of_url()) {
+                    Ok(svg) => say(&HostEvent::Picture { svg }),
+                    Err(_) => say(&HostEvent::Error {
+                        text: "there is no picture of this page".to_owned(),
+                    }),
+                };
             Timeout::new(0, drawn).forget();
         }
         HostRequest::Seek(at) => app.pause_at(at),

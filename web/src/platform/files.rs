@@ -11,6 +11,7 @@ use gloo_events::EventListener;
 use js_sys::{Array, Reflect, Uint8Array};
 use playground::live::ChartDrawing;
 use replication::scenario::Scenario;
+use text::address::Theme;
 use text::language::{in_english, sentences};
 use text::{msg, tr};
 use wasm_bindgen::{JsCast, JsValue};
@@ -18,7 +19,7 @@ use web_sys::{Blob, Element, Event, HtmlAnchorElement, Url};
 use yew::Callback;
 
 use crate::app::context::AppContext;
-use crate::paint::picture::{self, DIAGRAM_SELECTOR, STAGE_SELECTOR};
+use crate::paint::picture::{self, DIAGRAM_SELECTOR, ExportOptions, STAGE_SELECTOR};
 use crate::platform;
 use crate::workers::requests::ExportedRun;
 use crate::workers::worker::{self, Worker};
@@ -98,25 +99,30 @@ pub fn offered() -> impl Iterator<Item = (&'static str, File)> {
     })
 }
 
-/// Has the browser save a file; a picture with its title and what is said of it, if it is to have words. `told` hears how that
-/// went.
-pub fn save(app: &AppContext, file: File, has_words: bool, told: Callback<String>) {
-    let draw = |parts| picture::export_svg(app, parts, has_words);
-    let name = file_name(&app.store().scenario.title);
+/// Has the browser save a file. `scenario` is the story that is shared, and `told` hears how the saving went.
+pub fn save(
+    app: &AppContext,
+    file: File,
+    scenario: &Arc<Scenario>,
+    options: ExportOptions,
+    told: Callback<String>,
+) {
+    let draw = |parts| picture::export_svg(app, parts, options);
+    let name = file_name(&scenario.title);
     let saved = match file {
         File::Svg(parts) => draw(parts).and_then(|svg| save_picture(&svg, &name, false, &told)),
         File::Png(parts) => draw(parts).and_then(|svg| save_picture(&svg, &name, true, &told)),
         File::Gif => {
-            let frames = picture::gif_frames(app, has_words);
-            let theme = if picture::uses_dark_theme(app) {
-                "dark"
-            } else {
-                "light"
-            };
+            let frames = picture::gif_frames(app, options.has_captions);
+            let theme = options.theme.unwrap_or(Theme::Light).name();
             let given = [("data-frames", &*frames), ("data-scheme", theme)];
             paint(&given, &format!("{name}.gif"), &told, encode_for)
         }
-        File::Story => save_text(&in_english(|| story(app)), &format!("{name}.json"), &told),
+        File::Story => save_text(
+            &in_english(|| story(app, scenario)),
+            &format!("{name}.json"),
+            &told,
+        ),
         File::Run(format) => {
             save_run(app, format, name.clone(), told.clone());
             Ok(())
@@ -128,14 +134,8 @@ pub fn save(app: &AppContext, file: File, has_words: bool, told: Callback<String
 }
 
 /// The same for the chart of live traffic.
-pub fn save_chart(
-    app: &AppContext,
-    chart: &ChartDrawing,
-    title: &str,
-    is_png: bool,
-    told: &Callback<String>,
-) {
-    let svg = picture::chart_svg(app, chart, title);
+pub fn save_chart(chart: &ChartDrawing, title: &str, is_png: bool, told: &Callback<String>) {
+    let svg = picture::chart_svg(chart, title);
     if svg
         .and_then(|svg| save_picture(&svg, &file_name(title), is_png, told))
         .is_err()
@@ -163,12 +163,14 @@ fn save_text(text: &str, name: &str, told: &Callback<String>) -> Result<(), JsVa
     Ok(())
 }
 
-/// The scenario as a file. Beside the results of many runs, it is what these runs do.
-fn story(app: &AppContext) -> String {
+/// The shared scenario as a file. Beside the results of many runs, it is what these runs do.
+fn story(app: &AppContext, shared: &Arc<Scenario>) -> String {
     let store = app.store();
-    let surveyed = SURVEYED.with_borrow(|scenario| Some(scenario.as_ref()?.to_text()));
-    let surveyed = surveyed.filter(|_| store.shows_survey);
-    surveyed.unwrap_or_else(|| store.scenario_text())
+    match SURVEYED.with_borrow(Option::clone) {
+        Some(surveyed) if store.shows_survey => surveyed.to_text(),
+        _ if Arc::ptr_eq(shared, &store.scenario) => store.scenario_text(),
+        _ => shared.to_text(),
+    }
 }
 
 /// Has the browser save the whole run. `told` hears how that went.

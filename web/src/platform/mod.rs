@@ -24,6 +24,8 @@ const THEME_KEY: &str = "replicascope.theme";
 pub const FLOW: &str = "replicascope.flow";
 /// The stories that were played to their end, by the names of their files.
 pub const SEEN: &str = "replicascope.seen";
+/// Where the browser keeps the solved puzzles.
+pub const PUZZLES: &str = "replicascope.puzzles";
 
 // `web/js/page/boot.js` has these.
 #[wasm_bindgen]

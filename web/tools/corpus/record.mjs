@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { chromium, expect } from '@playwright/test';
-import { choose, drawFrames, editor, openEditor, openInPlayer, paste, typed } from '../../e2e/helpers.mjs';
+import { choose, drawFrames, editor, openRunInEditor, openInPlayer, paste, typed } from '../../e2e/helpers.mjs';
 import { ARGUMENTS, executablePath } from '../chromium.mjs';
 import { serve } from '../server.mjs';
 import { COMMANDS, CORRECTED, LIVE, PLAYGROUND, SITUATIONS, storiesOf } from './cases.mjs';
@@ -63,8 +63,7 @@ async function visit(/** @type {string} */ address) {
 /** The fingerprint of the run that the release opens for an address. */
 async function fingerprintAt(/** @type {string} */ address) {
   await visit(address);
-  await openEditor(page);
-  await page.getByRole('button', { name: 'Text of the last run' }).click();
+  await openRunInEditor(page);
   await expect.poll(() => typed(page)).toMatch(/^\{/);
   // With a `--set`, the exit code does not depend on `expect`.
   return JSON.parse(cli('run - --json --set /title=T', await typed(page))).fingerprint;

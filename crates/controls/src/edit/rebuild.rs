@@ -72,17 +72,12 @@ fn dropped_entries_notice(before: &Scenario, after: &Scenario) -> String {
 }
 
 /// The user's newest scenario with this protocol. Failing that, single-leader and multi-leader stand in for each other,
-/// and last of all any protocol does. The designs of a Compare link count as older than every branch.
+/// and last of all any protocol does.
 fn closest_earlier_scenario(state: &PageState, protocol: ProtocolKind) -> Option<&Scenario> {
-    let designs = state.compared_designs.iter().map(|design| (design, None));
-    let branches = state.branches.all().iter();
-    let branches = branches.map(|branch| (&branch.scenario, Some(branch.id)));
-    let (closest, _) = designs
-        .chain(branches)
-        .max_by_key(|(scenario, branch_id)| {
-            let other = scenario.structure.kind;
-            let both_have_leaders = ![other, protocol].contains(&ProtocolKind::Leaderless);
-            (other == protocol, both_have_leaders, *branch_id)
-        })?;
-    Some(closest)
+    let closest = state.branches.all().iter().max_by_key(|branch| {
+        let other = branch.scenario.structure.kind;
+        let both_have_leaders = ![other, protocol].contains(&ProtocolKind::Leaderless);
+        (other == protocol, both_have_leaders, branch.id)
+    })?;
+    Some(&closest.scenario)
 }

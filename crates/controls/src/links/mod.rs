@@ -2,5 +2,7 @@
 
 pub mod address;
 pub mod following;
+pub mod history;
 pub mod host;
+pub mod sharing;
 pub mod visit;

@@ -30,6 +30,12 @@ pub fn mark_of(kept: &str, level: &str) -> Option<Grade> {
     })
 }
 
+/// The first level that is not solved, or else the first of all.
+pub fn first_open(kept: &str) -> &'static str {
+    let open = LEVELS.iter().find(|level| mark_of(kept, level).is_none());
+    open.unwrap_or(&LEVELS[0])
+}
+
 /// What the browser keeps after a level was solved. A better mark stays.
 pub fn with_mark(kept: &str, level: &str, mark: Grade) -> String {
     let star = match mark_of(kept, level).max(Some(mark)) {

@@ -1,5 +1,7 @@
 //! What visitors write, as the browser keeps it: several texts in one string.
 
+use text::language::UNTITLED;
+
 use crate::links::address::{Address, StorySource};
 use crate::store::PageState;
 use crate::writing;
@@ -11,6 +13,10 @@ const BETWEEN: char = '\0';
 pub const SHOWN_BYTES: usize = 256 << 10;
 /// The same in lines. Each costs as much as fifty bytes.
 const SHOWN_LINES: usize = 5_000;
+
+/// How many lines, and how many characters of them, stand for a story without a title.
+const NAME_LINES: usize = 4;
+const NAME_CHARS: usize = 120;
 
 /// Whether a text is too long for a box.
 pub fn is_long(text: &str) -> bool {
@@ -82,6 +88,44 @@ pub struct Own<'a> {
     pub text: &'a str,
 }
 
+impl Own<'_> {
+    /// Its title, or else its first lines. `web/js/gallery/kept.js` has the same rule.
+    pub fn name(&self) -> String {
+        if self.has_title() {
+            return self.title.to_owned();
+        }
+        let lines = self
+            .text
+            .lines()
+            .map(str::trim)
+            .filter(|line| !line.is_empty());
+        let start = Vec::from_iter(lines.take(NAME_LINES)).join(" · ");
+        start.chars().take(NAME_CHARS).collect()
+    }
+
+    /// Whether it is the same text, or the same with a title in place of none.
+    fn replaces(&self, old: &Own) -> bool {
+        let is_title = |line: &&str| line.trim_start().starts_with("title ");
+        let untitled = self.text.lines().filter(|line| !is_title(line));
+        self.text == old.text || !old.has_title() && untitled.eq(old.text.lines())
+    }
+
+    fn has_title(&self) -> bool {
+        self.title != UNTITLED && !self.title.trim().is_empty()
+    }
+}
+
+/// Without the earlier versions: those with the title of a newer story.
+pub fn newest_versions<'a>(stories: &'a [Own<'a>]) -> Vec<&'a Own<'a>> {
+    let mut newest: Vec<&Own> = Vec::new();
+    for story in stories {
+        if !story.has_title() || newest.iter().all(|newer| newer.title != story.title) {
+            newest.push(story);
+        }
+    }
+    newest
+}
+
 /// The visitor's own stories, the newest first.
 pub fn stories(kept: &str) -> Vec<Own<'_>> {
     let read = |story| {
@@ -101,7 +145,7 @@ pub fn stories(kept: &str) -> Vec<Own<'_>> {
 pub fn with_story(kept: &str, new: Own) -> String {
     let title = new.title.replace('\n', " ");
     let mut all = format!("{title}\n{}\n{}", new.address, new.text);
-    for old in stories(kept).into_iter().filter(|old| old.text != new.text) {
+    for old in stories(kept).into_iter().filter(|old| !new.replaces(old)) {
         all += &format!("{BETWEEN}{}\n{}\n{}", old.title, old.address, old.text);
     }
     all

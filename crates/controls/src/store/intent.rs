@@ -78,8 +78,6 @@ pub enum Intent {
     SetExam(bool),
     /// Sets where the runs that open from now on are displayed.
     SetFrontend(Frontend),
-    /// Stores the designs (variants of the scenario) that a link to the Compare page has brought.
-    SetComparedDesigns(Vec<Arc<Scenario>>),
     /// Stores the rates that a worker has measured for a batch of seeds.
     AddRates(Batch, Box<Rates>),
 

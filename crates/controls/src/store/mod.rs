@@ -97,8 +97,8 @@ pub struct PageState {
     pub comparison: Option<Comparison>,
     /// Whether the survey is shown in place of the run: the page "Compare", with statistics over many seeds.
     pub shows_survey: bool,
-    /// The designs (variants of the scenario) that a link to the Compare page has brought.
-    pub compared_designs: Vec<Arc<Scenario>>,
+    /// In Compare: the branch with which the current design was selected. The branches before it are those of other designs.
+    design_branch: u32,
     /// The revision at which the user last asked to see the stage, by playing, going to a violation or opening a run.
     /// Only a change of this number may scroll the page.
     pub scroll_revision: u32,
@@ -200,7 +200,7 @@ impl PageState {
             is_exam: false,
             comparison: None,
             shows_survey: false,
-            compared_designs: Vec::new(),
+            design_branch: 0,
             scroll_revision: 0,
             notice: Notice::default(),
             notice_at: SimTime::ZERO,
@@ -223,6 +223,15 @@ impl PageState {
         }
         let own = self.own_round.as_ref().map(|own| &own.playground);
         own.or(self.run.playground.as_ref())
+    }
+
+    /// The branch to which Undo returns. In Compare, it undoes only changes of the current design.
+    pub fn undo_target(&self) -> Option<u32> {
+        let is_selected = self.shows_survey && self.branches.current().id == self.design_branch;
+        self.branches
+            .parent()
+            .filter(|_| !is_selected)
+            .map(|parent| parent.id)
     }
 
     /// Whether the playground is on the screen.

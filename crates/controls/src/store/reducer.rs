@@ -10,7 +10,7 @@ use text::{tr, trn};
 
 use super::{
     Branch, Branches, Drag, Intent, NewRun, NewStory, NextRun, Notice, OpenRun, Overlay, OwnRound,
-    PageState, PanelTab, Playback, RunPicture, StopReason,
+    PageState, PanelTab, Playback, RunPicture, SliderId, StopReason,
 };
 
 /// The most records that a fork copies. A longer run is simulated again in slices, because copying it would block the page.
@@ -61,6 +61,9 @@ impl PageState {
                 self.notice = notice;
                 self.notice_at = self.traffic_time();
                 self.open_run(run, previous.continues_drag(drag.as_ref()));
+                if drag == Some(SliderId::Designs) {
+                    self.design_branch = self.branches.current().id;
+                }
                 self.playback = playback;
                 self.held_event = held_event;
                 self.drag = drag.map(Drag::after_move);
@@ -134,6 +137,7 @@ impl PageState {
                     self.panel = None;
                 }
                 self.shows_survey = shows_survey;
+                self.design_branch = self.branches.current().id;
             }
             Intent::Compare(comparison) => {
                 self.leave_view();
@@ -141,7 +145,6 @@ impl PageState {
             }
             Intent::SetExam(is_exam) => self.is_exam = is_exam,
             Intent::SetFrontend(frontend) => self.frontend = frontend,
-            Intent::SetComparedDesigns(designs) => self.compared_designs = designs,
             Intent::AddRates(batch, rates) => Rc::make_mut(&mut self.rates).add(&batch, *rates),
 
             Intent::RestoreBranches(branches, story_text) => {
@@ -237,7 +240,6 @@ impl PageState {
         self.panel = None;
         self.comparison = None;
         self.shows_survey = false;
-        self.compared_designs.clear();
     }
 
     /// Opens the run of a branch. A fork starts from a copy of the previous run at its cursor.

@@ -8,6 +8,7 @@ use replication::scenario::limits::RUN_MS;
 use replication::scenario::{
     ClientPlan, Does, Intervention, ProtocolKind, Scenario, Scripted, Target,
 };
+use scene::quantity::duration;
 use serde_json::{Value as Json, json};
 use text::tr;
 
@@ -38,9 +39,14 @@ impl WorldFault {
         }
     }
 
-    /// What the page calls it.
-    pub fn name(self) -> &'static str {
-        scene_name(self.situation())
+    /// What happens to a design with these settings, and when, as a part of a sentence.
+    pub(super) fn short_meaning(self, settings: &Scenario) -> String {
+        let time = duration(settings.limits.time.0 / 2);
+        match self {
+            WorldFault::Nothing => tr!(context: "fault", "none").to_owned(),
+            WorldFault::Crash => tr!("the leader (or else the first replica) crashes at {time}"),
+            WorldFault::Split => tr!("one replica and one client are cut off at {time}"),
+        }
     }
 
     /// What exactly happens.
@@ -122,9 +128,18 @@ impl Lab {
         self.fault
     }
 
+    /// What the page calls a fault. In a story with events of its own, something fails even if no fault is added.
+    pub fn fault_name(&self, fault: WorldFault) -> &'static str {
+        if fault == WorldFault::Nothing && self.world().has_events() {
+            tr!("As in the story")
+        } else {
+            scene_name(fault.situation())
+        }
+    }
+
     /// Has this fail in each run. All runs start again.
     pub fn fail(&mut self, fault: WorldFault) {
-        self.fault = fault;
+        (self.fault, self.is_edited) = (fault, true);
         for place in 0..self.lines.len() {
             self.start_again(place, &Arc::clone(&self.lines[place].settings));
         }

@@ -1,76 +1,135 @@
-//! Which designs are compared, and what they are called. A line keeps its place, whatever is changed in it.
+//! Which designs are compared. A line keeps its place, whatever is changed in it.
 
 use std::sync::Arc;
 
-use replication::primitives::time::SimTime;
 use replication::scenario::presets::{Preset, presets};
 use replication::scenario::{ClientPlan, Does, Scenario};
+use replication::survey::SeedSet;
 use serde_json::Value as Json;
-use text::language::{in_english, reworded, title};
-use text::tr;
+use text::language::in_english;
+use text::{tr, trn};
 
-use super::real_systems::SYSTEMS;
-use super::{LINES_MAX, Lab, Line, first_runs, has_same_runs, without_words};
-use crate::editing::presets::{on_its_kind, unchanged_preset};
-use crate::store::PageState;
-
-/// The longest name of a line, in characters.
-const NAME_CHARS: usize = 80;
+use super::names::{Design, NAME_CHARS, label_of, name_after_change, reads_named};
+use super::{LINES_MAX, Lab, Line, WorldFault, first_runs, has_same_runs, without_words};
+use crate::editing::presets::on_its_kind;
 
 impl Lab {
-    /// Makes the visitor's run the current design. If it is a new one, its figures open. It joins the other lines if they
-    /// are of its story, or if the visitor has added one. Otherwise it stands alone, and no fault is added.
-    pub fn arrive(&mut self, run: &Arc<Scenario>, name: &str) {
-        let settings = self.without_fault(run).unwrap_or_else(|| Arc::clone(run));
+    /// Makes the visitor's run the current design, and its surroundings the world. If it is a new design, its figures open.
+    /// The other lines stay if they are of its story, or if somebody has chosen them.
+    pub fn arrive(&mut self, run: &Arc<Scenario>, design: Design) {
+        let example = self.without_fault(run);
+        let is_example = example.is_some();
+        let settings = example.unwrap_or_else(|| Arc::clone(&design.scenario));
         self.in_store = Some(Arc::clone(run));
         let is_it = |line: &Line| has_same_runs(&line.settings, &settings);
         if self.lines.get(self.current).is_some_and(is_it) {
             return;
         }
-        if let Some(place) = self.lines.iter().position(is_it) {
-            self.current = place;
+        if let Some(index) = self.lines.iter().position(is_it) {
+            self.current = index;
             return;
         }
-        let mut lines = self.lines.iter();
-        let is_of_story = lines.any(|line| line.settings.title == run.title);
-        if self.lines.len() < 2 || !(is_of_story || self.is_built) {
-            *self = self.emptied(run);
-            self.push(run, name, None);
-        } else {
-            if !self.has_room() {
-                self.lines.remove(self.current);
-            }
-            self.push(&settings, name, None);
+        let is_of_story = self
+            .lines
+            .iter()
+            .any(|line| line.settings.title == run.title);
+        if self.lines.len() < 2 || !(is_of_story || self.is_edited || self.is_from_link) {
+            *self = self.emptied(&settings);
+            self.in_store = Some(Arc::clone(run));
+        } else if !is_of_story && !is_example {
+            self.fail(WorldFault::Nothing);
         }
-        self.current = self.lines.len() - 1;
+        self.adopt_world_of(&settings);
         self.unfolded.figures = true;
+        let design = Design {
+            scenario: settings,
+            ..design
+        };
+        match self.index_of(&design.scenario) {
+            Some(index) => self.current = index,
+            None if self.has_room() => {
+                let line = self.line_of_design(&design, None);
+                self.lines.push(line);
+                self.current = self.lines.len() - 1;
+            }
+            None => self.offered = Some(design),
+        }
     }
 
-    /// If the panel has changed the settings in the store, the current line gets them, and a name that says so.
+    /// Offers the design of the run that the visitor came from as a line, in the world as it is. If they have changed its
+    /// settings, and there is room, it is added at once.
+    pub fn offer(&mut self, design: Design) {
+        let placed = self.world().place(&design.scenario);
+        let is_new = placed.is_ok_and(|placed| self.index_of(&placed).is_none());
+        let is_wanted = design.is_changed;
+        self.offered = is_new.then_some(design);
+        if is_wanted {
+            // Without room, the offer stays.
+            _ = self.accept_offer();
+        }
+    }
+
+    /// The design that [`Lab::accept_offer`] would add.
+    pub fn offered(&self) -> Option<&Design> {
+        self.offered.as_ref()
+    }
+
+    /// Adds the offered design as the last line.
+    ///
+    /// # Errors
+    /// If the table is full, or the design does not fit the world.
+    pub fn accept_offer(&mut self) -> Result<(), String> {
+        let Some(design) = self.offered.clone() else {
+            return Ok(());
+        };
+        if !self.has_room() {
+            return Err(trn!(
+                LINES_MAX,
+                "The table has room for {most} design. Remove one first.",
+                "The table has room for {most} designs. Remove one first.",
+                most = LINES_MAX
+            ));
+        }
+        let scenario = self.world().place(&design.scenario)?;
+        let line = self.line_of_design(&Design { scenario, ..design }, first_runs());
+        self.insert(self.lines.len(), line);
+        self.offered = None;
+        Ok(())
+    }
+
+    /// If the panel has changed the settings in the store, the current line gets them, and a name that says so. A change of
+    /// the network or the clients applies to all lines, and is no part of a name.
     pub fn follow(&mut self, settings: &Arc<Scenario>) {
         let known = self.in_store.replace(Arc::clone(settings));
         if known.is_none_or(|known| has_same_runs(&known, settings)) {
             return;
         }
-        let line = &mut self.lines[self.current];
-        let (_, before) = &line.origin;
-        let other = Preset::of(&settings.document);
-        let other = other.filter(|preset| before.preset_name() != Some(&preset.id));
+        self.is_edited = true;
         let kind = settings.structure.kind;
-        let another = match other {
-            Some(preset) => Some(preset.name),
-            None => (kind != before.structure.kind).then(|| scene::protocol_words(kind).to_owned()),
-        };
-        if let Some(name) = another {
-            line.origin = (name, Arc::clone(settings));
+        // Another kind of system brings delays and regions that the visitor has not asked for.
+        let is_other_kind = kind != self.lines[self.current].settings.structure.kind;
+        let placed = self.world().place(settings).ok().filter(|_| is_other_kind);
+        let settings = &placed.unwrap_or_else(|| Arc::clone(settings));
+        if !has_same_runs(&self.lines[self.current].settings, settings) {
+            self.start_again(self.current, settings);
         }
-        let (name, before) = &line.origin;
-        let named = |name: &str| match has_same_runs(before, settings) {
-            true => name.to_owned(),
-            false => with_change(name, crate::knobs::change_name(before, settings, (0, 0))),
-        };
-        (line.name, line.label) = (in_english(|| named(name)), named(&label_of(name)));
-        self.start_again(self.current, settings);
+        self.adopt_world_of(settings);
+        if self.lines[self.current].is_named {
+            return;
+        }
+
+        let (mut name, mut before) = self.lines[self.current].origin.clone();
+        let preset = Preset::of(&settings.document);
+        if let Some(preset) = preset.filter(|preset| before.preset_name() != Some(&preset.id)) {
+            (name, before) = (preset.name, Arc::clone(settings));
+        } else if kind != before.structure.kind {
+            (name, before) = (scene::protocol_words(kind).to_owned(), Arc::clone(settings));
+        }
+        let before = self.world().place(&before).unwrap_or(before);
+        let line = &mut self.lines[self.current];
+        line.name = in_english(|| name_after_change(&name, &before, settings));
+        line.label = name_after_change(&label_of(&name), &before, settings);
+        line.origin = (name, before);
     }
 
     /// The current settings, if the store does not have them yet. The caller must open them.
@@ -90,7 +149,8 @@ impl Lab {
     /// # Errors
     /// If the system does not fit the story. Then nothing changes.
     pub fn choose(&mut self, place: usize, preset: &Preset) -> Result<(), String> {
-        self.lines[place] = self.line_of(preset)?;
+        self.lines[place] = self.line_of(preset, &preset.name)?;
+        self.is_edited = true;
         Ok(())
     }
 
@@ -107,7 +167,9 @@ impl Lab {
         let mut others = presets();
         let known = self.lines.iter().filter_map(|line| line.preset.as_ref());
         others.retain(|other| known.clone().all(|known| known.system != other.system));
-        let line = others.iter().find_map(|preset| self.line_of(preset).ok());
+        let line = others
+            .iter()
+            .find_map(|preset| self.line_of(preset, &preset.name).ok());
         let line = line.ok_or(tr!(
             "No other real system fits this story. Copy a design instead."
         ))?;
@@ -136,15 +198,18 @@ impl Lab {
     pub fn remove(&mut self, place: usize) {
         if self.lines.len() > 1 {
             self.lines.remove(place);
+            self.is_edited = true;
             self.current -= usize::from(self.current > place || self.current == self.lines.len());
         }
     }
 
     /// Gives a line another name.
     pub fn rename(&mut self, place: usize, name: &str) {
+        self.is_edited = true;
         let line = &mut self.lines[place];
         line.name = name.chars().take(NAME_CHARS).collect();
         line.label.clone_from(&line.name);
+        line.is_named = true;
         line.origin = (line.name.clone(), Arc::clone(&line.settings));
     }
 
@@ -163,6 +228,7 @@ impl Lab {
         let document = &self.lines[place].settings.document;
         if let Some(name) = document["reads"]["paths"][0]["name"].as_str() {
             self.rename(place, &reads_named(name));
+            self.lines[place].is_named = false;
         }
     }
 
@@ -197,51 +263,36 @@ impl Lab {
         if self.has_room() {
             self.lines.insert(place, line);
             self.current += usize::from(self.current >= place);
-            self.is_built = true;
+            self.is_edited = true;
         }
     }
 
-    /// A real system in the world of the other lines. It gets a failover tool if it needs one.
-    fn line_of(&mut self, preset: &Preset) -> Result<Line, String> {
-        let settings = on_its_kind(&preset.clone().with_failover_tool(), &self.base_for(preset));
-        let settings = without_words(Arc::new(settings.map_err(|error| error.to_string())?));
-        Ok(self.line(&settings, &preset.name, first_runs()))
+    /// The line that has these settings.
+    fn index_of(&self, settings: &Scenario) -> Option<usize> {
+        let mut lines = self.lines.iter();
+        lines.position(|line| has_same_runs(&line.settings, settings))
     }
-}
 
-/// The name of the visitor's run as a design: that of its preset or the title of its story, and the last change.
-pub fn name_of(store: &PageState) -> String {
-    let (scenario, branches) = (&store.scenario, &store.branches);
-    let document = scenario.in_force(SimTime(u64::MAX));
-    if let Some(preset) = unchanged_preset(&document) {
-        return preset.name;
-    }
-    let name = Preset::of(&document).map_or_else(|| scenario.title.clone(), |preset| preset.name);
-    match branches.parent() {
-        Some(_) => with_change(&label_of(&name), branches.current().name.clone()),
-        None => name,
-    }
-}
-
-/// The name of a line for one kind of read.
-fn reads_named(name: &str) -> String {
-    tr!("reads of “{name}”", name = text::language::name(name))
-}
-
-/// The name of settings after a change: "Cassandra: W = 2". If that is too long, the change is cut short.
-fn with_change(name: &str, change: String) -> String {
-    reworded(&tr!("{name}: {change}"), &|whole| {
-        if whole.chars().count() <= NAME_CHARS {
-            return whole.to_owned();
+    fn line_of_design(&mut self, design: &Design, first: Option<SeedSet>) -> Line {
+        Line {
+            label: design.label.clone(),
+            origin: design.origin.clone(),
+            ..self.line(&design.scenario, &design.name, first)
         }
-        whole.chars().take(NAME_CHARS - 1).chain(['…']).collect()
-    })
-}
+    }
 
-/// The name of a design as it is shown. That of a real system or of a shipped story is translated.
-pub(super) fn label_of(name: &str) -> String {
-    let is_system = text::language::is_translating()
-        && (SYSTEMS.iter().any(|(_, it)| *it == name)
-            || presets().iter().any(|it| it.name == name));
-    if is_system { tr(name) } else { title(name) }.to_owned()
+    /// A real system in the world. It gets a failover tool if it needs one.
+    pub(super) fn line_of(&mut self, preset: &Preset, name: &str) -> Result<Line, String> {
+        let base = self.base.as_ref().expect("a lab with lines has a base");
+        // The regions decide how many replicas a system needs. The script is the world's, whatever the preset does with it.
+        let base = self
+            .world()
+            .place(base)
+            .unwrap_or_else(|_| Arc::clone(base));
+        let design = (base.with("/script", Json::Array(Vec::new())))
+            .and_then(|base| on_its_kind(&preset.clone().with_failover_tool(), &base))
+            .map_err(|error| error.to_string())?;
+        let settings = without_words(self.world().place(&Arc::new(design))?);
+        Ok(self.line(&settings, name, first_runs()))
+    }
 }

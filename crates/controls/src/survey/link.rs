@@ -5,11 +5,11 @@
 
 use std::sync::Arc;
 
-use replication::scenario::Scenario;
+use replication::scenario::{ProtocolKind, Scenario};
 use replication::survey::SeedSet;
 use serde_json::{Value as Json, json};
 
-use super::{LINES_MAX, Lab, Line, RUNS, Unfolded, WorldFault};
+use super::{LINES_MAX, Lab, Line, RUNS, Unfolded, World, WorldFault};
 use crate::links::address::{pack, unpack};
 
 /// The version that is written, and the newest that is read. Version 1 has `crashes` in place of `fault`. It has no `base`
@@ -44,6 +44,7 @@ impl Lab {
             "current": current.map_or("", |line| &line.name), "place": self.current,
             "seeds": current.map(|line| seeds(line, is_going)),
             "base": self.base.as_ref().map(|base| &base.document),
+            "named": Vec::from_iter(self.lines.iter().map(|line| line.is_named)),
             "figures": figures, "details": details, "assumptions": assumptions,
         });
         pack(&link.to_string())
@@ -88,13 +89,59 @@ impl Lab {
         let place = link["place"].as_u64().unwrap_or(u64::MAX);
         lab.current = place.min(lab.lines.len() as u64) as usize;
         lab.lines.insert(lab.current, line);
+        for (index, line) in lab.lines.iter_mut().enumerate() {
+            line.is_named = link["named"][index] == true;
+        }
         lab.base = Some(match &link["base"] {
             Json::Null => Arc::clone(&lab.lines[0].settings),
             base => read(base)?,
         });
+        lab.find_world();
         lab.is_from_link = true;
         *self = lab;
         Ok(())
+    }
+
+    /// Takes the world from the lines of a link. In a link of release 1.5 or earlier, they may differ.
+    ///
+    /// Those releases put many leaders on several continents, although all other designs stood in one place. Such a line is
+    /// corrected. Any other difference was its author's choice, and stays until the visitor removes it.
+    fn find_world(&mut self) {
+        let is_in_one_place = |line: &Line| line.settings.structure.regions == 1;
+        let has_one_place = self.lines.iter().any(is_in_one_place)
+            && self
+                .base
+                .as_ref()
+                .is_some_and(|base| base.structure.regions == 1);
+        let is_misplaced = |line: &Line| {
+            let network = &line.settings.document["network"];
+            has_one_place
+                && line.settings.structure.kind == ProtocolKind::MultiLeader
+                && network
+                    .get("distances")
+                    .or(network.get("distance_ms"))
+                    .is_none()
+        };
+        let others = self.lines.iter().rev();
+        let mut world: Option<World> = None;
+        for line in others
+            .chain([&self.lines[self.current]])
+            .filter(|line| !is_misplaced(line))
+        {
+            world
+                .get_or_insert_with(|| World::of(&line.settings))
+                .follow(&line.settings);
+        }
+        self.world = world;
+        for index in 0..self.lines.len() {
+            let line = &self.lines[index];
+            if is_misplaced(line)
+                && let Ok(placed) = self.world().place(&line.settings)
+            {
+                self.start_again(index, &placed);
+            }
+            self.lines[index].is_in_world = self.world().holds(&self.lines[index].settings);
+        }
     }
 }
 
@@ -127,6 +174,7 @@ fn first_seeds(of: &Json) -> Option<SeedSet> {
 
 #[cfg(test)]
 mod tests {
+    use replication::scenario::presets::Preset;
     use trials::shipped;
 
     use super::*;
@@ -251,6 +299,29 @@ mod tests {
         assert_eq!(there.lines()[0].name, "from the leader");
         let policy = there.lines()[0].settings.document.pointer("/reads/policy");
         assert_eq!(policy, Some(&"leader".into()));
+    }
+
+    #[test]
+    fn an_old_link_gets_its_many_leaders_back_from_other_continents_and_keeps_chosen_differences() {
+        let galera =
+            crate::editing::presets::on_its_kind(&Preset::named("galera").unwrap(), &story());
+        let slow = story().with("/network/replication_lag_ms", 900.into());
+        let kept = [galera, slow]
+            .map(|design| json!({ "name": "A", "scenario": design.unwrap().document }));
+        let link =
+            json!({ "version": 2, "fault": "nothing", "kept": kept, "base": story().document });
+        let mut lab = opened(&pack(&link.to_string()));
+        let in_world = |lab: &Lab| Vec::from_iter(lab.lines().iter().map(|line| line.is_in_world));
+        assert_eq!(
+            lab.lines()[0].settings.document["network"]["distance_ms"],
+            0
+        );
+        assert_eq!(
+            lab.lines()[1].settings.document["network"]["replication_lag_ms"],
+            900
+        );
+        assert_eq!(in_world(&lab), [true, false, true]);
+        assert_eq!((lab.share_world(), in_world(&lab)), (Ok(()), vec![true; 3]));
     }
 
     #[test]

@@ -1,20 +1,21 @@
-//! Compares designs in one world: many runs of each, with the same lag, the same traffic and the same fault.
+//! Compares designs in one world: many runs of each, with the same network, the same workload and the same fault.
 //!
 //! A lab has a line for each design. One of them is the current one: the page's store has its settings, so the panel can
 //! change them. The lab does not make the runs itself: the caller asks for a [`SeedBatch`] and brings the result.
 
-mod conditions;
 mod control_names;
+mod dials;
 mod faults;
 mod lines;
 mod link;
+mod names;
 mod real_systems;
 mod settings;
 #[cfg(test)]
 mod tests;
+mod world;
 
 use std::iter;
-use std::mem::discriminant;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -24,15 +25,17 @@ use replication::scenario::presets::Preset;
 use replication::scenario::{ProtocolKind, Scenario};
 use replication::survey::{Asked, SeedSet, Survey, Surveyor};
 use replication::warning::beyond_the_model;
-use text::{msg, tr, trn};
+use text::trn;
 
 use crate::edit::story::without_narration;
+use crate::store::PageState;
 
-pub use conditions::WorldDial;
 pub use control_names::control_name;
+pub use dials::WorldDial;
 pub use faults::WorldFault;
-pub use lines::name_of;
+pub use names::Design;
 pub use settings::{Note, settings};
+use world::World;
 
 /// How many designs can be compared.
 pub const LINES_MAX: usize = 6;
@@ -45,13 +48,6 @@ const BATCH_MS: f64 = 100.0;
 /// These fields do not change what a survey finds: it has seeds of its own, and needs no story.
 const WITHOUT_EFFECT: [&str; 4] = ["seed", "story", "narration", "expect"];
 
-/// Warnings next to runs that are of another story than the first ones, or have other events.
-const OTHER_PEOPLE: &str = msg!("Other people read and write in these runs.");
-const OTHER_LENGTH: &str =
-    msg!("These runs have another length, so don’t compare how many writes and reads fail.");
-const OTHER_SCRIPT: &str =
-    msg!("Other things happen in these runs: their script is not that of the first design.");
-
 /// A design, and the results of many runs with it.
 pub struct Line {
     /// Its number, which no other line has ever had. It changes when the runs start again.
@@ -60,6 +56,8 @@ pub struct Line {
     pub name: String,
     /// The name as it is shown. Only `name` is put into a link, or compared with the name of a preset.
     pub label: String,
+    /// Whether the visitor has typed its name. Then no change of its settings changes that.
+    is_named: bool,
     /// The real system that has these settings, if there is one.
     pub preset: Option<Preset>,
     /// What to say if its preset does not count as measured.
@@ -70,6 +68,8 @@ pub struct Line {
     settings: Arc<Scenario>,
     /// The name and the settings before the panel changed them.
     origin: (String, Arc<Scenario>),
+    /// Whether the settings are in the lab's world. Those of an old link may not be.
+    is_in_world: bool,
     /// The scenario that is run: the settings, with the fault of the world.
     pub scenario: Arc<Scenario>,
     /// The results so far.
@@ -118,8 +118,12 @@ pub struct Lab {
     base: Option<Arc<Scenario>>,
     /// The settings that the page's store has, as far as the lab knows.
     in_store: Option<Arc<Scenario>>,
-    /// Whether the visitor has added a line. Then the lines stay when another story arrives.
-    is_built: bool,
+    /// What all lines meet. `None` until there is a line.
+    world: Option<World>,
+    /// The design of the run that the visitor came from, as long as it is not in the table.
+    offered: Option<Design>,
+    /// Whether the visitor has changed the table.
+    is_edited: bool,
     /// Whether the runs are still those that a link has named.
     is_from_link: bool,
     /// Batches that were handed out and given back without a result.
@@ -143,12 +147,29 @@ impl Lab {
         self.current
     }
 
+    /// Whether the table is the visitor's own work, which a later visit should find again.
+    pub fn is_own(&self) -> bool {
+        self.is_edited && self.lines.len() > 1
+    }
+
+    /// Call this when the visitor has opened the table by its place in the site, and not by a link. `is_own` says that they made
+    /// it on an earlier visit. The design of the run that they have left is offered as a line.
+    pub fn welcome(&mut self, is_own: bool, left_run: Option<&PageState>) {
+        self.is_edited |= is_own;
+        self.is_from_link = false;
+        self.offered = None;
+        if let Some(left_run) = left_run {
+            self.offer(Design::of(left_run));
+        }
+    }
+
     /// An empty lab for this scenario, which the store has. Results that are on their way can't be taken for its own.
     fn emptied(&self, scenario: &Arc<Scenario>) -> Lab {
         Lab {
             next_id: self.next_id,
             base: Some(Arc::clone(scenario)),
             in_store: Some(Arc::clone(scenario)),
+            world: Some(World::of(scenario)),
             ..Lab::default()
         }
     }
@@ -161,7 +182,9 @@ impl Lab {
         Line {
             id: self.next_id,
             name: name.to_owned(),
-            label: lines::label_of(name),
+            label: names::label_of(name),
+            is_named: false,
+            is_in_world: self.world().holds(settings),
             caveat: RealSystem::caveat(settings),
             beyond_the_model: beyond_the_model(&scenario),
             preset: crate::editing::presets::unchanged_preset(&settings.document),
@@ -190,6 +213,7 @@ impl Lab {
         let (name, origin) = (old.name.clone(), old.origin.clone());
         self.lines[place] = Line {
             label: old.label.clone(),
+            is_named: old.is_named,
             origin,
             ..self.line(settings, &name, first_runs())
         };
@@ -295,34 +319,14 @@ impl Line {
         (self.survey.seeds.len(), of)
     }
 
+    /// The real system from whose preset its settings were made.
+    pub fn system(&self) -> Option<String> {
+        Preset::of(&self.settings.document).map(|preset| preset.system)
+    }
+
     /// Whether its replicas lag behind a leader. Without one, the field for the lag is the delay of a message.
     pub fn has_lag(&self) -> bool {
         has_lag(&self.settings)
-    }
-
-    /// Why the numbers of this line can't be compared with those of another one, if something else than the settings
-    /// differs.
-    pub fn warning(&self, other: &Line) -> Option<&'static str> {
-        let names = |line: &Line| {
-            let clients = line.scenario.clients.iter();
-            clients.fold(String::new(), |names, client| names + &client.name + "\n")
-        };
-        // The names of replicas may differ.
-        let script = |line: &Line| -> Vec<_> {
-            let entries = line.settings.script.iter();
-            entries
-                .map(|entry| (entry.at, discriminant(&entry.does)))
-                .collect()
-        };
-        if names(self) != names(other) {
-            Some(tr(OTHER_PEOPLE))
-        } else if script(self) != script(other) {
-            Some(tr(OTHER_SCRIPT))
-        } else if self.settings.limits.time != other.settings.limits.time {
-            Some(tr(OTHER_LENGTH))
-        } else {
-            None
-        }
     }
 
     /// Whether these runs are as long as those of another line.

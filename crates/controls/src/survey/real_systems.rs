@@ -6,8 +6,7 @@ use replication::scenario::Scenario;
 use replication::scenario::presets::presets;
 use text::msg;
 
-use super::{Lab, WorldFault, first_runs};
-use crate::editing::presets::on_its_kind;
+use super::{Lab, WorldFault};
 
 /// Their presets and names. Each of them pays another price.
 pub(super) const SYSTEMS: [(&str, &str); 4] = [
@@ -31,9 +30,8 @@ impl Lab {
         for (id, name) in SYSTEMS {
             let preset = presets.iter().find(|preset| preset.id == id);
             let preset = preset.expect("a test opens each of these presets");
-            let settings = on_its_kind(&preset.clone().with_failover_tool(), story)
-                .map_err(|error| error.to_string())?;
-            lab.push(&Arc::new(settings), name, first_runs());
+            let line = lab.line_of(preset, name)?;
+            lab.lines.push(line);
         }
         *self = lab;
         Ok(())

@@ -143,14 +143,16 @@ mod tests {
         };
         assert!(notes[0].words.contains("/network/replication_lag_ms=100"));
         assert!(notes[0].words.contains("/clients/*/random/writes_per_s=1"));
+        assert!(
+            notes[0]
+                .words
+                .contains("/clients/*/random/reads_per_s=5 or 8")
+        );
         assert_eq!(
             notes[1..],
             [
-                own("any", "/reads/policy=any, /clients/*/random/reads_per_s=5"),
-                own(
-                    "leader",
-                    "/reads/policy=leader, /clients/*/random/reads_per_s=5 or 8"
-                ),
+                own("any", "/reads/policy=any"),
+                own("leader", "/reads/policy=leader"),
             ]
         );
     }

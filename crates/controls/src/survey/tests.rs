@@ -15,8 +15,20 @@ use crate::store::PageState;
 /// A lab with only this design.
 pub(super) fn alone(scenario: &Arc<Scenario>) -> Lab {
     let mut lab = Lab::default();
-    lab.arrive(scenario, "own");
+    arrive(&mut lab, scenario);
     lab
+}
+
+fn design(scenario: &Arc<Scenario>) -> Design {
+    Design::of(&PageState::open(
+        Arc::clone(scenario),
+        scenario.seed,
+        "".into(),
+    ))
+}
+
+fn arrive(lab: &mut Lab, scenario: &Arc<Scenario>) {
+    lab.arrive(scenario, design(scenario));
 }
 
 /// Copies the last line, and changes the copy as the panel does.
@@ -160,23 +172,82 @@ fn a_split_loses_writes_where_both_sides_take_them() {
     assert_eq!(worst, Some((most, Some(Promise::NoAckedWriteLost))));
 }
 
+/// What a design meets: the delays and losses, the distance from each client to the farthest replica, the clients, and the times
+/// of the script. Without a leader, there is no lag.
+fn surroundings(design: &Scenario) -> String {
+    let network = &design.settings.network;
+    format!(
+        "{:?}",
+        (
+            (
+                &network.peer,
+                &network.client,
+                network.loss_ppm,
+                network.duplicate_ppm
+            ),
+            network.distances_us.iter().max(),
+            (
+                &design.names.clients,
+                &design.settings.rates,
+                design.settings.client_timeout_us > 0
+            ),
+            Vec::from_iter(design.script.iter().map(|entry| entry.at)),
+        )
+    )
+}
+
 #[test]
-fn each_preset_takes_a_lines_place_in_the_same_world_and_has_each_fault() {
-    let mut lab = systems();
-    lab.turn(WorldDial::Lag, 5);
-    lab.turn(WorldDial::Writes, 3);
-    let before = lab.lines[1].settings.document.clone();
-    for preset in presets() {
-        lab.choose(1, &preset).expect("it fits");
-        let line = &lab.lines[1];
-        assert_eq!(line.preset.as_ref().map(|it| &it.id), Some(&preset.id));
-        assert!(!lab.has_other_worlds(), "{}", preset.id);
-        let entries = WorldFault::ALL.map(|it| it.added_to(&line.settings).script.len());
-        assert_eq!(entries, [0, 1, 2], "{}", preset.id);
+fn each_preset_meets_the_network_the_clients_and_the_faults_of_the_first_design() {
+    let spread = Scenario::from_document(Reshape::Regions(2, 3).of(&busy())).unwrap();
+    for story in [busy(), Arc::new(spread), shipped::one("leader-crash-async")] {
+        let mut lab = alone(&story);
+        lab.add().unwrap();
+        lab.turn(WorldDial::Lag, 5);
+        lab.turn(WorldDial::Writes, 3);
+        let (first, before) = (
+            Arc::clone(&lab.lines[0].settings),
+            Arc::clone(&lab.lines[1].settings),
+        );
+        for preset in presets() {
+            lab.choose(1, &preset).expect(&preset.id);
+            let line = &lab.lines[1];
+            assert_eq!(line.preset.as_ref().map(|it| &it.id), Some(&preset.id));
+            assert_eq!(
+                surroundings(&line.settings),
+                surroundings(&first),
+                "{}",
+                preset.id
+            );
+            let lags = [&line.settings, &first].map(|design| &design.settings.network.replication);
+            assert!(lags[0] == lags[1] || !line.has_lag(), "{}", preset.id);
+            assert!(!lab.has_other_worlds(), "{}", preset.id);
+            let added = |fault: WorldFault| {
+                fault.added_to(&line.settings).script.len() - first.script.len()
+            };
+            assert_eq!(WorldFault::ALL.map(added), [0, 1, 2], "{}", preset.id);
+        }
+        // Nothing is left of the systems in between.
+        lab.choose(1, &preset(before.preset_name().unwrap()))
+            .unwrap();
+        assert!(has_same_runs(&lab.lines[1].settings, &before));
     }
-    // Nothing is left of the systems in between.
-    lab.choose(1, &preset("postgresql-remote-apply")).unwrap();
-    assert_eq!(lab.lines[1].settings.document, before);
+}
+
+#[test]
+fn the_page_names_the_network_the_workload_and_the_fault() {
+    let said = |lab: &Lab| lab.conditions().map(|(_, words)| words).join("; ");
+    assert_eq!(
+        said(&systems()),
+        "all replicas in one place, and 5 ms from a client; 4 clients, with 4 writes and 20 reads a second; \
+         the leader (or else the first replica) crashes at 5 s"
+    );
+    let lab = alone(&shipped::one("leader-crash-async"));
+    assert!(
+        said(&lab).contains("; crash the leader at 3.040 s and "),
+        "{}",
+        said(&lab)
+    );
+    assert_eq!(lab.fault_name(WorldFault::Nothing), "As in the story");
 }
 
 #[test]
@@ -257,8 +328,10 @@ fn a_system_with_a_leader_gets_the_lag_even_if_the_first_design_had_none() {
 }
 
 #[test]
-fn each_design_stays_what_it_is_in_the_world_of_the_current_one() {
+fn a_change_of_the_world_in_one_line_reaches_all_and_renames_none() {
     let mut lab = systems();
+    lab.choose(0, &preset("galera")).unwrap();
+    let (policies, before) = (all(&lab, "/reads/policy"), names(&lab).join("|"));
     lab.take_up(3);
     change(
         &mut lab,
@@ -268,37 +341,121 @@ fn each_design_stays_what_it_is_in_the_world_of_the_current_one() {
             ("/clients/1/random/keys", json!(["a", "b"])),
         ],
     );
-    let policies = all(&lab, "/reads/policy");
-    assert!(lab.has_other_worlds() && lab.can_share_world());
-    lab.share_world();
+    lab.take_up(0);
+    change(&mut lab, &[("/network/distance_ms", json!(6))]);
     assert!(!lab.has_other_worlds());
-    assert_eq!(all(&lab, "/reads/policy"), policies);
-    assert_eq!(all(&lab, "/network/replication_lag_ms")[0], 40);
-    assert_ne!(all(&lab, "/network/replication_lag_ms")[2], 40);
     assert_eq!(
-        all(&lab, "/network/client_timeout_ms"),
-        json!(vec![9000; 4])
+        (all(&lab, "/reads/policy"), names(&lab).join("|")),
+        (policies, before)
     );
-    assert_eq!(all(&lab, "/clients/1/random/keys/1"), json!(vec!["b"; 4]));
+    let leaderless = all(&systems(), "/network/replication_lag_ms")[2].clone();
+    assert_eq!(
+        all(&lab, "/network/replication_lag_ms"),
+        json!([40, 40, leaderless, 40])
+    );
+    for (pointer, value) in [
+        ("/network/client_timeout_ms", json!(9000)),
+        ("/network/distance_ms", json!(6)),
+        ("/clients/1/random/keys/1", json!("b")),
+    ] {
+        assert_eq!(all(&lab, pointer), json!(vec![value; 4]), "{pointer}");
+    }
 }
 
 #[test]
-fn a_run_of_another_story_joins_only_lines_that_the_visitor_has_added() {
+fn another_kind_in_the_panel_stays_in_the_world() {
     let mut lab = systems();
-    lab.arrive(&story(), "other");
+    let before = lab.conditions();
+    lab.for_store();
+    let many = Reshape::Kind(ProtocolKind::MultiLeader).of(&lab.lines[0].settings);
+    lab.follow(&Arc::new(Scenario::from_document(many).unwrap()));
+    assert_eq!((lab.conditions(), names(&lab)[0]), (before, "many leaders"));
+    assert_eq!(
+        lab.for_store().unwrap().document["network"]["distance_ms"],
+        0
+    );
+}
+
+#[test]
+fn the_figures_of_another_story_take_along_only_lines_that_the_visitor_has_chosen() {
+    let mut lab = systems();
+    arrive(&mut lab, &story());
     assert_eq!(
         (names(&lab), lab.fault),
-        (vec!["other"], WorldFault::Nothing)
+        (vec!["The double transfer"], WorldFault::Nothing)
     );
-    assert!(lab.unfolded.figures);
+    assert!(lab.unfolded.figures && !lab.is_own());
     lab.add().unwrap();
-    lab.arrive(&busy(), "busy");
+    arrive(&mut lab, &with(&busy(), "/reads/policy", "sticky".into()));
     assert_eq!((lab.lines.len(), lab.current), (3, 2));
-    assert_eq!(lab.lines[2].warning(&lab.lines[0]), Some(OTHER_PEOPLE));
-    assert!(lab.has_other_worlds());
-    lab.share_world();
-    assert!(!lab.has_other_worlds());
+    assert!(lab.is_own() && !lab.has_other_worlds());
     assert_eq!(all(&lab, "/clients/3/name"), json!(vec!["Dan"; 3]));
+}
+
+#[test]
+fn a_design_from_a_story_or_the_playground_becomes_a_line_under_its_systems_name() {
+    use crate::edit::common::{Scope, apply_preset, change_setting};
+    use crate::knobs::KnobChange;
+    use crate::tests::visitor::{Visitor, play_transition};
+
+    let crash = shipped::one("leader-crash-async");
+    let in_story = PageState::open(Arc::clone(&crash), crash.seed, crash.to_text().into());
+    in_story.run.seek(SimTime(1_000_000));
+    for (start, scope) in [
+        (in_story, Scope::FromCursor),
+        (Visitor::new().store, Scope::WholeRun),
+    ] {
+        let mut lab = systems();
+        let conditions = lab.conditions();
+        lab.offer(Design::of(&start));
+        assert_eq!((lab.lines.len(), lab.offered().is_some()), (4, true));
+
+        let kafka = play_transition(apply_preset(&start, &preset("kafka-acks-1"), scope).unwrap());
+        assert_eq!(Design::of(&kafka).label, "Kafka, acks=1");
+        let reads = KnobChange::set("/reads/policy", "any");
+        let changed = play_transition(change_setting(&kafka, &reads, scope, None).unwrap());
+        for _ in 0..2 {
+            lab.offer(Design::of(&changed));
+            assert_eq!(names(&lab)[4..], ["Kafka, acks=1: reads go to any replica"]);
+        }
+        assert!(lab.is_own() && lab.offered().is_none() && !lab.has_other_worlds());
+        assert_eq!(lab.conditions(), conditions);
+    }
+}
+
+#[test]
+fn a_full_table_drops_no_line_for_a_new_design() {
+    let mut lab = systems();
+    for _ in 0..2 {
+        lab.add().unwrap();
+    }
+    let before = names(&lab).join("|");
+    arrive(&mut lab, &with(&busy(), "/reads/policy", "sticky".into()));
+    assert!(lab.accept_offer().is_err());
+    assert_eq!(names(&lab).join("|"), before);
+    lab.remove(0);
+    assert_eq!((lab.accept_offer(), lab.lines.len()), (Ok(()), LINES_MAX));
+}
+
+#[test]
+fn undo_never_reaches_the_settings_of_another_design() {
+    use crate::edit::story::{rewrite, select_design};
+
+    let mut state =
+        PageState::open(busy(), 1, "".into()).after(crate::store::Intent::ShowSurvey(true));
+    for line in &systems().lines[..2] {
+        state = select_design(&state, Scenario::clone(&line.settings))
+            .apply(&state)
+            .state;
+        let selected = state.branches.current().id;
+        assert_eq!(state.undo_target(), None);
+        let changed = line
+            .settings
+            .with("/reads/policy", "sticky".into())
+            .unwrap();
+        state = rewrite(&state, changed).apply(&state).state;
+        assert_eq!(state.undo_target(), Some(selected));
+    }
 }
 
 #[test]
@@ -392,14 +549,14 @@ fn a_run_that_was_shown_leads_back_to_its_line_with_a_single_fault() {
             lab.lines[3].id,
             with(&lab.lines[3].scenario, "/seed", 11.into()),
         );
-        lab.arrive(&shown, "seed 11");
+        arrive(&mut lab, &shown);
         assert_eq!((lab.lines.len(), lab.lines[lab.current].id), (4, id));
         assert_eq!(lab.for_store().map(|it| it.script.len()), Some(0));
 
         // The visitor may have changed that run, even how long a failover takes.
-        lab.arrive(
+        arrive(
+            &mut lab,
             &with(&shown, "/protocol/failure_timeout_ms", 9000.into()),
-            "slower",
         );
         assert_eq!(lab.lines[4].scenario.script.len(), entries);
         assert_eq!(lab.lines[4].settings.limits.time, busy().limits.time);
@@ -423,13 +580,12 @@ fn each_kind_of_read_can_have_a_line() {
 #[test]
 fn an_own_file_has_its_title_until_a_setting_changes() {
     let own = with(&story(), "/title", "A: two standbys".into());
-    let store = PageState::open(own, 1, "".into());
-    assert_eq!(name_of(&store), "A: two standbys");
-    let change = crate::knobs::KnobChange::set("/network/replication_lag_ms", 77);
+    let store = PageState::open(Arc::clone(&own), 1, own.to_text().into());
+    assert_eq!(Design::of(&store).label, "A: two standbys");
+    let change = crate::knobs::KnobChange::set("/reads/policy", "leader");
     let store = crate::tests::visitor::changed(&store, SimTime::ZERO, &change).unwrap();
-    assert!(
-        name_of(&store).ends_with("replication lag"),
-        "{}",
-        name_of(&store)
+    assert_eq!(
+        Design::of(&store).label,
+        "A: two standbys: reads go to the leader"
     );
 }

@@ -12,6 +12,7 @@ mod old_links;
 pub(crate) mod read_in_time;
 mod replays;
 pub(crate) mod sequences;
+mod sharing;
 mod stories;
 mod typed_urls;
 mod url_is_screen;

@@ -133,6 +133,29 @@ pub fn is_laid_out(text: &str) -> bool {
     text.trim().contains('\n') || is_text_form(text)
 }
 
+/// The title that a text gives itself, even if it has a mistake. It is empty if there is none.
+pub fn title_of(text: &str) -> String {
+    let in_line = |line: &str| {
+        let (word, rest) = line.trim().split_once(' ')?;
+        word.eq_ignore_ascii_case("title").then(|| rest.to_owned())
+    };
+    let in_json = || {
+        Some(
+            text.split_once("\"title\"")?
+                .1
+                .split('"')
+                .nth(1)?
+                .to_owned(),
+        )
+    };
+    let title = if is_text_form(text) {
+        text.lines().find_map(in_line)
+    } else {
+        in_json()
+    };
+    title.unwrap_or_default()
+}
+
 /// The ending of a file with this text.
 pub fn extension_of(text: &str) -> &'static str {
     if is_text_form(text) {

@@ -69,7 +69,7 @@ impl Simulation {
     }
 
     /// Converts a cursor time to the second run's time.
-    pub(super) fn to_second_run_time(&self, cursor: SimTime) -> SimTime {
+    pub fn to_second_run_time(&self, cursor: SimTime) -> SimTime {
         match &*self.alignment.borrow() {
             Some(alignment) => alignment.second(cursor),
             None => cursor,

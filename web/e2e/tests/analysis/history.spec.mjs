@@ -1,6 +1,6 @@
 // The page that judges a history.
 import { test, expect } from '../../fixtures.mjs';
-import { choose, now_us, open, openEditor, scrub, typed } from '../../helpers.mjs';
+import { choose, dropFile, now_us, open, openRunInEditor, scrub, typed } from '../../helpers.mjs';
 
 const NAMES = ['Linearizable', 'Sequential', 'Causal', 'Causal convergent', 'Read your writes', 'Monotonic reads', 'Monotonic writes', 'Writes follow reads'];
 
@@ -273,7 +273,7 @@ test('a refused file can be corrected, unless its text can’t be read', { tag: 
 
 test('nothing of a refused file can be run', { tag: '@rare' }, async ({ page }) => {
   await open(page);
-  await openEditor(page);
+  await openRunInEditor(page);
   const before = await typed(page);
   expect(before).toMatch(/double transfer/);
   const file = page.locator('input[type=file]');
@@ -284,4 +284,22 @@ test('nothing of a refused file can be run', { tag: '@rare' }, async ({ page }) 
   await file.setInputFiles({ name: 'large.json', mimeType: 'application/json', buffer: Buffer.alloc(1024 * 1024 + 1, ' ') });
   await expect(alert).toHaveText(/“large.json” was not opened: .*At most 1 MiB/);
   expect(await typed(page)).toBe(before);
+});
+
+test('a verdict is about the history beside it: after a dropped file, typing, a reload and a shared link', async ({ page }) => {
+  const [box, headline] = [page.getByRole('textbox', { name: 'The history' }), page.locator('#verdict h3')];
+  const mine = 'P1: |--W(x)a--| |--R(x)a--|';
+  await page.goto('./#history=stale-read');
+  await expect(headline).toContainText('is broken');
+  await dropFile(page, 'mine.txt', mine);
+  await expect(headline).toBeVisible();
+  await expect(headline).not.toContainText('is broken');
+  await choose(page, 'Share');
+  const link = await page.getByLabel('Link', { exact: true }).inputValue();
+  await page.reload();
+  await expect(box).toHaveValue(mine);
+  await page.goto(link);
+  await expect(headline).toBeVisible();
+  await box.fill('P1: W(x)a R(x)b');
+  await expect(headline).toBeHidden();
 });

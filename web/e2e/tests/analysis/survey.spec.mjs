@@ -1,7 +1,7 @@
 // “Compare”: many runs of several designs in one world.
 import { readFileSync } from 'node:fs';
 import { test, expect } from '../../fixtures.mjs';
-import { choose, drawFrames, now_us, open, openEditor, typed, unfoldAll } from '../../helpers.mjs';
+import { choose, drawFrames, now_us, open, openRunInEditor, typed, unfoldAll } from '../../helpers.mjs';
 
 /** @typedef {import('@playwright/test').Page} Page */
 
@@ -240,7 +240,7 @@ test('an example shows the promise that was asked for, and leads back to the sam
   // An outage begins at its crash, which is added only once.
   await page.getByRole('button', { name: 'Show a run: Time in which nobody can write: most' }).click();
   await expect.poll(() => now_us(page)).toBe(5_000_000);
-  await openEditor(page);
+  await openRunInEditor(page);
   expect((await typed(page)).match(/"crash"/g)).toHaveLength(1);
 });
 
@@ -311,4 +311,22 @@ test('“Compare” opens from two runs side by side', { tag: '@rare' }, async (
   await choose(page, 'Side by side');
   await choose(page, 'Compare');
   await expect(rows(page)).toHaveCount(4);
+});
+
+test('the table is still there after a run and in a new tab, and takes the design of a story', async ({ page, context }) => {
+  await page.goto('./#compare');
+  await expect(page.locator('.conditions')).toContainText('all replicas in one place');
+  await rows(page).nth(1).getByRole('combobox').selectOption('galera');
+  const own = await names(page).allTextContents();
+  await rows(page).nth(1).locator('.worst').click();
+  await expect(rows(page)).toHaveCount(0);
+  await choose(page, 'Compare');
+  await expect(names(page)).toHaveText(own);
+
+  const next = await context.newPage();
+  await next.goto('./#playground?mode=majority&preset=etcd');
+  await choose(next, 'Compare');
+  await expect(names(next)).toHaveText([...own, /^etcd/]);
+  await next.getByRole('link', { name: 'Start again' }).click();
+  await expect(names(next)).toHaveCount(4);
 });

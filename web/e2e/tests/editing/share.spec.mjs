@@ -158,11 +158,16 @@ test('two runs, and the diagram, are pictures too', { tag: '@rare' }, async ({ p
   const both = (await save(page, 'Picture of the stage (SVG)', true)).content.toString();
   const bare = (await save(page, 'Picture of the stage (SVG)')).content.toString();
   for (const name of await page.locator('.side option:checked').allTextContents()) for (const svg of [both, bare]) expect(svg).toContain(name);
+  const gif = (await save(page, 'Moving picture of the stage (GIF)')).content;
+  expect(gif.readUInt16LE(6), 'the width of two runs').toBe(1120);
+  await page.getByLabel('Colours').selectOption('Always dark');
+  const dark = (await save(page, 'Picture of the stage (SVG)')).content.toString();
+  await page.keyboard.press('Escape');
   await page.goto('./#leader-crash-async?at=1000&theme=dark');
   await openDiagram(page);
   const diagram = (await save(page, 'Space-time diagram (SVG)')).content.toString();
-  // Dark only because the address says so.
-  expect([both, diagram].map((svg) => /<rect[^>]* fill="([^"]+)"/.exec(svg)[1])).toEqual(['rgb(255, 255, 255)', 'rgb(15, 18, 23)']);
+  // Dark only because the dialog or the address says so.
+  expect([both, dark, diagram].map((svg) => /<rect[^>]* fill="([^"]+)"/.exec(svg)[1])).toEqual(['rgb(255, 255, 255)', 'rgb(15, 18, 23)', 'rgb(15, 18, 23)']);
 });
 
 test('a picture is well-formed, whatever characters the names have', { tag: '@rare' }, async ({ page }) => {
@@ -277,4 +282,16 @@ test('beside the results of many runs, the saved story does what these runs did'
   await page.keyboard.press('Escape');
   await page.getByRole('radio', { name: 'Nothing fails' }).check();
   expect((await script()).filter((entry) => entry.crash)).toEqual([]);
+});
+
+test('a page shares itself, in the language on the screen', async ({ page }) => {
+  await open(page);
+  await page.getByRole('combobox', { name: 'Language' }).selectOption('es');
+  for (const place of ['practice?chapter=done&seed=51505&version=3', 'glossary']) {
+    await page.evaluate((place) => location.assign(`#${place}`), place);
+    await expect(page.locator(`#${place.split('?')[0]}`)).toBeVisible();
+    await page.locator('.ways .share-it').click();
+    await expect(page.locator('#share-link')).toHaveValue(new RegExp(`#${place.replace('?', '.')}[?&]lang=es$`));
+    await page.keyboard.press('Escape');
+  }
 });

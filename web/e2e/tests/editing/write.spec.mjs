@@ -1,7 +1,7 @@
 // "Write your own": the picture follows the text, the text follows the diagram, and nothing is lost.
 import { readFile } from 'node:fs/promises';
 import { test, expect } from '../../fixtures.mjs';
-import { choose, editor, leaveEditor, now_us, open, openEditor, openInPlayer, paste, scrub, storyTitle, turnTo, typed } from '../../helpers.mjs';
+import { choose, dropFile, editor, leaveEditor, now_us, open, openEditor, openInPlayer, openRunInEditor, paste, scrub, storyTitle, turnTo, typed } from '../../helpers.mjs';
 
 const JSON_TEXT = `{
   // Ann reads what she wrote.
@@ -163,10 +163,27 @@ test('a text is saved, and its link opens the editor with it', async ({ page }) 
   await hasText(page, mine);
   await button(page, 'Show my text again').click();
   await hasText(page, '{ half');
-  // Without the name of the editor, it opens the player. The editor then has its text, and not an older draft.
+  // Without the name of the editor, it opens the player. The editor can then get its text.
   await page.goto(link.replace('#write', '#'));
   await expect(storyTitle(page)).toHaveText(/^title (.*)$/m.exec(mine)[1]);
+  await openRunInEditor(page);
+  await hasText(page, mine);
+});
+
+test('a dropped story is saved with a button and found again, and an empty text is no mistake', async ({ page }) => {
+  await open(page);
   await openEditor(page);
+  expect(await typed(page), 'the example, and not the story').not.toMatch(/^\{/);
+  const mine = 'leader A followers B\nAnn writes x = 1\n';
+  await dropFile(page, 'mine.replicascope', mine);
+  await hasText(page, mine);
+  await button(page, 'Save to Your stories').click();
+  await expect(button(page, '✓ Saved in Your stories')).toBeVisible();
+  await paste(page, '');
+  await expect(page.getByRole('heading', { name: /^Begin with the copies/ })).toBeVisible();
+  await expect(error(page)).toHaveCount(0);
+  await page.getByText('Your stories (1)').click();
+  await button(page, 'leader A followers B · Ann writes x = 1').click();
   await hasText(page, mine);
 });
 
@@ -175,7 +192,7 @@ test.describe('from a story', () => {
   test.beforeEach(async ({ page }) => {
     await open(page);
     await scrub(page, 0.4);
-    await openEditor(page);
+    await openRunInEditor(page);
     shipped = await typed(page);
     expect(shipped).toContain('The double transfer');
   });
@@ -230,6 +247,8 @@ test.describe('from a story', () => {
     await turnTo(page, 'split-brain');
     await expect(storyTitle(page)).toHaveText('Split brain');
     await openEditor(page);
+    await hasText(page, '{ half');
+    await button(page, 'Text of the last run').click();
     expect(await typed(page)).toContain('Split brain');
     await again.click();
     await hasText(page, '{ half');
@@ -291,7 +310,7 @@ test.describe('from a story', () => {
     await own.click();
     await expect(page).toHaveURL(/#\?story=/);
     await expect(storyTitle(page)).toHaveText('My own story');
-    await openEditor(page);
+    await openRunInEditor(page);
     await hasText(page, mine);
   });
 

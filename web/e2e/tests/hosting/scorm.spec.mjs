@@ -124,10 +124,13 @@ test.use({ cold: true });
 
 for (const [name, { failed, passed }] of Object.entries(VERSIONS)) {
   test(`in SCORM ${name}, an exercise is failed, then passed, and stays passed`, { tag: name === '1.2' ? [] : '@rare' }, async ({ page, upload }) => {
-    await page.goto('./#exercise-balance');
+    // The teacher has solved it.
+    await page.goto('./#exercise-balance?set=/reads/policy:leader');
     await expect(page.getByRole('region', { name: 'Exercise' })).toBeVisible();
     const { result, inner } = await upload(`This exercise (SCORM ${name})`);
     const [check, said] = [inner.getByRole('button', { name: 'Check my settings' }), inner.getByRole('region', { name: 'Exercise' }).getByRole('status')];
+    const task = page.frameLocator('iframe').locator('.task');
+    await expect(task).toContainText('For your grade');
     await check.click();
     await expect.poll(result).toBe(failed);
     await expect(inner.getByRole('link'), 'no link leads to a page without the platform').toHaveCount(0);
@@ -139,6 +142,7 @@ for (const [name, { failed, passed }] of Object.entries(VERSIONS)) {
       .toEqual(['/reads/policy="any" false', '/reads/policy="leader" true']);
 
     await page.reload();
+    await expect(task).toHaveText('✓ Done. Your course has your grade.');
     await page.frames()[1].waitForLoadState();
     await page.frames()[1].evaluate(() => addEventListener('replica-result', () => document.body.classList.add('reported')));
     await check.click();
@@ -216,6 +220,14 @@ test('if a package is too large for Moodle’s default limit, Share says so', { 
   await choose(page, 'Share');
   await page.getByRole('button', { name: 'Save the package' }).click();
   await expect(page.getByRole('dialog').getByRole('status')).toContainText(/The zip has [23]\.?\d? MB, and Moodle takes only 2 MB/);
+});
+
+test('live traffic without controls is complete once it has been watched', { tag: '@rare' }, async ({ page, upload }) => {
+  await page.goto('./#playground?whatif=live&fault=leader-crashes&knobs=');
+  const { result, inner } = await upload('This figure (SCORM 1.2)');
+  await inner.getByRole('button', { name: 'Play' }).click();
+  expect(await result()).toBe('incomplete');
+  await expect.poll(result, { timeout: 90_000 }).toBe('completed 100');
 });
 
 test('the one file saves a changed figure, which is complete at its end', { tag: '@rare' }, async ({ page, upload }) => {

@@ -92,3 +92,13 @@ test('the diagram takes the stage’s place, and its address and Share follow', 
   await expect(page.locator('[data-stage-ready]')).toBeVisible();
   await expect(page).not.toHaveURL(/show=/);
 });
+
+test('the handle can be dragged, although it is below the strip', async ({ page }) => {
+  const { x, y, width, height } = await page.locator('.playhead circle').boundingBox();
+  const before_us = await now_us(page);
+  await page.mouse.move(x + width / 2, y + height / 2 + 3);
+  await page.mouse.down();
+  await page.mouse.move(x + 200, y + height / 2 + 3);
+  await page.mouse.up();
+  await expect.poll(() => now_us(page)).toBeGreaterThan(before_us);
+});

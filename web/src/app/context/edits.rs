@@ -105,8 +105,8 @@ impl AppContext {
 
     /// Returns to the branch that the open run was made from.
     pub fn undo(&self) {
-        if let Some(parent) = self.store().branches.parent() {
-            self.go_to_branch(parent.id);
+        if let Some(id) = self.store().undo_target() {
+            self.go_to_branch(id);
         }
     }
 

@@ -73,9 +73,6 @@ pub fn assumed(lab: &Lab, surveys: &[&Survey], app: &AppContext) -> Html {
                     <li>{ tr!("“Lag” does not change a design without a leader. Its Settings have the delay of a write to a copy instead.") }</li>
                 }
                 if let Some(note) = single_runs_only(&lines[lab.current()].scenario) { <li>{ note }</li> }
-                for line in lines {
-                    if let Some(words) = line.warning(&lines[0]) { { about(line, words) } }
-                }
                 for warning in warnings(surveys, &names) {
                     <li><span lang={(warning.kind == WarningKind::TooLate).then_some("en")}>{ &warning.message }</span>{ control(&warning.pointer) }</li>
                 }
@@ -123,7 +120,7 @@ fn body(group: &RowGroup, lines: &[Line], app: &AppContext) -> Html {
                         <td>
                             <span>{ if line.survey.seeds.is_empty() && group.title != DESIGNS { "…" } else if cell.value.is_empty() { "–" } else { &cell.value } }</span>
                             if !cell.range.is_empty() { { " " }<small>{ &cell.range }</small> }
-                            if let Some(seed) = cell.seed { { " " }<button type="button" class="link" aria-label={tr!("Show a run: {figure}", figure = row.name)} onclick={show(app, &line.scenario, seed, row.promise)}>{ tr!(context: "button", "Show") }</button> }
+                            if let Some(seed) = cell.seed { { " " }<button type="button" class="link" aria-label={tr!("Show a run: {figure}", figure = row.name)} onclick={show(app, line, seed, row.promise)}>{ tr!(context: "button", "Show") }</button> }
                         </td>
                     }
                 </tr>

@@ -6,12 +6,13 @@ mod rows;
 mod runs;
 mod world;
 
-use controls::store::Intent;
 use std::sync::Arc;
 
 use controls::edit::story;
+use controls::links::address::Address;
 use controls::links::visit::REAL_SYSTEMS;
-use controls::survey::{Lab, Unfolded, name_of};
+use controls::store::Intent;
+use controls::survey::{Design, Lab, Line, Unfolded};
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::scenario::presets::presets;
@@ -21,7 +22,7 @@ use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
-use crate::app::routing::write_url;
+use crate::app::routing::{self, write_url};
 use crate::app::url_writer;
 use crate::components::results::caveat;
 use crate::platform;
@@ -82,6 +83,10 @@ pub fn Designs(props: &AppProps) -> Html {
         let row = platform::document().and_then(|it| it.query_selector(EDITED_ROW).ok()?);
         row.iter().for_each(platform::bring_into_sight);
     });
+    use_reveal(".design-row .changes", *menu);
+    let unfolded = with_lab(|lab| lab.unfolded);
+    use_reveal(".designs .figure-tools", unfolded.figures.then_some(0));
+    use_reveal(".designs .assumed li", unfolded.assumptions.then_some(0));
     // What a change in the panel has done besides. That a new run begins goes without saying here.
     let notice = &app.store().notice;
     // That a run has restarted is no news on this page.
@@ -95,6 +100,14 @@ pub fn Designs(props: &AppProps) -> Html {
             if !with_lab(|lab| lab.has_room()) {
                 platform::focus_on(".designs .opener");
             }
+        })
+    };
+    let accept = {
+        let handle = handle.clone();
+        Callback::from(move |_: MouseEvent| {
+            // This button disappears.
+            platform::focus_on(".designs .opener");
+            handle.attempt(Lab::accept_offer);
         })
     };
     with_lab(|lab| {
@@ -119,7 +132,7 @@ pub fn Designs(props: &AppProps) -> Html {
                     <div class="finding">
                         <h2>{ &board.headline }</h2>
                         if lab.has_other_worlds() {
-                            { world::differences(lab, &handle) }
+                            { world::differences(&handle) }
                         } else if lab.is_fault_late() {
                             <p class="caveat">{ tr!("The fault comes late in this story: nobody reads or writes after it.") }</p>
                         } else {
@@ -128,7 +141,11 @@ pub fn Designs(props: &AppProps) -> Html {
                     </div>
                     { rows::table(lab, &board, &presets, &menu, &handle) }
                     <div class="below">
+                        if let Some(Design { label, .. }) = lab.offered() {
+                            <button type="button" class="add-own" onclick={accept}>{ tr!("+ Add “{name}”", name = label) }</button>
+                        }
                         if lab.has_room() { <button type="button" onclick={add}>{ tr!("+ Add a design") }</button> }
+                        if lab.is_own() { <a class="start-again" href={format!("#compare?often={REAL_SYSTEMS}")} onclick={|_| routing::forget_table_url()}>{ tr!("Start again") }</a> }
                         { unfolds(tr!("Curves and all figures"), |it| &mut it.figures) }
                         { unfolds(tr!("What this assumes"), |it| &mut it.assumptions) }
                         { runs::controls(lab, &work) }
@@ -144,31 +161,47 @@ pub fn Designs(props: &AppProps) -> Html {
     })
 }
 
+/// Scrolls to what the visitor has just opened, because it may be below the window. `opened` says which one is open.
+#[hook]
+fn use_reveal(selector: &'static str, opened: Option<usize>) {
+    let is_first_render = use_mut_ref(|| true).replace(false);
+    use_effect_with(opened, move |opened| {
+        if opened.is_some() && !is_first_render {
+            let element =
+                platform::document().and_then(|page| page.query_selector(selector).ok()?);
+            element.iter().for_each(platform::bring_into_sight);
+        }
+    });
+}
+
 /// Has the lab begin with what the visitor comes with: a link, or a run. From then on, it follows the panel.
 #[hook]
 fn use_lines(app: &AppContext) {
     let is_new = use_mut_ref(|| true).replace(false);
-    let (run, name) = (Arc::clone(&app.store().scenario), name_of(&app.store()));
-    let opened = with_lab(|lab| match url_writer::take_requested_survey().as_deref() {
+    let run = Arc::clone(&app.store().scenario);
+    let requested = url_writer::take_requested_survey();
+    let arrive = |lab: &mut Lab| lab.arrive(&run, Design::of(&app.store()));
+    let opened = with_lab(|lab| match requested.as_deref() {
         None if !is_new => {
             lab.follow(&run);
-            None
+            Ok(())
         }
         None | Some("") => {
-            lab.arrive(&run, &name);
-            None
+            arrive(lab);
+            Ok(())
         }
-        Some(REAL_SYSTEMS) => Some(lab.open_real_systems(&run)),
-        Some(link) => Some(lab.open_link(link, &run)),
+        Some(REAL_SYSTEMS) => lab.open_real_systems(&run),
+        Some(link) => lab.open_link(link, &run),
     });
     match opened {
-        None => {}
-        Some(Ok(())) => app.dispatch(Intent::SetComparedDesigns(with_lab(|lab| {
-            let lines = lab.lines().iter();
-            lines.map(|line| Arc::clone(&line.scenario)).collect()
-        }))),
-        Some(Err(why)) => {
-            with_lab(|lab| lab.arrive(&run, &name));
+        Ok(()) if requested.is_none() => {}
+        Ok(()) => {
+            if let Some(arrival) = routing::take_table_arrival() {
+                with_lab(|lab| lab.welcome(arrival.is_own, arrival.left_run.as_deref()));
+            }
+        }
+        Err(why) => {
+            with_lab(arrive);
             app.show_error(sentences(&[
                 tr!("This link is damaged, so only one of its designs opens."),
                 &tr!("The problem: {why}.", why = untranslated(&why)),
@@ -193,36 +226,49 @@ fn open_current(app: &AppContext) {
 /// Has the page's address follow the lab. Returns the whole address: on paper nobody sees the browser's address bar.
 #[hook]
 fn use_address(app: &AppContext, is_going: bool) -> String {
-    let (link, current) = with_lab(|lab| {
+    let (link, current, is_table, is_own) = with_lab(|lab| {
         files::set_surveyed(lab.with_fault());
-        (lab.to_link(is_going), lab.lines()[lab.current()].id)
+        let (lines, link) = (lab.lines(), lab.to_link(is_going));
+        (link, lines[lab.current()].id, lines.len() > 1, lab.is_own())
     });
     url_writer::set_survey_parameter(&link);
     // In a PDF, a link to the very page that was printed would lead nowhere. So this one differs in its query.
     let site = platform::site();
     let query = if site.contains('?') { '&' } else { '?' };
-    let address = format!(
-        "{site}{query}print#{}",
-        url_writer::current_address(app, true)
-    );
+    let address = url_writer::current_address(app, true);
+    let table = Address {
+        theme: None,
+        language: None,
+        ..address.clone()
+    };
+    let address = format!("{site}{query}print#{address}");
     let app = app.clone();
-    use_effect_with((link, current), move |_| write_url(&app));
+    use_effect_with((link, current, is_own), move |_| {
+        write_url(&app);
+        if is_table {
+            routing::save_table_url(&table.fragment(), is_own);
+        }
+    });
     address
 }
 
 /// Opens a run that serves as an example, where it breaks this promise. The browser's button “Back” leads here again.
 pub fn show(
     app: &AppContext,
-    scenario: &Arc<Scenario>,
+    line: &Line,
     seed: u64,
     promise: Option<Promise>,
 ) -> Callback<MouseEvent> {
-    let scenario = Arc::clone(scenario);
+    let (scenario, name) = (Arc::clone(&line.scenario), line.label.clone());
     app.callback(move |app| {
         // The address may not name the newest runs yet.
         write_url(app);
         app.show_example(&scenario, seed, promise);
-        let shown = app.clone();
-        (app.player()).after_search(Callback::from(move |()| write_url(&shown)));
+        let remark =
+            tr!("This is a run of “{name}”. “Compare” in the menu leads back to your table.");
+        (app.player()).after_search(app.callback(move |app| {
+            write_url(app);
+            app.dispatch(Intent::ShowRemark(remark.clone()));
+        }));
     })
 }

@@ -70,7 +70,7 @@ fn row(
             </div>
             for (name, answer) in SCORES.into_iter().zip(&scores.scores) { { score(tr(name), answer, line) } }
             <div class="row-buttons" role="cell">
-                <button type="button" class="worst" aria-label={tr!("{watch}: {design}", design = line.label)} onclick={show(app, &line.scenario, seed, promise)}><span>{ watch }</span></button>
+                <button type="button" class="worst" aria-label={tr!("{watch}: {design}", design = line.label)} onclick={show(app, line, seed, promise)}><span>{ watch }</span></button>
                 <button type="button" class="quiet icon" aria-label={tr!(context: "button", "Change: {design}", design = line.label)} aria-expanded={is_open.to_string()} onclick={toggle}>{ "⋯" }</button>
             </div>
             if is_open { { changes(lab, place, menu, handle) } }
@@ -131,7 +131,10 @@ fn SystemList(props: &SystemListProps) -> Html {
 /// Where the settings come from.
 fn evidence(line: &Line) -> String {
     match line.preset.as_ref().map(Preset::measured_against) {
-        None => tr!("own settings").to_owned(),
+        None => match line.system() {
+            Some(system) => tr!("{system}, with own settings"),
+            None => tr!("own settings").to_owned(),
+        },
         Some(None) => tr!("from documentation").to_owned(),
         Some(Some(server)) => {
             let version = server.rsplit(' ').next().unwrap_or(server);

@@ -17,26 +17,29 @@ pub fn controls(lab: &Lab, handle: &LabHandle) -> Html {
                 for fault in WorldFault::ALL {
                     <label title={fault.meaning()}>
                         <input type="radio" name="fault" checked={fault == lab.fault()} onchange={handle.does(move |lab| lab.fail(fault))}/>
-                        <span>{ fault.name() }</span>
+                        <span>{ lab.fault_name(fault) }</span>
                     </label>
                 }
             </div>
+            <dl class="conditions">
+                for (name, words) in lab.conditions() { <div><dt>{ tr!("{term}:", term = name) }</dt>{ " " }<dd>{ words }</dd></div> }
+            </dl>
         </div>
     }
 }
 
-/// Says that the designs are not in one world, and offers to put them in one if they fit.
-pub fn differences(lab: &Lab, handle: &LabHandle) -> Html {
+/// Says that the designs are not in one world, and offers to put them in one.
+pub fn differences(handle: &LabHandle) -> Html {
     let handle = handle.clone();
     let onclick = Callback::from(move |_: MouseEvent| {
         // This button disappears.
         platform::focus_on(".world input");
-        handle.change(Lab::share_world);
+        handle.attempt(Lab::share_world);
     });
     html! {
         <p class="caveat">
             <span>{ tr!("Their networks, clients or events differ.") }</span>
-            if lab.can_share_world() { <button type="button" {onclick}>{ tr!("Make them the same") }</button> }
+            <button type="button" {onclick}>{ tr!("Make them the same") }</button>
         </p>
     }
 }

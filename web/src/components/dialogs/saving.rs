@@ -1,11 +1,16 @@
 //! The rows of Share that save files. They have their own state, because Share packs the whole story into its links
 //! each time that it is drawn.
 
+use std::sync::Arc;
+
+use controls::links::address::Theme;
+use replication::scenario::Scenario;
 use text::tr;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::components::dialogs::scorm::Scorm;
+use crate::components::dialogs::scorm::{Package, Scorm};
+use crate::paint::picture::ExportOptions;
 use crate::platform::{self, files};
 
 /// The properties of the rows.
@@ -13,10 +18,13 @@ use crate::platform::{self, files};
 pub struct Props {
     /// The context, whose run is saved.
     pub app: AppContext,
-    /// The figure, as HTML.
-    pub element: AttrValue,
-    /// Whether it is an exercise.
-    pub has_goal: bool,
+    /// The colours of pictures.
+    pub theme: Option<Theme>,
+    /// The story that is shared.
+    pub scenario: Arc<Scenario>,
+    /// What a package would have, if there can be one.
+    #[prop_or_default]
+    pub package: Option<Package>,
 }
 
 /// The lists of files and packages, their options, and how the saving goes.
@@ -31,7 +39,11 @@ pub fn Saving(props: &Props) -> Html {
     };
     let saved = use_state(String::new);
     let save = {
-        let (file, saved, has_words) = (file.clone(), saved.setter(), *has_words);
+        let (file, saved, scenario) = (file.clone(), saved.setter(), props.scenario.clone());
+        let options = ExportOptions {
+            has_captions: *has_words,
+            theme: props.theme,
+        };
         app.callback(move |app| {
             let chosen = platform::value_of(&file);
             let mut offered = files::offered();
@@ -40,7 +52,8 @@ pub fn Saving(props: &Props) -> Html {
                 files::save(
                     app,
                     file,
-                    has_words,
+                    &scenario,
+                    options,
                     Callback::from(move |words| saved.set(words)),
                 );
             }
@@ -59,7 +72,9 @@ pub fn Saving(props: &Props) -> Html {
             </div>
             <label class="flip"><input type="checkbox" checked={*has_words} onchange={onwords}/><span>{ tr!("Add title and explanation to pictures") }</span></label>
             <label class="flip"><input type="checkbox" checked={app.is_exam} onchange={app.callback(AppContext::toggle_exam)}/><span>{ tr!("For an exam: don’t mark what went wrong") }</span></label>
-            <Scorm element={&props.element} has_goal={props.has_goal} told={Callback::from({ let saved = saved.setter(); move |words| saved.set(words) })}/>
+            if let Some(package) = &props.package {
+                <Scorm package={package.clone()} told={Callback::from({ let saved = saved.setter(); move |words| saved.set(words) })}/>
+            }
             <p role="status">{ &*saved }</p>
         </>
     }

@@ -1,11 +1,12 @@
 //! The row of Share that saves a SCORM package. `web/js/scorm/save.js` makes it, and is loaded only then.
 
+use controls::links::sharing::Assignment;
 use gloo_events::EventListener;
 use text::{msg, tr};
 use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
-use crate::platform;
+use crate::platform::{self, files};
 
 /// The script in the site. The page that is a single file has an element with this id instead.
 const SCRIPT: &str = "scorm/save.js";
@@ -13,13 +14,20 @@ const SCRIPT: &str = "scorm/save.js";
 const NOT_LOADED: &str =
     msg!("The package can’t be made: a script did not load. Check your connection, and try again.");
 
+/// What a package of one figure has.
+#[derive(Clone, PartialEq)]
+pub struct Package {
+    /// The figure, as HTML.
+    pub element: AttrValue,
+    /// What earns the grade.
+    pub assignment: Assignment,
+}
+
 /// The properties of the row.
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// The figure, as HTML.
-    pub element: AttrValue,
-    /// Whether it is an exercise.
-    pub has_goal: bool,
+    /// The package of the open run.
+    pub package: Package,
     /// Hears how the saving goes.
     pub told: Callback<String>,
 }
@@ -29,17 +37,17 @@ pub struct Props {
 pub fn Scorm(props: &Props) -> Html {
     let list = use_node_ref();
     let onclick = {
-        let (list, element, told) = (list.clone(), props.element.clone(), props.told.clone());
+        let (list, package, told) = (list.clone(), props.package.clone(), props.told.clone());
         Callback::from(move |_: MouseEvent| {
             told.emit(tr!("Saving…").to_owned());
-            if save(&platform::value_of(&list), &element, &told).is_err() {
+            if save(&platform::value_of(&list), &package, &told).is_err() {
                 told.emit(tr(NOT_LOADED).to_owned());
             }
         })
     };
-    let this = match props.has_goal {
-        true => ("exercise", tr!("This exercise")),
-        false => ("figure", tr!("This figure")),
+    let this = match props.package.assignment {
+        Assignment::Exercise | Assignment::Puzzle => ("exercise", tr!("This exercise")),
+        Assignment::Playground | Assignment::Story => ("figure", tr!("This figure")),
     };
     let is_one_file =
         platform::document().is_some_and(|page| page.get_element_by_id(SCRIPT).is_some());
@@ -60,14 +68,17 @@ pub fn Scorm(props: &Props) -> Html {
 }
 
 /// Starts the script. It finds its task on its own tag, and leaves its answer there.
-fn save(package: &str, element: &str, told: &Callback<String>) -> Result<(), JsValue> {
+fn save(chosen: &str, package: &Package, told: &Callback<String>) -> Result<(), JsValue> {
     let document = platform::document().ok_or(JsValue::NULL)?;
-    let script = document.create_element("script")?;
-    script.set_attribute("data-package", package)?;
-    script.set_attribute("data-element", element)?;
-    match document.get_element_by_id(SCRIPT) {
-        Some(inside) => script.set_text_content(inside.text_content().as_deref()),
-        None => script.set_attribute("src", SCRIPT)?,
+    let script = files::script(SCRIPT)?;
+    for (name, value) in [
+        ("data-package", chosen),
+        ("data-element", &package.element),
+        ("data-assignment", package.assignment.name()),
+        ("data-instruction", package.assignment.instruction()),
+        ("data-confirmation", Assignment::confirmation()),
+    ] {
+        script.set_attribute(name, value)?;
     }
     for event in ["answer", "error"] {
         let (told, tag) = (told.clone(), script.clone());

@@ -1,20 +1,19 @@
-//! Everything by which a run can be taken elsewhere: a link, a figure for another page, a file.
+//! Everything by which a page can be taken elsewhere: a link, and for a run also a figure, files and a package.
 
-use controls::links::address::{Address, Theme, shared};
-use playground::Selection;
+use controls::links::address::Theme;
+use controls::links::sharing::{CLASS_LINK, Opening, Presentation, Shareable, SharedRun};
+use playground::{Activity, Selection};
 use replication::fixes::from_the_start;
-use text::address::Page;
-use text::language::in_english;
 use text::{msg, tr};
-use wasm_bindgen::JsCast;
-use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
-use crate::app::context::AppProps;
-use crate::app::url_writer;
+use crate::app::context::{AppContext, AppProps};
+use crate::app::sharing;
 use crate::components::dialogs::figure_choice::FigureChoice;
 use crate::components::dialogs::modal::Modal;
 use crate::components::dialogs::saving::Saving;
+use crate::components::dialogs::scorm::Package;
+use crate::components::widgets::copy_field::CopyField;
 use crate::platform;
 
 /// The colours of what is shared.
@@ -28,93 +27,30 @@ const THEMES: [(&str, Option<Theme>); 3] = [
 #[component]
 pub fn Share(props: &AppProps) -> Html {
     let app = &props.app;
-    let store = app.store();
-    // A friend should see what the visitor sees. A figure for a course should not begin with its answer.
-    let is_within = app.run().now().0 > 0 && app.run().end_reason().is_none();
-    let (link_here, figure_here) = (use_state(|| is_within), use_state(|| false));
-    let copied = use_state(|| None::<&'static str>);
-    let theme = use_state(|| url_writer::current_address(app, false).theme);
-    let selection = use_state(|| Selection::clone(&store.selection));
-    let activity = store.playground().map(|playground| playground.activity());
-    // A page that was opened from a disk, or from the npm package.
-    let is_file = !platform::site().starts_with("http");
-    let scenario = &store.scenario;
-    let has_late_settings =
-        from_the_start(scenario).is_ok_and(|whole| whole.script.len() != scenario.script.len());
-    let is_exercise = scenario.goal.is_some();
-    let address = |is_here: bool| Address {
+    let shareable = sharing::shareable(app);
+    let theme = use_state(|| sharing::presentation(app).theme);
+    let presentation = Presentation {
         theme: *theme,
-        ..url_writer::current_address(app, is_here)
+        ..sharing::presentation(app)
     };
-    let texts = |address: Address| {
-        in_english(|| shared(&address, &platform::site(), &scenario.title, is_exercise))
-    };
-    let figure = texts(match activity {
-        Some(activity) => address(*figure_here).with_selection(&selection, activity),
-        None => address(*figure_here),
+    // A friend should see what the visitor sees.
+    let opening = use_state(|| match app.run().end_reason() {
+        None => Opening::Cursor,
+        Some(_) => Opening::Start,
     });
-    let onselection = {
-        let (selection, copied) = (selection.setter(), copied.setter());
-        Callback::from(move |next| {
-            selection.set(next);
-            copied.set(None);
-        })
-    };
-    let link = if platform::fragment().page() == Some(Page::Write) {
-        // A link from the editor leads to the editor. Its address has the text, and so no name of its own.
-        format!(
-            "{}#{}{}",
-            platform::site(),
-            Page::Write.name(),
-            address(*link_here)
-        )
-    } else {
-        texts(address(*link_here)).link
-    };
-    let moment = |here: &UseStateHandle<bool>, words: &'static str| {
-        let (is_here, here, copied) = (**here, here.setter(), copied.setter());
-        let onchange = Callback::from(move |_: Event| {
-            here.set(!is_here);
-            copied.set(None);
-        });
-        html! {
-            if app.run().now().0 > 0 {
-                <label class="flip"><input type="checkbox" checked={is_here} {onchange}/><span>{ words }</span></label>
-            }
-        }
-    };
-    let ontheme = {
-        let (theme, copied) = (theme.setter(), copied.setter());
-        Callback::from(move |event: Event| {
-            let chosen = platform::changed::<usize>(&event);
-            theme.set(chosen.and_then(|place| THEMES.get(place)?.1));
-            copied.set(None);
-        })
-    };
-    let text = |id: &'static str, name: &'static str, rows: &'static str, text: String| {
-        let copied_setter = copied.setter();
-        let onclick = Callback::from(move |_: MouseEvent| {
-            if copy(id) {
-                copied_setter.set(Some(id));
-            }
-        });
-        let said = if *copied == Some(id) {
-            tr!(context: "button", "Copied")
-        } else {
-            tr!(context: "button", "Copy")
-        };
-        html! {
-            <div class="shared">
-                <label for={id}>{ name }</label>
-                <textarea {id} {rows} readonly=true value={text}/>
-                <button type="button" aria-label={tr!("{said}: {name}")} {onclick}>{ said }</button>
-            </div>
-        }
-    };
+    let ontheme = Callback::from(move |event: Event| {
+        let chosen = platform::changed::<usize>(&event);
+        theme.set(chosen.and_then(|index| THEMES.get(index)?.1));
+    });
+    let (site, (title, contents)) = (platform::site(), shareable.description());
+    let has_late_settings = shareable.run().is_some_and(|SharedRun { scenario, .. }| {
+        from_the_start(scenario).is_ok_and(|whole| whole.script.len() != scenario.script.len())
+    });
     html! {
-        <Modal app={app.clone()} class="share" title={tr!("Share this run")}>
-            <p>{ tr!("The link contains the story and your settings. Nothing is stored on a server.") }</p>
-            if is_file {
+        <Modal app={app.clone()} class="share" {title}>
+            <p>{ contents }</p>
+            // A page that was opened from a disk, or from the npm package.
+            if !site.starts_with("http") {
                 <p>{ tr!("You have opened this page from a file, so these links work only on this computer. To share one, open the site on the web.") }</p>
             }
             if has_late_settings {
@@ -123,35 +59,87 @@ pub fn Share(props: &AppProps) -> Html {
             <label class="field">
                 <span>{ tr!("Colours") }</span>{ " " }
                 <select onchange={ontheme}>
-                    for (place, (name, each)) in THEMES.iter().enumerate() {
-                        <option value={place.to_string()} selected={*each == *theme}>{ tr(name) }</option>
+                    for (index, (name, each)) in THEMES.iter().enumerate() {
+                        <option value={index.to_string()} selected={*each == presentation.theme}>{ tr(name) }</option>
                     }
                 </select>
             </label>
-            { text("share-link", tr!(context: "web address", "Link"), "2", link) }
-            { moment(&link_here, tr!("The link opens at this moment")) }
-            { text("share-frame", tr!("Figure for your page"), "3", figure.frame) }
-            if let Some(activity) = activity {
-                <FigureChoice selection={(*selection).clone()} {activity} url={figure.figure_url} onchange={onselection}/>
+            <CopyField id="share-link" name={tr!(context: "web address", "Link")} rows="2" text={shareable.link(&site, *opening, &presentation)}/>
+            if let Some(link) = shareable.class_link(&site, &presentation) {
+                <CopyField id="share-class" name={tr(CLASS_LINK)} rows="2" text={link}/>
             }
-            <details>
-                <summary>{ tr!("Another embed code") }</summary>
-                { text("share-element", tr!("Figure that sets its own height (needs scripts in your page)"), "3", figure.element.clone()) }
-            </details>
-            { moment(&figure_here, tr!("The figures start at this moment")) }
-            <Saving app={app.clone()} element={figure.element} has_goal={is_exercise || scenario.is_puzzle()}/>
-            <a class="quiet" href="embedding.html" target="_blank">{ tr!("How to put a figure into a course page") }</a>
+            if let Some(run) = shareable.run() {
+                { moment(run, &opening, tr!("The link opens at this moment")) }
+                <Figure app={app.clone()} run={run.clone()} {presentation}/>
+            } else if matches!(shareable, Shareable::Designs(_)) {
+                <Saving app={app.clone()} theme={presentation.theme} scenario={app.store().scenario.clone()}/>
+            }
         </Modal>
     }
 }
 
-/// Copies what is in a field, and says whether the browser did.
-fn copy(id: &str) -> bool {
-    let document = platform::document();
-    let field = document.and_then(|document| document.get_element_by_id(id));
-    let field = field.map(|field| field.unchecked_into::<HtmlTextAreaElement>());
-    field.is_some_and(|field| {
-        field.select();
-        platform::copy_selected()
-    })
+#[derive(PartialEq, Properties)]
+struct FigureProps {
+    app: AppContext,
+    run: SharedRun,
+    presentation: Presentation,
+}
+
+/// The embed codes, the files and the packages of a run.
+#[component]
+fn Figure(
+    FigureProps {
+        app,
+        run,
+        presentation,
+    }: &FigureProps,
+) -> Html {
+    // A figure for a course should not begin with its answer.
+    let opening = use_state(|| Opening::Start);
+    let selection = use_state(|| Selection::clone(&app.store().selection));
+    let activity = Activity::of(&run.scenario).filter(|_| app.store().is_playground());
+    let address = run.address(*opening).clone();
+    let figure = match activity {
+        Some(activity) => address.with_selection(&selection, activity),
+        None => address,
+    };
+    let codes = run.embed_codes(figure, &platform::site(), presentation);
+    let onselection = {
+        let selection = selection.setter();
+        Callback::from(move |next| selection.set(next))
+    };
+    let package = Package {
+        element: codes.element.clone().into(),
+        assignment: run.assignment(),
+    };
+    html! {
+        <>
+            <CopyField id="share-frame" name={tr!("Figure for your page")} rows="3" text={codes.frame}/>
+            if let Some(activity) = activity {
+                <FigureChoice selection={(*selection).clone()} {activity} url={codes.figure_url} onchange={onselection}/>
+            }
+            <details>
+                <summary>{ tr!("Another embed code") }</summary>
+                <CopyField id="share-element" name={tr!("Figure that sets its own height (needs scripts in your page)")} rows="3" text={codes.element}/>
+            </details>
+            { moment(run, &opening, tr!("The figures start at this moment")) }
+            <Saving app={app.clone()} theme={presentation.theme} scenario={run.scenario.clone()} {package}/>
+            <a class="quiet" href="embedding.html" target="_blank">{ tr!("How to put a figure into a course page") }</a>
+        </>
+    }
+}
+
+/// The box that chooses between the start of a run and the cursor, if these differ.
+fn moment(run: &SharedRun, opening: &UseStateHandle<Opening>, words: &'static str) -> Html {
+    let (is_here, opening) = (**opening == Opening::Cursor, opening.setter());
+    let other = if is_here {
+        Opening::Start
+    } else {
+        Opening::Cursor
+    };
+    html! {
+        if run.here.is_some() {
+            <label class="flip"><input type="checkbox" checked={is_here} onchange={move |_| opening.set(other)}/><span>{ words }</span></label>
+        }
+    }
 }

@@ -66,11 +66,11 @@ pub fn TrafficChart(props: &AppProps) -> Html {
     };
     let save = |words: &'static str, is_png: bool| {
         let (drawn, saved, name) = (drawn.clone(), saved.setter(), measure.name());
-        let onclick = app.callback(move |app| {
+        let onclick = Callback::from(move |_: MouseEvent| {
             if let Some((drawing, ..)) = &*drawn {
                 let saved = saved.clone();
                 let told = Callback::from(move |words| saved.set(words));
-                files::save_chart(app, drawing, name, is_png, &told);
+                files::save_chart(drawing, name, is_png, &told);
             }
         });
         html! { <button type="button" {onclick}>{ words }</button> }
@@ -96,7 +96,7 @@ pub fn TrafficChart(props: &AppProps) -> Html {
                 { save(tr!("Save as PNG"), true) }{ save(tr!("Save as SVG"), false) }
                 <span role="status">{ &*saved }</span>
             </div>
-            <button type="button" class="all-figures" onclick={app.callback(AppContext::toggle_survey)}>{ tr!("All figures") }</button>
+            <button type="button" class="all-figures" onclick={app.callback(AppContext::toggle_survey)}>{ tr!("All figures, in Compare") }</button>
         </div>
     }
 }

@@ -133,7 +133,7 @@ fn OfRuns(props: &AppProps) -> Html {
             }
             <Ever subject={subject.clone()} seen={here} version={app.player().version()}/>
             <Possible subject={subject.clone()}/>
-            <button type="button" class="all-figures" onclick={app.callback(AppContext::toggle_survey)}>{ tr!("All figures") }</button>
+            <button type="button" class="all-figures" onclick={app.callback(AppContext::toggle_survey)}>{ tr!("All figures, in Compare") }</button>
             if let Some(note) = single_runs_only(&subject.scenario) { <p class="signs">{ note }</p> }
         </div>
     }

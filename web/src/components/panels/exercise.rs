@@ -21,6 +21,9 @@ use crate::components::host::say;
 use crate::platform;
 use crate::workers::fixes::{FixWorker, use_runner};
 
+/// The storage key of the solved exercises, one on each line. `web/js/manual/learn.js` reads them.
+const SOLVED_KEY: &str = "replicascope.exercises";
+
 /// The check of the current settings.
 struct Check {
     progress: WorkProgress,
@@ -76,8 +79,23 @@ pub fn Exercise(props: &TickProps) -> Html {
     {
         let (outcome, failing_seed) = (check.outcome.clone(), check.failing_seed);
         let play = app.run_callback(move |app, ()| play(app, outcome.as_ref(), failing_seed));
-        Timeout::new(0, move || play.emit(())).forget();
+        let show = move || {
+            play.emit(());
+            let verdict =
+                platform::document().and_then(|page| page.query_selector(".exercise").ok()?);
+            verdict.iter().for_each(platform::bring_into_sight);
+        };
+        Timeout::new(0, show).forget();
     }
+    let is_solved = done.is_some_and(|check| check.outcome == Some(AttemptOutcome::Reached));
+    use_effect_with(is_solved, {
+        let exercise = exercise.clone();
+        move |is_solved| {
+            if *is_solved {
+                keep_solved(&exercise.title);
+            }
+        }
+    });
     let Some(goal) = &scenario.goal else {
         return Html::default();
     };
@@ -101,9 +119,6 @@ pub fn Exercise(props: &TickProps) -> Html {
         .as_ref()
         .filter(|check| check.progress == WorkProgress::Going);
     let is_void = breaks_a_lock(&exercise, scenario);
-    let is_solved = check
-        .as_ref()
-        .is_some_and(|check| check.outcome == Some(AttemptOutcome::Reached));
     html! {
         <section class={classes!("exercise", is_solved.then_some("solved"))} aria-label={tr!("Exercise")}>
             <p class="goal">{ task(goal, &board) }</p>
@@ -125,6 +140,19 @@ pub fn Exercise(props: &TickProps) -> Html {
                 }
             </div>
         </section>
+    }
+}
+
+/// Notes a solved exercise for the lessons: by its story's name, or by its title if the story is in the URL. A figure in a
+/// frame tells the page around it instead.
+fn keep_solved(title: &str) {
+    let url = routing::synced_url();
+    let name = Some(url.name())
+        .filter(|name| !name.is_empty())
+        .unwrap_or(title);
+    let solved = platform::kept(SOLVED_KEY).unwrap_or_default();
+    if !platform::is_framed() && !solved.lines().any(|line| line == name) {
+        platform::keep(SOLVED_KEY, &format!("{solved}{name}\n"));
     }
 }
 

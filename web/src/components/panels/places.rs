@@ -24,11 +24,8 @@ pub const PLAYGROUND: Link = link(
 pub const STORIES: Link = link(msg!(context: "page of the site", "Stories"), "stories.html");
 /// The lessons. On a phone, only this link is outside the menu.
 pub const LEARN: Link = link(msg!(context: "page of the site", "Learn"), "learn.html");
-/// The first puzzle.
-pub const PUZZLES: Link = link(
-    msg!(context: "page of the site", "Puzzles"),
-    "#puzzle-own-write",
-);
+/// The first puzzle that the visitor has not solved.
+pub const PUZZLES: Link = link(msg!(context: "page of the site", "Puzzles"), "#puzzles");
 /// Real systems under the same conditions.
 pub const COMPARE: Link = link(msg!(context: "page of the site", "Compare"), "#compare");
 /// The editor.

@@ -89,12 +89,15 @@ fn Ways(props: &AppProps) -> Html {
         let class = classes!("tab", (place == pinned).then_some("pinned"));
         let current = (here == Some(place)).then_some("page");
         let starts_afresh = place == places::PLAYGROUND && here == Some(place);
-        let href = if place == places::PLAYGROUND && !starts_afresh {
-            format!("#{}", routing::playground_url())
-        } else {
-            place.address.to_owned()
+        let href = match place {
+            places::PLAYGROUND if !starts_afresh => format!("#{}", routing::playground_url()),
+            _ => place.address.to_owned(),
         };
-        let onclick = starts_afresh.then(|| start_afresh(app));
+        let onclick = match place {
+            _ if starts_afresh => Some(start_afresh(app)),
+            places::COMPARE if current.is_some() => Some(Callback::from(stay)),
+            _ => None,
+        };
         html! {
             if place == places::STORIES && is_one_file() {
                 <button type="button" {class} aria-haspopup="dialog">{ label(place) }</button>
@@ -129,6 +132,13 @@ fn Ways(props: &AppProps) -> Html {
                 </div>
             </div>
         </nav>
+    }
+}
+
+/// The page that the link leads to is open, and loading it again would start its runs again.
+fn stay(event: MouseEvent) {
+    if !platform::opens_elsewhere(&event) {
+        event.prevent_default();
     }
 }
 

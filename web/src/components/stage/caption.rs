@@ -1,8 +1,8 @@
 //! The sentence above the stage, which says what it shows.
 
 use controls::edit::playground::is_at_result;
-use scene::Caption;
 use scene::language::{ENGLISH, of_story};
+use scene::{Caption, CaptionTime};
 use text::language::sentences;
 use text::tr;
 use yew::prelude::*;
@@ -18,10 +18,10 @@ use controls::store::{PageState, RunPicture};
 pub fn caption(app: &AppContext) -> Html {
     let store = app.store();
     if !store.is_playground() {
-        let is_introduction = app.with_highlighted(scene::is_introduction);
+        let time = loaded_common().and_then(|common| (common.caption_time)(app));
         let caption = at_cursor(app);
         let languages = [&caption.headline, &caption.text].map(|it| language_of(app, it));
-        return view(app, caption, is_introduction, languages);
+        return view(app, caption, time, languages);
     }
     if app.is_exam {
         // What happens would give the answer away.
@@ -32,7 +32,7 @@ pub fn caption(app: &AppContext) -> Html {
                 headline,
                 ..Caption::default()
             },
-            false,
+            None,
             [None, None],
         );
     }
@@ -46,7 +46,7 @@ pub fn caption(app: &AppContext) -> Html {
         };
         caption.text = sentences(&[kept, notice]);
     }
-    view(app, caption, false, [None, None])
+    view(app, caption, None, [None, None])
 }
 
 /// What the picture shows. The first part of the program knows only the words of a payment and of a violation.
@@ -111,13 +111,17 @@ pub fn language_of(app: &AppContext, shown: &str) -> Option<String> {
     written.any(|it| it.contains(shown)).then(|| tag.to_owned())
 }
 
-/// An introduction says that it is about the whole story, and not about this moment.
+/// A caption that is not about this moment says so.
 fn view(
     app: &AppContext,
     caption: Caption,
-    is_introduction: bool,
+    time: Option<CaptionTime>,
     [of_headline, of_text]: [Option<String>; 2],
 ) -> Html {
+    let when = time.map(|time| match time {
+        CaptionTime::WholeStory => tr!("The story"),
+        CaptionTime::Earlier => tr!("A moment ago"),
+    });
     let is_long = caption.is_long();
     let headline = AttrValue::from(caption.headline);
     // Looking for the glossary's terms would slow a slider down.
@@ -125,7 +129,7 @@ fn view(
     html! {
         <div class={classes!("caption", is_long.then_some("long"))} onclick={pauses_for_words(app)}>
             <div class="words">
-                if is_introduction { <span class="when">{ tr!("The story") }</span> }
+                if let Some(when) = when { <span class="when">{ when }</span> }
                 <h2 lang={of_headline}>{ prose(headline.clone(), AttrValue::default()) }</h2>
                 <p lang={of_text}>{ prose(caption.text.into(), headline) }</p>
             </div>

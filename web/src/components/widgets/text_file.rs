@@ -1,18 +1,18 @@
-//! Opening a text file that the visitor chose.
+//! Opening a text file that the visitor has chosen or dropped.
 
+use gloo_events::{EventListener, EventListenerOptions};
 use js_sys::Uint8Array;
-use web_sys::{Event, HtmlInputElement};
-use yew::{Callback, TargetCast};
+use wasm_bindgen::JsCast;
+use web_sys::{DragEvent, Event, File, HtmlInputElement};
+use yew::prelude::*;
 
 use crate::platform;
 
-/// Reads the file that the visitor has just chosen. `done` gets its name, and either its bytes or the reason for a
-/// refusal. [`controls::judged::text_in`] makes a text of the bytes.
-pub fn read_chosen(
-    event: &Event,
-    bytes_max: usize,
-    done: Callback<(String, Result<Uint8Array, String>)>,
-) {
+/// Hears a file's name, and either its bytes or the reason for a refusal. [`controls::judged::text_in`] makes a text of the bytes.
+pub type OnFile = Callback<(String, Result<Uint8Array, String>)>;
+
+/// Reads the file that the visitor has just chosen.
+pub fn read_chosen(event: &Event, bytes_max: usize, done: OnFile) {
     let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
         return;
     };
@@ -21,13 +21,55 @@ pub fn read_chosen(
     };
     // The field is emptied, so that the visitor can correct the file and choose it again.
     input.set_value("");
+    read(&file, bytes_max, done);
+}
+
+/// Reads a file that is dropped anywhere on the page. The browser would leave the page to show it.
+#[hook]
+pub fn use_dropped_file(bytes_max: usize, done: OnFile) {
+    let latest = use_mut_ref(Callback::noop);
+    latest.replace(done);
+    use_effect_with((), move |()| {
+        let hear = move |event: &Event| {
+            let data = event.unchecked_ref::<DragEvent>().data_transfer();
+            let Some(data) = data.filter(|data| data.types().includes(&"Files".into(), 0)) else {
+                return;
+            };
+            event.prevent_default();
+            // The editor would put the file's text at its cursor.
+            event.stop_propagation();
+            let Some(files) = data.files().filter(|_| event.type_() == "drop") else {
+                return;
+            };
+            let done = latest.borrow().clone();
+            match (files.get(0), files.length()) {
+                (Some(file), 1) => read(&file, bytes_max, done),
+                (Some(file), _) => {
+                    done.emit((file.name(), Err("drop one file at a time".to_owned())))
+                }
+                (None, _) => {}
+            }
+        };
+        let options = EventListenerOptions {
+            passive: false,
+            ..EventListenerOptions::run_in_capture_phase()
+        };
+        let listeners = platform::document().map(|page| {
+            ["dragover", "drop"]
+                .map(|name| EventListener::new_with_options(&page, name, options, hear.clone()))
+        });
+        move || drop(listeners)
+    });
+}
+
+fn read(file: &File, bytes_max: usize, done: OnFile) {
     let name = file.name();
     if file.size() > bytes_max as f64 {
         let most = bytes_max / (1024 * 1024);
         let why = format!("it is too large. At most {most} MiB can be opened here.");
         return done.emit((name, Err(why)));
     }
-    platform::read_bytes(&file, move |bytes| done.emit((name, Ok(bytes))));
+    platform::read_bytes(file, move |bytes| done.emit((name, Ok(bytes))));
 }
 
 /// Why something was refused.

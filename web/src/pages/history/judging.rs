@@ -4,9 +4,11 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use ::exports::Format;
-use controls::judged::{Judged, SAVE_AS_CSV, example, text_in};
+use controls::judged::{Judged, SAVE_AS_CSV, text_in};
+use controls::links::history::LinkedHistory;
 use controls::storage::drafts;
 use js_sys::Uint8Array;
+use text::address::Page;
 use text::language::in_english;
 use wasm_bindgen::{JsCast, JsValue};
 use yew::prelude::*;
@@ -37,8 +39,10 @@ pub struct Judging {
     pub outcome: UseStateHandle<Option<Result<(Judged, String), FileError>>>,
     /// Whether the worker is at it.
     pub is_judging: UseStateHandle<bool>,
+    /// Whether the history in the box has changed since that result.
+    pub is_outdated: UseStateHandle<bool>,
     /// Whether the store has one primary.
-    pub has_one_primary: UseStateHandle<bool>,
+    has_one_primary: Rc<RefCell<bool>>,
     /// The bytes of what was judged, if it is too long for the box.
     pub long: UseStateHandle<Option<JsValue>>,
     /// Whether another text has taken the place of one that the visitor has typed.
@@ -47,6 +51,8 @@ pub struct Judging {
     pub is_unsaved: UseStateHandle<bool>,
     /// Whether there is a verdict that the page has not shown yet.
     is_new: Rc<RefCell<bool>>,
+    /// Whether the page goes to the next verdict.
+    shows_verdict: Rc<RefCell<bool>>,
     /// If the worker is dropped, it stops.
     worker: Rc<RefCell<Option<Worker>>>,
     /// What it judges now. It is not in the box yet.
@@ -61,11 +67,13 @@ pub fn use_judging(app: &AppContext) -> Judging {
         area: use_node_ref(),
         outcome: use_state(|| None),
         is_judging: use_state_eq(|| false),
-        has_one_primary: use_state_eq(|| false),
+        is_outdated: use_state_eq(|| false),
+        has_one_primary: use_mut_ref(|| false),
         long: use_state_eq(|| None),
         is_replaced: use_state_eq(|| false),
         is_unsaved: use_state_eq(|| false),
         is_new: use_mut_ref(|| false),
+        shows_verdict: use_mut_ref(|| true),
         worker: use_mut_ref(|| None),
         at_hand: use_mut_ref(|| None),
     };
@@ -76,12 +84,12 @@ pub fn use_judging(app: &AppContext) -> Judging {
                 HISTORY_DRAFT.restore_previous_text();
             }
             judging.show_own();
-            judging.judge_example();
+            judging.judge_link();
         }
     });
     use_listener(web_sys::window, "hashchange", {
         let judging = judging.clone();
-        move |_| judging.judge_example()
+        move |_| judging.judge_link()
     });
     let is_new = Rc::clone(&judging.is_new);
     use_effect(move || {
@@ -132,7 +140,32 @@ impl Judging {
         self.worker.take();
         self.at_hand.take();
         self.is_judging.set(false);
+        self.is_outdated.set(true);
         self.long.set(None);
+        leave_link();
+    }
+
+    /// Whether the store has one primary.
+    pub fn has_one_primary(&self) -> bool {
+        *self.has_one_primary.borrow()
+    }
+
+    /// Says so, or takes it back. A history that has a verdict gets a new one, and the visitor stays where they are.
+    pub fn set_one_primary(&self, has_one_primary: bool) {
+        self.has_one_primary.replace(has_one_primary);
+        if *self.is_judging || matches!(*self.outcome, Some(Ok(_))) && !*self.is_outdated {
+            self.judge_box();
+            self.shows_verdict.replace(false);
+        }
+    }
+
+    /// The history in the box, unless it is too long for a link.
+    pub fn linked(&self) -> Option<LinkedHistory> {
+        let text = platform::value_of(&self.area);
+        (self.long.is_none() && !drafts::is_long(&text)).then(|| LinkedHistory {
+            text,
+            has_one_primary: self.has_one_primary(),
+        })
     }
 
     /// Judges what is in the box, or what the worker is at, from the start.
@@ -145,11 +178,32 @@ impl Judging {
         self.judge((given.0, Ok(given.1)));
     }
 
-    /// Judges the example that the address names, if it names one.
-    fn judge_example(&self) {
-        if let Some(name) = platform::fragment().history_example() {
-            self.judge((name.to_owned(), example(name).map(bytes_of)));
+    /// Judges the history of the page's URL, if that has one.
+    fn judge_link(&self) {
+        let url = platform::fragment();
+        let name = url.history_example().unwrap_or_default().to_owned();
+        match LinkedHistory::read(&url) {
+            _ if url.page() != Some(Page::History) => {}
+            Ok(Some(linked)) => {
+                self.has_one_primary.replace(linked.has_one_primary);
+                self.judge((name, Ok(bytes_of(&linked.text))));
+            }
+            Ok(None) => {}
+            Err(why) => self.judge((name, Err(why))),
         }
+    }
+
+    /// Judges the visitor's file. It becomes their text, which a reload brings back.
+    pub fn judge_file(&self, file: (String, Result<Uint8Array, String>)) {
+        if let Some(text) = file.1.as_ref().ok().and_then(shown) {
+            self.forget();
+            if HISTORY_DRAFT.current_text().as_ref() != Some(&text) {
+                HISTORY_DRAFT.set_aside();
+            }
+            HISTORY_DRAFT.save(&text);
+            self.show_own();
+        }
+        self.judge(file);
     }
 
     /// Judges a history, or says why it can't be read.
@@ -168,8 +222,9 @@ impl Judging {
         });
         self.worker.take();
         self.is_judging.set(true);
+        self.shows_verdict.replace(true);
         let hired = match file {
-            Ok(file) => start(file, *self.has_one_primary, done),
+            Ok(file) => start(file, self.has_one_primary(), done),
             Err(why) => {
                 done.emit(Some(Err(why)));
                 None
@@ -190,7 +245,13 @@ impl Judging {
             HISTORY_DRAFT.set_aside();
             self.follow_draft();
         }
-        self.is_new.replace(judged.is_ok());
+        let linked = LinkedHistory::read(&platform::fragment()).ok().flatten();
+        if is_in_box && linked.map(|linked| linked.text) != shown {
+            leave_link();
+        }
+        self.is_outdated.set(false);
+        self.is_new
+            .replace(judged.is_ok() && *self.shows_verdict.borrow());
         self.outcome.set(Some(match judged {
             Ok(judged) => Ok((judged, name)),
             Err(why) if name.is_empty() => Err(FileError::Text(why)),
@@ -211,6 +272,14 @@ impl Judging {
             }
         });
         self.worker.replace(of_the_run(&self.app, done));
+    }
+}
+
+/// Removes a history from the page's URL. Otherwise a reload would put it in the place of the visitor's own.
+fn leave_link() {
+    let url = platform::fragment();
+    if url.page() == Some(Page::History) {
+        platform::replace_fragment(&url.moved_to(Page::History.name()));
     }
 }
 

@@ -5,6 +5,7 @@ mod judging;
 use controls::judged::{
     Drawing, EXAMPLES, FILE_BYTES_MAX, Judged, JudgedOperation, Proof, VerdictRow,
 };
+use controls::links::sharing::Shareable;
 use text::address::{HISTORY_EXAMPLE, Page};
 use text::language::in_english;
 use web_sys::HtmlInputElement;
@@ -12,7 +13,8 @@ use yew::prelude::*;
 
 use crate::app::context::AppProps;
 use crate::app::saved_work::TEXT_NOT_SAVED;
-use crate::components::widgets::text_file::{FileError, read_chosen};
+use crate::app::sharing::use_shareable;
+use crate::components::widgets::text_file::{FileError, read_chosen, use_dropped_file};
 use crate::pages::back::way_back;
 use crate::pages::heading;
 use crate::paint::svg_number;
@@ -34,28 +36,30 @@ pub fn HistoryPage(props: &AppProps) -> Html {
     let judging = use_judging(&props.app);
     let oninput = judging.does::<InputEvent>(Judging::keep_typed);
     let onprimary = {
-        let has_one_primary = judging.has_one_primary.setter();
+        let judging = judging.clone();
         Callback::from(move |event: Event| {
-            has_one_primary.set(event.target_unchecked_into::<HtmlInputElement>().checked());
+            judging.set_one_primary(event.target_unchecked_into::<HtmlInputElement>().checked());
         })
     };
     let onexample =
         judging.does::<MouseEvent>(|it| it.judge((String::new(), Ok(bytes_of(EXAMPLE)))));
-    let onfile = {
+    let opened = {
         let judging = judging.clone();
-        Callback::from(move |event: Event| {
-            let judging = judging.clone();
-            read_chosen(
-                &event,
-                FILE_BYTES_MAX,
-                Callback::from(move |file| judging.judge(file)),
-            );
-        })
+        Callback::from(move |file| judging.judge_file(file))
     };
+    use_dropped_file(FILE_BYTES_MAX, opened.clone());
+    let onfile =
+        Callback::from(move |event: Event| read_chosen(&event, FILE_BYTES_MAX, opened.clone()));
+    use_shareable({
+        let judging = judging.clone();
+        move || Shareable::History(judging.linked())
+    });
+    let is_old = *judging.is_outdated || *judging.is_judging;
     let (judged, refused, said) = match &*judging.outcome {
+        Some(Ok((judged, _))) if is_old => (Some(judged), None, ""),
         Some(Ok((judged, said))) => (Some(judged), None, said.as_str()),
-        // Beside “Judging…”, an old error would seem to be about the new file.
-        Some(Err(why)) => (None, (!*judging.is_judging).then_some(why), ""),
+        // Beside “Judging…”, an old error would seem to be about the new text.
+        Some(Err(why)) => (None, (!is_old).then_some(why), ""),
         None => (None, None, ""),
     };
     let said = if *judging.is_judging {
@@ -69,11 +73,11 @@ pub fn HistoryPage(props: &AppProps) -> Html {
                 <h2>{ heading(Page::History) }</h2>
                 { in_english(way_back) }
             </div>
-            if let Some(judged) = judged { { verdicts(judged, *judging.is_judging) } }
+            if let Some(judged) = judged { { verdicts(judged, is_old) } }
             <div class="given" id="given" tabindex="-1">
                 if judged.is_none() {
                     <p class="intro">
-                        { "What did the clients of your store do, and what were they told? Give that as rows like “P1: W(x)a R(x)b”, as one JSON object a line, as Jepsen’s history.edn or as a table, and see which promises it keeps. Nothing leaves this page." }
+                        { "What did the clients of your store do, and what were they told? Give that as rows like “P1: W(x)a R(x)b”, as one JSON object a line, as Jepsen’s history.edn or as a table, or drop its file here. See which promises it keeps. Nothing leaves this page." }
                     </p>
                 }
                 <label for="history-text">{ "The history" }</label>
@@ -92,7 +96,7 @@ pub fn HistoryPage(props: &AppProps) -> Html {
                 if let Some(why) = refused { <p class="refused" id="history-refused" role="alert">{ why.words() }</p> }
                 <div class="row">
                     <label class="flip">
-                        <input type="checkbox" checked={*judging.has_one_primary} onchange={onprimary}/>
+                        <input type="checkbox" checked={judging.has_one_primary()} onchange={onprimary}/>
                         <span>{ "The store has one primary, which takes all writes" }</span>
                     </label>
                 </div>
@@ -154,13 +158,14 @@ fn format_help() -> Html {
     }
 }
 
-/// The verdict with the proof of the first broken promise, or else the first order, and then all promises. `is_old` says that another text is being
-/// judged now.
+/// The verdict with the proof of the first broken promise, or else the first order, and then all promises. If `is_old`, the history has
+/// changed since. Then the verdict is hidden, but keeps its room, so that the box does not jump under the visitor's hands.
 fn verdicts(judged: &Judged, is_old: bool) -> Html {
     let broken = judged.rows.iter().find(|row| row.proof.is_some());
     let first = broken.or_else(|| judged.rows.iter().find(|row| row.order.is_some()));
     html! {
         <section id="verdict" tabindex="-1" aria-labelledby="verdict-title" aria-busy={is_old.then_some("true")}>
+            if is_old { <p class="outdated">{ "No verdict on this history yet." }</p> }
             <div class={classes!("overall", broken.map(|_| "no"))}>
                 <h3 id="verdict-title">
                     if let Some(row) = broken { <span aria-hidden="true">{ &row.mark }{ " " }</span> }

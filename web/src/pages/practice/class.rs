@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
+use controls::links::sharing::CLASS_LINK;
 use controls::storage::files::file_name;
 use js_sys::{Math, Uint8Array};
 use questions::files::{Key, moodle, sheet};
 use questions::{
     ClassPlan, ClassSeed, EACH_MAX, ListRules, NAMES_BYTES_MAX, QuestionKind, QuestionVersion,
-    Roster, STUDENTS_MAX, Variant, numbered,
+    Roster, STUDENTS_MAX, Variant,
 };
 use text::language::{in_english, reworded, sentences, untranslated};
 use text::{msg, tr};
@@ -16,6 +17,7 @@ use yew::platform::spawn_local;
 use yew::platform::time::sleep;
 use yew::prelude::*;
 
+use crate::components::widgets::copy_field::CopyField;
 use crate::components::widgets::text_file::read_chosen;
 use crate::platform::{self, files};
 
@@ -55,18 +57,14 @@ struct Fields {
 
 impl Fields {
     /// The plan, the students, and warnings about both.
-    fn read(&self) -> Result<(ClassPlan, Vec<String>, Vec<String>), String> {
+    fn read(&self) -> Result<(ClassPlan, Roster, Vec<String>), String> {
         let names = platform::value_of(&self.names);
-        let (students, mut doubts) = if names.trim().is_empty() {
-            (
-                numbered(number(&self.count, tr!("Variants"), STUDENTS_MAX as u64)? as usize),
-                Vec::new(),
-            )
+        let class = if names.trim().is_empty() {
+            Roster::numbered(number(&self.count, tr!("Variants"), STUDENTS_MAX as u64)? as usize)
         } else {
-            let names = roster(names.as_bytes())?;
-            let doubts = warnings(&names);
-            (names.students, doubts)
+            roster(names.as_bytes())?
         };
+        let mut doubts = warnings(&class);
         let is_on = |field: &NodeRef| {
             field
                 .cast()
@@ -83,9 +81,9 @@ impl Fields {
             each: number(&self.each, tr!("Questions of each kind"), EACH_MAX as u64)? as usize,
             seed: seed.map_err(|allowed| tr!("“{label}” needs {allowed}", label = tr!("Seed")))?,
         };
-        plan.check(students.len())?;
+        plan.check(class.students.len())?;
         doubts.extend(plan.doubt().map(|doubt| warning(&doubt)));
-        Ok((plan, students, doubts))
+        Ok((plan, class, doubts))
     }
 }
 
@@ -109,10 +107,17 @@ async fn save(
     wanted: &[ClassFile],
     told: &StatusSetter,
 ) -> Result<String, String> {
-    let (plan, students, doubts) = fields.read()?;
+    let (
+        plan,
+        Roster {
+            students, emails, ..
+        },
+        doubts,
+    ) = fields.read()?;
     let (mut variants, mut since_ms) = (Vec::new(), platform::now_ms());
     for place in 0..students.len() {
-        variants.push(in_english(|| plan.variant(&students, place)));
+        let variant = in_english(|| plan.variant(&students, place));
+        variants.push(variant.with_email(emails.get(&place)));
         if platform::now_ms() - since_ms > BUSY_MS {
             told.set(Ok(tr!(
                 "Making variant {number} of {all}…",
@@ -166,9 +171,16 @@ fn open(
     ))
 }
 
+/// The properties of the form.
+#[derive(PartialEq, Properties)]
+pub struct Props {
+    /// The link for the whole class.
+    pub link: AttrValue,
+}
+
 /// The form.
 #[component]
-pub fn ForClass() -> Html {
+pub fn ForClass(props: &Props) -> Html {
     let fields = use_memo((), |()| Fields::default());
     let told = use_state(|| Ok(String::new()));
     let is_busy = use_mut_ref(|| false);
@@ -218,6 +230,7 @@ pub fn ForClass() -> Html {
     html! {
         <details class="for-class">
             <summary>{ tr!("For teachers: a variant for each student") }</summary>
+            <CopyField id="class-link" name={tr(CLASS_LINK)} rows="2" text={&props.link}/>
             <label>{ tr!("Names, one on each line. They stay on this device.") }<textarea ref={&fields.names} rows="4" spellcheck="false"/></label>
             <div>
                 <label class="file">

@@ -5,16 +5,19 @@ mod class;
 use std::cell::RefCell;
 
 use controls::links::address::{self as links, Play, StorySource};
+use controls::links::sharing::Shareable;
 use questions::{
     DefinedTerm, Illustration, LessonChapter, PracticeProgress, Question, QuestionAddress,
     QuestionSeries, QuestionVersion, ROUND_QUESTIONS, Witness,
 };
-use text::address::Page;
+use text::address::{Fragment, Page};
 use text::language::sentences;
 use text::tr;
 use yew::prelude::*;
 
+use crate::app::context::AppProps;
 use crate::app::saved_work::progress_not_saved_message;
+use crate::app::sharing::{self, use_shareable};
 use crate::components::panels::places;
 use crate::components::panels::topbar::is_one_file;
 use crate::pages::back::way_back;
@@ -53,12 +56,8 @@ fn at_address() -> (PracticeProgress, Option<String>) {
         .take()
         .or_else(stored)
         .unwrap_or_else(|| PracticeProgress::new(seed));
-    let (usual, fragment) = (progress.address(), platform::fragment());
-    let asked = if fragment.has_own_parts() {
-        QuestionAddress::read(fragment.as_str(), seed)
-    } else {
-        Ok(usual)
-    };
+    let usual = progress.address();
+    let asked = progress.address_for(&platform::fragment(), seed);
     (
         keep(progress.at(*asked.as_ref().unwrap_or(&usual))),
         asked.err(),
@@ -67,10 +66,14 @@ fn at_address() -> (PracticeProgress, Option<String>) {
 
 /// The page.
 #[component]
-pub fn Practice() -> Html {
+pub fn Practice(props: &AppProps) -> Html {
     let state = use_state(at_address);
     let (progress, damage) = &*state;
     let address = progress.address();
+    let shareable = move || Shareable::Question(Fragment::read(&address.to_string()));
+    use_shareable(shareable);
+    let presentation = sharing::presentation(&props.app);
+    let class_link = shareable().class_link(&platform::site(), &presentation);
     let question = use_memo(address, |address| address.question());
     {
         let state = state.setter();
@@ -208,7 +211,7 @@ pub fn Practice() -> Html {
                     }
                 </div>
             }
-            <ForClass/>
+            <ForClass link={class_link.unwrap_or_default()}/>
         </main>
     }
 }

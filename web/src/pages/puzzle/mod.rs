@@ -24,8 +24,6 @@ use crate::components::panels::places::LEARN;
 use crate::platform;
 use crate::platform::observers::use_size;
 
-/// Where the browser keeps the solved levels.
-const SOLVED: &str = "replicascope.puzzles";
 /// How long the search may keep the page busy at a time, and how many states it explores between two looks at the clock.
 const THINK_MS: f64 = 6.0;
 const THINK_STATES: u32 = 100;
@@ -266,12 +264,12 @@ fn is_plain(address: &Fragment, level: &str) -> bool {
 
 /// Keeps the mark of a level. Returns all marks, and whether the browser has them.
 fn keep(level: Option<usize>, mark: Option<Grade>) -> (String, bool) {
-    let kept = platform::kept(SOLVED).unwrap_or_default();
+    let kept = platform::kept(platform::PUZZLES).unwrap_or_default();
     let Some((level, mark)) = level.zip(mark) else {
         return (kept, true);
     };
     let kept = levels::with_mark(&kept, LEVELS[level], mark);
-    let is_saved = platform::keep(SOLVED, &kept);
+    let is_saved = platform::keep(platform::PUZZLES, &kept);
     (kept, is_saved)
 }
 

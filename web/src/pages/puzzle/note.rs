@@ -43,6 +43,8 @@ pub fn view(
                 }
             </>
         }
+    } else if !is_open {
+        Html::default()
     } else {
         let (new, old): (Vec<_>, Vec<_>) =
             (rules(session.game(), before).into_iter()).partition(|it| it.is_new);

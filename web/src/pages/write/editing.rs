@@ -77,6 +77,8 @@ pub enum DrawnPart {
     Older,
     /// Nothing, since nothing happens above the line that is refused.
     Nothing,
+    /// Nothing, since there is no text.
+    Blank,
 }
 
 impl Editing {
@@ -176,6 +178,11 @@ impl Editing {
         }
     }
 
+    /// Draws the page again.
+    pub fn redraw(&self) {
+        self.redraw.emit(());
+    }
+
     /// Says why something was not done.
     pub fn refuse(&self, why: String) {
         self.state.borrow_mut().refusal = Some(why);
@@ -245,6 +252,11 @@ impl Editing {
     }
 
     fn show_problems(&self) {
+        // An empty field is where each story begins.
+        if self.state().text.trim().is_empty() {
+            self.state.borrow_mut().drawn = DrawnPart::Blank;
+            return self.set_problems(Vec::new());
+        }
         let state = self.state();
         let read = state.read.as_ref();
         let problems = read.map_or(Vec::new(), |read| {

@@ -9,11 +9,12 @@ mod texts;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use controls::storage::drafts::{self, Own};
 use controls::writing::{self, EXAMPLE, EXTENSION};
-use playground::is_round;
 use replication::scenario::limits::FILE_BYTES;
 use replication::warning::{beyond_the_model, is_unsure};
 use text::address::Page;
+use text::language::UNTITLED;
 use text::tr;
 use web_sys::Element;
 use yew::prelude::*;
@@ -21,13 +22,13 @@ use yew::prelude::*;
 use crate::app::chunks::{Late, LateView};
 use crate::app::context::{AppContext, AppProps, RenderGroup, use_app};
 use crate::app::player::initial_state;
-use crate::app::saved_work::{SCENARIO_DRAFT, TEXT_NOT_SAVED};
+use crate::app::saved_work::{SCENARIO_DRAFT, TEXT_NOT_SAVED, user_stories};
 use crate::components::diagram::arrivals::OnMove;
 use crate::components::dialogs::share::Share;
 use crate::components::stage::Stage;
 use crate::components::stage::caption::caption;
 use crate::components::widgets::per_tick::per_tick;
-use crate::components::widgets::text_file::read_chosen;
+use crate::components::widgets::text_file::{read_chosen, use_dropped_file};
 use crate::pages::heading;
 use crate::platform;
 use crate::platform::listeners::use_listener;
@@ -62,9 +63,9 @@ pub fn Write(props: &AppProps) -> Html {
     let fill = does(|editing, _| editing.fill_field());
     use_effect_with(kind, move |_| fill.emit(()));
     let around_field = use_node_ref();
-    let follow = does(|editing, app| {
+    let follow = does(|editing, _| {
         if editing.follow_field() {
-            texts::keep(editing, app);
+            texts::keep(editing);
         }
     });
     use_field_events(&around_field, &follow);
@@ -81,30 +82,34 @@ pub fn Write(props: &AppProps) -> Html {
         }
     });
     let on_move = use_memo((), |()| {
-        let (editing, app) = (editing.clone(), app.clone());
+        let editing = editing.clone();
         OnMove(Callback::from(move |moved| {
             if editing.move_arrival(moved) {
-                texts::keep(&editing, &app);
+                texts::keep(&editing);
             }
         }))
     });
-    let onfile = {
-        let (editing, app) = (editing.clone(), app.clone());
-        let opened = Callback::from(move |(name, file): (String, _)| {
-            texts::open_file(&editing, &app, &name, file);
-        });
-        Callback::from(move |event: Event| read_chosen(&event, FILE_BYTES, opened.clone()))
+    let opened = {
+        let editing = editing.clone();
+        Callback::from(move |(name, file): (String, _)| texts::open_file(&editing, &name, file))
     };
+    use_dropped_file(FILE_BYTES, opened.clone());
+    let onfile =
+        Callback::from(move |event: Event| read_chosen(&event, FILE_BYTES, opened.clone()));
     let button = |class: &'static str, words: &'static str, act| {
         html! { <button type="button" {class} onclick={does(act).reform(|_| ())}>{ words }</button> }
     };
     let state = editing.state();
+    let stories = user_stories();
+    let stories = drafts::stories(&stories);
+    let is_saved =
+        stories.iter().any(|story| *story.text == *state.text) && state.refusal.is_none();
     let has_error = state.problems.iter().any(|problem| problem.is_error);
     let drawn = match state.drawn {
         DrawnPart::Whole => None,
         DrawnPart::UpTo(..) => Some("cut-short"),
         DrawnPart::Older => Some("outdated"),
-        DrawnPart::Nothing => Some("undrawn"),
+        DrawnPart::Nothing | DrawnPart::Blank => Some("undrawn"),
     };
     html! {
         <main class={classes!("write", drawn)} id={Page::Write.name()} tabindex="-1" data-figure="">
@@ -120,28 +125,33 @@ pub fn Write(props: &AppProps) -> Html {
                     for problem in state.problems.iter() {
                         <p class={if problem.is_error { "refused" } else { "doubted" }}>{ &problem.message }</p>
                     }
+                    if is_saved && picture.store().scenario.title == UNTITLED {
+                        <p class="doubted">{ "To give the story a name, add a line such as “title My story”, and save it again." }</p>
+                    }
                     <div class="mend" tabindex="-1">
                         if let Some(mend) = &state.mend {
                             <p>{ mend.to_string() }</p>
-                            { button("primary", "Make this edit", |editing, app| edit(editing, app, Editing::apply_mend)) }
+                            { button("primary", "Make this edit", |editing, _| edit(editing, Editing::apply_mend)) }
                         } else if state.before_mend.is_some() {
                             <p>{ "The edit is made. Check that this is still the story that you mean." }</p>
                         }
                         if state.before_mend.is_some() {
-                            { button("", "Undo the edit", |editing, app| edit(editing, app, Editing::undo_mend)) }
+                            { button("", "Undo the edit", |editing, _| edit(editing, Editing::undo_mend)) }
                         }
                     </div>
                 </div>
                 <div class="row">
-                    { button("primary", "Open in the player", texts::open_in_player) }
+                    { button("primary", if is_saved { "✓ Saved in Your stories" } else { "Save to Your stories" }, |editing, _| texts::save_story(editing)) }
+                    { button("", "Open in the player", texts::open_in_player) }
                     <label class="file">
                         { "Open a file…" }
                         <input type="file" accept={format!(".{EXTENSION},.json,application/json,text/plain")} onchange={onfile}/>
                     </label>
-                    { button("", "Save as a file", |editing, _| texts::save(editing)) }
+                    { button("", "Save as a file", |editing, _| texts::save_as_file(editing)) }
                 </div>
+                { own_stories(&stories, &editing) }
                 <div class="row">
-                    if SCENARIO_DRAFT.has_previous_text() { { button("link", "Show my text again", texts::show_own) } }
+                    if SCENARIO_DRAFT.has_previous_text() { { button("link", "Show my text again", |editing, _| texts::show_own(editing)) } }
                     { button("link", "Example", |editing, _| texts::show_other(editing, EXAMPLE)) }
                     { button("link", "Text of the last run", |editing, app| texts::show_other(editing, &texts::text_of_run(app))) }
                     <a class="quiet" href="scenarios.html" target="_blank">{ "How to write a story" }</a>
@@ -160,11 +170,30 @@ pub fn Write(props: &AppProps) -> Html {
     }
 }
 
+/// The newest version of each of the visitor's stories. A click puts its text into the field.
+fn own_stories(stories: &[Own], editing: &Rc<Editing>) -> Html {
+    let newest = drafts::newest_versions(stories);
+    let item = |story: &&Own| {
+        let (editing, text) = (Rc::clone(editing), story.text.to_owned());
+        let onclick = move |_| texts::adopt(&editing, &text);
+        html! { <li><button type="button" class="link" dir="auto" {onclick}>{ story.name() }</button></li> }
+    };
+    html! {
+        if !newest.is_empty() {
+            <details class="own-stories">
+                <summary>{ format!("Your stories ({})", newest.len()) }</summary>
+                <ul>{ for newest.iter().map(item) }</ul>
+                <p>{ "They are kept in this browser. The page Stories has them too, with their earlier versions." }</p>
+            </details>
+        }
+    }
+}
+
 /// The button that makes an edit disappears with it, so the focus goes to the place of the next one.
-fn edit(editing: &Editing, app: &AppContext, make: fn(&Editing)) {
+fn edit(editing: &Editing, make: fn(&Editing)) {
     platform::focus_on(".mend");
     make(editing);
-    texts::keep(editing, app);
+    texts::keep(editing);
 }
 
 /// The caption, or the line at which the picture stops.
@@ -177,15 +206,18 @@ fn heading_of(drawn: &DrawnPart, picture: &AppContext) -> Html {
             (format!("✗ The run stops at line {number}"), line.as_str())
         }
         DrawnPart::Nothing => ("Nothing happens before the error.".to_owned(), ""),
+        DrawnPart::Blank => (
+            "Begin with the copies, as in “leader A followers B, C”.".to_owned(),
+            "",
+        ),
     };
     html! { <div class="caption" lang="en"><div class="words"><h2>{ headline }</h2><p><s>{ line }</s></p></div></div> }
 }
 
 /// What the picture shows until a text without an error is read.
 fn first_picture(app: &AppContext) -> PageState {
-    let store = app.store();
-    let example = is_round(&store.scenario).then(|| writing::read(EXAMPLE).ok());
-    let scenario = (example.flatten()).map_or_else(|| store.scenario.clone(), Arc::new);
+    let example = writing::read(EXAMPLE).ok();
+    let scenario = example.map_or_else(|| app.store().scenario.clone(), Arc::new);
     let seed = scenario.seed;
     initial_state(scenario, seed, "")
 }

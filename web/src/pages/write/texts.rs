@@ -7,32 +7,38 @@ use controls::storage::drafts::{self, Own};
 use controls::storage::files::file_name;
 use controls::writing::{self, EXAMPLE, NamedMoment};
 use js_sys::Uint8Array;
-use playground::{is_round, start_of};
-use text::address::Page;
+use playground::start_of;
+use text::address::{Fragment, Page};
 use text::language::in_english;
 
 use super::editing::Editing;
 use crate::app::context::AppContext;
 use crate::app::routing;
-use crate::app::saved_work::{
-    SCENARIO_DRAFT, STORY_NOT_SAVED, save_source_story_title, source_story_title,
-    update_user_stories, user_stories,
-};
+use crate::app::saved_work::{SCENARIO_DRAFT, STORY_NOT_SAVED, update_user_stories, user_stories};
 use crate::components::widgets::text_file::FileError;
 use crate::platform::{self, files};
 
-/// Shows the first text: that of a link, the visitor's draft, that of their run, or the example.
+/// Shows the first text: that of a link, the visitor's draft, or the example. If they come from a story of their own, and the
+/// draft is saved as a story too, they want to change the one that they come from.
 pub fn open_first(editing: &Editing, app: &AppContext) {
     if open_link(editing, app) {
         return;
     }
-    let scenario = &app.store().scenario;
-    let is_story = !is_round(scenario);
-    let came_from_another = source_story_title().is_some_and(|it| it != scenario.title);
-    match SCENARIO_DRAFT.current_text() {
-        Some(draft) if !(is_story && came_from_another) => editing.show(&draft),
-        _ if is_story => show_other(editing, &text_of_run(app)),
-        _ => editing.show(EXAMPLE),
+    if SCENARIO_DRAFT.current_text().is_none() {
+        SCENARIO_DRAFT.restore_previous_text();
+    }
+    let (draft, stories) = (SCENARIO_DRAFT.current_text(), user_stories());
+    let is_story = |text: &str| {
+        drafts::stories(&stories)
+            .iter()
+            .any(|story| story.text == text)
+    };
+    let left = writing::tidy(&app.store().story_text).to_string();
+    if is_story(&left) && draft.as_deref().is_none_or(is_story) {
+        editing.show(&left);
+        keep(editing);
+    } else {
+        editing.show(draft.as_deref().unwrap_or(EXAMPLE));
     }
 }
 
@@ -52,11 +58,7 @@ pub fn open_link(editing: &Editing, app: &AppContext) -> bool {
         return false;
     };
     let saved = open_saved(&Address::default(), &writing::tidy(text)).ok();
-    adopt(
-        editing,
-        app,
-        saved.as_ref().map_or(text, |story| &story.text),
-    );
+    adopt(editing, saved.as_ref().map_or(text, |story| &story.text));
     if let Some(notice) = saved.and_then(|story| in_english(|| story.edition_notice())) {
         editing.refuse(notice);
     }
@@ -67,14 +69,9 @@ pub fn open_link(editing: &Editing, app: &AppContext) -> bool {
 }
 
 /// Shows the text of a file. If it has a mistake, it can be corrected here.
-pub fn open_file(
-    editing: &Editing,
-    app: &AppContext,
-    name: &str,
-    file: Result<Uint8Array, String>,
-) {
+pub fn open_file(editing: &Editing, name: &str, file: Result<Uint8Array, String>) {
     match file.and_then(|bytes| text_in(&bytes.to_vec(), "A scenario is plain text")) {
-        Ok(text) => adopt(editing, app, &text),
+        Ok(text) => adopt(editing, &text),
         Err(why) => {
             let name = name.to_owned();
             editing.refuse(FileError::File { name, why }.words());
@@ -83,12 +80,12 @@ pub fn open_file(
 }
 
 /// Makes a text the visitor's draft. The last draft can be brought back.
-fn adopt(editing: &Editing, app: &AppContext, text: &str) {
+pub fn adopt(editing: &Editing, text: &str) {
     if SCENARIO_DRAFT.current_text().as_deref() != Some(text) {
         SCENARIO_DRAFT.set_aside();
     }
     editing.show(text);
-    keep(editing, app);
+    keep(editing);
 }
 
 /// Shows a text that is not the visitor's. Their draft can be brought back.
@@ -98,16 +95,15 @@ pub fn show_other(editing: &Editing, text: &str) {
 }
 
 /// Brings back the draft that was set aside last.
-pub fn show_own(editing: &Editing, app: &AppContext) {
+pub fn show_own(editing: &Editing) {
     SCENARIO_DRAFT.restore_previous_text();
     editing.show(&SCENARIO_DRAFT.current_text().unwrap_or_default());
-    keep(editing, app);
+    keep(editing);
 }
 
 /// Keeps the text as the visitor's draft.
-pub fn keep(editing: &Editing, app: &AppContext) {
+pub fn keep(editing: &Editing) {
     SCENARIO_DRAFT.save(&editing.state().text);
-    save_source_story_title(&app.store().scenario.title);
 }
 
 /// The text of the run that the visitor came from.
@@ -116,9 +112,9 @@ pub fn text_of_run(app: &AppContext) -> String {
 }
 
 /// Has the browser save the text as it is, even with a mistake.
-pub fn save(editing: &Editing) {
+pub fn save_as_file(editing: &Editing) {
     let text = editing.state().text.clone();
-    let name = file_name(&editing.picture.store().scenario.title);
+    let name = file_name(&writing::title_of(&text));
     let name = format!("{name}.{}", writing::extension_of(&text));
     if files::file_of(&text)
         .and_then(|file| files::offer(&file, &name))
@@ -126,6 +122,35 @@ pub fn save(editing: &Editing) {
     {
         editing.refuse("The file can’t be saved here. Copy the text instead.".to_owned());
     }
+}
+
+/// Adds the text to the visitor's own stories, and says if that is not possible.
+pub fn save_story(editing: &Editing) {
+    if editing.is_valid() && !store_story(editing).1 {
+        editing.refuse("Your story is not saved, because the browser’s storage is full or blocked. Save it as a file.".to_owned());
+    }
+    editing.redraw();
+}
+
+/// Stores the text, which must be valid, as a story. Returns its URL, and whether the browser has taken it.
+fn store_story(editing: &Editing) -> (Fragment, bool) {
+    let (text, scenario) = (&editing.state().text, &editing.picture.store().scenario);
+    let address = Address {
+        story: if drafts::is_long(text) {
+            StorySource::Text(scenario.document.to_string())
+        } else {
+            StorySource::of_text(text)
+        },
+        ..Address::default()
+    };
+    let url = address.fragment();
+    let own = Own {
+        title: &scenario.title,
+        address: url.as_str(),
+        text,
+    };
+    let is_saved = update_user_stories(|kept| drafts::with_story(kept, own));
+    (url, is_saved)
 }
 
 /// Leaves for the player, with the text as one of the visitor's own stories.
@@ -137,26 +162,9 @@ pub fn open_in_player(editing: &Editing, app: &AppContext) {
         editing.state().text.clone(),
         editing.picture.store().scenario.clone(),
     );
-    let address = Address {
-        story: if drafts::is_long(&text) {
-            StorySource::Text(scenario.document.to_string())
-        } else {
-            StorySource::of_text(&text)
-        },
-        ..Address::default()
-    };
-    let packed = address.fragment();
-    let own = Own {
-        title: &scenario.title,
-        address: packed.as_str(),
-        text: &text,
-    };
-    let is_saved = update_user_stories(|kept| drafts::with_story(kept, own));
-    // A story needs more room than its draft, so the browser may still have that.
-    if is_saved {
-        SCENARIO_DRAFT.save("");
-    }
-    if scenario.title == app.store().scenario.title && !writing::is_text_form(&text) {
+    let (packed, is_saved) = store_story(editing);
+    let is_same_story = scenario.title == app.store().scenario.title && scenario.goal.is_none();
+    if is_same_story && !writing::is_text_form(&text) {
         // It is one more run of the same story, so the visitor can compare the two.
         app.open(story::rewrite(&app.store(), (*scenario).clone()));
         platform::set_fragment(&routing::synced_url());

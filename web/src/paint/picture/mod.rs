@@ -12,18 +12,19 @@ mod standalone;
 use std::cell::Cell;
 
 use controls::links::address::Theme;
+use controls::store::Comparison;
 use playground::live::ChartDrawing;
 use playground::picture::{RoundSurround, loop_near};
 use replication::primitives::time::SimTime;
 use scene::diagram::DiagramView;
 use scene::export::frames::{Frames, PictureStyle, SLIDE, Subject, Surround};
+use scene::export::pair::{Side, side_by_side};
 use scene::export::shots::{Shot, longest_span, motion, rest};
 use scene::export::still::Still;
 use text::language::title;
 use wasm_bindgen::JsValue;
 
 use crate::app::context::AppContext;
-use crate::app::url_writer;
 use crate::platform;
 
 /// The CSS selector of the stage. It matches two stages while runs are compared.
@@ -36,23 +37,51 @@ thread_local! {
     pub static LAST_DIAGRAM_VIEW: Cell<DiagramView> = Cell::default();
 }
 
+/// How an exported picture looks.
+#[derive(Clone, Copy)]
+pub struct ExportOptions {
+    /// Whether it has the run's title above it, and its verdict and caption below.
+    pub has_captions: bool,
+    /// Without a theme, it is on white.
+    pub theme: Option<Theme>,
+}
+
+impl ExportOptions {
+    /// With captions, and in the theme that the page's URL asks for.
+    pub fn of_url() -> Self {
+        let (asked, _errors) = platform::fragment().shared();
+        ExportOptions {
+            has_captions: true,
+            theme: asked.theme,
+        }
+    }
+
+    /// Calls `render` while the document has these colours. They are restored before the browser draws again.
+    fn in_theme<T>(self, render: impl FnOnce() -> T) -> T {
+        platform::on_paper(self.theme == Some(Theme::Dark), render)
+    }
+}
+
 /// Exports the stage or the diagram as SVG. `selector` is [`STAGE_SELECTOR`] or [`DIAGRAM_SELECTOR`].
-/// `has_captions` adds the run's title above the picture, and its verdict and caption below.
 ///
 /// # Errors
 /// If no stage matches the selector, or a DOM call fails.
-pub fn export_svg(app: &AppContext, selector: &str, has_captions: bool) -> Result<String, JsValue> {
-    let store = app.store();
+pub fn export_svg(
+    app: &AppContext,
+    selector: &str,
+    options: ExportOptions,
+) -> Result<String, JsValue> {
+    let (store, has_captions) = (app.store(), options.has_captions);
     let title = title(&store.scenario.title);
     if selector == DIAGRAM_SELECTOR {
-        return in_export_theme(app, || diagram_svg(app, has_captions));
+        return options.in_theme(|| diagram_svg(app, has_captions));
     }
     if store.live_traffic().is_some() {
-        return in_export_theme(app, || traffic_svg(app, has_captions));
+        return options.in_theme(|| traffic_svg(app, has_captions));
     }
     // The snapshot can't read chips from the canvas, so the player shows them as SVG meanwhile.
     app.player().with_messages_in_svg(|| {
-        in_export_theme(app, || snapshot::stages_svg(selector, title, has_captions))
+        options.in_theme(|| snapshot::stages_svg(selector, title, has_captions))
     })
 }
 
@@ -60,12 +89,10 @@ pub fn export_svg(app: &AppContext, selector: &str, has_captions: bool) -> Resul
 ///
 /// # Errors
 /// If a DOM call fails.
-pub fn chart_svg(app: &AppContext, chart: &ChartDrawing, title: &str) -> Result<String, JsValue> {
+pub fn chart_svg(chart: &ChartDrawing, title: &str) -> Result<String, JsValue> {
     let (markup, (width, height)) =
         scene::export::svg::enlarged(&chart.shapes, (chart.width, chart.height));
-    in_export_theme(app, || {
-        standalone::from_markup(&markup, width, height, title)
-    })
+    ExportOptions::of_url().in_theme(|| standalone::from_markup(&markup, width, height, title))
 }
 
 /// Renders the frames of the run's GIF for `web/js/page/picture.js`. Each frame has two lines: its duration in
@@ -78,31 +105,52 @@ pub fn gif_frames(app: &AppContext, has_captions: bool) -> String {
         None => longest_span(&run_copy, None, None, app.run().now()),
     };
     let pauses_for_reading = has_captions && !app.is_exam;
-    let shots = motion(&mut run_copy, span, pauses_for_reading);
+    let mut shots = motion(&mut run_copy, span, pauses_for_reading);
     let style = PictureStyle {
         has_words: has_captions,
         hides_verdicts: app.is_exam,
         promise: Some(app.store().selection.chosen()),
         ..PictureStyle::default()
     };
-    let panels = traffic_panels(app, &run_copy);
-    let mut frames = Frames::surrounded(run_copy, &shots, style, panels);
-    let mut lines = String::new();
-    for shot in &shots {
-        lines += &format!("{}\n{}\n", shot.ms, frames.svg(shot.at).replace('\n', ""));
-    }
+    let pictures = match (
+        &app.store().comparison,
+        app.run().with_second_run(Still::again),
+    ) {
+        (Some(Comparison::With(second)), Some(second_copy)) => {
+            // The second run may go on after the end of the first.
+            let end = SimTime(app.run().length_us());
+            let is_whole = run_copy
+                .run()
+                .ended()
+                .is_some_and(|(_, at)| at.0 <= span.to_us);
+            let last = shots.last().filter(|last| is_whole && last.at < end);
+            shots.extend(last.map(|last| Shot { at: end, ..*last }));
+            let in_second = |shot: &Shot| Shot {
+                at: app.run().to_second_run_time(shot.at),
+                ..*shot
+            };
+            let left = Side {
+                name: app.store().branches.current().name.clone(),
+                still: run_copy,
+                shots: shots.clone(),
+            };
+            let right = Side {
+                name: second.name.clone(),
+                still: second_copy,
+                shots: shots.iter().map(in_second).collect(),
+            };
+            side_by_side([left, right], style)
+        }
+        _ => {
+            let panels = traffic_panels(app, &run_copy);
+            let mut frames = Frames::surrounded(run_copy, &shots, style, panels);
+            shots.iter().map(|shot| frames.svg(shot.at)).collect()
+        }
+    };
+    let lines = shots.iter().zip(pictures);
     lines
-}
-
-/// Whether exports use the dark theme. They are on white unless the app's URL asks for dark.
-pub fn uses_dark_theme(app: &AppContext) -> bool {
-    let at_cursor = true;
-    url_writer::current_address(app, at_cursor).theme == Some(Theme::Dark)
-}
-
-/// Calls `render` while the document has the colours of exports. They are restored before the browser draws again.
-fn in_export_theme<T>(app: &AppContext, render: impl FnOnce() -> T) -> T {
-    platform::on_paper(uses_dark_theme(app), render)
+        .map(|(shot, svg)| format!("{}\n{}\n", shot.ms, svg.replace('\n', "")))
+        .collect()
 }
 
 /// Renders the diagram at the size of a presentation slide, whatever its size on the screen.

@@ -5,6 +5,7 @@
 mod delays;
 mod replicas;
 mod script;
+mod transplant;
 
 pub(crate) use delays::LAG;
 
@@ -15,6 +16,7 @@ use text::msg;
 pub(crate) use delays::{delays_words, with_delays_of};
 pub(crate) use replicas::with_replicas_of;
 pub(crate) use script::with_script_of;
+pub(crate) use transplant::{SYSTEM, has_distances, transplanted};
 
 /// Another shape for a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -268,19 +270,30 @@ fn of_spare(scenario: &Scenario, spare: u64) -> Json {
 
 /// This many regions, with the nodes and the clients spread over them. A scenario with one region does not name it.
 pub(crate) fn of_regions(scenario: &Scenario, count: u64, nodes: u64) -> Json {
-    let mut document = scenario.document.clone();
-    let count = count as usize;
     let old = &scenario.names.regions;
     let fresh = REGIONS
         .iter()
         .map(|name| (*name).to_owned())
         .filter(|name| !old.contains(name));
-    let names: Vec<String> = old.iter().cloned().chain(fresh).take(count).collect();
+    let names: Vec<String> = old
+        .iter()
+        .cloned()
+        .chain(fresh)
+        .take(count as usize)
+        .collect();
+    let mut document = scenario.document.clone();
+    spread(&mut document, &names, nodes);
+    document
+}
+
+/// Spreads the nodes and the clients over these regions, and removes what refers to others.
+fn spread(document: &mut Json, names: &[String], nodes: u64) {
+    let count = names.len();
     let has = |name: &Json| {
         name.as_str()
             .is_some_and(|name| names.iter().any(|other| other == name))
     };
-    let fields = fields_of(&mut document);
+    let fields = fields_of(document);
     if count < 2 {
         fields.remove("regions");
     } else {
@@ -328,7 +341,6 @@ pub(crate) fn of_regions(scenario: &Scenario, count: u64, nodes: u64) -> Json {
     if let Some(Json::Object(homes)) = homes {
         homes.retain(|_, region| has(region));
     }
-    document
 }
 
 /// The names of the replicas that hold every key, if there are so many copies and nodes.

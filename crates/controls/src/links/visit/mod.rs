@@ -3,6 +3,7 @@
 use text::address::{Fragment, PLAYGROUND, Page, SHARED_PARTS, SitePlace, refusal};
 
 use super::address::{Address, Opened, StorySource, normalize, open, repetitions};
+use super::history;
 
 /// The story that an address means if it has parts, but no name.
 const UNNAMED: &str = "double-transfer";
@@ -133,7 +134,8 @@ fn problems_of_page(page: Page, fragment: &Fragment) -> Vec<String> {
     let (_, mut problems) = fragment.shared();
     problems.extend(repetitions(fragment));
     let own: &[&str] = match page {
-        Page::Limits | Page::History => &[],
+        Page::Limits => &[],
+        Page::History => &history::PARTS,
         Page::Glossary => &["q", "view"],
         // These refuse what they don't know while they read it.
         Page::Practice | Page::Write => return problems,

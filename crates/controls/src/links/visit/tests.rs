@@ -24,6 +24,8 @@ const RELEASED: &[(&str, &str, bool)] = &[
     ("src=week3.json", "?src=week3.json", false),
     ("?story=q1YqSy0qzszPU7Iy1FEqySzJSVWyUvKtVMgvz1MoLskvqlSqBQA", r#"text {"version":1,"title":"My own story"}"#, false),
     ("puzzle-own-write?moves=p0,help", "puzzle-own-write?moves=p0,help", false),
+    // The page puts a level's name in its place, from what the browser has kept.
+    ("puzzles", "puzzles", false),
     ("compare", "everyone-reads-and-writes?often=designs", false),
     ("limits", "page limits", false),
     ("history", "page history", false),

@@ -1,0 +1,108 @@
+//! Moves a system into the surroundings of another scenario: its network, its regions, its clients and its script.
+
+use replication::scenario::{Intervention, ProtocolKind, Scenario};
+use serde_json::{Value as Json, json};
+use text::{msg, tr};
+
+use super::{
+    fields_of, fit_quorum, for_each_request, keep_routes, of_protocol, spread, with_script_of,
+};
+
+/// The parts of a scenario that make its system. All others belong to its surroundings.
+pub(crate) const SYSTEM: [&str; 4] = ["protocol", "reads", "writes", "backups"];
+
+/// Names for regions that are no distance apart. Each of many leaders needs a region, even if all stand in one place.
+const SITES: [&str; 6] = [
+    msg!(context: "story", "Site 1"),
+    msg!(context: "story", "Site 2"),
+    msg!(context: "story", "Site 3"),
+    msg!(context: "story", "Site 4"),
+    msg!(context: "story", "Site 5"),
+    msg!(context: "story", "Site 6"),
+];
+
+/// Whether a scenario has regions that are some distance apart.
+pub(crate) fn has_distances(scenario: &Scenario) -> bool {
+    let distances_us = &scenario.settings.network.distances_us;
+    distances_us.iter().any(|distance_us| *distance_us > 0)
+}
+
+/// The system of `design` in the surroundings of `host`.
+///
+/// # Errors
+/// If the clients or the script of `host` need something that the system lacks.
+pub(crate) fn transplanted(design: &Scenario, host: &Scenario) -> Result<Scenario, String> {
+    let (kind, structure) = (design.structure.kind, &design.structure);
+    let mut document = if (kind, design.is_chain()) == (host.structure.kind, host.is_chain()) {
+        host.document.clone()
+    } else {
+        of_protocol(host, kind, design.is_chain())
+    };
+    let fields = fields_of(&mut document);
+    for part in SYSTEM {
+        match design.document.get(part) {
+            Some(own) => drop(fields.insert(part.to_owned(), own.clone())),
+            None => drop(fields.remove(part)),
+        }
+    }
+    if !host.script.is_empty() {
+        fields.insert("script".to_owned(), json!([]));
+    }
+    place_in_regions(&mut document, design, host);
+    keep_routes(&mut document, &design.names.nodes);
+    if kind == ProtocolKind::Leaderless {
+        for_each_request(&mut document, |request| {
+            fit_quorum(request, structure.copies.into());
+        });
+    }
+    let bare = Scenario::from_document(document).map_err(|error| error.to_string())?;
+    let moved = with_script_of(host, bare);
+    if event_count(&moved) < event_count(host) {
+        return Err(tr!("This design does not fit the events of this story.").to_owned());
+    }
+    Ok(moved)
+}
+
+/// Spreads the replicas over the regions of `host`. If that has no distances, they stand in one place.
+fn place_in_regions(document: &mut Json, design: &Scenario, host: &Scenario) {
+    let (count, nodes) = (design.structure.regions, design.structure.nodes);
+    let regions = if has_distances(host) {
+        host.names.regions.clone()
+    } else if count > 1 && !has_distances(design) {
+        design.names.regions.clone()
+    } else if design.structure.kind == ProtocolKind::MultiLeader {
+        Vec::from_iter(SITES[..count.into()].iter().map(|name| (*name).to_owned()))
+    } else {
+        Vec::new()
+    };
+    spread(
+        document,
+        &regions,
+        u64::from(nodes).max(regions.len() as u64),
+    );
+    // How many replicas each region has is a choice of the design, or else of the host.
+    let has_layout = |scenario: &&Scenario| {
+        regions.len() > 1 && scenario.names.regions == regions && scenario.structure.nodes == nodes
+    };
+    if let Some(owner) = [design, host].into_iter().find(has_layout) {
+        document["regions"] = owner.document["regions"].clone();
+    }
+    if has_distances(host) {
+        return;
+    }
+    if let Some(network) = document.get_mut("network").and_then(Json::as_object_mut) {
+        network.remove("distances");
+        network.remove("distance_ms");
+    }
+    if !regions.is_empty() {
+        document["network"]["distance_ms"] = 0.into();
+    }
+}
+
+/// The faults and requests of a script. A change of the lag is not one: some systems have no lag.
+fn event_count(scenario: &Scenario) -> usize {
+    let entries = scenario.script.iter();
+    entries
+        .filter(|entry| !matches!(entry.does, Intervention::Set(_)))
+        .count()
+}
