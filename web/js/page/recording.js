@@ -24,6 +24,8 @@
   // The page is drawn behind the recording, which goes when the stage is there: so nothing blinks.
   const app = document.getElementById('app');
   new MutationObserver((_, observer) => {
+    // The page has a bar of its own.
+    if (still.nextElementSibling) still.querySelector('.elsewhere .topbar')?.remove();
     const drawn = still.matches('.elsewhere') ? '.still ~ div :is(.app:not(.awaits), [role="alert"])' : '[data-stage-ready]';
     if (!app.querySelector(`${drawn}, #app > .notice`)) return;
     observer.disconnect();
@@ -37,6 +39,8 @@
     keepMoves();
   } else {
     still.classList.add('elsewhere');
+    still.querySelector('.poster').append(still.querySelector('.loading'));
+    for (const part of still.querySelectorAll('.watch, .activities')) part.remove();
     setTimeout(showPoster, POSTER_AFTER_MS);
   }
 
@@ -45,7 +49,6 @@
     /** @type {HTMLElement} */
     const waiting = still.querySelector('.poster');
     if (!still.isConnected) return;
-    waiting.append(...still.querySelectorAll('.loading'));
     waiting.hidden = false;
     const [title, poster] = [waiting.querySelector('h2'), waiting.querySelector('img')];
     const name = /^#([\w-]*)/.exec(location.hash)?.[1] ?? '';

@@ -299,7 +299,7 @@ fn judge() -> Result<ChunkFunctions, LoadError> {
     Ok(ChunkFunctions {
         render: |app, view| match view {
             LateView::Page(Page::History) => html! { <HistoryPage {app}/> },
-            _ => html! { <Practice {app}/> },
+            _ => html! { <Practice/> },
         },
         serve_request: |_, request| JudgeHistory::serve(request),
         common: COMMON,

@@ -4,12 +4,13 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use controls::links::sharing::{Opening, Presentation, Shareable};
+use replication::scenario::Scenario;
 use scene::language::{ENGLISH, of_story};
 use text::address::Page;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::{language, url_writer};
+use crate::app::url_writer;
 use crate::platform;
 
 type Offer = Rc<dyn Fn() -> Shareable>;
@@ -45,14 +46,14 @@ pub fn shareable(app: &AppContext) -> Shareable {
     }
 }
 
-/// The theme that the URL asks for, and the language on the screen, unless a reader would get that anyway.
-pub fn presentation(app: &AppContext) -> Presentation {
+/// The theme that the URL asks for, and the language on the screen, unless a reader of this `story` would get that anyway.
+pub fn presentation(story: Option<&Scenario>) -> Presentation {
     let (asked, _errors) = platform::fragment().shared();
-    let tag = language::requested_tag(app);
-    let is_usual =
-        asked.language.is_none() && tag == of_story(&app.store().scenario).unwrap_or(ENGLISH);
+    let shown =
+        platform::document().and_then(|page| page.document_element()?.get_attribute("lang"));
+    let usual = story.and_then(of_story).unwrap_or(ENGLISH);
     Presentation {
         theme: asked.theme,
-        language: (!is_usual).then_some(tag),
+        language: shown.filter(|tag| asked.language.is_some() || tag != usual),
     }
 }

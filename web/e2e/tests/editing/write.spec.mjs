@@ -49,7 +49,7 @@ test('the picture follows keys and the cursor, and stays while the text has an e
   await expect(error(page)).toHaveCount(0);
   // Without a list of words, Tab leaves the editor.
   await page.keyboard.press('Tab');
-  await expect(button(page, 'Open in the player')).toBeFocused();
+  await expect(button(page, 'Save to Your stories')).toBeFocused();
 });
 
 test('a draft plays with its false line marked, and one click mends it', async ({ page, axe }) => {
@@ -310,7 +310,7 @@ test.describe('from a story', () => {
     await own.click();
     await expect(page).toHaveURL(/#\?story=/);
     await expect(storyTitle(page)).toHaveText('My own story');
-    await openRunInEditor(page);
+    await openEditor(page);
     await hasText(page, mine);
   });
 

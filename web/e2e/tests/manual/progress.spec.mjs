@@ -18,7 +18,7 @@ test('a challenge counts if it is solved in a tab of its own, and Back shows tha
   const opening = context.waitForEvent('page');
   await challenge.frameLocator('iframe').getByRole('link', { name: 'Open in Replicascope' }).click();
   const tab = await opening;
-  await tab.getByText('Sticky', { exact: true }).click();
+  await tab.getByRole('radio', { name: 'Sticky' }).check();
   await tab.getByRole('button', { name: 'Check my settings' }).click();
   await expect(page.getByText('You have solved this challenge.')).toBeVisible();
 

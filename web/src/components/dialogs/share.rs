@@ -28,10 +28,11 @@ const THEMES: [(&str, Option<Theme>); 3] = [
 pub fn Share(props: &AppProps) -> Html {
     let app = &props.app;
     let shareable = sharing::shareable(app);
-    let theme = use_state(|| sharing::presentation(app).theme);
+    let shown = sharing::presentation(shareable.run().map(|run| &*run.scenario));
+    let theme = use_state(|| shown.theme);
     let presentation = Presentation {
         theme: *theme,
-        ..sharing::presentation(app)
+        ..shown
     };
     // A friend should see what the visitor sees.
     let opening = use_state(|| match app.run().end_reason() {

@@ -50,10 +50,23 @@ pub fn Buttons(props: &Props) -> Html {
             is_tapped.set(taps(".stage"));
         });
     }
+    // What the last click has done, and the same while a double click's second half is under way.
+    let (last_press, first_half) = (use_mut_ref(|| None), use_mut_ref(|| None));
+    {
+        let (last_press, first_half) = (last_press.clone(), first_half.clone());
+        use_listener(platform::document, "mousedown", move |event| {
+            let is_second = event.unchecked_ref::<MouseEvent>().detail() == 2;
+            first_half.replace(last_press.take().filter(|_| is_second));
+        });
+    }
     let button = |button: &Button| {
         let (on_press, press, is_blind) = (props.on_press.clone(), button.press, is_blind.clone());
+        let (last_press, first_half) = (last_press.clone(), first_half.clone());
         let pressed = Callback::from(move |()| {
-            if !is_blind.take() {
+            // "Crash" has turned into "Restart" under the pointer.
+            let would_undo = first_half.take().is_some_and(|first: Press| first != press);
+            if !is_blind.take() && !would_undo {
+                last_press.replace(Some(press));
                 on_press.emit(press);
             }
         });

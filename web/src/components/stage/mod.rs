@@ -423,10 +423,7 @@ pub fn hit_target(
     let on_mouse_press = on_press.clone();
     let onclick = Callback::from(move |event: MouseEvent| {
         event.stop_propagation();
-        // The second click of a double click would undo the first: "Crash" has turned into "Restart".
-        if event.detail() < 2 {
-            on_mouse_press.emit(());
-        }
+        on_mouse_press.emit(());
     });
     let onkeydown = Callback::from(move |event: KeyboardEvent| {
         if matches!(event.key().as_str(), "Enter" | " ") {

@@ -15,7 +15,6 @@ use text::language::sentences;
 use text::tr;
 use yew::prelude::*;
 
-use crate::app::context::AppProps;
 use crate::app::saved_work::progress_not_saved_message;
 use crate::app::sharing::{self, use_shareable};
 use crate::components::panels::places;
@@ -66,13 +65,13 @@ fn at_address() -> (PracticeProgress, Option<String>) {
 
 /// The page.
 #[component]
-pub fn Practice(props: &AppProps) -> Html {
+pub fn Practice() -> Html {
     let state = use_state(at_address);
     let (progress, damage) = &*state;
     let address = progress.address();
     let shareable = move || Shareable::Question(Fragment::read(&address.to_string()));
     use_shareable(shareable);
-    let presentation = sharing::presentation(&props.app);
+    let presentation = sharing::presentation(None);
     let class_link = shareable().class_link(&platform::site(), &presentation);
     let question = use_memo(address, |address| address.question());
     {

@@ -18,28 +18,26 @@ use crate::app::saved_work::{SCENARIO_DRAFT, STORY_NOT_SAVED, update_user_storie
 use crate::components::widgets::text_file::FileError;
 use crate::platform::{self, files};
 
-/// Shows the first text: that of a link, the visitor's draft, or the example. If they come from a story of their own, and the
-/// draft is saved as a story too, they want to change the one that they come from.
+/// Shows the first text: that of a link, the visitor's draft, or the example. If they come from a story of their own, and
+/// have no unsaved draft, they want to change the one that they come from.
 pub fn open_first(editing: &Editing, app: &AppContext) {
     if open_link(editing, app) {
         return;
     }
+    let stories = user_stories();
+    let stories = drafts::stories(&stories);
+    let is_story = |text: &String| stories.iter().any(|story| story.text == text);
+    if !stories.is_empty() && SCENARIO_DRAFT.current_text().as_ref().is_none_or(is_story) {
+        let left = text_of_run(app);
+        if is_story(&left) {
+            SCENARIO_DRAFT.save("");
+            return editing.show(&left);
+        }
+    }
     if SCENARIO_DRAFT.current_text().is_none() {
         SCENARIO_DRAFT.restore_previous_text();
     }
-    let (draft, stories) = (SCENARIO_DRAFT.current_text(), user_stories());
-    let is_story = |text: &str| {
-        drafts::stories(&stories)
-            .iter()
-            .any(|story| story.text == text)
-    };
-    let left = writing::tidy(&app.store().story_text).to_string();
-    if is_story(&left) && draft.as_deref().is_none_or(is_story) {
-        editing.show(&left);
-        keep(editing);
-    } else {
-        editing.show(draft.as_deref().unwrap_or(EXAMPLE));
-    }
+    editing.show(SCENARIO_DRAFT.current_text().as_deref().unwrap_or(EXAMPLE));
 }
 
 /// Shows the text that the address has after the name of this page, if it has one.
@@ -163,6 +161,10 @@ pub fn open_in_player(editing: &Editing, app: &AppContext) {
         editing.picture.store().scenario.clone(),
     );
     let (packed, is_saved) = store_story(editing);
+    // A story needs more room than its draft, so the browser may still have that.
+    if is_saved {
+        SCENARIO_DRAFT.save("");
+    }
     let is_same_story = scenario.title == app.store().scenario.title && scenario.goal.is_none();
     if is_same_story && !writing::is_text_form(&text) {
         // It is one more run of the same story, so the visitor can compare the two.
