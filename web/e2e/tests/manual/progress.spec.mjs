@@ -2,11 +2,15 @@
 // browser of its own.
 import { test, expect } from '../../fixtures.mjs';
 import { ARGUMENTS, executablePath } from '../../../tools/chromium.mjs';
+import { serve } from '../../../tools/server.mjs';
 
 test.use({ cold: true, launchOptions: { executablePath: executablePath(), args: ARGUMENTS, ignoreDefaultArgs: ['--disable-back-forward-cache'] } });
 
-test('a challenge counts if it is solved in a tab of its own, and Back shows that', async ({ page, context }) => {
-  await page.goto('./learn.html');
+test('a challenge counts if it is solved in a tab of its own, and Back shows that', async ({ page, context, complaints }) => {
+  // The usual server forbids browsers to keep its pages.
+  const host = await serve({ maxAge: 3600 });
+  complaints.expect(/another host/);
+  await page.goto(`${host.url}learn.html`);
   await page.evaluate(() => addEventListener('pageshow', ({ persisted }) => persisted && sessionStorage.setItem('restored', document.querySelector('[role=status]').textContent)));
   await page.getByRole('link', { name: 'Never back in time' }).click();
   await expect(page.getByText('Chapter 4 of 12')).toBeVisible();
@@ -27,4 +31,5 @@ test('a challenge counts if it is solved in a tab of its own, and Back shows tha
   await expect(async () => {
     expect(await page.evaluate(() => sessionStorage.getItem('restored'))).toBe('You have done 1 of 12 chapters.');
   }).toPass({ timeout: 20_000 });
+  await host.close();
 });

@@ -13,6 +13,7 @@ use std::rc::Rc;
 use controls::searches::offers::{CompareOffer, Offer, offers};
 use controls::store::Branches;
 use replication::fixes;
+use replication::scenario::Scenario;
 use text::language::title;
 use text::{msg, tr};
 use web_sys::Element;
@@ -125,16 +126,9 @@ fn Pair(props: &PairProps) -> Html {
             }
         });
     }
-    let as_it_is = {
-        let (left, right) = (app.store().scenario.clone(), rival.scenario.clone());
-        let is_story =
-            [Branches::ORIGINAL_NAME, tr(Branches::ORIGINAL_NAME)].contains(&&*rival.name);
-        let changed = rival.branch.is_none() && !is_story;
-        use_memo(app.run().generation, move |_| {
-            let back = changed.then(|| fixes::variant_to(&right, &left)).flatten();
-            back.map(|fix| fix.name)
-        })
-    };
+    let as_it_is = use_memo(app.run().generation, |_| {
+        first_setting(&app.store().scenario, rival)
+    });
     // Next to "semi-sync", the name "async" says more than the name of the run.
     let name = match &*as_it_is {
         Some(setting) => setting.clone(),
@@ -263,4 +257,13 @@ fn take(app: &AppContext, offered: &CompareOffer) {
         CompareOffer::Branch(id, _) => app.compare_with_branch(*id),
         CompareOffer::Change(fix) => app.compare_with_change(fix),
     }
+}
+
+/// The setting in which the first run differs from the second, if that is a variant of it.
+pub fn first_setting(first: &Scenario, second: &SecondRun) -> Option<String> {
+    let is_story = [Branches::ORIGINAL_NAME, tr(Branches::ORIGINAL_NAME)].contains(&&*second.name);
+    if is_story || second.branch.is_some() {
+        return None;
+    }
+    fixes::variant_to(&second.scenario, first).map(|fix| fix.name)
 }

@@ -25,6 +25,7 @@ use text::language::title;
 use wasm_bindgen::JsValue;
 
 use crate::app::context::AppContext;
+use crate::pages::compare::first_setting;
 use crate::platform;
 
 /// The CSS selector of the stage. It matches two stages while runs are compared.
@@ -130,7 +131,8 @@ pub fn gif_frames(app: &AppContext, has_captions: bool) -> String {
                 ..*shot
             };
             let left = Side {
-                name: app.store().branches.current().name.clone(),
+                name: first_setting(&app.store().scenario, second)
+                    .unwrap_or_else(|| app.store().branches.current().name.clone()),
                 still: run_copy,
                 shots: shots.clone(),
             };
