@@ -188,7 +188,7 @@ fn an_explanation_names_the_fault() {
         ("restarted-master.replicascope", ", as the leader."),
         (
             "restart-commits.replicascope",
-            "Oslo had stored #1. Oslo starts again at 2.140 s",
+            "Oslo had stored “ticket: 1” (#1). Oslo starts again at 2.140 s",
         ),
         ("comes-back.replicascope", "had gone to the old leader"),
         (
@@ -198,15 +198,15 @@ fn an_explanation_names_the_fault() {
         ("stale-standby.replicascope", "was down when #2 was written"),
         (
             "wiped-voter.replicascope",
-            "Lima crashes, and its disk is lost too. Lima had stored #1. Lima starts again at 200 ms. Then Lima votes for Pune.",
+            "Lima crashes, and its disk is lost too. Lima had stored “x: 1” (#1). Lima starts again at 200 ms. Then Lima votes for Pune.",
         ),
         (
             "standby-down.replicascope",
-            "Lima had stored #1. Lima is still down when Pune becomes leader.",
+            "Lima had stored “order: 1” (#1). Lima is still down when Pune becomes leader.",
         ),
         (
             "early-read.replicascope",
-            "Bob saw #1, which was never acknowledged: nobody heard “done”. Only Oslo had stored #1.",
+            "Bob saw “score: 2” (#1), which was never acknowledged: nobody heard “done”. Only Oslo had stored “score: 2” (#1).",
         ),
     ] {
         let said = replicascope(&["run", &path(file)], b"").stdout;

@@ -142,6 +142,12 @@ impl Case<'_> {
         evidence.filter_map(|seq| self.past.get(seq.index()))
     }
 
+    /// A write by what the stage shows of it, and by its number in the exact account.
+    fn named(&self, write: WriteId) -> String {
+        let (value, number) = (self.now.cited_request(write), self.now.number(write));
+        format!("{value} ({number})")
+    }
+
     /// A sentence for each write that a read of the evidence returned before its acknowledgement.
     fn unacknowledged_reads(&self) -> Vec<String> {
         let (run, mut told, mut words) = (self.now.run, Vec::new(), Vec::new());
@@ -160,7 +166,7 @@ impl Case<'_> {
             if acknowledged.is_some_and(|it| it.seq < saw.seq) {
                 continue;
             }
-            let (who, number) = (self.now.names.client(op.client), self.now.number(write));
+            let (who, number) = (self.now.names.client(op.client), self.named(write));
             words.push(match acknowledged.is_none() && run.ended().is_some() {
                 true => {
                     tr!("{who} saw {number}, which was never acknowledged: nobody heard “done”.")
@@ -208,7 +214,7 @@ impl Case<'_> {
             } else {
                 &mut on_disk
             };
-            list.push(self.now.number(write));
+            list.push(self.named(write));
         }
         let (who, mut words) = (self.now.names.node(node), Vec::new());
         if !on_disk.is_empty() {

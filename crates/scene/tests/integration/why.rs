@@ -240,8 +240,8 @@ fn the_steps_of_some_stories() {
 #[test]
 fn a_write_that_was_not_flushed_was_only_in_memory() {
     for (wait, expected) in [
-        ("", "A had #1 only in memory."),
-        ("wait 2 seconds\n", "A had stored #1."),
+        ("", "A had “x: 1” (#1) only in memory."),
+        ("wait 2 seconds\n", "A had stored “x: 1” (#1)."),
     ] {
         let text = format!(
             "leader A followers B\nset /protocol/flush_ms = 1000\nAnn writes x = 1 reaching nobody\n{wait}A crashes\nwait"

@@ -306,16 +306,25 @@ impl Monitor for Convergence {
             ..
         }) = case.record(*rested)
         {
-            sentence = trn!(
-                holder_count,
-                "By {time} nothing had changed for {duration}, with all replicas up and no link between them cut. \
-                 {holders} held {what}, {lacking} did not{cause}.",
-                "By {time} nothing had changed for {duration}, with all replicas up and no link between them cut. \
-                 {holders} held {what}, {lacking} did not{cause}.",
-                time = words::moment(*at),
-                duration = words::span(at.since_us(*since)),
-                cause = cause.clause,
-            );
+            let (time, cause) = (words::moment(*at), &cause.clause);
+            sentence = if at == since {
+                trn!(
+                    holder_count,
+                    "By {time} the replicas had come to rest, all of them up and no link between them cut. \
+                     {holders} held {what}, {lacking} did not{cause}.",
+                    "By {time} the replicas had come to rest, all of them up and no link between them cut. \
+                     {holders} held {what}, {lacking} did not{cause}."
+                )
+            } else {
+                trn!(
+                    holder_count,
+                    "By {time} nothing had changed for {duration}, with all replicas up and no link between them cut. \
+                     {holders} held {what}, {lacking} did not{cause}.",
+                    "By {time} nothing had changed for {duration}, with all replicas up and no link between them cut. \
+                     {holders} held {what}, {lacking} did not{cause}.",
+                    duration = words::span(at.since_us(*since)),
+                )
+            };
         }
         Violation::new(
             Promise::Convergence,
