@@ -5,13 +5,13 @@
 (() => {
   /** @type {HTMLElement} */
   const still = document.querySelector('.still');
+  /** @type {HTMLElement} */
+  const waiting = still.querySelector('.poster');
   const films = [.../** @type {NodeListOf<SVGSVGElement>} */ (still.querySelectorAll('.film'))];
 
   /** The groups of the recording's controls. In each, the page has the same ones in the same order. */
   const GROUPS = ['.activities button', '.play', '.sidebar-tabs button', '.mode-table input', '.mode-cell', '.sliders input', '.what-if button', '.sidebar-links button'];
-  /** The names in a URL that are no stories: see `text::address::PLACES`. */
-  const PLACES = ['', 'playground', 'compare', 'puzzles', 'write', 'practice', 'history', 'glossary', 'limits'];
-  /** On a fast line, the page is there before this. A poster would only flash. */
+  /** On a fast line, the page is there before this. A poster would only take its bandwidth. */
   const POSTER_AFTER_MS = 700;
   /** @type {Set<Element>} Those that the visitor has used, in the order of their last use. */
   const used = new Set();
@@ -39,28 +39,26 @@
     keepMoves();
   } else {
     still.classList.add('elsewhere');
-    still.querySelector('.poster').append(still.querySelector('.loading'));
+    waiting.append(still.querySelector('.loading'));
+    waiting.hidden = false;
     for (const part of still.querySelectorAll('.watch, .activities')) part.remove();
     setTimeout(showPoster, POSTER_AFTER_MS);
   }
 
-  // Shows the title and the poster of the story that is loading, and the progress. The poster's name is that of the story.
+  // Shows the title and the poster of the story that is loading: see `crates/xtask/src/site/posters.rs`.
   async function showPoster() {
-    /** @type {HTMLElement} */
-    const waiting = still.querySelector('.poster');
-    if (!still.isConnected) return;
-    waiting.hidden = false;
     const [title, poster] = [waiting.querySelector('h2'), waiting.querySelector('img')];
-    const name = /^#([\w-]*)/.exec(location.hash)?.[1] ?? '';
-    const isStory = !PLACES.includes(name);
-    title.textContent = window.frameElement?.getAttribute('title') ?? (name === 'playground' ? 'The playground' : '');
+    title.textContent = window.frameElement?.getAttribute('title') ?? '';
     // The page that is one file has no posters beside it, and a package has none at all.
-    if (!poster || globalThis.replicascope || !globalThis.IS_BUILT) return;
+    if (!still.isConnected || !poster || globalThis.replicascope || !globalThis.IS_BUILT) return;
+    const titles = await fetch('pictures/posters/title-list.json').then((answer) => answer.json()).catch(() => undefined);
+    if (!titles || !still.isConnected) return;
+    const name = /^#([\w-]*)/.exec(location.hash)?.[1];
+    const isListed = Object.hasOwn(titles, name);
+    if (isListed) title.textContent ||= titles[name];
     poster.onload = () => (poster.hidden = false);
-    poster.src = `pictures/posters/${isStory && !name.startsWith('puzzle-') ? name : 'playground'}.svg`;
-    if (!isStory || title.textContent) return;
-    const story = await fetch(`scenarios/${name}.json`).then((answer) => answer.json()).catch(() => undefined);
-    title.textContent = story?.title ?? '';
+    // A puzzle's picture shows its solution.
+    poster.src = `pictures/posters/${isListed && !name.startsWith('puzzle-') ? name : 'playground'}.svg`;
   }
 
   // The recording moves by itself. This adds what is said meanwhile, and the button that stops it.

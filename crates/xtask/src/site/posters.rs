@@ -1,9 +1,12 @@
 //! `pictures/posters/`: the key moment of each story with a play button, for platforms that allow an image but no frame.
 //!
-//! An image can load no style sheet. So unlike the gallery's pictures, a poster has its styles in it.
+//! An image can load no style sheet. So unlike the gallery's pictures, a poster has its styles in it. The page shows it, with
+//! the story's title from `title-list.json`, while its program loads.
 
 use std::fs;
 use std::path::Path;
+
+use serde_json::Value as Json;
 
 use crate::site;
 
@@ -38,6 +41,17 @@ pub fn write(dist: &Path) -> Result<(), String> {
     let folder = dist.join("pictures/posters");
     let failed = |error| format!("{}: {error}", folder.display());
     fs::create_dir_all(&folder).map_err(failed)?;
+    let title = |name: &str| {
+        let story: Json =
+            serde_json::from_str(&read(&format!("scenarios/{name}.json")).ok()?).ok()?;
+        Some(story["title"].clone())
+    };
+    let names = pictures
+        .iter()
+        .filter_map(|(file, _)| file.strip_suffix(".svg"));
+    let mut titles = Json::from_iter(names.filter_map(|name| Some((name, title(name)?))));
+    titles["playground"] = "Playground".into();
+    fs::write(folder.join("title-list.json"), titles.to_string()).map_err(failed)?;
     for (name, picture) in pictures {
         let poster = format!(
             r#"<svg xmlns="http://www.w3.org/2000/svg" width="440" height="380" viewBox="0 0 440 380" data-theme="light" style="font-family: var(--font)"><style><![CDATA[{styles}]]></style><path d="M0 0h440v380H0z" fill="var(--bg)"/><svg y="4" width="440" height="320">{picture}</svg>{BAR}</svg>"#
