@@ -26,7 +26,7 @@
   /** The attributes that size the element, as those of a frame do. */
   const SIZES = ['width', 'height'];
 
-  /** Attributes of frameworks, those of HTML without a property of the same name, and one that Share writes for Compare. */
+  /** Attributes of frameworks, those of HTML without a property of the same name, and one that older embed codes of Compare have. */
   const FOREIGN = /^((data|aria|ng|hx|v|x)-|item|on|_)|[:@.]|^(class|is|key|ref|markdown|exportparts|xmlns|often)$/;
 
   /** The attributes that hold changes: of the run, and of a second one beside it. */

@@ -185,6 +185,10 @@ test('a dropped story is saved with a button and found again, and an empty text 
   await page.getByText('Your stories (1)').click();
   await button(page, 'leader A followers B · Ann writes x = 1').click();
   await hasText(page, mine);
+  await paste(page, 'leader Z');
+  await choose(page, 'Stories');
+  await button(page, 'Change the text').click();
+  await hasText(page, mine);
 });
 
 test.describe('from a story', () => {

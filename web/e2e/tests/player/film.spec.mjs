@@ -212,6 +212,5 @@ test('says how much of the code has come', { tag: '@rare' }, async ({ page }) =>
   const said = await page.evaluate(() => globalThis.said);
   expect(said[0]).toBe('The simulation is still loading.');
   // Further files may follow, so the number goes once the first one is there.
-  expect(said).toContainEqual(expect.stringMatching(/^The simulation is still loading: \d+ %\.$/));
-  expect(said.at(-1)).toBe('The simulation is still loading.');
+  expect(said.slice(-2)).toEqual(['The simulation is still loading: 100 %.', 'The simulation is still loading.']);
 });
